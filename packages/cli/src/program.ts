@@ -101,7 +101,7 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
 }
 
 /** Converts an error of commander to a `SynodError`; undefined for `--help` and `--version`, which are no errors. */
-export function usageOf({ code, exitCode, message }: CommanderError): SynodError | undefined {
+function usageOf({ code, exitCode, message }: CommanderError): SynodError | undefined {
   if (exitCode === 0) return undefined;
   if (code === 'commander.help') return usage('No command given; run "synod --help" for a list.');
   const text = message

@@ -1,9 +1,11 @@
-// The snippets of the readmes that the tests of this package do not run. The site lists them.
+// The snippets of the readmes that a test of their own runs. The site lists them.
 
-/** Files, their snippets (as "LANGUAGE INFO", a line end, and the text of a block or one command), and what to say of them. */
-export type Rule = readonly [files: RegExp, snippets: RegExp, note: string];
+/** Files, their snippets (as "LANGUAGE INFO", a line end, and the text of a block or one command), and the test. */
+export type Rule = readonly [files: RegExp, snippets: RegExp, test: string];
 
 const ALL = /^/;
+
+export const CHECKOUT = 'packages/docs/test/checkout.test.ts';
 
 /** Blocks that another test runs, or compares with tested source. */
 export const ELSEWHERE: readonly Rule[] = [
@@ -21,7 +23,14 @@ export const ELSEWHERE: readonly Rule[] = [
   [/^packages\/examples\/apps\//, /start\.mjs|curl/, 'packages/examples/test/apps.test.ts'],
   [/^packages\/kv\/API/, /^ts/, 'packages/kv/test/api/manual.test.ts'],
   [/^packages\/kv\/OBSERVE/, /^yaml prometheus/, 'packages/docs/test/clusters.test.ts'],
-  [/^packages\/kv\/OPERATE/, /^(sh|json|ini) \w/, 'packages/cli/test/machines.test.ts'],
+  [
+    /^packages\/kv\/OPERATE/,
+    /^\w+ (install|new|restart|unit|image|compose|containers)$/m,
+    'packages/cli/test/services.test.ts',
+  ],
+  [/^packages\/kv\/OPERATE/, /^(sh|json) \w/, 'packages/cli/test/machines.test.ts'],
+  [/^packages\/(kv\/OBSERVE|protocol\/)/, /^json/, 'packages/docs/test/samples.test.ts'],
+  [/^inspector\//, /^text/, 'packages/docs/test/samples.test.ts'],
 ];
 
 /** Single commands that another test runs. */
@@ -31,24 +40,6 @@ export const COMMANDS_ELSEWHERE: readonly Rule[] = [
   [ALL, /^npm run bench -- placement --only stores$/m, 'packages/cli/test/experiment-stores.test.ts'],
   [ALL, /^(npm run release|git push) /m, 'packages/docs/test/release.test.ts'],
   [ALL, /^npm run site$/m, 'packages/docs/test/site.browser.test.ts'],
-];
-
-const OUTPUT = 'it is a sample of output, and no code';
-
-/** Blocks that cannot run in a test, with the reason. */
-export const UNRUN_BLOCKS: readonly Rule[] = [
-  [/^packages\/kv\/OPERATE/, /sudo/, 'it installs Synod as a service of the machine'],
-  [/^packages\/kv\/OPERATE/, /^dockerfile|^yaml|docker/, 'it needs a container engine'],
-  [/^packages\/(kv\/OBSERVE|protocol\/)/, /^json/, OUTPUT],
-  [/^inspector\//, /^text/, OUTPUT],
-];
-
-/** The same for single commands. */
-export const UNRUN_COMMANDS: readonly Rule[] = [
-  [ALL, /^(\w+=\w+ )?npm (test|run (test:all|check|fuzz))\b/m, 'it runs the tests themselves'],
-  [
-    ALL,
-    /^npm run (format|docs|examples)$/m,
-    'it rewrites the checkout; the tests begin with the form of it that only compares',
-  ],
+  [ALL, /^npm (test|run test:all)$/m, '.ci/run'],
+  [ALL, /^(\w+=\w+ )?npm (test|run (test:all|check|fuzz|format|docs|examples))\b/m, CHECKOUT],
 ];

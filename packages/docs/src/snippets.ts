@@ -1,5 +1,5 @@
 import { type Block, blocksOf } from '../../cli/test/support/walkthrough.ts';
-import { COMMANDS_ELSEWHERE, ELSEWHERE, type Rule, UNRUN_BLOCKS, UNRUN_COMMANDS } from './exceptions.ts';
+import { COMMANDS_ELSEWHERE, ELSEWHERE, type Rule } from './exceptions.ts';
 import { read } from './pages.ts';
 import { DOCS, pageFiles, SECTIONS } from './paths.ts';
 
@@ -12,9 +12,8 @@ export interface Snippet extends Block {
    * - `command`: the command runs, with small bounds.
    * - `cluster`: the command starts or uses a cluster, and runs in a network of its own.
    * - `elsewhere`: the test that `note` names runs it, or compares it with tested source.
-   * - `checked`: it cannot run in a test, for the reason in `note`; its syntax, commands and flags are checked.
    */
-  readonly how: 'played' | 'evaluated' | 'command' | 'cluster' | 'elsewhere' | 'checked' | 'untested';
+  readonly how: 'played' | 'evaluated' | 'command' | 'cluster' | 'elsewhere' | 'untested';
   readonly note: string;
 }
 
@@ -53,15 +52,13 @@ export const snippets = (files = pageFiles(), textOf = read): Snippet[] =>
 function classified(file: string, block: Block): Snippet[] {
   const { language, info, text } = block;
   const as = (how: Snippet['how'], note = '', part = text): Snippet => ({ ...block, file, how, note, text: part });
-  const excepted = (elsewhere: readonly Rule[], unrun: readonly Rule[], part: string) => {
-    const [test, reason] = [elsewhere, unrun].map(
-      (rules) => rules.find(([files, parts]) => files.test(file) && parts.test(`${language} ${info}\n${part}`))?.[2],
-    );
-    return test ? as('elsewhere', test, part) : reason ? as('checked', reason, part) : undefined;
+  const excepted = (rules: readonly Rule[], part: string) => {
+    const rule = rules.find(([files, parts]) => files.test(file) && parts.test(`${language} ${info}\n${part}`));
+    return rule && as('elsewhere', rule[2], part);
   };
   if (isPlayed(file) && /^npm install.*\n$/.test(text)) return [as('elsewhere', 'packages/cli/test/install.test.ts')];
   if (isPlayed(file)) return [as(info !== '' || language === 'sh' || language === 'text' ? 'played' : 'untested')];
-  const exception = excepted(ELSEWHERE, UNRUN_BLOCKS, text);
+  const exception = excepted(ELSEWHERE, text);
   if (exception) return [exception];
   // A block with a name is a file, or a script, that the commands of its page need.
   if (info !== '') return [as(FOR_CLUSTER.test(info) ? 'cluster' : 'command')];
@@ -70,6 +67,6 @@ function classified(file: string, block: Block): Snippet[] {
   return commandsOf(text).map((command) => {
     const how = WITH_CLUSTER.some((pattern) => pattern.test(command)) ? 'cluster' : 'command';
     const isKnown = how === 'cluster' || /^(synod|node) /.test(command);
-    return excepted(COMMANDS_ELSEWHERE, UNRUN_COMMANDS, command) ?? as(isKnown ? how : 'untested', '', command);
+    return excepted(COMMANDS_ELSEWHERE, command) ?? as(isKnown ? how : 'untested', '', command);
   });
 }

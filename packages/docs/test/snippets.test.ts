@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,8 +6,8 @@ import { synod } from '../../cli/test/support/synod.ts';
 import { COMMANDS_ELSEWHERE, ELSEWHERE } from '../src/exceptions.ts';
 import { read } from '../src/pages.ts';
 import { ROOT } from '../src/paths.ts';
-import { commandsOf, type Snippet, snippets } from '../src/snippets.ts';
-import { bounded, refusalOf, wordsOf } from './support/commands.ts';
+import { type Snippet, snippets } from '../src/snippets.ts';
+import { bounded, wordsOf } from './support/commands.ts';
 import { play, typeErrors } from './support/play.ts';
 import { project, projectFor } from './support/project.ts';
 import { shell } from './support/shell.ts';
@@ -28,7 +27,7 @@ const IN_A_TERMINAL = [
 ] as const;
 
 describe('each snippet', () => {
-  it('is run, or is listed with its reason in src/exceptions.ts', () => {
+  it('is run here, or by the test that src/exceptions.ts names', () => {
     expect(having('untested').map((each) => `${at(each)} ${each.text}`)).toEqual([]);
     const tests = [...ELSEWHERE, ...COMMANDS_ELSEWHERE].map(([, , test]) => test);
     expect(tests.filter((test) => !existsSync(join(ROOT, test)))).toEqual([]);
@@ -91,31 +90,6 @@ async function runsBounded(folder: string, command: string): Promise<void> {
   expect(statuses, `${command}\n${err}`).toContain(code);
   expect(err, command).not.toMatch(/^error /m);
 }
-
-describe('a snippet that cannot run', { tags: 'exhaustive' }, () => {
-  const inLanguage = (...languages: string[]) =>
-    having('checked').filter(({ language }) => languages.includes(language));
-
-  it('has commands, flags and scripts that exist', async () => {
-    const { scripts } = JSON.parse(read('package.json'));
-    for (const snippet of inLanguage('sh')) {
-      execFileSync('bash', ['-n'], { input: snippet.text });
-      for (const command of commandsOf(snippet.text)) {
-        const [, script] = /\bnpm run (\S+)/.exec(command) ?? [];
-        if (script) expect(scripts, at(snippet)).toHaveProperty([script]);
-        const [, path = ''] = /\bnpm (?:test|run test:all) -- (\S+)/.exec(command) ?? [];
-        expect(existsSync(join(ROOT, path)), `${at(snippet)} ${command}`).toBe(true);
-        const [, args] = /^(?:\w+=(?:'[^']*'|\S+) )*(?:\S*\/)?synod (.*)/.exec(command) ?? [];
-        if (args) expect.soft(await refusalOf(wordsOf(args)), `${at(snippet)} ${command}`).toBeUndefined();
-      }
-    }
-    expect(await refusalOf(['put', 'a', 'b', '--no-such'])).toMatch(/Unknown option/);
-  });
-
-  it('is valid JSON', () => {
-    for (const snippet of inLanguage('json')) expect(() => JSON.parse(snippet.text), at(snippet)).not.toThrow();
-  });
-});
 
 // Stand-ins hide what is wrong with the options that an example gives them.
 it('code that names other machines fits the types of what it calls', { tags: 'exhaustive' }, async () => {

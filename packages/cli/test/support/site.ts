@@ -17,6 +17,12 @@ export function block(name: string): string {
   return found.text;
 }
 
+/** The page's `node.json`, with the first three values of this host. */
+export const configOf = (host: number): string =>
+  block('config')
+    .replace('"n1"', `"n${host}"`)
+    .replace(/(?<=: "10\.0\.0\.)1/g, `${host}`);
+
 /** A copy of the built command that calls itself `version`, laid out as npm does it. */
 async function install(prefix: string, version: string): Promise<void> {
   const [built, modules] = [dirname(dirname(MAIN)), join(prefix, 'node_modules')];
@@ -80,10 +86,7 @@ export async function createSite() {
         `cp certs/ca.pem certs/n${host}.pem certs/n${host}-key.pem /etc/synod/certs`,
       ];
       await run(host, script.join('\n'));
-      const own = block('config')
-        .replace('"n1"', `"n${host}"`)
-        .replace(/(?<=: "10\.0\.0\.)1/g, `${host}`);
-      await writeFile(rooted(host, '/etc/synod/node.json'), rooted(host, own));
+      await writeFile(rooted(host, '/etc/synod/node.json'), rooted(host, configOf(host)));
     },
     /** Starts a node as the unit does. `variables`: its environment, as a shell has it. */
     start(host: number, variables = ''): Begun {

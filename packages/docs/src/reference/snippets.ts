@@ -1,17 +1,15 @@
-import { escaped } from '../markdown.ts';
 import { type Snippet, snippets } from '../snippets.ts';
 
 const link = (file: string): string => `[${file}](../../../${file})`;
 
-/** The page that says of each snippet which test runs it, or why none does. */
+/** The page that says of each snippet which test runs it. */
 export function snippetsPage(): string {
   const all = snippets();
   const having = (how: Snippet['how']) => all.filter((each) => each.how === how);
-  const grouped = (how: Snippet['how'], title: (note: string) => string, item: (snippet: Snippet) => string) =>
-    [...new Set(having(how).map(({ note }) => note))].flatMap((note) => {
-      const items = having(how).filter((each) => each.note === note);
-      return [title(note), [...new Set(items.map(item))].join('\n')];
-    });
+  const tests = [...new Set(having('elsewhere').map(({ note }) => note))].flatMap((test) => {
+    const pages = having('elsewhere').flatMap(({ file, note }) => (note === test ? [`- ${link(file)}`] : []));
+    return [`\`${test}\`:`, [...new Set(pages)].join('\n')];
+  });
   return [
     '---\nsearch: false\n---\n\n# How the examples are tested',
     `| snippets | what a test does |
@@ -20,20 +18,9 @@ export function snippetsPage(): string {
 | ${having('evaluated').length} | runs the code, with the nodes and values that its page speaks of. Loopback or a network in memory stands in for other machines |
 | ${having('command').length} | runs the command. A search or simulation gets a small bound; an inspector runs until it prints its address, and \`mutants\` and \`experiment flp\` until their first line of progress |
 | ${having('cluster').length} | runs the command with a real cluster, at the page's addresses, in a network namespace. Clusters have no inspector, a store gets three nodes unless the command says otherwise, \`torture\` gets one second and fewer faults, workers get small jobs, and \`npm start\` is \`synod run kv\`. Without Linux and root, these tests are skipped |
-| ${having('elsewhere').length} | runs them, some with other sizes, or compares them with tested source, in [the tests of their package](#tested-in-their-package) |
-| ${having('checked').length} | [does not run them](#checked-but-not-run), but checks the syntax of JSON and of commands, and their scripts, flags and paths of tests |`,
+| ${having('elsewhere').length} | runs them, some with other sizes, or compares them with tested source, in [the tests of their package](#tested-in-their-package) |`,
     'A snippet is a block of code, or one command of a block in the manual. One that is none of these fails `npm test`.',
     '## Tested in their package',
-    ...grouped(
-      'elsewhere',
-      (test) => `\`${test}\`:`,
-      ({ file }) => `- ${link(file)}`,
-    ),
-    '## Checked, but not run',
-    ...grouped(
-      'checked',
-      (reason) => `### ${escaped(reason.charAt(0).toUpperCase() + reason.slice(1))}`,
-      ({ file, text }) => `- ${link(file)}: <code v-pre>${escaped(text.split('\n')[0] ?? '')}</code>`,
-    ),
+    ...tests,
   ].join('\n\n');
 }

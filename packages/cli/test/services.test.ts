@@ -1,0 +1,109 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, it, vi } from 'vitest';
+import { VERSION } from '../src/version.ts';
+import { boot, type Machine, machineLacks } from './support/machine.ts';
+import { packed, run } from './support/packed.ts';
+import { block, configOf, createSite } from './support/site.ts';
+import { emptyDirectory } from './support/synod.ts';
+
+const NEW = `${VERSION}-next`;
+const PATIENT = { timeout: 300_000, interval: 500 };
+
+/** No machine reaches the registry. */
+const NPMRC = 'offline=true\naudit=false\ncache=/srv/home/cache\n';
+
+/** A site with the packages of this version and a later one, and with a cache of what they need. */
+async function siteWithPackages() {
+  const [site, file, scratch] = await Promise.all([createSite(), packed(), emptyDirectory()]);
+  const script = `cp ${file} . && tar -xzf ${file} -C ${scratch}
+    sed -i 's/${VERSION}/${NEW}/' ${scratch}/package/package.json ${scratch}/package/.package/cli/dist/version.js
+    tar -czf synod-${NEW}.tgz -C ${scratch} package
+    npm install --cache cache --prefix ${scratch} ${file} xstate@5`;
+  await run(site.home, 'bash', '-ec', script);
+  await writeFile(join(site.home, 'npmrc'), NPMRC);
+  return site;
+}
+
+const written = (file: string, text: string) => `cat > ${file} <<'END'\n${text}END`;
+
+async function install(machine: Machine, host: number): Promise<void> {
+  await machine(`cp npmrc ~/.npmrc\n${block('install').replaceAll('VERSION', VERSION)}`);
+  await machine(`install -o synod -m 600 users.json /etc/synod
+    install -o synod -m 600 -D -t /etc/synod/certs certs/ca.pem certs/n${host}.pem certs/n${host}-key.pem`);
+  await machine(written('/etc/synod/node.json', configOf(host)));
+  await machine(written('/etc/systemd/system/synod.service', block('unit')));
+}
+
+const service = async (machine: Machine, property: string) =>
+  (await machine(`systemctl show --value --property ${property} synod`)).trim();
+
+/** Starts Docker, with an image in place of node:22-slim: this machine's Node and npm, a shell, and the user `node`. */
+const DOCKER = `systemd-run --property Type=notify --property Delegate=yes dockerd --exec-opt native.cgroupdriver=cgroupfs
+  mkdir -p /tmp/image/{etc,tmp,root,srv/home} && cp npmrc /tmp/image/root/.npmrc && cp -r cache /tmp/image/srv/home && cd /tmp/image
+  printf 'root:x:0:0::/root:\\nnode:x:1000:1000::/home/node:\\n' > etc/passwd
+  programs='/bin/sh /usr/bin/env /usr/bin/install /usr/local/bin/node'
+  cp -rL --parents $programs $(ldd $programs | grep -o '/[^ ]*\\.so[^ ]*' | sort -u) /srv/node/lib/node_modules/npm .
+  ln -s /srv/node/lib/node_modules/npm/bin/npm-cli.js usr/local/bin/npm
+  tar -c . | docker import - node:22-slim`;
+
+/** Debian has Compose as a program of its own, which must be told that there is no terminal. */
+const COMPOSE = `docker() { docker-compose $(sed 's/^compose //; s/^exec/& -T/' <<< "$*"); }`;
+
+describe('OPERATE.md', { tags: 'exhaustive' }, () => {
+  it('installs three machines, whose systemd starts, restarts and upgrades the nodes', async ({ skip }) => {
+    const lack = machineLacks();
+    skip(lack !== undefined, lack);
+    const site = await siteWithPackages();
+    const machines = await Promise.all([boot(site, 1), boot(site, 2), boot(site, 3)]);
+    for (const [at, machine] of machines.entries()) await install(machine, at + 1);
+    const [first, second, third] = machines;
+    await first(block('init'));
+    for (const machine of machines) await machine('sudo systemctl enable --now synod');
+    await site.admin('synod member add n2; synod member add n3');
+    expect(await site.admin(block('use'))).toMatch(/^hello\nsaved 1 key in kv.jsonl$/m);
+
+    await second('systemctl kill --signal KILL synod');
+    const starts = async () => (await second('journalctl -u synod')).match(/NODE_STARTED/g);
+    await vi.waitFor(async () => expect(await starts()).toHaveLength(2), PATIENT);
+
+    await third(['new', 'upgrade', 'restart'].map(block).join('').replaceAll('NEW', NEW));
+    await vi.waitFor(
+      async () => expect(await site.admin(block('ready'))).toMatch(RegExp(`^n3 .* ${NEW} `, 'm')),
+      PATIENT,
+    );
+    expect(await third('journalctl -u synod')).toContain('NODE_STOPPED');
+    expect(await site.admin('synod get greeting --endpoint https://10.0.0.3:7401')).toBe('hello\n');
+
+    // Another start would fail too, so systemd makes none.
+    await first(`sed -i s/users/userz/ /etc/synod/node.json\n${block('restart')}`);
+    await vi.waitFor(async () => expect(await service(first, 'ActiveState')).toBe('failed'), PATIENT);
+    expect([await service(first, 'ExecMainStatus'), await service(first, 'NRestarts')]).toEqual(['2', '0']);
+  });
+
+  it('builds three containers, which keep their data when they are made anew', async ({ skip }) => {
+    const lack = machineLacks('dockerd', 'docker-compose');
+    skip(lack !== undefined, lack);
+    const site = await siteWithPackages();
+    const machine = await boot(site, 1);
+    await machine(DOCKER);
+    await mkdir(join(site.home, 'kv'));
+    await writeFile(join(site.home, 'kv/Dockerfile'), block('image'));
+    await writeFile(join(site.home, 'kv/compose.yaml'), block('compose'));
+    await machine(`cp -r synod-${VERSION}.tgz certs users.json admin.token kv && chown -R 1000 kv`);
+    const typed = (script: string) => machine(`cd kv\n${COMPOSE}\n${script}`);
+    const [init, up, status = ''] = block('containers').split('\n');
+    const synod = (args: string, shown: RegExp) =>
+      vi.waitFor(
+        async () => expect(await typed(status.replace('synod status', `synod ${args}`))).toMatch(shown),
+        PATIENT,
+      );
+
+    await typed(`${init}\n${up}`);
+    await synod('status', /n1 .*n2 .*n3 /s);
+    await synod('member list', /n1 +voter.*n2 +voter.*n3 +voter/s);
+    await synod('put greeting hello', /greeting/);
+    await typed(`docker compose down\n${up}`);
+    await synod('get greeting', /^hello/);
+  });
+});
