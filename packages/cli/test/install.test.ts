@@ -101,8 +101,11 @@ describe('an empty folder', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await works(await app(await packed()));
   });
 
-  it.skipIf(!isRepository)('does the same with the git repository', async () => {
-    await works(await app(`git+file://${ROOT}`, '--allow-git=root'));
+  it.skipIf(!isRepository)('does the same with a tag of the git repository', async () => {
+    const clone = await emptyDirectory();
+    await run(ROOT, 'git', 'clone', '--bare', '.', clone);
+    await run(clone, 'git', 'tag', 'v99.0.0');
+    await works(await app(`git+file://${clone}#v99.0.0`, '--allow-git=root'));
   });
 
   it('gets a package in which publint and arethetypeswrong find nothing', async () => {
