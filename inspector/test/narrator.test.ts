@@ -118,6 +118,17 @@ describe('the narrator', () => {
     },
   );
 
+  it('names the numbers of a record, and of a nested value only the field', () => {
+    const { step, told } = voyage(undefined, ['shop']);
+    const clock = { 'crew@a': 1, 'crew@b': 2 };
+    step(10, 'shop', 'COUNT', { log: [{ clock }], seen: { a: clock }, clock, port: { name: 'Bergen' } }, { clock });
+    step(20, 'shop', 'COUNT', { log: [{ clock }], seen: { a: clock }, held: [] });
+    expect(told().slice(1)).toEqual([
+      '0:00.0 crew receives COUNT (clock {crew@a: 1, crew@b: 2}) and sets clock to {crew@a: 1, crew@b: 2} and port to Bergen.',
+      '0:00.0 crew receives COUNT and changes log, seen and held.',
+    ]);
+  });
+
   it('counts what repeats, and tells it again after a pause', () => {
     const { step, told } = voyage(undefined, ['shop']);
     for (let count = 1; count <= 100; count++) step(count * 10, 'shop', 'COUNT', { voyage: count });

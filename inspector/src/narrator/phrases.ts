@@ -54,6 +54,18 @@ export function valueText(value: unknown, named: (text: string) => string, depth
   return cut(texts.join(Array.isArray(value) ? ', ' : ' ')) || 'empty';
 }
 
+/** The same where no sentence says what a value means: numbers keep their names, as in `{n1: 2, n2: 0}`. */
+export function plainValueText(value: unknown, named: (text: string) => string): string {
+  const entries = isFields(value) ? Object.entries(value) : [];
+  if (entries.length === 0 || entries.some(([, each]) => typeof each !== 'number')) return valueText(value, named);
+  return `{${cut(entries.map(([name, each]) => `${named(name)}: ${valueText(each, named)}`).join(', '))}}`;
+}
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+/** Whether a value has lists or records in it. In few words, it would be a row of numbers and dots. */
+export const isNested = (value: unknown): boolean => isObject(value) && Object.values(value).some(isObject);
+
 const cut = (text: string): string => (text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS - 1)}…` : text);
 
 /** Fields that a host adds to an event. */
@@ -62,7 +74,7 @@ const OF_HOST = new Set(['type', 'from', 'at', 'entropy']);
 /** The first fields of an event, to follow its type: ` (term 5, granted true)`. */
 export function fieldsText(event: object, named: (text: string) => string): string {
   const fields = Object.entries(event).filter(([name, value]) => !OF_HOST.has(name) && value !== null);
-  const texts = fields.slice(0, MAX_ITEMS - 1).map(([name, value]) => `${name} ${valueText(value, named)}`);
+  const texts = fields.slice(0, MAX_ITEMS - 1).map(([name, value]) => `${name} ${plainValueText(value, named)}`);
   return texts.length > 0 ? ` (${texts.join(', ')})` : '';
 }
 

@@ -7,7 +7,7 @@ import { KIND } from '../world/read.ts';
 import type { ActorView } from '../world/world.ts';
 import type { Saying } from './lines.ts';
 import { bookOf, keysOf, type Phrasebook, type StepPhrase } from './phrasebook.ts';
-import { fieldsText, fill, inWords, spaced, valueText, withoutSections, withStop } from './phrases.ts';
+import { fieldsText, fill, inWords, isNested, plainValueText, spaced, withoutSections, withStop } from './phrases.ts';
 
 /** Records that are looked through for what led to a step. */
 const MAX_BACK = 20_000;
@@ -114,11 +114,16 @@ export class Wording {
 
   /** The fields that a step changed: `count to 3 and open to true`. */
   changes(index: number): string {
+    const changed = this.#changed(index);
+    const flat = changed.filter(([, value]) => !isNested(value));
+    const texts = flat.map(([field, value]) => `${field} to ${plainValueText(value, this.named)}`);
+    // Beside what cannot be told, an empty list would pass for all that happened.
+    return inWords(texts.filter((text) => flat.length === changed.length || !text.endsWith(' to empty')).slice(0, 2));
+  }
+
+  #changed(index: number): readonly (readonly [field: string, value: unknown])[] {
     const record = this.#story.glance(index);
-    const changed = record.type === 'transition' && isFields(record.changed) ? Object.entries(record.changed) : [];
-    const texts = changed.slice(0, 2).map(([field, value]) => `${field} to ${valueText(value, this.named)}`);
-    // Of a value that is too deep to be shown, nothing but dots would be left.
-    return inWords(texts.filter((text) => !/ to [… ,]+$/.test(text)));
+    return record.type === 'transition' && isFields(record.changed) ? Object.entries(record.changed) : [];
   }
 
   #who = (index: number): string => this.named(this.#story.actor(index));
@@ -150,9 +155,9 @@ export class Wording {
       const way = `goes from ${distinct(before, after)} to ${distinct(after, before)}`;
       return `${way} ${isTimer ? `after ${wait}` : `on ${what}`}`;
     }
-    const changes = this.changes(index);
-    if (isTimer) return changes ? `sets ${changes} after ${wait}` : `acts after ${wait}`;
-    return `receives ${what}${changes && ` and sets ${changes}`}`;
+    const [changes, changed] = [this.changes(index), inWords(this.#changed(index).map(([field]) => field))];
+    const effect = changes ? `sets ${changes}` : changed && `changes ${changed}`;
+    return isTimer ? `${effect || 'acts'} after ${wait}` : `receives ${what}${effect && ` and ${effect}`}`;
   }
 
   /** The name of the timer that led to a step: `ack timeout`. */

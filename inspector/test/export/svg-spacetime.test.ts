@@ -66,6 +66,24 @@ describe('a run as a picture of space and time', () => {
     expect(words('step').filter((text) => /^\d:\d\d\.\d+$/.test(text))).toEqual([]);
   });
 
+  it('names a state in a narrow picture by the part of it that has changed, in full', () => {
+    const spawn = [...within].find(({ type }) => type === 'spawn');
+    const spawns = Array.from({ length: 17 }, (_, at) => ({
+      ...spawn,
+      node: `n${at}`,
+      actor: `raft@n${at}`,
+      state: { preCandidate: 'asking' },
+    }));
+    const words = read(picture(spawns as TraceRecord[])).texts.map(({ text }) => text);
+    expect(words.filter((text) => /asking|pre/.test(text))).toEqual(spawns.map(() => 'preCandidate'));
+  });
+
+  it('has each step once on its axis', () => {
+    const steps = read(picture(within, { unit: 'step' })).texts.flatMap(({ text }) => text.match(/^step .*/) ?? []);
+    expect(steps.length).toBeGreaterThan(1);
+    expect(steps).toEqual([...new Set(steps)]);
+  });
+
   it('is the same every time, and grows with what happens', () => {
     const few = select(within, { to: { record: 200 } });
     expect(picture(few)).toBe(picture(few));

@@ -8,6 +8,6 @@ export const story: StoryView = {
     'pending > stable': 'knows that all have its messages',
   },
   emits: {
-    delivered: 'delivers a message[ of {event.origin}]',
+    delivered: 'delivers a message[ of {event.sender}]',
   },
 };

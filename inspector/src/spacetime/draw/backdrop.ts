@@ -50,11 +50,9 @@ function axisRows(frame: Frame, breaks: readonly Break[]): Row[] {
   const apart = APART * view.perPx;
   if (unit === 'record') {
     const label = (place: number) => placeText(scale.moment(place), frame.storyUnit);
-    return ticksOf(Math.max(0, from), Math.min(scale.end, to), apart, unit).map((tick) => ({
-      ...tick,
-      label: label(tick.value),
-      at: y(tick.value),
-    }));
+    return ticksOf(Math.max(0, from), Math.min(scale.end, to), apart, unit)
+      .map((tick) => ({ ...tick, label: label(tick.value), at: y(tick.value) }))
+      .filter((row, at, rows) => frame.storyUnit === 'ms' || row.label !== rows[at - 1]?.label);
   }
   // Marks count true time: those within what is left out are left out with it.
   const bounds = [from, ...breaks.flatMap(({ place, length }) => [place, place + length]), to];

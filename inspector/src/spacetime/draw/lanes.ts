@@ -1,6 +1,7 @@
 import { shortState } from '../../chart/active.ts';
 import { partitionPoint } from '../../partition-point.ts';
-import { edges, type Frame } from '../frame.ts';
+import { edges, type Frame, GUTTER } from '../frame.ts';
+import { outermost } from '../hues.ts';
 import { textWidth } from '../labels.ts';
 import type { Lane } from '../marks.ts';
 import type { Ink } from '../pen.ts';
@@ -23,6 +24,8 @@ interface Stretch {
   readonly top: number;
   readonly bottom: number;
   readonly state: number;
+  /** The state of the stretch above, if that is to be seen. */
+  readonly before?: number | undefined;
   /** Whether it begins here, and not above what is to be seen. */
   readonly begins: boolean;
 }
@@ -47,7 +50,7 @@ export function drawLanes(frame: Frame): readonly (() => void)[] {
       if (bar) bar.push([x, stretch]);
       else bars.set(ink, [[x, stretch]]);
       if (stretch.begins && stretch.state > 0 && stretch.bottom - stretch.top >= NAMED.high)
-        names.push(() => nameState(frame, x, stretch, frame.marks.story.states.text(stretch.state), ink));
+        names.push(() => nameState(frame, x, stretch, ink));
     }
   }
   drawBars(frame, bars, ends);
@@ -85,17 +88,26 @@ function drawBars(
 }
 
 /** Beside the beginning of its stretch, or as little further down as it takes to find room. */
-function nameState(frame: Frame, x: number, { top, bottom }: Stretch, name: string, ink: Ink): void {
+function nameState(frame: Frame, x: number, { top, bottom, state, before = 0 }: Stretch, ink: Ink): void {
   const { labels, spacing, width, font, scale } = frame;
   if (top >= coverY(frame) - 1) return;
   const style = { ink, size: font, halo: 'panel' } as const;
-  const room = Math.min(spacing - 14, width - x - 12);
-  const text = shortState(name, Math.min(MOST_CHARACTERS, Math.floor(room / textWidth('x', style))));
-  const middle = x + 8 + textWidth(text, style) / 2;
+  const { states } = frame.marks.story;
+  const most = Math.min(MOST_CHARACTERS, Math.floor((spacing - 14) / textWidth('x', style)));
+  const text = shortChange(states.text(state), before > 0 ? states.text(before) : '', most);
+  const half = textWidth(text, style) / 2;
+  // The last lane has more room on its left.
+  const middle = x + 12 + 2 * half <= width ? x + 8 + half : Math.max(GUTTER + half, x - 8 - half);
   const isLast = bottom > frame.y(scale.end);
   const heights = [0, 0.5, 1, 1.5, 2, 2.5, 3].map((lines) => top + 2 + (lines + 0.5) * font);
   const places = heights.filter((y) => isLast || y < bottom).map((y) => [middle, y] as const);
   labels.add(text, style, places);
+}
+
+/** A state in so many characters. If it is too long, and its outermost state is new, that one says most: `leader` for `leader · idle`. */
+function shortChange(words: string, before: string, most: number): string {
+  const isNew = !words.includes(', ') && outermost(words) !== outermost(before);
+  return shortState(words.length > most && isNew ? outermost(words) : words, most);
 }
 
 const actorOf = ({ mainActor, marks }: Frame, { key }: Lane): number | undefined =>
@@ -122,7 +134,8 @@ function stretchesOf(frame: Frame, phases: Phases | undefined): Stretch[] {
     const next = partitionPoint(place + 1, index.length, (each) => yAt(each) < top + 1);
     const bottom = next < index.length ? yAt(next) : end;
     const stretch = { top: Math.max(head, top), bottom: Math.min(height, bottom), begins: top >= head };
-    if (stretch.bottom > stretch.top) found.push({ ...stretch, state: state[next - 1] as number });
+    if (stretch.bottom > stretch.top)
+      found.push({ ...stretch, state: state[next - 1] as number, before: found.at(-1)?.state });
     place = next;
     top = bottom;
   }

@@ -1,4 +1,5 @@
 import { type Frame, GUTTER } from '../frame.ts';
+import { textWidth } from '../labels.ts';
 import type { Span } from '../spans.ts';
 
 /** Stretches of time in which something was done to the nodes: a partition across all lanes, anything else beside its own. */
@@ -23,7 +24,7 @@ interface Box {
 }
 
 function drawPartition(frame: Frame, span: Span, { top, bottom }: Box, begins: boolean): void {
-  const { pen, width, spacing } = frame;
+  const { pen, labels, width, spacing } = frame;
   pen.fill('span', 0.1, (to) => to.rect(GUTTER, top, width - GUTTER, bottom - top));
   // Hatched at its edge, so that it is one also without colours.
   pen.stroke({ ink: 'span', width: 1.5, dash: [7, 4], alpha: 0.75 }, (to) => {
@@ -36,22 +37,21 @@ function drawPartition(frame: Frame, span: Span, { top, bottom }: Box, begins: b
   if (bottom - top < 14) return;
   // Below the first line, in which other faults of a lane may be told.
   const below = top + (bottom - top > 40 ? 22 : 9);
+  const style = { ink: 'span', size: 11, bold: true, align: 'center', halo: 'panel' } as const;
   for (const [at, lane] of frame.lanes.entries()) {
     const group = groupOf(span, lane.node);
     const x = frame.xOf(lane.key);
     const before = frame.lanes[at - 1];
     const isEdge = before === undefined || groupOf(span, before.node) !== group;
     if (group === undefined || x === undefined || (spacing < 16 && !isEdge)) continue;
-    pen.text(group, x - 9, below, { ink: 'span', size: 11, bold: true, align: 'center', halo: 'panel' });
+    labels.put(group, style, [x - 9, below]);
   }
   const label = begins ? 'partition' : 'partition ↑';
-  pen.text(label, width - 10, below, {
-    ink: 'span',
-    size: 11,
-    bold: true,
-    align: 'right',
-    halo: 'panel',
-  });
+  const middle = width - 10 - textWidth(label, style) / 2;
+  labels.add(label, style, [
+    [middle, below],
+    [middle, below + 14],
+  ]);
 }
 
 /** The letter of a node's group; of one that is parted from all others, those are the second. */
