@@ -29,9 +29,10 @@ export const search: DefaultTheme.LocalSearchOptions = {
       fuzzy: (term) => (term.length > 5 ? 0.15 : false),
       prefix: (term, at, terms) => term.length > 2 && at === terms.length - 1,
       boost: { title: 2.5, titles: 1.5, text: 1 },
-      boostDocument: (id) =>
+      boostDocument: (id, _, stored) =>
         /\/(guides|tutorials|field)\//.test(id)
-          ? 2
+          ? // The beginning of a page goes before its sections.
+            2 + Number(String(stored?.titles) === '')
           : /\/reference\/(api|cli|errors)|changelog|#(reading-order|source-files)/.test(id)
             ? 0.5
             : 1,
