@@ -48,7 +48,7 @@ const DOCKER = `systemd-run --property Type=notify --property Delegate=yes docke
   tar -c . | docker import - node:22-slim`;
 
 /** Debian has Compose as a program of its own, which must be told that there is no terminal. */
-const COMPOSE = `docker() { docker-compose $(sed 's/^compose //; s/^exec/& -T/' <<< "$*"); }`;
+const COMPOSE = `docker() { COMPOSE_HTTP_TIMEOUT=600 docker-compose $(sed 's/^compose //; s/^exec/& -T/' <<< "$*"); }`;
 
 describe('OPERATE.md', { tags: 'exhaustive' }, () => {
   it('installs three machines, whose systemd starts, restarts and upgrades the nodes', async ({ skip }) => {
@@ -63,9 +63,14 @@ describe('OPERATE.md', { tags: 'exhaustive' }, () => {
     await site.admin('synod member add n2; synod member add n3');
     expect(await site.admin(block('use'))).toMatch(/^hello\nsaved 1 key in kv.jsonl$/m);
 
+    const hasStarted = (times: number) =>
+      vi.waitFor(
+        async () => expect((await second('journalctl -u synod')).match(/NODE_STARTED/g)).toHaveLength(times),
+        PATIENT,
+      );
+    await hasStarted(1);
     await second('systemctl kill --signal KILL synod');
-    const starts = async () => (await second('journalctl -u synod')).match(/NODE_STARTED/g);
-    await vi.waitFor(async () => expect(await starts()).toHaveLength(2), PATIENT);
+    await hasStarted(2);
 
     await third(['new', 'upgrade', 'restart'].map(block).join('').replaceAll('NEW', NEW));
     await vi.waitFor(

@@ -17,7 +17,7 @@ export function block(name: string): string {
   return found.text;
 }
 
-/** The page's `node.json`, with the first three values of this host. */
+/** The page's `node.json`, with the name and addresses of this host. */
 export const configOf = (host: number): string =>
   block('config')
     .replace('"n1"', `"n${host}"`)
