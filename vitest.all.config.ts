@@ -14,6 +14,9 @@ const REAL_TIME = [
   'runtime/test/transport/{admission,contract,limits,trust}.test.ts',
 ];
 
+/** Tests that measure the memory of their process. What other files have left in it would count too. */
+const OWN_PROCESS = ['runtime/test/transport/frames.fuzz.test.ts', 'inspector/test/export/long.test.ts'];
+
 const { globalSetup: _once, sequence: _order, ...test } = config.test ?? {};
 const phase = (groupOrder: number, own: typeof test) => ({
   ...config,
@@ -26,7 +29,8 @@ export default defineConfig({
     ...config.test,
     projects: [
       phase(1, { name: 'real time', include: REAL_TIME, maxWorkers: 2 }),
-      phase(2, { name: 'others', exclude: [...REAL_TIME, '**/node_modules/**'] }),
+      phase(2, { name: 'others', exclude: [...REAL_TIME, ...OWN_PROCESS, '**/node_modules/**'] }),
+      phase(2, { name: 'own process', include: OWN_PROCESS, isolate: true }),
     ],
   },
 });

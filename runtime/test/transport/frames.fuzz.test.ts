@@ -86,6 +86,8 @@ describe('frames', () => {
       }
       honest.feed(batch(numbered('n3', 'n1', round)));
       if (round !== 10 && round !== 100) continue;
+      // Buffers are freed after a collection, and at the latest when the next one begins.
+      collect();
       collect();
       const { heapUsed, external } = process.memoryUsage();
       memory.push(heapUsed + external);
