@@ -24,6 +24,11 @@ it('synod sim --story tells why there was no leader, and synod replay tells the 
   expect((await synod('replay', file, '--all')).out).toContain(story);
 });
 
+it('a delivery of causal broadcast names the sender of the message', async () => {
+  const { out } = await synod('sim', 'causal-broadcast', '--seed', '1', '--seconds', '2', '--story', '--no-save');
+  expect(out).toMatch(/n\d delivers a message of n\d\./);
+});
+
 it('a counterexample says why, with both steps and the message', async () => {
   const file = join(await emptyDirectory(), 'found.json');
   await synod('check', '3pc', '--partition', '--nodes', '2', '--save', file);
