@@ -28,7 +28,7 @@ const WITH_CLUSTER = [
 ];
 
 /** The commands of a script, each on one line, without comments, and with `synod` for all ways to call it. */
-export const commandsOf = (script: string): string[] =>
+const commandsOf = (script: string): string[] =>
   script
     .replaceAll('\\\n', ' ')
     .split('\n')
