@@ -1,15 +1,8 @@
 import { assert } from '@synod/statechart';
+import type { Cluster } from './cluster.ts';
 import { inRole, type NodeView, type Property } from './property.ts';
-import type {
-  CheckConfiguration,
-  Cluster,
-  Model,
-  Mutant,
-  Roles,
-  Simulation,
-  SimulationConfiguration,
-  Specification,
-} from './specification.ts';
+import type { Simulation, SimulationConfiguration, SimulationParameters } from './simulation.ts';
+import type { CheckConfiguration, Model, Mutant, Roles, Specification } from './specification.ts';
 
 /** A configuration that may leave its properties to the specification. */
 type Configured<T extends Cluster> = Omit<T, 'properties'> & Partial<Pick<T, 'properties'>>;
@@ -23,7 +16,7 @@ export interface ModelDefinition extends Pick<Model, 'name'>, Partial<Omit<Model
 export interface SimulationDefinition
   extends Pick<Simulation, 'name'>,
     Partial<Omit<Simulation, 'name' | 'configure'>> {
-  configure(size: { readonly nodes: number; readonly clients: number }): Configured<SimulationConfiguration>;
+  configure(run: SimulationParameters): Configured<SimulationConfiguration>;
 }
 
 /** A mutant. Default: it violates any property of the specification, and the checker finds it in the first model. */

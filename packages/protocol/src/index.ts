@@ -4,6 +4,7 @@ export { actorOf, address, isAddress, isName, nodeOf, parseAddress } from './add
 export { Agreements } from './agreement.ts';
 export { brief, cut, describeEvent, describeState } from './brief.ts';
 export { canonical } from './canonical.ts';
+export type { Cluster, Member, Request } from './cluster.ts';
 export {
   defineSpecification,
   type ModelDefinition,
@@ -59,26 +60,31 @@ export { peerAddresses } from './peers.ts';
 export { plainJson, type TraceLimits } from './plain-json.ts';
 export { inRole, type NodeView, type Property, type StateProperty, type StepProperty, viewOf } from './property.ts';
 export { defineProtocol, type HostInput, isProtocol, type Protocol, type ProtocolDefinition } from './protocol.ts';
+export { RandomStream, seedOf, streamOf } from './random-stream.ts';
 export { type Outcome, perform, providing, send } from './released.ts';
 export { areThereSecrets, secret } from './secret-marks.ts';
 export { sendToActor } from './send-to-actor.ts';
 export { Sequence } from './sequence.ts';
+export type {
+  DiskLoss,
+  MajorityProgress,
+  ObservedStep,
+  Oracle,
+  Simulation,
+  SimulationConfiguration,
+  SimulationParameters,
+} from './simulation.ts';
 export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';
 export {
   type Cases,
   type CheckConfiguration,
   type CheckFaults,
-  type Cluster,
   type Expected,
-  type Member,
   type Model,
   type Mutant,
   type NetworkOrder,
   type NetworkView,
-  type Request,
   type Roles,
-  type Simulation,
-  type SimulationConfiguration,
   type Specification,
   upTo,
   withMutant,

@@ -1,40 +1,12 @@
 import type { Address, Message } from '@synod/statechart';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import type { SequentialObject } from './history.ts';
-import type { NodeView, Property } from './property.ts';
+import type { Cluster, Request } from './cluster.ts';
+import type { NodeView } from './property.ts';
 import type { Protocol } from './protocol.ts';
+import type { Simulation } from './simulation.ts';
 
 /** The roles of a protocol by name, as in the paper: `{ coordinator, participant }`. Symmetric protocols have one role. */
 export type Roles = Readonly<Record<string, Protocol>>;
-
-/** An actor in a configuration. Members on the same node crash together. */
-export interface Member {
-  readonly address: Address;
-  /** A role of the specification. */
-  readonly role: string;
-  /** The machine's input; the host adds `self`, `seed` and, after a crash, `recovered`. */
-  readonly input?: object;
-  /** The input once the disk of its node was replaced with an empty one. Default: `input`. */
-  readonly inputOnNewDisk?: object;
-  /** Excludes the node from crashes, pauses and partitions. Used mostly for clients. */
-  readonly stable?: boolean;
-}
-
-/** An input that a member receives from outside the protocol, such as a client's command. */
-export interface Request {
-  readonly to: Address;
-  /** The event that the member receives. The host adds `from` and `at`. */
-  readonly event: EventObject;
-  readonly from?: Address;
-  /** How often the request may occur: once (default), or any number of times. */
-  readonly times?: 'once' | 'always';
-}
-
-/** The members of a configuration and the properties to check. */
-export interface Cluster {
-  readonly members: readonly Member[];
-  readonly properties: readonly Property[];
-}
 
 // --- For the checker ---------------------------------------------------------------------------------------------
 
@@ -147,50 +119,6 @@ export interface Model {
   configure(nodes: number): CheckConfiguration;
   /** The default test suite checks the first entry. */
   readonly expected: readonly Expected[];
-}
-
-// --- For the simulator -------------------------------------------------------------------------------------------
-
-/** A cluster with clients that can run for any length of time. */
-export interface SimulationConfiguration extends Cluster {
-  /** Requests with their times, in simulated milliseconds. */
-  readonly requests?: readonly (Request & { readonly atMs: number })[];
-  /** The object on which clients operate. Their history must be linearizable with respect to it. */
-  readonly object?: SequentialObject;
-  /**
-   * How many disks random faults may replace with empty ones in one run, each at its own time, whatever else happens then. Default 0: the
-   * protocol relies on its disks.
-   */
-  readonly replacedDisks?: number;
-  /**
-   * The most by which random faults make a clock fast or slow, as a fraction; clocks then do not jump. Default: no limit, as the protocol does not rely on
-   * clocks.
-   */
-  readonly maxDrift?: number;
-  /**
-   * A condition that must become true within `withinMs` of simulated time after all faults have healed. `healed` holds the members at
-   * that moment, and `operations` is the number of operations that returned since.
-   */
-  readonly progress?: {
-    /** One sentence for a report, for example `every client has an operation answered`. */
-    readonly about: string;
-    readonly withinMs: number;
-    /**
-     * Whether one fault comes when all others have healed: the busiest node, often the leader, hears no other node, although they hear it.
-     * Default false.
-     */
-    readonly whileDeaf?: boolean;
-    holds(now: readonly NodeView[], healed: readonly NodeView[], operations: number): boolean;
-  };
-}
-
-/** A configuration for the simulator, with a variable number of nodes and clients. */
-export interface Simulation {
-  readonly name: string;
-  readonly about: string;
-  readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
-  readonly clients: { readonly default: number; readonly min: number; readonly max: number };
-  configure(size: { readonly nodes: number; readonly clients: number }): SimulationConfiguration;
 }
 
 // --- Mutants -----------------------------------------------------------------------------------------------------

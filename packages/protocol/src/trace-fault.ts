@@ -24,7 +24,8 @@ const faultSchema = v.variant('kind', [
     addMs: v.pipe(v.tuple([v.number(), v.number()]), v.readonly()),
     bytesPerSecond: v.optional(v.number()),
   }),
-  v.object({ kind: v.literal('duplicate'), ...links, chance }),
+  /** `echoes`: the copies are those of messages of any age. */
+  v.object({ kind: v.literal('duplicate'), ...links, chance, echoes: v.optional(v.boolean()) }),
   v.object({ kind: v.literal('reorder'), ...links, chance, withinMs: v.number() }),
   v.object({ kind: v.literal('crash'), nodes: names }),
   /** `run`: timers still fire, and the node stops at each message. */
@@ -34,7 +35,7 @@ const faultSchema = v.variant('kind', [
   v.object({
     kind: v.literal('disk'),
     nodes: names,
-    mode: v.picklist(['slow', 'full', 'torn', 'replaced']),
+    mode: v.picklist(['slow', 'full', 'torn', 'replaced', 'restored']),
     slowness: v.optional(v.number()),
     /** Range of the extra time that a sync takes, in milliseconds. */
     syncMs: v.optional(v.pipe(v.tuple([v.number(), v.number()]), v.readonly())),
@@ -124,6 +125,8 @@ function wordsOf(fault: TraceFault): string {
       const line = fault.bytesPerSecond === undefined ? '' : `, ${fault.bytesPerSecond} bytes a second`;
       return `${describeLinkFault(fault)}${line}`;
     }
+    case 'duplicate':
+      return `${describeLinkFault(fault)}${fault.echoes ? ', echoes of any age' : ''}`;
     default:
       return describeLinkFault(fault);
   }

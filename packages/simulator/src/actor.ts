@@ -4,7 +4,6 @@ import {
   assert,
   type DurableChange,
   type DurableState,
-  type Envelope,
   type GuardOutcome,
   type HostStep,
   isEarly,
@@ -25,16 +24,9 @@ import {
 } from '@synod/protocol';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { Covered, Host, Premises } from './host.ts';
-import { Happening } from './queue.ts';
-import { micros, millis } from './time.ts';
-
-interface Timer {
-  readonly id: string;
-  readonly event: EventObject;
-  /** On the node's own clock, in microseconds. */
-  readonly deadline: number;
-  happening: Happening;
-}
+import type { Happening } from './queue.ts';
+import { millis } from './time.ts';
+import { Timers } from './timers.ts';
 
 /** What a step lets out, and the record of the disk that it waits for. */
 interface Waiting {
@@ -57,8 +49,7 @@ export class SimActor {
   readonly #host: Host;
   readonly #stepper: Stepper;
   readonly #member: Member;
-  /** Those armed. There are few: in a list they are found sooner than in a map, and set anew for less. */
-  readonly #timers: Timer[] = [];
+  readonly #timers: Timers;
   readonly #taken: Covered;
   #transitions: TransitionRef[] = [];
   readonly #asked: AskedGuards | undefined;
@@ -82,6 +73,7 @@ export class SimActor {
     this.#host = around.host;
     this.#stepper = stepper;
     this.#member = member;
+    this.#timers = new Timers(index, around.host, this.premises.clock);
     const { covered } = around;
     this.#taken = around.host.recorder
       ? (event, refs) => {
@@ -101,7 +93,7 @@ export class SimActor {
   /** Begins a life, with what the disk holds of earlier ones. */
   start(): void {
     const recovered = this.premises.disk.recover(this.index);
-    const seed = seedFrom(`${this.#host.seed}/machine/${this.address}/${this.#lives++}`);
+    const seed = seedFrom(`${this.#host.seed}/machine/${this.address}/${this.#lives}`);
     const first = this.#initial(seed, recovered);
     if (!first) return;
     this.#snapshot = first.snapshot;
@@ -114,13 +106,25 @@ export class SimActor {
       recovered !== undefined,
       this.#given(seed, recovered),
     );
+    this.#lives++;
     this.#host.changed(this.index, undefined);
+    this.#host.observe?.(this.index, first, recovered ? { recovered } : {});
     this.#conclude(first);
+  }
+
+  /** Takes over the state of the same actor in another world. */
+  copyFrom(other: SimActor): void {
+    this.#snapshot = other.#snapshot;
+    this.ended = other.ended;
+    this.#outbox = [...other.#outbox];
+    this.#written = other.#written;
+    this.#lives = other.#lives;
+    this.#timers.copyFrom(other.#timers);
   }
 
   /** Ends a life: all is lost but what the disk holds. */
   crash(): void {
-    this.#disarm();
+    this.#timers.clear();
     this.#outbox = [];
     const rest = this.#initial(0, this.premises.disk.recover(this.index));
     if (rest) this.#snapshot = rest.snapshot;
@@ -128,7 +132,7 @@ export class SimActor {
   }
 
   /** Takes up an event: a message, a timer's end or a request. */
-  take(given: EventObject, envelope?: Envelope): void {
+  take(given: EventObject, delivery?: Happening): void {
     if (this.ended) return;
     const event = supplied(given, this.protocol.needs, this.#supplier);
     const before = this.snapshot;
@@ -142,7 +146,7 @@ export class SimActor {
       return host.failed(this.index, error);
     }
     if (host.recorder) {
-      const taken = envelope ? { event, envelope } : { event };
+      const taken = delivery?.envelope ? { event, envelope: delivery.envelope } : { event };
       const [transitions, guards] = [this.#transitions, this.#guards];
       host.recorder.step(millis(host.now), this.address, taken, before, next.snapshot, transitions, guards);
     }
@@ -150,15 +154,14 @@ export class SimActor {
       this.#snapshot = next.snapshot;
       host.changed(this.index, before);
     }
+    host.observe?.(this.index, next, { before, event, ...(delivery && { sentAfter: delivery.sentAfter }) });
     this.#conclude(next);
   }
 
   /** The end of a timer, unless it was cancelled or set anew while the node was paused. */
   fire(happening: Happening): void {
-    const at = this.#timerAt(happening.id as string);
-    const timer = this.#timers[at];
-    if (timer?.happening !== happening) return;
-    this.#timers.splice(at, 1);
+    const timer = this.#timers.expire(happening);
+    if (!timer) return;
     if (this.#host.recorder) this.#record({ type: 'timer.fired', actor: this.address, id: timer.id });
     this.take(timed(timer.event, this.premises.clock.read(this.#host.now)));
   }
@@ -170,10 +173,7 @@ export class SimActor {
 
   /** The node's clock was changed: its timers end when it shows their deadlines. */
   adjustTimers(): void {
-    for (const timer of this.#timers) {
-      timer.happening.kind = 'cancelled';
-      timer.happening = this.#schedule(timer.id, timer.deadline);
-    }
+    this.#timers.reschedule();
   }
 
   /** More is on the disk now: what waited for it leaves. */
@@ -198,8 +198,10 @@ export class SimActor {
   }
 
   #given(seed: number, recovered: DurableState | undefined): Readonly<Record<string, unknown>> {
-    const { input, inputOnNewDisk = input } = this.#member;
-    return Stepper.input(this.address, seed, recovered, this.premises.disk.isReplacement ? inputOnNewDisk : input);
+    const { input, inputOnNewDisk = input, changesOnRestart = [] } = this.#member;
+    const own = this.premises.disk.isReplacement ? inputOnNewDisk : input;
+    const changes = this.#lives > 0 ? changesOnRestart[(this.#lives - 1) % changesOnRestart.length] : undefined;
+    return Stepper.input(this.address, seed, recovered, changes ? { ...own, ...changes } : own);
   }
 
   #initial(seed: number, recovered: DurableState | undefined): HostStep | undefined {
@@ -229,7 +231,7 @@ export class SimActor {
 
   #end(): void {
     this.ended = true;
-    this.#disarm();
+    this.#timers.clear();
   }
 
   #letRest(outputs: readonly Output[]): void {
@@ -244,39 +246,14 @@ export class SimActor {
 
   #arm(timer: TimerEffect): void {
     const { id } = timer;
-    const at = this.#timerAt(id);
-    const old = this.#timers[at];
-    if (old) old.happening.kind = 'cancelled';
+    const actor = this.address;
     if (timer.kind === 'cancelTimer') {
-      if (!old) return;
-      this.#timers.splice(at, 1);
-      if (this.#host.recorder) this.#record({ type: 'timer.cancelled', actor: this.address, id });
+      if (this.#timers.cancel(id) && this.#host.recorder) this.#record({ type: 'timer.cancelled', actor, id });
       return;
     }
     const { delayMs, event } = timer;
-    const deadline = this.premises.clock.local(this.#host.now) + micros(delayMs);
-    this.#timers[at] = { id, event, deadline, happening: this.#schedule(id, deadline) };
-    if (this.#host.recorder) this.#record({ type: 'timer.set', actor: this.address, id, delayMs });
-  }
-
-  /** Where among the armed timers one is, or would be: at their end. */
-  #timerAt(id: string): number {
-    let at = 0;
-    while (at < this.#timers.length && (this.#timers[at] as Timer).id !== id) at++;
-    return at;
-  }
-
-  #disarm(): void {
-    for (const { happening } of this.#timers) happening.kind = 'cancelled';
-    this.#timers.length = 0;
-  }
-
-  #schedule(id: string, deadline: number): Happening {
-    const { now, queue } = this.#host;
-    const happening = new Happening('timer', this.premises.clock.when(deadline, now), this.index);
-    happening.id = id;
-    queue.push(happening);
-    return happening;
+    this.#timers.set(id, delayMs, event);
+    if (this.#host.recorder) this.#record({ type: 'timer.set', actor, id, delayMs });
   }
 }
 

@@ -21,6 +21,12 @@ export class NodeClock {
     return Math.max(now, Math.ceil(now + (local - this.local(now)) / this.#rate - 1e-6));
   }
 
+  /** Sets the clock to the time of another one. */
+  copyFrom(other: NodeClock, now: Micros): void {
+    this.#base = other.local(now);
+    this.#since = now;
+  }
+
   /** From `now` on the clock gains `drift` of each second (0.1 is a tenth), and at once `jump` microseconds; it never goes back. */
   adjust(now: Micros, drift: number, jump = 0): void {
     this.#base = this.local(now) + Math.max(0, jump);

@@ -15,6 +15,32 @@ export interface Coverage {
   readonly sometimes: Readonly<Record<string, boolean>>;
   /** The clients' operations. Those that neither returned nor failed are open. */
   readonly operations: { readonly invoked: number; readonly returned: number; readonly failed: number };
+  /** The number of faults that took effect, by kind. Each kind that was asked for is listed, also with 0. */
+  readonly faults: Readonly<Record<string, number>>;
+  readonly checks: Checks;
+}
+
+/** The checks that the runs made. */
+export interface Checks {
+  /** Runs in which the properties of states, steps or oracles were evaluated after at least one step. */
+  readonly safety: number;
+  /** Runs whose progress was judged after the faults had healed. */
+  readonly progress: number;
+  /** Forks in which the progress of a majority was judged. */
+  readonly forks: number;
+  /** Histories with at least one result that were judged, and histories that were empty or too large for that. */
+  readonly histories: number;
+  readonly unjudgedHistories: number;
+}
+
+/** The reason why runs without a violation prove nothing; undefined if they do. */
+export function uncheckedIn({ faults, checks }: Coverage): string | undefined {
+  const asked = Object.keys(faults);
+  if (asked.length > 0 && Object.values(faults).every((count) => count === 0))
+    return `no faults were injected (asked for: ${asked.join(', ')})`;
+  if (checks.unjudgedHistories > 0 && checks.histories === 0) return 'no history of the clients could be judged';
+  if (checks.safety + checks.progress + checks.histories === 0) return 'no property was evaluated after any step';
+  return undefined;
 }
 
 /** Records the transitions that the actors of each role take. */
@@ -70,10 +96,15 @@ export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
   return {
     transitions: { ...a.transitions, ...Object.fromEntries(transitions) },
     sometimes: { ...a.sometimes, ...Object.fromEntries(sometimes) },
-    operations: {
-      invoked: a.operations.invoked + b.operations.invoked,
-      returned: a.operations.returned + b.operations.returned,
-      failed: a.operations.failed + b.operations.failed,
-    },
+    operations: added(a.operations, b.operations),
+    faults: added(a.faults, b.faults),
+    checks: added(a.checks, b.checks),
   };
+}
+
+/** Adds counts by name. Names are sorted, so the result does not depend on the order of the runs. */
+function added<Counts extends object>(a: Counts, b: Counts): Counts {
+  const [left, right] = [a, b] as Record<string, number>[];
+  const names = Object.keys({ ...left, ...right }).sort();
+  return Object.fromEntries(names.map((name) => [name, (left?.[name] ?? 0) + (right?.[name] ?? 0)])) as Counts;
 }

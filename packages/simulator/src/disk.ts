@@ -1,5 +1,4 @@
-import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol';
-import type { Stream } from './random.ts';
+import { applyDurable, type DurableChange, type DurableState, type RandomStream } from '@synod/protocol';
 import { type Micros, micros } from './time.ts';
 
 export interface DiskOptions {
@@ -14,14 +13,20 @@ export interface DiskRecord {
   readonly changes: readonly DurableChange[];
 }
 
+/** A copy of a disk: the durable state by actor. */
+export interface DiskImage {
+  readonly stable: ReadonlyMap<number, DurableState>;
+  readonly isReplacement: boolean;
+}
+
 /**
  * The disk of a node: a log to which steps append records. A sync makes all records durable that were written before it started. A crash
  * loses the others.
  */
 export class Disk {
   /** By actor, what a restart would find. */
-  readonly #stable = new Map<number, DurableState>();
-  readonly #stream: Stream;
+  #stable = new Map<number, DurableState>();
+  readonly #stream: RandomStream;
   readonly #minUs: Micros;
   readonly #maxUs: Micros;
   #syncing: readonly DiskRecord[] = [];
@@ -37,7 +42,7 @@ export class Disk {
   /** Whether it has taken the place of another one. */
   isReplacement = false;
 
-  constructor(stream: Stream, { syncMs = [0.2, 1] }: DiskOptions = {}) {
+  constructor(stream: RandomStream, { syncMs = [0.2, 1] }: DiskOptions = {}) {
     this.#stream = stream;
     this.#minUs = micros(syncMs[0]);
     this.#maxUs = micros(syncMs[1]);
@@ -87,10 +92,23 @@ export class Disk {
     return lost;
   }
 
-  /** An empty disk takes its place, while its node is down. */
-  replace(): void {
-    this.#stable.clear();
-    this.isReplacement = true;
+  /** The durable contents. */
+  image(): DiskImage {
+    return { stable: new Map(this.#stable), isReplacement: this.isReplacement };
+  }
+
+  /** Replaces the contents while the node is down. Default: an empty disk. */
+  replace({ stable, isReplacement }: DiskImage = { stable: new Map(), isReplacement: true }): void {
+    this.#stable = new Map(stable);
+    this.isReplacement = isReplacement;
+  }
+
+  /** Takes over the contents of another disk, without its faults. Its unsynced records wait for the next sync. */
+  copyFrom(other: Disk): void {
+    this.replace(other.image());
+    this.#waiting = [...other.#syncing, ...other.#waiting];
+    this.#written = other.#written;
+    this.synced = other.synced;
   }
 
   /** What an actor finds when it starts; undefined when nothing of it was ever durable. */

@@ -42,7 +42,14 @@ const delay = v.strictObject({
   /** Bandwidth of the link. Messages queue for it. */
   bytesPerSecond: v.optional(v.pipe(v.number(), v.minValue(1))),
 });
-const duplicate = v.strictObject({ kind: v.literal('duplicate'), ...span, ...links, chance });
+const duplicate = v.strictObject({
+  kind: v.literal('duplicate'),
+  ...span,
+  ...links,
+  chance,
+  /** Whether the copy is that of any earlier message of the run, instead of the one that is being sent. */
+  echoes: v.optional(v.boolean()),
+});
 const reorder = v.strictObject({
   kind: v.literal('reorder'),
   ...span,
@@ -107,8 +114,10 @@ const disk = v.strictObject({
    * unless all its machines have a transition for `storage.full`: they are told, and there is still room for what they write then.
    * `torn`: a crash during a sync leaves only a part of its records and damages the next one.
    * `replaced`: the node crashes, and restarts with an empty disk at the end of the fault. Only some protocols tolerate this.
+   * `restored`: the same with a copy of its own disk, as it was at `copiedAtMs`.
    */
-  mode: v.picklist(['slow', 'full', 'torn', 'replaced']),
+  mode: v.picklist(['slow', 'full', 'torn', 'replaced', 'restored']),
+  copiedAtMs: v.optional(milliseconds),
   slowness: v.optional(v.pipe(v.number(), v.minValue(1))),
 });
 
@@ -168,6 +177,9 @@ export function parseSchedule(value: unknown, known?: readonly string[]): Schedu
   for (const [index, fault] of result.output.entries()) {
     if (fault.kind === 'delay' && fault.addMs[0] > fault.addMs[1]) {
       throw invalid(`${index}.addMs: ${fault.addMs.join(' is greater than ')}; write the smaller value first`);
+    }
+    if (fault.kind === 'disk' && fault.mode === 'restored' && !((fault.copiedAtMs ?? Number.NaN) <= fault.atMs)) {
+      throw invalid(`${index}.copiedAtMs: a restored disk needs the time of its copy, at most atMs`);
     }
     for (const name of names ? nodesOf(fault) : []) {
       if (name === BUSIEST || names?.has(name)) continue;

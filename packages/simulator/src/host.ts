@@ -1,4 +1,4 @@
-import type { Address, DurableChange, Message, TakenTransitions } from '@synod/protocol';
+import type { Address, DurableChange, HostStep, Message, ObservedStep, TakenTransitions } from '@synod/protocol';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { NodeClock } from './clock.ts';
@@ -17,11 +17,20 @@ export interface Host {
   readonly guards: boolean;
   /** A step was taken, or a life began or ended: properties may judge it anew. `before` is what it was, for one that stayed up. */
   changed(actor: number, before: AnyMachineSnapshot | undefined): void;
+  /** Shows a step or a start to the oracles; undefined if there are none. */
+  readonly observe: ((actor: number, step: HostStep, cause: StepCause) => void) | undefined;
+  /** A write has become durable. */
+  synced(changes: readonly DurableChange[]): void;
   send(actor: number, to: Address, message: Message): void;
   emitted(actor: number, event: EventObject): void;
   /** The machine threw. */
   failed(actor: number, error: unknown): void;
 }
+
+/** The cause of a step or a start. */
+export type StepCause = Pick<ObservedStep, 'event' | 'sentAfter' | 'recovered'> & {
+  readonly before?: AnyMachineSnapshot;
+};
 
 /** What an actor has of its node. */
 export interface Premises {

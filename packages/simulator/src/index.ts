@@ -1,7 +1,7 @@
 export type { HistoryEvent } from '@synod/checker/history';
 export { type AsTestOptions, asTest } from './as-test.ts';
 export type { Coverage, RoleCoverage } from './coverage.ts';
-export { mergeCoverage } from './coverage.ts';
+export { mergeCoverage, uncheckedIn } from './coverage.ts';
 export type { DiskOptions } from './disk.ts';
 export {
   BUSIEST,
@@ -16,15 +16,16 @@ export {
 export { type ChoiceKind, NEXT, type SimulationChoice } from './fork/choices.ts';
 export { type Held, simulateUntil, turnAt } from './fork/hold.ts';
 export type { Deviation, Halt } from './fork/pilot.ts';
+export { type Faults, INTENSITIES, type Intensity, parseFaults } from './intensities.ts';
 export type { Latency, LinkOptions } from './link.ts';
 export { type Bundled, bundled } from './load/compiler.ts';
 export { fingerprintOf } from './load/fingerprint.ts';
 export { type Exports, exportOf, loadExport, loadModule } from './load/module.ts';
 export { type Reference, referenceOf } from './load/reference.ts';
 export { loadSpecification, type SpecificationReference } from './load/specification.ts';
-export { drawSchedule, type Faults, INTENSITIES, type Intensity, type NemesisOptions, parseFaults } from './nemesis.ts';
+export { drawSchedule, type NemesisOptions } from './nemesis.ts';
 export type { NetworkOptions } from './network.ts';
-export { type SimulateOptions, simulationOf } from './options.ts';
+export { configurationOf, type SimulateOptions, simulationOf } from './options.ts';
 export {
   encodeReplay,
   optionsOfReplay,

@@ -1,9 +1,18 @@
-import { nodeOf, type TraceFault } from '@synod/protocol';
-import { BUSIEST, type Fault, type PartitionShape, type Schedule } from './faults.ts';
+import {
+  type Address,
+  type DurableState,
+  nodeOf,
+  type RandomStream,
+  type SimulationConfiguration,
+  streamOf,
+  type TraceFault,
+} from '@synod/protocol';
+import type { DiskImage } from './disk.ts';
+import { Echoes } from './echoes.ts';
+import { BUSIEST, type Fault, type FaultOf, type PartitionShape, type Schedule } from './faults.ts';
 import type { SimNode } from './node.ts';
 import { cutOf, type Parting, partingOf } from './partition.ts';
 import { Happening } from './queue.ts';
-import { type Stream, streamOf } from './random.ts';
 import { micros, millis } from './time.ts';
 import { toldFault, toldParting } from './told.ts';
 import type { World } from './world.ts';
@@ -13,17 +22,23 @@ const PROBE_MS = 500;
 
 /** Lets the faults of a schedule come and go. */
 export class Injector {
+  /** The number of faults that took effect, by name. Lost disks have names of their own. */
+  readonly injected: Record<string, number> = {};
   readonly #world: World;
+  readonly #configuration: SimulationConfiguration;
   readonly #schedule: Schedule;
-  readonly #stream: Stream;
+  readonly #stream: RandomStream;
   /** By the fault in force, what ends it. */
   readonly #inForce = new Map<number, () => void>();
   /** By fault, what the trace tells of it, and which nodes do. */
   readonly #told = new Map<number, { readonly fault: TraceFault; readonly by: readonly SimNode[] }>();
   /** By fault, what each node had sent when counting began. */
   readonly #probes = new Map<number, Float64Array>();
+  /** By fault, the copies of the disks of all nodes. */
+  readonly #copies = new Map<number, readonly DiskImage[]>();
 
-  constructor(world: World, schedule: Schedule) {
+  constructor(world: World, schedule: Schedule, configuration: SimulationConfiguration) {
+    this.#configuration = configuration;
     this.#world = world;
     this.#schedule = schedule;
     this.#stream = streamOf(world.seed, 'crash');
@@ -31,12 +46,20 @@ export class Injector {
       if (namesBusiest(fault)) {
         world.queue.push(new Happening('probe', micros(Math.max(0, fault.atMs - PROBE_MS)), index));
       }
+      if (fault.kind === 'duplicate' && fault.echoes) world.echoes ??= new Echoes(world.seed);
+      if (fault.kind === 'disk' && fault.mode === 'restored')
+        world.queue.push(new Happening('copyDisks', micros(fault.copiedAtMs ?? 0), index));
       world.queue.push(new Happening('faultBegins', micros(fault.atMs), index));
     }
   }
 
   happen({ kind, target }: Happening): void {
     if (kind === 'probe') this.#probes.set(target, this.#world.network.sent.slice());
+    else if (kind === 'copyDisks')
+      this.#copies.set(
+        target,
+        this.#world.nodes.map(({ disk }) => disk.image()),
+      );
     else if (kind === 'faultBegins') this.#begin(target);
     else this.#end(target);
   }
@@ -51,8 +74,10 @@ export class Injector {
   #begin(index: number): void {
     const world = this.#world;
     const fault = this.#schedule[index] as Fault;
-    const nodes = this.#nodesOf(index, fault);
+    const nodes = this.#nodesOf(index, fault)?.filter((node) => !losesDisk(fault) || this.#mayLoseDisk(index, node));
     if (nodes && nodes.length === 0) return;
+    const name = losesDisk(fault) ? `${fault.mode} disk` : fault.kind;
+    this.injected[name] = (this.injected[name] ?? 0) + 1;
     if (world.recorder) this.#told.set(index, { fault: this.#toldOf(index, fault, nodes), by: nodes ?? world.movable });
     this.#tell(index, 'begin');
     this.#inForce.set(index, this.#apply(index, fault, nodes ?? []));
@@ -108,14 +133,35 @@ export class Injector {
         for (const node of nodes) node.skew(fault.drift, fault.jumpMs ?? 0);
         return () => each(nodes, (node) => node.unskew(fault.drift));
       case 'disk':
-        if (fault.mode === 'replaced') {
-          for (const node of nodes) node.replaceDisk();
+        if (fault.mode === 'replaced' || fault.mode === 'restored') {
+          for (const node of nodes) node.replaceDisk(this.#copies.get(index)?.[node.index]);
           return () => each(nodes, (node) => node.letGo());
         }
         return this.#disk(fault.mode, fault.slowness ?? 10, nodes);
       default:
+        if (fault.kind === 'duplicate' && fault.echoes) return this.#echo(index, fault);
         return network.disturb(fault, (name) => this.#index(name, index));
     }
+  }
+
+  #echo(index: number, fault: FaultOf<'duplicate'>): () => void {
+    const { echoes, actors } = this.#world;
+    const [from, to] = [fault.from, fault.to].map((names) => names?.map((name) => this.#index(name, index)));
+    return (echoes as Echoes).begin(
+      fault,
+      ({ source, target }) =>
+        (from?.includes(source) ?? true) && (to?.includes(actors[target]?.premises.index ?? -1) ?? true),
+    );
+  }
+
+  #mayLoseDisk(fault: number, node: SimNode): boolean {
+    const { actors, nodes } = this.#world;
+    const contents = ({ stable }: DiskImage) =>
+      [...stable].map(([actor, state]): [Address, DurableState] => [actors[actor]?.address as Address, state]);
+    const disks = new Map(nodes.flatMap(({ disk }) => contents(disk.image())));
+    const copy = this.#copies.get(fault)?.[node.index];
+    const loss = { node: node.name, disks, ...(copy && { copy: new Map(contents(copy)) }) };
+    return this.#configuration.mayLoseDisk?.(loss) ?? true;
   }
 
   #disk(mode: 'slow' | 'full' | 'torn', slowness: number, nodes: readonly SimNode[]): () => void {
@@ -164,6 +210,9 @@ export class Injector {
 function each<T>(items: readonly T[], work: (item: T) => void): void {
   for (const item of items) work(item);
 }
+
+const losesDisk = (fault: Fault): fault is FaultOf<'disk'> & { readonly mode: 'replaced' | 'restored' } =>
+  fault.kind === 'disk' && (fault.mode === 'replaced' || fault.mode === 'restored');
 
 const namesBusiest = (fault: Fault): boolean => JSON.stringify(fault).includes(`"${BUSIEST}"`);
 

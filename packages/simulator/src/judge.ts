@@ -2,6 +2,8 @@ import {
   type Address,
   describeError,
   type NodeView,
+  type ObservedStep,
+  type Oracle,
   type Property,
   type StateProperty,
   type StepProperty,
@@ -119,15 +121,33 @@ export class Judge {
     return this.#views.ask(this.#bit(property), (views) => asked(property.name, () => property.holds(views)));
   }
 
-  #broken({ name, kind, source }: Property, actor: Address | undefined): void {
-    this.#onViolation({
-      property: name,
-      kind: kind as Violation['kind'],
-      message: `${name} (${source}) does not hold${actor === undefined ? '' : ` after a step of ${actor}`}.`,
-      ...(actor === undefined ? {} : { part: actor }),
-    });
+  #broken(property: Property, actor: Address | undefined): void {
+    this.#onViolation(violationOf(property, actor));
   }
 }
+
+/** Starts the oracles of a run. Returns the function that shows them a step; undefined if there are none. */
+export function oraclesOf(
+  oracles: readonly Oracle[],
+  onViolation: (violation: Omit<Violation, 'atMs'>) => void,
+): ((step: ObservedStep) => void) | undefined {
+  if (oracles.length === 0) return undefined;
+  const running = oracles.map((oracle) => ({ ...oracle, kind: 'step' as const, holds: oracle.observe() }));
+  return (step) => {
+    for (const oracle of running)
+      if (!asked(oracle.name, () => oracle.holds(step))) onViolation(violationOf(oracle, step.after.actor));
+  };
+}
+
+const violationOf = (
+  { name, kind, source }: Pick<Property, 'name' | 'kind' | 'source'>,
+  actor: Address | undefined,
+): Omit<Violation, 'atMs'> => ({
+  property: name,
+  kind: kind as Violation['kind'],
+  message: `${name} (${source}) does not hold${actor === undefined ? '' : ` after a step of ${actor}`}.`,
+  ...(actor === undefined ? {} : { part: actor }),
+});
 
 /** A property that throws is a mistake in the specification, and named. */
 function asked(property: string, holds: () => boolean): boolean {

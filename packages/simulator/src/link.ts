@@ -1,6 +1,6 @@
 import type { RandomState } from '@synod/protocol';
+import { RandomStream } from '@synod/protocol';
 import type { LinkFault } from './faults.ts';
-import { Stream } from './random.ts';
 import { type Micros, micros } from './time.ts';
 
 /**
@@ -59,10 +59,10 @@ export class Link {
   arrival: Micros = -1;
   copy: Micros = -1;
   readonly #kind: LinkKind;
-  readonly #latencies: Stream;
+  readonly #latencies: RandomStream;
   readonly #troubleSeed: RandomState;
   /** Made when it is first needed: most links never have any. */
-  #troubles: Stream | undefined;
+  #troubles: RandomStream | undefined;
   /** When the last message that kept its turn arrives. */
   #last: Micros = 0;
   /** When the line is free. */
@@ -71,7 +71,7 @@ export class Link {
   /** What is drawn for each message comes of `latencySeed`, what only faults need of `troubleSeed`. */
   constructor(kind: LinkKind, latencySeed: RandomState, troubleSeed: RandomState) {
     this.#kind = kind;
-    this.#latencies = new Stream(latencySeed);
+    this.#latencies = new RandomStream(latencySeed);
     this.#troubleSeed = troubleSeed;
   }
 
@@ -88,7 +88,7 @@ export class Link {
 
   #send(now: Micros, latency: Micros, message: object, faults: readonly LinkFault[]): boolean {
     const { loss = 0, duplicates = 0, reorders = false, bytesPerSecond } = this.#kind.options;
-    this.#troubles ??= new Stream(this.#troubleSeed);
+    this.#troubles ??= new RandomStream(this.#troubleSeed);
     const troubles = this.#troubles;
     if (loss > 0 && troubles.chance(loss)) return false;
     let start = bytesPerSecond ? this.#queue(now, message, bytesPerSecond) : now;

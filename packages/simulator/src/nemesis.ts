@@ -1,13 +1,14 @@
-import { SynodError } from '@synod/protocol';
-import { BUSIEST, FAULT_NAMES, type Fault, type FaultName, type PartitionShape, type Schedule } from './faults.ts';
-import { type Stream, streamOf } from './random.ts';
-
-export const INTENSITIES = ['none', 'low', 'medium', 'high'] as const;
-/** How often a fault occurs on average: `low` every 30 seconds, `medium` every 10 seconds, `high` every 3 seconds. */
-export type Intensity = (typeof INTENSITIES)[number];
-
-/** The faults to inject, with their intensities. */
-export type Faults = Readonly<Partial<Record<FaultName, Intensity>>>;
+import { type RandomStream, streamOf, upTo } from '@synod/protocol';
+import {
+  BUSIEST,
+  FAULT_NAMES,
+  type Fault,
+  type FaultName,
+  type FaultOf,
+  type PartitionShape,
+  type Schedule,
+} from './faults.ts';
+import type { Faults, Intensity } from './intensities.ts';
 
 /** Milliseconds between the beginnings of two faults of one kind, on average. */
 const GAP_MS: Record<Exclude<Intensity, 'none'>, number> = { low: 30_000, medium: 10_000, high: 3_000 };
@@ -25,43 +26,6 @@ const LASTS_MS: Record<FaultName, readonly [number, number]> = {
   disk: [500, 6_000],
 };
 
-/**
- * Parses faults with intensities, such as `partition,crash:high`. Default intensity: medium. `all` means all faults, `none` means no faults.
- * @throws SynodError `FAULT_UNKNOWN`.
- */
-export function parseFaults(text: string): Faults {
-  const faults: Partial<Record<FaultName, Intensity>> = {};
-  for (const part of text.split(',').map((each) => each.trim())) {
-    if (part === '' || part === 'none') continue;
-    const [name, intensity = 'medium', ...rest] = part.split(':');
-    if (!isIntensity(intensity) || rest.length > 0) {
-      throw new SynodError('FAULT_UNKNOWN', `Invalid fault "${part}"; write NAME or NAME:${INTENSITIES.join('|')}.`);
-    }
-    for (const fault of name === 'all' ? FAULT_NAMES : [faultName(name ?? '')]) faults[fault] = intensity;
-  }
-  return faults;
-}
-
-/** Converts a list of faults to a record with medium intensity. Returns a record unchanged. Default: all faults. */
-export function toFaults(faults: Faults | readonly string[] | undefined): Faults {
-  if (faults === undefined) return parseFaults('all');
-  if (Array.isArray(faults)) return parseFaults(faults.join(','));
-  for (const [name, intensity] of Object.entries(faults)) {
-    faultName(name);
-    if (!isIntensity(intensity))
-      throw new SynodError('FAULT_UNKNOWN', `Unknown intensity "${intensity}"; use one of ${INTENSITIES.join(', ')}.`);
-  }
-  return faults as Faults;
-}
-
-const isIntensity = (text: string | undefined): text is Intensity => INTENSITIES.some((each) => each === text);
-
-function faultName(text: string): FaultName {
-  const found = FAULT_NAMES.find((name) => name === text);
-  if (found) return found;
-  throw new SynodError('FAULT_UNKNOWN', `Unknown fault "${text}"; use ${FAULT_NAMES.join(', ')}, or all.`);
-}
-
 /** Options for drawing a fault schedule. */
 export interface NemesisOptions {
   readonly seed: number;
@@ -74,36 +38,69 @@ export interface NemesisOptions {
   readonly replacedDisks?: number;
   /** The most by which a clock is fast or slow, as a fraction; clocks then do not jump. Default: no limit. */
   readonly maxDrift?: number;
+  /** How many disks may be replaced with older copies of themselves. Default 0. */
+  readonly restoredDisks?: number;
+  /** Whether `duplicate` includes echoes. Default false. */
+  readonly echoes?: boolean;
+  /** Changes the frequency and the length of each kind of fault. */
+  readonly pace?: (kind: FaultName) => Pace;
+}
+
+/** Factors for the time between two faults of a kind, and for their length. */
+export interface Pace {
+  readonly gap: number;
+  readonly length: number;
 }
 
 /** Draws a fault schedule. Each kind of fault has its own random stream, so omitting one does not change the others. */
 export function drawSchedule(options: NemesisOptions): Schedule {
-  const { seed, faults, nodes, forMs, replacedDisks = 0, maxDrift } = options;
+  const { seed, faults, nodes, forMs, maxDrift } = options;
   if (nodes.length === 0) return [];
-  const drawn: Fault[] = [];
-  const { disk = 'none' } = faults;
-  if (disk !== 'none') {
-    drawn.push(
-      ...drawReplaced(streamOf(seed, 'nemesis', 'disk', 'replaced'), nodes, forMs, replacedDisks, GAP_MS[disk]),
-    );
-  }
+  const drawn = drawLostDisks(options);
   for (const kind of FAULT_NAMES) {
     const intensity = faults[kind] ?? 'none';
     if (intensity === 'none') continue;
     const stream = streamOf(seed, 'nemesis', kind);
-    const gap = GAP_MS[intensity];
+    const pace = options.pace?.(kind) ?? { gap: 1, length: 1 };
+    const gap = GAP_MS[intensity] * pace.gap;
     for (
       let atMs = round(stream.between(0, gap));
       atMs < forMs;
       atMs = round(atMs + stream.between(gap / 2, (gap * 3) / 2))
     ) {
       // Faults that outlast the safety phase would only be cut off by the healing.
-      const lasts = round(Math.min(stream.between(...LASTS_MS[kind]), forMs - atMs));
+      const lasts = round(Math.min(stream.between(...LASTS_MS[kind]) * pace.length, forMs - atMs));
       const fault = draw[kind](stream, nodes, { atMs, forMs: lasts });
       drawn.push(fault.kind === 'skew' && maxDrift !== undefined ? bounded(fault, maxDrift, gap / 2) : fault);
     }
   }
+  if (options.echoes && (faults.duplicate ?? 'none') !== 'none') {
+    const chance = streamOf(seed, 'nemesis', 'echoes').pick([0.01, 0.05, 0.3]);
+    drawn.push({ kind: 'duplicate', atMs: 0, forMs, chance, echoes: true });
+  }
   return drawn.sort((a, b) => a.atMs - b.atMs);
+}
+
+function drawLostDisks(options: NemesisOptions): Fault[] {
+  const { seed, faults, nodes, forMs, replacedDisks = 0, restoredDisks = 0 } = options;
+  const { disk = 'none' } = faults;
+  if (disk === 'none') return [];
+  const pace = options.pace?.('disk') ?? { gap: 1, length: 1 };
+  const lost = (mode: string, most: number) =>
+    drawReplaced(streamOf(seed, 'nemesis', 'disk', mode), nodes, forMs, most, GAP_MS[disk] * pace.gap).map((fault) => ({
+      ...fault,
+      forMs: Math.floor(fault.forMs * pace.length),
+    }));
+  const stream = streamOf(seed, 'nemesis', 'disk', 'copies');
+  const restored = lost('restored', restoredDisks).flatMap((fault): Fault[] => {
+    const copiedAtMs = Math.floor(Math.max(0, fault.atMs - stream.between(0, stream.pick([100, 1_000, 10_000]))));
+    // A process that starts from a copy may fail again at once, before it has reached another node.
+    const restarts = upTo(stream.pick([0, 0, 1, 3])).map(
+      (turn): Fault => ({ kind: 'crash', atMs: fault.atMs + fault.forMs + 12 * turn, forMs: 1, nodes: fault.nodes }),
+    );
+    return [{ ...fault, mode: 'restored', copiedAtMs }, ...restarts];
+  });
+  return [...lost('replaced', replacedDisks), ...restored];
 }
 
 /** The same fault of clocks that keep to `maxDrift`. It ends before the next one begins, as drifts add up. */
@@ -114,9 +111,15 @@ function bounded(fault: Extract<Fault, { kind: 'skew' }>, maxDrift: number, most
 }
 
 /** Disks that are replaced, at most one in each of `most` equal parts of the run. */
-function drawReplaced(stream: Stream, nodes: readonly string[], forMs: number, most: number, gap: number): Fault[] {
+function drawReplaced(
+  stream: RandomStream,
+  nodes: readonly string[],
+  forMs: number,
+  most: number,
+  gap: number,
+): FaultOf<'disk'>[] {
   const part = forMs / most;
-  return Array.from({ length: most }, (_, index): Fault => {
+  return Array.from({ length: most }, (_, index): FaultOf<'disk'> => {
     const fromMs = stream.between(0, part);
     const lasts = Math.min(stream.between(...LASTS_MS.disk), part - fromMs);
     const victim = stream.chance(0.5) ? BUSIEST : stream.pick(nodes);
@@ -133,7 +136,7 @@ interface Span {
   readonly forMs: number;
 }
 
-type Draw = (stream: Stream, nodes: readonly string[], span: Span) => Fault;
+type Draw = (stream: RandomStream, nodes: readonly string[], span: Span) => Fault;
 
 const draw: Record<FaultName, Draw> = {
   drop: (stream, nodes, span) => ({
@@ -183,7 +186,7 @@ const draw: Record<FaultName, Draw> = {
 };
 
 /** All links, or those from or to some nodes. */
-function someLinks(stream: Stream, nodes: readonly string[]): { from?: string[]; to?: string[] } {
+function someLinks(stream: RandomStream, nodes: readonly string[]): { from?: string[]; to?: string[] } {
   const which = stream.next();
   if (which < 0.5) return {};
   const some = victims(stream, nodes);
@@ -191,7 +194,7 @@ function someLinks(stream: Stream, nodes: readonly string[]): { from?: string[];
 }
 
 /** Mostly one node, often the busiest; now and then a minority, or all. */
-function victims(stream: Stream, nodes: readonly string[]): string[] {
+function victims(stream: RandomStream, nodes: readonly string[]): string[] {
   const which = stream.next();
   const shuffled = stream.shuffle(nodes);
   if (which < 0.5) return shuffled.slice(0, 1);
@@ -200,7 +203,7 @@ function victims(stream: Stream, nodes: readonly string[]): string[] {
   return [...nodes];
 }
 
-function drawShape(stream: Stream, nodes: readonly string[]): PartitionShape {
+function drawShape(stream: RandomStream, nodes: readonly string[]): PartitionShape {
   const order = stream.shuffle(nodes);
   const [first = '', ...rest] = order;
   const half = Math.floor(order.length / 2);

@@ -1,7 +1,7 @@
+import { seedOf } from '@synod/protocol';
 import type { LinkFault } from './faults.ts';
 import { Link, LinkKind, type LinkOptions } from './link.ts';
 import type { Cut } from './partition.ts';
-import { seedOf } from './random.ts';
 import type { Micros } from './time.ts';
 
 export interface NetworkOptions extends LinkOptions {

@@ -1,10 +1,9 @@
-import { type DurableChange, timed } from '@synod/protocol';
+import { type DurableChange, streamOf, timed } from '@synod/protocol';
 import type { SimActor } from './actor.ts';
 import { NodeClock } from './clock.ts';
-import { Disk, type DiskOptions } from './disk.ts';
+import { Disk, type DiskImage, type DiskOptions } from './disk.ts';
 import type { Host, Premises } from './host.ts';
 import { Happening } from './queue.ts';
-import { streamOf } from './random.ts';
 import { type Micros, micros, millis } from './time.ts';
 
 /** A computer of the cluster: its clock, its disk, and the actors that share its fate. */
@@ -31,6 +30,8 @@ export class SimNode implements Premises {
   #pauses = 0;
   #blocks = 0;
   readonly #drifts: number[] = [];
+  /** Whether its actors were last told that the disk is full. */
+  #isToldFull = false;
   /** The end of the sync in progress. */
   #sync: Happening | undefined;
 
@@ -57,11 +58,13 @@ export class SimNode implements Premises {
   synced(happening: Happening): void {
     if (happening !== this.#sync) return;
     this.#sync = undefined;
-    for (const { actor, changes } of this.disk.end()) {
+    const records = this.disk.end();
+    for (const { actor, changes } of records) {
       if (this.#host.recorder) this.actors.find(({ index }) => index === actor)?.traceDurable(changes);
     }
     if (this.disk.hasWaiting) this.#beginSync();
     for (const actor of this.actors) actor.release();
+    for (const { changes } of records) this.#host.synced(changes);
   }
 
   /** One more reason to be down. */
@@ -86,14 +89,26 @@ export class SimNode implements Premises {
   /** Tells its actors whether the disk is full. All of them heed it. */
   tellOfDisk(): void {
     const full = { type: 'storage.full', where: this.name, room: Number.MAX_SAFE_INTEGER };
-    const event = this.disk.full > 0 ? full : { type: 'storage.room' };
+    this.#isToldFull = this.disk.full > 0;
+    const event = this.#isToldFull ? full : { type: 'storage.room' };
     for (const actor of this.actors) if (this.up) actor.take(timed(event, this.clock.read(this.#host.now)));
   }
 
-  /** Its disk is gone, and one more reason to be down. */
-  replaceDisk(): void {
-    this.hold('its disk is replaced');
-    this.disk.replace();
+  /** Takes over the state of the same node in another world, without its faults. */
+  copyFrom(other: SimNode): void {
+    const { now } = this.#host;
+    this.up = other.up;
+    this.clock.copyFrom(other.clock, now);
+    this.disk.copyFrom(other.disk);
+    for (const [index, actor] of this.actors.entries()) actor.copyFrom(other.actors[index] as SimActor);
+    if (this.disk.hasWaiting) this.#beginSync();
+    if (other.#isToldFull) this.#announceDisk();
+  }
+
+  /** Holds the node down, and replaces its disk with a copy or an empty one. */
+  replaceDisk(copy?: DiskImage): void {
+    this.hold(copy ? 'its disk is restored from a copy' : 'its disk is replaced');
+    this.disk.replace(copy);
     // What they would start with is something else now.
     for (const actor of this.actors) actor.crash();
   }

@@ -9,20 +9,22 @@ import {
   withMutant,
 } from '@synod/protocol';
 import type { EventObject } from 'xstate';
-import { checkConditions } from './conditions.ts';
+import { type Conditions, checkConditions } from './conditions.ts';
 import type { DiskOptions } from './disk.ts';
-import { parseSchedule, type Schedule } from './faults.ts';
+import { FAULT_NAMES, parseSchedule, type Schedule } from './faults.ts';
 import type { Deviation } from './fork/pilot.ts';
 import { movableNodes } from './injector.ts';
-import { drawSchedule, type Faults, toFaults } from './nemesis.ts';
+import { type Faults, toFaults } from './intensities.ts';
+import { drawSchedule } from './nemesis.ts';
 import type { NetworkOptions } from './network.ts';
+import { drawConditions, drawFaults, drawPace, drawSize } from './variation.ts';
 
 export interface SimulateOptions {
   /** An integer. The same seed gives the same run. Default 1. */
   readonly seed?: number;
   /** The name of a simulation in the specification. Default: the first one. */
   readonly simulation?: string;
-  /** Number of nodes. Default: defined by the simulation. */
+  /** Number of nodes. Default: defined by the simulation; a swarm simulation draws it from the seed. */
   readonly nodes?: number;
   readonly clients?: number;
   /** Length of the phase with faults, in simulated seconds. Default 60. */
@@ -61,6 +63,9 @@ export interface Plan {
   readonly clients: number;
   readonly seconds: number;
   readonly schedule: Schedule;
+  readonly conditions: Conditions;
+  /** The kinds of faults that the options ask for. */
+  readonly asked: readonly string[];
   readonly mutant: string | undefined;
 }
 
@@ -74,28 +79,22 @@ export function planOf(given: Specification, options: SimulateOptions = {}): Pla
   if (!(Number.isFinite(seconds) && seconds > 0)) throw invalid(`seconds ${seconds}`, 'a number greater than 0');
   const specification = mutant === undefined ? given : mutated(given, mutant);
   const simulation = simulationOf(given, options.simulation);
-  const nodes = sizeOf('nodes', simulation, options.nodes);
-  const clients = sizeOf('clients', simulation, options.clients);
-  const whole = simulation.configure({ nodes, clients });
+  const nodes = sizeOf('nodes', simulation, seed, options.nodes);
+  const clients = sizeOf('clients', simulation, seed, options.clients);
+  const whole = simulation.configure({ nodes, clients, seed, seconds });
   const seen = new Set<string>();
   const twice = whole.members.find(({ address }) => seen.size === seen.add(address).size);
   if (twice) throw invalid(`two members with the address ${twice.address}`, 'a different address for each member');
   const configuration = withRequests(whole, options.requests);
-  const movable = movableNodes(configuration.members);
   const all = movableNodes(configuration.members.map(({ address }) => ({ address })));
   checkConditions(options, all);
   const forMs = seconds * 1_000;
-  const { replacedDisks = 0, maxDrift } = configuration;
+  const faults = options.schedule ? {} : toFaults(options.faults);
   const schedule = options.schedule
     ? parseSchedule(options.schedule, all)
-    : drawSchedule({
-        seed,
-        faults: toFaults(options.faults),
-        nodes: movable,
-        forMs,
-        replacedDisks,
-        ...(maxDrift !== undefined && { maxDrift }),
-      });
+    : randomSchedule(simulation, configuration, faults, seed, forMs);
+  const drawn = simulation.swarm ? drawConditions(seed) : {};
+  const asked = Object.entries(faults).flatMap(([kind, intensity]) => (intensity === 'none' ? [] : [kind]));
   return {
     specification,
     simulation,
@@ -105,8 +104,36 @@ export function planOf(given: Specification, options: SimulateOptions = {}): Pla
     clients,
     seconds,
     schedule: schedule.filter(({ atMs }) => atMs < forMs),
+    conditions: { network: options.network ?? drawn.network, disk: options.disk ?? drawn.disk },
+    asked: options.schedule ? [...new Set(schedule.map(({ kind }) => kind))] : asked,
     mutant,
   };
+}
+
+/** The configuration of the run with these options. @throws SynodError as `simulate` does. */
+export const configurationOf = (specification: Specification, options: SimulateOptions): SimulationConfiguration =>
+  planOf(specification, options).configuration;
+
+/** Draws a schedule of the faults that are asked for, as far as the protocol claims to survive them. */
+function randomSchedule(
+  { swarm }: Simulation,
+  configuration: SimulationConfiguration,
+  asked: Faults,
+  seed: number,
+  forMs: number,
+): Schedule {
+  const { members, faults: claimed, replacedDisks = 0, restoredDisks = 0, echoes = false, maxDrift } = configuration;
+  const allowed = claimed && Object.keys(toFaults(claimed));
+  const faults = Object.fromEntries(Object.entries(asked).filter(([kind]) => allowed?.includes(kind) ?? true));
+  const isAll = FAULT_NAMES.every((kind) => kind in asked);
+  return drawSchedule({
+    seed,
+    faults: swarm && isAll ? drawFaults(seed, faults) : faults,
+    nodes: movableNodes(members),
+    ...{ forMs, replacedDisks, restoredDisks, echoes },
+    ...(maxDrift !== undefined && { maxDrift }),
+    ...(swarm && { pace: drawPace(seed) }),
+  });
 }
 
 /** @throws SynodError `SIMULATION_INVALID` when there is no such simulation. */
@@ -133,9 +160,9 @@ function mutated(specification: Specification, name: string): Specification {
   return known;
 }
 
-function sizeOf(what: 'nodes' | 'clients', simulation: Simulation, wanted?: number): number {
+function sizeOf(what: 'nodes' | 'clients', simulation: Simulation, seed: number, wanted?: number): number {
   const { default: usual, min, max } = simulation[what];
-  const size = wanted ?? usual;
+  const size = wanted ?? (simulation.swarm ? drawSize(seed, what, simulation) : usual);
   if (Number.isInteger(size) && min <= size && size <= max) return size;
   throw invalid(`${what} ${size}`, `an integer from ${min} to ${max} (simulation "${simulation.name}")`);
 }

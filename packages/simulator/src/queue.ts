@@ -10,6 +10,7 @@ export type HappeningKind =
   | 'diskNews'
   | 'request'
   | 'probe'
+  | 'copyDisks'
   | 'faultBegins'
   | 'faultEnds'
   | 'cancelled';
@@ -26,6 +27,8 @@ export class Happening {
   message: Message | undefined = undefined;
   from: Address | undefined = undefined;
   source = -1;
+  /** For a message: the number of steps of the run when it left. */
+  sentAfter = 0;
   /** Of a message, while a trace is kept. */
   envelope: Envelope | undefined = undefined;
   /** Of a timer. */

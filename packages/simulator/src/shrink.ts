@@ -1,4 +1,4 @@
-import { nodeOf, type Specification } from '@synod/protocol';
+import { nodeOf, type SimulationConfiguration, type Specification } from '@synod/protocol';
 import { BUSIEST, type Fault, nodesOf, type Schedule } from './faults.ts';
 import { fit } from './fit.ts';
 import { minimise } from './minimise.ts';
@@ -176,8 +176,7 @@ class Shrinker {
 
   /** Whether a smaller cluster loses more disks than it tolerates, which would explain any violation. */
   #losesTooMuch(candidate: Candidate): boolean {
-    const tolerated = ({ nodes, clients }: Size) =>
-      this.#plan.simulation.configure({ nodes, clients }).replacedDisks ?? 0;
+    const tolerated = ({ nodes, clients }: Size) => this.#configure({ nodes, clients }).replacedDisks ?? 0;
     const lost = lostDisks(candidate.schedule);
     return lost > tolerated(candidate) && lostDisks(this.#plan.schedule) <= tolerated(this.#plan);
   }
@@ -193,7 +192,7 @@ class Shrinker {
 
   #optionsOf({ requests, ...candidate }: Candidate): SimulateOptions {
     const { trace: _, faults: __, requests: ___, network, ...options } = this.#options;
-    const all = this.#plan.simulation.configure(candidate).requests?.length ?? 0;
+    const all = this.#configure(candidate).requests?.length ?? 0;
     const some = requests.filter((index) => index < all);
     return {
       ...options,
@@ -211,8 +210,13 @@ class Shrinker {
     return { ...network, links: network.links.filter(({ from, to }) => known.has(from) && known.has(to)) };
   }
 
+  #configure(size: Size & { readonly seconds?: number }): SimulationConfiguration {
+    const { simulation, seed, seconds } = this.#plan;
+    return simulation.configure({ nodes: size.nodes, clients: size.clients, seed, seconds: size.seconds ?? seconds });
+  }
+
   #nodesOf(size: Size): ReadonlySet<string> {
-    return new Set(this.#plan.simulation.configure(size).members.map(({ address }) => nodeOf(address)));
+    return new Set(this.#configure(size).members.map(({ address }) => nodeOf(address)));
   }
 
   #size({ schedule, nodes, clients, requests, seconds }: Candidate): ShrinkSize {

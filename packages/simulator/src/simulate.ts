@@ -1,15 +1,17 @@
 import { drawHistory, judgeLinearizable } from '@synod/checker/history';
-import { AssertionError, describeError, type Specification, type TraceRecord } from '@synod/protocol';
+import type { Specification, TraceRecord } from '@synod/protocol';
 import { Recorder } from '@synod/trace';
 import { type Coverage, TransitionCounter } from './coverage.ts';
 import { BUSIEST, type PartitionShape, type Schedule } from './faults.ts';
 import { Pilot } from './fork/pilot.ts';
 import { History } from './history.ts';
 import { Injector, movableNodes } from './injector.ts';
-import { Judge } from './judge.ts';
+import { Judge, oraclesOf } from './judge.ts';
+import { MajorityForks } from './majority.ts';
+import type { Observer } from './observer.ts';
 import { type Plan, planOf, type SimulateOptions } from './options.ts';
 import { micros, millis } from './time.ts';
-import type { Violation } from './violation.ts';
+import { assertionViolation, type Violation } from './violation.ts';
 import { World } from './world.ts';
 
 /** How long the healed cluster is watched where the configuration does not say, in milliseconds. */
@@ -27,6 +29,8 @@ export interface SimulationResult {
   readonly nodes: number;
   readonly clients: number;
   readonly schedule: Schedule;
+  /** The settings and features that a swarm simulation has drawn from the seed. */
+  readonly drawn?: readonly string[];
   /** `steps`: steps of machines. `events`: all events, including lost messages and faults. */
   readonly steps: number;
   readonly events: number;
@@ -83,27 +87,29 @@ class Run {
   readonly #violations: Violation[] = [];
   readonly #trace: TraceRecord[] | undefined;
   readonly #onEmit: SimulateOptions['onEmit'];
+  readonly #forks: MajorityForks | undefined;
   #isHealed = false;
+  #progressJudged = false;
   #historyJudged = false;
 
   constructor(plan: Plan, options: SimulateOptions, pilot: Pilot | undefined) {
     this.#plan = plan;
     const { configuration, specification, seed } = plan;
     this.#counter = new TransitionCounter(specification.roles);
-    const { trace, network, disk } = options;
+    const { trace } = options;
+    this.#forks = configuration.majority && new MajorityForks(plan, configuration.majority);
     this.#onEmit = options.onEmit;
     this.#trace = trace === true ? [] : undefined;
     const sink = typeof trace === 'function' ? trace : (record: TraceRecord) => void this.#trace?.push(record);
     this.#world = new World(configuration, specification.roles, this.#observer(), {
       seed,
-      network,
-      disk,
+      ...plan.conditions,
       recorder: trace ? new Recorder(sink) : undefined,
       guards: options.guards === true,
       covered: options.coverage === false ? undefined : this.#counter.covered,
       mayGoOn: pilot && ((world) => pilot.mayGoOn(world, configuration, plan.schedule)),
     });
-    this.#injector = new Injector(this.#world, faultsOf(plan));
+    this.#injector = new Injector(this.#world, faultsOf(plan), configuration);
     this.#world.start();
     const views = this.#goesOn ? this.#world.actors.map((_, index) => this.#world.view(index)) : [];
     this.#judge = new Judge(
@@ -118,12 +124,13 @@ class Run {
   /** The phase in which everything may go wrong, and nothing that is promised always may break. */
   underFaults(): void {
     if (this.#goesOn) this.#world.run(micros(this.#plan.seconds * 1_000));
+    this.#fork();
   }
 
   /** The phase in which nothing goes wrong any more, and what is promised must come. */
   healed(): void {
     if (!this.#goesOn) return;
-    const { progress } = this.#plan.configuration;
+    const { progress, majority, properties } = this.#plan.configuration;
     this.#injector.heal();
     if (!this.#goesOn) return;
     const before = this.#history.returned;
@@ -138,6 +145,9 @@ class Run {
       this.#world.run(Math.min(end, this.#world.now + micros(GLANCE_MS)));
     }
     if (!this.#goesOn) return;
+    // Lost disks may have left no majority. The protocol promises no progress then.
+    if (!this.#allCame() && majority?.isMajority(this.#judge.views) === false) return;
+    this.#progressJudged = progress !== undefined || properties.some(({ kind }) => kind === 'eventually');
     const within = `within ${millis(end) - this.#plan.seconds * 1_000} ms of the healing of all ${progress?.whileDeaf ? 'other ' : ''}faults`;
     if (progress && !this.#judge.aimReached) {
       this.#violated({
@@ -167,14 +177,14 @@ class Run {
   }
 
   result(started: number): SimulationResult {
-    const { seed, nodes, clients, schedule } = this.#plan;
+    const { seed, nodes, clients, schedule, configuration } = this.#plan;
     const { steps, events, now, network } = this.#world;
-    const { invoked, returned, failed } = this.#history;
     return {
       seed,
       nodes,
       clients,
       schedule,
+      ...(configuration.drawn && { drawn: configuration.drawn }),
       steps,
       events,
       messages: network.sent.reduce((sum, each) => sum + each, 0),
@@ -182,13 +192,40 @@ class Run {
       wallSeconds: (performance.now() - started) / 1_000,
       violations: this.#violations,
       historyJudged: this.#historyJudged,
-      coverage: {
-        transitions: this.#counter.transitions,
-        sometimes: this.#judge.sometimes,
-        operations: { invoked, returned, failed },
-      },
+      coverage: this.#coverage(),
       ...(this.#trace ? { trace: this.#trace } : {}),
     };
+  }
+
+  #coverage(): Coverage {
+    const { properties, oracles = [], object } = this.#plan.configuration;
+    const { invoked, returned, failed } = this.#history;
+    const { echoes, steps } = this.#world;
+    const hasSafety = oracles.length > 0 || properties.some(({ kind }) => kind === 'always' || kind === 'step');
+    const isJudged = this.#historyJudged && returned > 0;
+    return {
+      transitions: this.#counter.transitions,
+      sometimes: this.#judge.sometimes,
+      operations: { invoked, returned, failed },
+      faults: {
+        ...Object.fromEntries(this.#plan.asked.map((kind) => [kind, 0])),
+        ...this.#injector.injected,
+        ...(echoes && { 'echoed message': echoes.count }),
+      },
+      checks: {
+        safety: Number(hasSafety && steps > 0),
+        progress: Number(this.#progressJudged && steps > 0),
+        forks: this.#forks?.count ?? 0,
+        histories: Number(isJudged),
+        unjudgedHistories: Number(object !== undefined && !isJudged && this.#violations.length === 0),
+      },
+    };
+  }
+
+  #fork(): void {
+    const { recorder, guards } = this.#world;
+    const failure = this.#goesOn ? this.#forks?.check(this.#world, { recorder, guards }) : undefined;
+    if (failure) this.#violated(failure);
   }
 
   get #goesOn(): boolean {
@@ -199,21 +236,17 @@ class Run {
     return this.#judge.aimReached && this.#judge.missing().length === 0;
   }
 
-  #observer(): ConstructorParameters<typeof World>[2] {
+  #observer(): Observer {
     return {
       changed: (actor, view, stepped) => this.#judge.update(actor, view, stepped),
       emitted: (actor, event) => {
         this.#onEmit?.(actor, event, millis(this.#world.now));
         if (this.#history.add(actor, event, this.#world.now) && this.#isHealed) this.#judge.askForAim();
       },
-      failed: (part, error) => {
-        const reason = error instanceof AssertionError ? error.message : describeError(error);
-        this.#violated({
-          property: reason,
-          kind: 'assertion',
-          message: `The machine of ${part} threw: ${reason}`,
-          part,
-        });
+      failed: (part, error) => this.#violated(assertionViolation(part, error)),
+      stepped: oraclesOf(this.#plan.configuration.oracles ?? [], (violation) => this.#violated(violation)),
+      synced: (changes) => {
+        if (!this.#isHealed && this.#forks?.isDue(changes)) this.#fork();
       },
       fault: (happening) => this.#injector.happen(happening),
     };

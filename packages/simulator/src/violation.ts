@@ -1,4 +1,4 @@
-import type { Address } from '@synod/protocol';
+import { type Address, AssertionError, describeError } from '@synod/protocol';
 
 /**
  * The kind of a violation: the kind of the property; `assertion` if a machine threw; `progress` if the cluster made no progress after all
@@ -19,4 +19,10 @@ export interface Violation {
   readonly drawing?: string;
   /** The actor whose step caused the violation, if there is one. */
   readonly part?: Address;
+}
+
+/** The violation for an error that a machine threw. */
+export function assertionViolation(part: Address, error: unknown): Omit<Violation, 'atMs'> {
+  const reason = error instanceof AssertionError ? error.message : describeError(error);
+  return { property: reason, kind: 'assertion', message: `The machine of ${part} threw: ${reason}`, part };
 }

@@ -1,6 +1,7 @@
 import {
   type Address,
   type DropReason,
+  type DurableChange,
   type Message,
   type NodeView,
   nodeOf,
@@ -16,22 +17,16 @@ import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { SimActor } from './actor.ts';
 import type { DiskOptions } from './disk.ts';
+import type { Echoes, SentMessage } from './echoes.ts';
 import type { Covered, Host } from './host.ts';
 import { Network, type NetworkOptions } from './network.ts';
 import { SimNode } from './node.ts';
+import { type Observer, observing } from './observer.ts';
 import { EventQueue, Happening } from './queue.ts';
 import { type Micros, micros, millis } from './time.ts';
 
 /** More than this in one instant, and time will never go on. */
 const MOST_AT_ONCE = 1_000_000;
-
-/** Who is told of what comes about. */
-export interface Observer {
-  changed(actor: number, view: NodeView, stepped: boolean): void;
-  emitted(actor: Address, event: EventObject): void;
-  failed(actor: Address, error: unknown): void;
-  fault(happening: Happening): void;
-}
 
 export interface WorldOptions {
   readonly seed: number;
@@ -54,6 +49,9 @@ export class World implements Host {
   readonly network: Network;
   readonly nodes: readonly SimNode[];
   readonly actors: readonly SimActor[];
+  readonly observe: Host['observe'];
+  /** Set by a schedule that has echoes. */
+  echoes: Echoes | undefined;
   now: Micros = 0;
   /** What has happened, and how much of it were steps of machines. */
   events = 0;
@@ -75,6 +73,7 @@ export class World implements Host {
     this.#observer = observer;
     this.#mayGoOn = options.mayGoOn;
     this.#requests = requests;
+    this.observe = observer.stepped && observing(this, observer.stepped);
     const names = [...new Set(members.map(({ address }) => nodeOf(address)))];
     const stable = new Set(members.filter((member) => member.stable).map(({ address }) => nodeOf(address)));
     this.nodes = names.map((name, index) => new SimNode(index, name, stable.has(name), this, options.disk));
@@ -118,6 +117,13 @@ export class World implements Host {
   /** Starts every member. */
   start(): void {
     for (const actor of this.actors) actor.start();
+    this.#started = true;
+  }
+
+  /** Instead of `start`: continues from the state of another world, without its faults and its messages in flight. */
+  copyFrom(other: World): void {
+    this.now = other.now;
+    for (const node of this.nodes) node.copyFrom(other.nodes[node.index] as SimNode);
     this.#started = true;
   }
 
@@ -198,6 +204,10 @@ export class World implements Host {
     if (this.#started) this.#observer.changed(index, this.view(index), before !== undefined);
   }
 
+  synced(changes: readonly DurableChange[]): void {
+    this.#observer.synced?.(changes);
+  }
+
   send(index: number, to: Address, message: Message): void {
     const sender = this.actors[index] as SimActor;
     const from = sender.premises.index;
@@ -211,14 +221,21 @@ export class World implements Host {
     counts[from] = (counts[from] as number) + 1;
     if (!receiver) return this.#drop(envelope, 'dead-letter');
     const target = receiver.premises.index;
-    let at = this.now + 1;
-    if (target !== from) {
-      const link = this.network.send(from, target, this.now, message);
-      if (!link) return this.#drop(envelope, 'fault');
-      at = link.arrival;
-      if (link.copy >= 0) this.#post(link.copy, receiver.index, from, sender.address, message, envelope);
-    }
-    this.#post(at, receiver.index, from, sender.address, message, envelope);
+    const sent = {
+      target: receiver.index,
+      source: from,
+      from: sender.address,
+      message,
+      envelope,
+      sentAfter: this.steps,
+    };
+    if (target === from) return this.#post(this.now + 1, sent);
+    const echo = this.echoes?.record(sent);
+    if (echo) this.#post(this.now + 1, echo);
+    const link = this.network.send(from, target, this.now, message);
+    if (!link) return this.#drop(envelope, 'fault');
+    if (link.copy >= 0) this.#post(link.copy, sent);
+    this.#post(link.arrival, sent);
   }
 
   emitted(index: number, event: EventObject): void {
@@ -232,16 +249,10 @@ export class World implements Host {
     this.#observer.failed(address, error);
   }
 
-  #post(
-    at: Micros,
-    target: number,
-    source: number,
-    from: Address,
-    message: Message,
-    envelope: Happening['envelope'],
-  ): void {
+  #post(at: Micros, { target, source, from, message, envelope, sentAfter }: SentMessage): void {
     const happening = new Happening('deliver', at, target);
     happening.source = source;
+    happening.sentAfter = sentAfter;
     happening.from = from;
     happening.message = message;
     happening.envelope = envelope;
@@ -263,7 +274,7 @@ export class World implements Host {
     if (!Object.hasOwn(actor.protocol.messages, taken.type)) return this.#drop(envelope, 'invalid-message');
     if (envelope) this.recorder?.deliver(millis(this.now), envelope);
     this.steps++;
-    actor.take(received(taken, from as Address, node.clock.read(this.now)), envelope);
+    actor.take(received(taken, from as Address, node.clock.read(this.now)), happening);
   }
 
   #request(happening: Happening): void {

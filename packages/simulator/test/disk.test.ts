@@ -1,10 +1,9 @@
-import { type DurableChange, defineProtocol, type Protocol, rulesFor } from '@synod/protocol';
+import { type DurableChange, defineProtocol, type Protocol, rulesFor, streamOf } from '@synod/protocol';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { Disk } from '../src/disk.ts';
 import { type Fault, type Schedule, simulate } from '../src/index.ts';
-import { streamOf } from '../src/random.ts';
 import { specification as toys } from './fixtures/toys.mjs';
 import { only } from './support.ts';
 

@@ -1,7 +1,7 @@
+import { seedOf } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import type { LinkFault } from '../src/faults.ts';
 import { estimateBytes, Link, LinkKind, type LinkOptions } from '../src/link.ts';
-import { seedOf } from '../src/random.ts';
 
 const link = (options: LinkOptions = {}, faults: readonly LinkFault[] = []) => ({
   over: new Link(new LinkKind(options), seedOf(1, 'latency'), seedOf(1, 'trouble')),

@@ -1,6 +1,6 @@
+import { streamOf } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { EventQueue, Happening } from '../src/queue.ts';
-import { streamOf } from '../src/random.ts';
 
 const drain = (queue: EventQueue): Happening[] => {
   const all: Happening[] = [];

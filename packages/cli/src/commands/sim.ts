@@ -15,7 +15,9 @@ Examples:
   synod sim ./lease.ts --seeds 1..100
 
 Faults: drop, delay, duplicate, reorder, partition, crash, pause, skew, disk, or all. Each can have an intensity, low, medium or high,
-for example crash:high. A fault schedule is a JSON list, for example
+for example crash:high. Only faults that the protocol claims to survive are drawn; a swarm draws some of
+"all" for each seed. Runs that inject no fault that was asked for, or check nothing, end with status 3.
+A fault schedule is a JSON list, for example
   [{ "kind": "crash", "atMs": 2000, "forMs": 500, "nodes": ["n1"] }]`;
 
 /** sim. */
@@ -27,7 +29,7 @@ export function addSimCommand(program: Command): void {
       'name of a protocol, or path of its module; without it, list all protocols and their simulations',
     )
     .description('simulate a cluster in virtual time, with random faults that depend only on the seed')
-    .option('--simulation <name>', "simulation to run; default: the protocol's first")
+    .option('--simulation <name>', "simulation to run; default: the protocol's swarm, else its first")
     .option('--seed <number>', 'seed; the same seed gives the same run; default: random', wholeNumber(0, 2 ** 53 - 1))
     .option('--seeds <range>', 'run a range of seeds, for example 1..10000')
     .option(
@@ -36,7 +38,11 @@ export function addSimCommand(program: Command): void {
       threadsOrUrl,
       2,
     )
-    .option('--nodes <count>', "number of nodes; default: the simulation's", wholeNumber(1, 64))
+    .option(
+      '--nodes <count>',
+      "number of nodes; default: the simulation's; a swarm draws it from the seed",
+      wholeNumber(1, 64),
+    )
     .option('--clients <count>', "number of clients; default: the simulation's", wholeNumber(0, 1_000))
     .option('--minutes <minutes>', 'duration of the phase with faults, in simulated time', positive)
     .option('--seconds <seconds>', 'the same, in seconds; default: 60', positive)

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import type { GoOn, Lab, LabMoment, LabRun } from '@synod/inspector';
 import { type Specification, SynodError, type TraceRecord } from '@synod/protocol';
 import {
+  configurationOf,
   type Deviation,
   encodeReplay,
   type Halt,
@@ -13,7 +14,6 @@ import {
   type SimulateOptions,
   type SimulationChoice,
   simulateUntil,
-  simulationOf,
   turnAt,
 } from '@synod/simulator';
 import { writeText } from '../files/files.ts';
@@ -98,8 +98,7 @@ export class SimulationLab implements Lab<Simulated> {
     { shared, text, before }: Pick<Simulated, 'shared' | 'text'> & { readonly before: readonly TraceRecord[] },
   ): Simulated {
     const held = this.#hold(deviations, halt);
-    const { simulation, nodes, clients } = this.#file;
-    const configuration = simulationOf(this.#specification, simulation).configure({ nodes, clients });
+    const configuration = configurationOf(this.#specification, this.#options);
     const { result, marks, choices } = held;
     const [violation] = result.violations;
     return {

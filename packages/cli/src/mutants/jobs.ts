@@ -21,7 +21,8 @@ export interface CheckJob extends JobBase {
 export interface SimulateJob extends JobBase {
   readonly tool: 'sim';
   readonly simulation: string;
-  readonly nodes: number;
+  /** Absent if each seed draws the number. */
+  readonly nodes?: number;
   readonly faults: readonly string[];
   readonly seconds: number;
   /** The first and the last seed. */
@@ -88,8 +89,9 @@ function checkOf({ models }: Specification, { check }: Mutant): Pick<CheckJob, '
 function simulateOf({ simulations }: Specification, { simulate }: Mutant) {
   const simulation = simulate && simulations.find(({ name }) => name === simulate.simulation);
   if (!simulate || !simulation) return undefined;
-  const { faults, seconds, nodes = simulation.nodes.default } = simulate;
-  return { tool: 'sim', simulation: simulation.name, nodes, faults, seconds, seeds: [1, simulate.seeds] } as const;
+  const { faults, seconds, nodes = simulation.swarm ? undefined : simulation.nodes.default } = simulate;
+  const size = nodes === undefined ? {} : { nodes };
+  return { tool: 'sim', simulation: simulation.name, ...size, faults, seconds, seeds: [1, simulate.seeds] } as const;
 }
 
 /** One job per model or simulation that a mutant uses, with the largest number of seeds of any mutant. */
@@ -114,5 +116,5 @@ export function placeOf(job: Job): string {
   if (job.tool === 'check') return `${job.model}-${job.nodes}`;
   const { simulation, nodes, seconds, faults } = job;
   const wrong = FAULT_NAMES.every((name) => faults.includes(name)) ? ['all'] : faults;
-  return [simulation, nodes, `${seconds}s`, ...wrong].join('-').replaceAll(':', '.');
+  return [simulation, nodes ?? 'any', `${seconds}s`, ...wrong].join('-').replaceAll(':', '.');
 }

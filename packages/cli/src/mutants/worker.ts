@@ -80,7 +80,8 @@ function simulateMany(specification: Specification, mutant: Mutant | undefined, 
   const begun = performance.now();
   const { simulation, nodes, faults, seconds } = job;
   const [from, to] = job.seeds;
-  const plain = { simulation, nodes, faults, seconds, coverage: false, ...(mutant && { mutant: mutant.name }) };
+  const size = nodes === undefined ? {} : { nodes };
+  const plain = { simulation, ...size, faults, seconds, coverage: false, ...(mutant && { mutant: mutant.name }) };
   let other: { readonly seed: number; readonly violation: Violation } | undefined;
   const since = () => (performance.now() - begun) / 1_000;
   for (let seed = from; seed <= to; seed++) {

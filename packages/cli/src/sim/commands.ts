@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import type { Specification } from '@synod/protocol';
 import {
+  type Coverage,
   type SeedRange,
   type SimulationResult,
   type SpecificationReference,
@@ -8,6 +9,7 @@ import {
   type SwarmResult,
   swarm,
   swarmBy,
+  uncheckedIn,
 } from '@synod/simulator';
 import { writeText } from '../files/files.ts';
 import { interruptible } from '../interrupt.ts';
@@ -56,8 +58,10 @@ export async function runOne(plan: SimPlan, output: Output): Promise<number> {
     }
     const replay = save(plan, seed, outcome, output);
     const text = [...(story ? [describeStory(story), ''] : []), describeRun(result)].join('\n');
-    output.result(text, { ...about, ...result, complete: true, replay: replay ?? null, ...(story && { story }) });
-    return result.violations.length > 0 ? EXIT.failed : EXIT.ok;
+    const verdict = verdictOf(result.violations.length > 0, result.coverage);
+    const more = { ...verdict, complete: true, replay: replay ?? null, ...(story && { story }) };
+    output.result(text, { ...about, ...result, ...more });
+    return EXIT_CODES[verdict.verdict];
   });
 }
 
@@ -77,10 +81,25 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
     const replay = first === undefined || !outcome ? undefined : save(plan, first, outcome, output);
     const violations = result.failing.flatMap(({ seed, violations }) => violations.map((each) => ({ seed, ...each })));
     const about = { protocol: plan.specification.name, ...options, seed: seeds.from, seeds };
-    output.result(describeSwarm(result, range), { ...about, ...result, violations, replay: replay ?? null });
-    if (result.failing.length > 0) return EXIT.failed;
-    return result.complete ? EXIT.ok : EXIT.unknown;
+    const verdict = verdictOf(result.failing.length > 0, result.coverage, result.complete);
+    output.result(describeSwarm(result, range), {
+      ...about,
+      ...result,
+      ...verdict,
+      violations,
+      replay: replay ?? null,
+    });
+    return EXIT_CODES[verdict.verdict];
   });
+}
+
+const EXIT_CODES = { passed: EXIT.ok, violated: EXIT.failed, unknown: EXIT.unknown } as const;
+
+/** Runs without a violation pass only if they are complete and have checked something. */
+function verdictOf(isViolated: boolean, coverage: Coverage, isComplete = true) {
+  if (isViolated) return { verdict: 'violated' } as const;
+  const reason = isComplete ? uncheckedIn(coverage) : 'stopped before all seeds had run';
+  return reason === undefined ? ({ verdict: 'passed' } as const) : ({ verdict: 'unknown', reason } as const);
 }
 
 async function swarmOf(plan: SimPlan, seeds: SeedRange, output: Output, signal: AbortSignal): Promise<SwarmResult> {
@@ -103,7 +122,8 @@ async function swarmOf(plan: SimPlan, seeds: SeedRange, output: Output, signal: 
 function headline({ specification, options }: SimPlan): string {
   const { simulation, nodes, clients, seconds, mutant } = options;
   const mistake = mutant === undefined ? '' : `, mutant ${mutant}`;
-  return `${specification.title}, simulation ${simulation}${mistake}: ${nodes} nodes, ${clients} clients, ${seconds} s`;
+  const size = `${nodes ?? 'a random number of'} nodes${clients === undefined ? '' : `, ${clients} clients`}`;
+  return `${specification.title}, simulation ${simulation}${mistake}: ${size}, ${seconds} s`;
 }
 
 async function simulateAndShrink(

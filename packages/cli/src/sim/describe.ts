@@ -1,5 +1,12 @@
-import type { Coverage, ShrinkSize, SimulationResult, SwarmProgress, Violation } from '@synod/simulator';
-import { bad, count, good, paint } from '../output.ts';
+import {
+  type Coverage,
+  type ShrinkSize,
+  type SimulationResult,
+  type SwarmProgress,
+  uncheckedIn,
+  type Violation,
+} from '@synod/simulator';
+import { bad, count, counted, good, paint } from '../output.ts';
 
 /** A violation, in one line. */
 const describeViolation = ({ property, kind, atMs, part, message }: Violation): string =>
@@ -8,12 +15,20 @@ const describeViolation = ({ property, kind, atMs, part, message }: Violation): 
 const rate = (simulated: number, wall: number): string =>
   `${simulated.toFixed(1)} simulated seconds in ${wall.toFixed(2)} s (${count(simulated / Math.max(wall, 0.001))} times real time)`;
 
+/** The verdict of runs without a violation. */
+function passed(text: string, coverage: Coverage): string {
+  const reason = uncheckedIn(coverage);
+  return reason === undefined ? good(text) : paint('yellow', `unknown: ${reason}`, process.stdout);
+}
+
 /** The result of a run as text. */
 export function describeRun(result: SimulationResult): string {
-  const { seed, steps, simulatedSeconds, wallSeconds, violations, schedule, coverage } = result;
+  const { seed, steps, simulatedSeconds, wallSeconds, violations, schedule, coverage, drawn, nodes, clients } = result;
   return [
     `seed ${seed}: ${count(steps)} steps, ${schedule.length} faults, ${rate(simulatedSeconds, wallSeconds)}.`,
-    ...(violations.length > 0 ? violations.map(describeViolation) : [good('no property was violated')]),
+    ...(drawn ? [`drawn from the seed: ${counted(nodes, 'node')}, ${counted(clients, 'client')}`] : []),
+    ...(drawn ?? []).map((line) => `  ${line}`),
+    ...(violations.length > 0 ? violations.map(describeViolation) : [passed('no property was violated', coverage)]),
     ...describeCoverage(coverage),
   ].join('\n');
 }
@@ -34,7 +49,7 @@ export function describeSwarm(result: SwarmProgress, seeds: string): string {
     `seeds ${seeds}: ${part} runs, ${count(steps)} steps, ${rate(simulatedSeconds, wallSeconds)}.`,
     ...describeCoverage(coverage),
     ...(failing.length === 0
-      ? [good('no seed failed')]
+      ? [passed('no seed failed', coverage)]
       : [bad(`${count(failing.length)} failing seed${failing.length === 1 ? '' : 's'}:`), ...describeFailing(failing)]),
   ].join('\n');
 }
@@ -60,7 +75,27 @@ function taken({ transitions }: Coverage): string {
   return `${some}/${all}`;
 }
 
-function describeCoverage({ transitions, sometimes, operations }: Coverage): string[] {
+function describeFaults(faults: Coverage['faults']): string {
+  const all = Object.entries(faults);
+  const injected = all.flatMap(([kind, times]) => (times > 0 ? [`${kind} ${count(times)}`] : []));
+  const missing = all.flatMap(([kind, times]) => (times > 0 ? [] : [kind]));
+  const note = missing.length > 0 ? `; not drawn, or outside the protocol's fault model: ${missing.join(', ')}` : '';
+  return `faults injected: ${injected.join(', ') || 'none'}${note}`;
+}
+
+function describeChecks({ safety, progress, forks, histories, unjudgedHistories }: Coverage['checks']): string {
+  const parts = [
+    `safety in ${counted(safety, 'run')}`,
+    `progress after healing in ${count(progress)}`,
+    ...(forks > 0 ? [`progress of a majority in ${counted(forks, 'fork')}`] : []),
+    ...(histories + unjudgedHistories > 0
+      ? [`linearizability in ${count(histories)} of ${counted(histories + unjudgedHistories, 'run')}`]
+      : []),
+  ];
+  return `checked: ${parts.join(', ')}`;
+}
+
+function describeCoverage({ transitions, sometimes, operations, faults, checks }: Coverage): string[] {
   const roles = Object.entries(transitions).flatMap(([role, { taken, missing }]) => [
     `${role}: ${taken.length} of ${taken.length + missing.length} transitions taken${missing.length > 0 ? '; never taken:' : ''}`,
     ...missing.map((ref) => paint('dim', `  ${plainRef(ref)}`, process.stdout)),
@@ -73,6 +108,8 @@ function describeCoverage({ transitions, sometimes, operations }: Coverage): str
     ...(invoked > 0
       ? [`operations: ${count(invoked)} started, ${count(returned)} returned, ${count(failed)} failed`]
       : []),
+    describeFaults(faults),
+    describeChecks(checks),
   ];
 }
 

@@ -60,7 +60,9 @@ function planOf(protocol: string, specification: Specification, options: SimComm
   oneOf(options.story, '--story', seeds, '--seeds');
   if (typeof options.workers === 'string' && seeds === undefined)
     throw usage('Workers on a NATS server run a range of seeds; add --seeds, or remove --workers.');
-  const simulation = simulationOf(specification, options.simulation);
+  // A schedule that somebody wrote names nodes, so it needs a cluster of a known size.
+  const swarm = schedule === undefined ? specification.simulations.find((each) => each.swarm) : undefined;
+  const simulation = simulationOf(specification, options.simulation ?? swarm?.name);
   const size = sizeOf(simulation, options);
   const length = minutes === undefined ? (seconds ?? 60) : minutes * 60;
   return {
@@ -86,13 +88,14 @@ function planOf(protocol: string, specification: Specification, options: SimComm
 }
 
 function sizeOf(simulation: Simulation, given: { readonly nodes?: number; readonly clients?: number }) {
-  const size = (what: 'nodes' | 'clients'): number => {
+  const size = (what: 'nodes' | 'clients') => {
     const { default: usual, min, max } = simulation[what];
-    const wanted = given[what] ?? usual;
-    if (min <= wanted && wanted <= max) return wanted;
+    const wanted = given[what] ?? (simulation.swarm ? undefined : usual);
+    if (wanted === undefined) return {};
+    if (min <= wanted && wanted <= max) return { [what]: wanted };
     throw usage(`Simulation "${simulation.name}" takes ${min} to ${max} ${what}, not ${wanted}.`);
   };
-  return { nodes: size('nodes'), clients: size('clients') };
+  return { ...size('nodes'), ...size('clients') };
 }
 
 function oneOf(a: unknown, nameOfA: string, b: unknown, nameOfB: string): void {

@@ -1,6 +1,7 @@
 import type { ToldStory } from '@synod/inspector';
 import { encodeRecording, recordingHeader, type Specification, type TraceRecord } from '@synod/protocol';
 import {
+  configurationOf,
   encodeReplay,
   loadSpecification,
   recordReplay,
@@ -11,7 +12,6 @@ import {
   shrink,
   simulate,
   simulateUntil,
-  simulationOf,
 } from '@synod/simulator';
 import { TraceFile } from './trace-file.ts';
 
@@ -75,10 +75,6 @@ export async function runTask(task: SimTask, tell: (news: SimNews) => void): Pro
 /** Runs a simulation again, with all its records at hand, to judge it. */
 async function verdictsOf(specification: Specification, options: SimTask['options']) {
   const { verdictsOfSimulation } = await import('../inspect/simulated-run.ts');
-  const { nodes, clients, configure } = simulationOf(specification, options.simulation);
-  const configuration = configure({
-    nodes: options.nodes ?? nodes.default,
-    clients: options.clients ?? clients.default,
-  });
+  const configuration = configurationOf(specification, options);
   return verdictsOfSimulation(configuration, simulateUntil(specification, options, {}));
 }

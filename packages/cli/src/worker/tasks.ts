@@ -24,8 +24,8 @@ const seeds = v.strictObject({
   seeds: v.strictObject({ from: count, to: count }),
   options: v.strictObject({
     simulation: name,
-    nodes,
-    clients: size(0, 1_000),
+    nodes: maybe(nodes),
+    clients: maybe(size(0, 1_000)),
     seconds,
     mutant: maybe(name),
     faults: maybe(v.record(name, name)),
@@ -33,17 +33,18 @@ const seeds = v.strictObject({
   }),
 });
 
-const searched = { protocol: name, mutant: maybe(name), nodes };
+const searched = { protocol: name, mutant: maybe(name) };
 
 /** Of `synod mutants`. */
 const search = v.strictObject({
   kind: v.literal('search'),
   protocol: Protocol,
   search: v.variant('tool', [
-    v.strictObject({ tool: v.literal('check'), ...searched, model: name }),
+    v.strictObject({ tool: v.literal('check'), ...searched, nodes, model: name }),
     v.strictObject({
       tool: v.literal('sim'),
       ...searched,
+      nodes: maybe(nodes),
       simulation: name,
       faults: v.array(name),
       seconds,
@@ -101,6 +102,8 @@ export const SeedsResult = v.object({
     transitions: v.record(v.string(), v.object({ taken: texts, missing: texts })),
     sometimes: v.record(v.string(), v.boolean()),
     operations: v.object({ invoked: count, returned: count, failed: count }),
+    faults: v.record(v.string(), count),
+    checks: v.object({ safety: count, progress: count, forks: count, histories: count, unjudgedHistories: count }),
   }),
 });
 

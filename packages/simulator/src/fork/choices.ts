@@ -135,6 +135,8 @@ function textOf({ world, requests, schedule }: Moment, { kind, target, message, 
       const what = fault ? describeFault(fault) : 'a fault';
       return kind === 'faultBegins' ? what : `${what}: over`;
     }
+    case 'copyDisks':
+      return 'the disks are copied for a later restore';
     default:
       return 'a look at which node is the busiest';
   }

@@ -74,7 +74,8 @@ function* generation(
 /** All models, then all simulations: these as small as they can be, where clients get far, and then as large as is usual. */
 function allOf(specification: Specification): NonNullable<ClusterOptions['models']> {
   const { models, simulations } = specification;
-  const others = simulations.filter(({ name }) => !models.some((model) => model.name === name));
+  // A swarm has no fixed configuration.
+  const others = simulations.filter(({ name, swarm }) => !swarm && !models.some((model) => model.name === name));
   return [
     ...models.map(({ name }) => ({ name })),
     ...others.flatMap(({ name, nodes: { min } }) => [

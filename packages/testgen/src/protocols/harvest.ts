@@ -65,7 +65,7 @@ export function harvest(specification: Specification, role: string): Harvest {
       });
     }
   }
-  for (const simulation of specification.simulations) {
+  for (const simulation of specification.simulations.filter(({ swarm }) => !swarm)) {
     const { nodes, clients } = simulation;
     const { members } = simulation.configure({ nodes: nodes.default, clients: clients.default });
     const own = new Map(members.filter((member) => member.role === role).map((member) => [member.address, member]));

@@ -1,7 +1,7 @@
-import { nextRandom, type RandomState, seedFrom } from '@synod/protocol';
+import { nextRandom, type RandomState, seedFrom } from '@synod/statechart';
 
 /** A stream of random numbers for one purpose. Streams of different purposes do not disturb each other. */
-export class Stream {
+export class RandomStream {
   #state: RandomState;
 
   constructor(seed: RandomState) {
@@ -50,4 +50,5 @@ export const seedOf = (seed: number, ...purpose: readonly string[]): RandomState
   seedFrom([String(seed), ...purpose].join('/'));
 
 /** The stream of `seed` for a purpose, for example `streamOf(42, 'link', 'n1', 'n2')`. */
-export const streamOf = (seed: number, ...purpose: readonly string[]): Stream => new Stream(seedOf(seed, ...purpose));
+export const streamOf = (seed: number, ...purpose: readonly string[]): RandomStream =>
+  new RandomStream(seedOf(seed, ...purpose));

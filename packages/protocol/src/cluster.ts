@@ -1,0 +1,34 @@
+import type { Address } from '@synod/statechart';
+import type { EventObject } from 'xstate';
+import type { Property } from './property.ts';
+
+/** An actor in a configuration. Members on the same node crash together. */
+export interface Member {
+  readonly address: Address;
+  /** A role of the specification. */
+  readonly role: string;
+  /** The machine's input; the host adds `self`, `seed` and, after a crash, `recovered`. */
+  readonly input?: object;
+  /** The input once the disk of its node was replaced with an empty one. Default: `input`. */
+  readonly inputOnNewDisk?: object;
+  /** For the simulator: fields that replace those of the input at each restart, in turn, as when an operator changes settings. */
+  readonly changesOnRestart?: readonly object[];
+  /** Excludes the node from crashes, pauses and partitions. Used mostly for clients. */
+  readonly stable?: boolean;
+}
+
+/** An input that a member receives from outside the protocol, such as a client's command. */
+export interface Request {
+  readonly to: Address;
+  /** The event that the member receives. The host adds `from` and `at`. */
+  readonly event: EventObject;
+  readonly from?: Address;
+  /** How often the request may occur: once (default), or any number of times. */
+  readonly times?: 'once' | 'always';
+}
+
+/** The members of a configuration and the properties to check. */
+export interface Cluster {
+  readonly members: readonly Member[];
+  readonly properties: readonly Property[];
+}

@@ -1,0 +1,133 @@
+import type { Address, Message } from '@synod/statechart';
+import type { EventObject } from 'xstate';
+import type { Cluster, Request } from './cluster.ts';
+import type { DurableState } from './durable.ts';
+import type { SequentialObject } from './history.ts';
+import type { NodeView } from './property.ts';
+
+/** The parameters of one run. Tools that only need the members leave out `seed` and `seconds`. */
+export interface SimulationParameters {
+  readonly nodes: number;
+  readonly clients: number;
+  readonly seed?: number;
+  /** Length of the phase with faults. A shorter run must get the first requests of a longer one, so that it can be shrunk. */
+  readonly seconds?: number;
+}
+
+/** A step or a start of one member, as an oracle sees it. */
+export interface ObservedStep {
+  /** Counts the steps of all members. */
+  readonly number: number;
+  /** The member before the step; absent at a start. */
+  readonly before?: NodeView;
+  readonly after: NodeView;
+  /** The event that the member took; absent at a start. */
+  readonly event?: EventObject;
+  /** If the event is a message: the number of the last step before it left its sender. */
+  readonly sentAfter?: number;
+  /** At a restart: the durable fields on the disk. */
+  readonly recovered?: DurableState;
+  /** The messages of the step. They may still wait for the disk. */
+  readonly sent: readonly { readonly to: Address; readonly message: Message }[];
+}
+
+/** A check of a simulated run that keeps its own record of what happened. */
+export interface Oracle {
+  readonly name: string;
+  readonly source: string;
+  /** Called once for each run. Returns a function that gets each step, and returns false for a violation. */
+  observe(): (step: ObservedStep) => boolean;
+}
+
+/** A disk that is about to be replaced with an empty one, or with an older copy. */
+export interface DiskLoss {
+  readonly node: string;
+  /** The durable fields that are on all disks now, by member. */
+  readonly disks: ReadonlyMap<Address, DurableState>;
+  /** The contents of the copy, by member; absent for an empty disk. */
+  readonly copy?: ReadonlyMap<Address, DurableState>;
+}
+
+/**
+ * The progress of a connected majority. After rare writes to a disk, the simulator copies the cluster and keeps a smallest majority without
+ * faults, running or restarted from its disks. Stable members, such as clients, keep running. The functions get the members of the majority.
+ */
+export interface MajorityProgress {
+  /** One sentence for a report, for example `a connected majority elects a leader and commits`. */
+  readonly about: string;
+  readonly withinMs: number;
+  /** Whether these members are enough to make progress. */
+  isMajority(members: readonly NodeView[]): boolean;
+  /** Whether the members have made progress since `before`. `operations` is the number of operations that returned since. */
+  holds(now: readonly NodeView[], before: readonly NodeView[], operations: number): boolean;
+  /**
+   * Set this if the other nodes may stay up with some of their links cut. `isSteady` must then hold for two moments that are `forMs`
+   * apart, for example because the leader is the same. Default: the other nodes are down.
+   */
+  readonly disturbed?: {
+    readonly forMs: number;
+    isSteady(now: readonly NodeView[], before: readonly NodeView[]): boolean;
+  };
+}
+
+/** A cluster with clients that can run for any length of time. */
+export interface SimulationConfiguration extends Cluster {
+  /** Requests with their times, in simulated milliseconds. */
+  readonly requests?: readonly (Request & { readonly atMs: number })[];
+  /** The object on which clients operate. Their history must be linearizable with respect to it. */
+  readonly object?: SequentialObject;
+  /** The kinds of faults that the protocol claims to survive, such as `['delay', 'pause']`. Random schedules have no others. Default: all. */
+  readonly faults?: readonly string[];
+  /** Whether random `duplicate` faults include echoes: messages of any age that are delivered again. Default false. */
+  readonly echoes?: boolean;
+  /** Checks that remember earlier steps, or look at messages. */
+  readonly oracles?: readonly Oracle[];
+  /** The progress that any connected majority must make. The simulator checks it in forks of the run. */
+  readonly majority?: MajorityProgress;
+  /** The settings and features that the seed has drawn, one line each, for reports. */
+  readonly drawn?: readonly string[];
+  /**
+   * How many disks random faults may replace with empty ones in one run, each at its own time, whatever else happens then. Default 0: the
+   * protocol relies on its disks.
+   */
+  readonly replacedDisks?: number;
+  /** How many disks random faults may replace with older copies of themselves in one run. Default 0. */
+  readonly restoredDisks?: number;
+  /** Whether the fault model allows this loss of a disk now. If not, the fault is skipped. Default: it does. */
+  mayLoseDisk?(loss: DiskLoss): boolean;
+  /**
+   * The most by which random faults make a clock fast or slow, as a fraction; clocks then do not jump. Default: no limit, as the protocol does not rely on
+   * clocks.
+   */
+  readonly maxDrift?: number;
+  /**
+   * A condition that must become true within `withinMs` of simulated time after all faults have healed. `healed` holds the members at
+   * that moment, and `operations` is the number of operations that returned since.
+   */
+  readonly progress?: {
+    /** One sentence for a report, for example `every client has an operation answered`. */
+    readonly about: string;
+    readonly withinMs: number;
+    /**
+     * Whether one fault comes when all others have healed: the busiest node, often the leader, hears no other node, although they hear it.
+     * Default false.
+     */
+    readonly whileDeaf?: boolean;
+    holds(now: readonly NodeView[], healed: readonly NodeView[], operations: number): boolean;
+  };
+}
+
+/** A configuration for the simulator, with a variable number of nodes and clients. */
+export interface Simulation {
+  readonly name: string;
+  readonly about: string;
+  readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
+  readonly clients: { readonly default: number; readonly min: number; readonly max: number };
+  /**
+   * Whether each seed also draws the number of nodes and clients (up to their defaults), the speed of network and disks, and which faults
+   * are on (Groce et al., *Swarm Testing*, 2012). `configure` should then draw settings and features from the seed. `synod sim` runs such a
+   * simulation by default.
+   */
+  readonly swarm?: boolean;
+  configure(run: SimulationParameters): SimulationConfiguration;
+}

@@ -1,0 +1,169 @@
+import {
+  type DurableChange,
+  type MajorityProgress,
+  type NodeView,
+  type RandomStream,
+  seedOf,
+  streamOf,
+} from '@synod/protocol';
+import { Judge } from './judge.ts';
+import type { SimNode } from './node.ts';
+import type { Plan } from './options.ts';
+import type { Cut } from './partition.ts';
+import { micros } from './time.ts';
+import { assertionViolation, type Violation } from './violation.ts';
+import { World, type WorldOptions } from './world.ts';
+
+/** Forks for each kind of write, as a fraction of all writes. A kind is a set of changed fields; a rare kind thus leads to a fork more often. */
+const FORKS_PER_WRITE = 0.004;
+
+/** Interval at which a fork is checked for progress, in milliseconds. */
+const CHECK_MS = 50;
+
+type Failure = Omit<Violation, 'atMs'>;
+
+/** Checks that a connected majority makes progress, in copies of the cluster. The run itself is not affected. */
+export class MajorityForks {
+  /** Number of forks whose progress was judged. */
+  count = 0;
+  readonly #plan: Plan;
+  readonly #progress: MajorityProgress;
+  readonly #stream: RandomStream;
+  readonly #writesByKind = new Map<string, number>();
+  #writes = 0;
+
+  constructor(plan: Plan, progress: MajorityProgress) {
+    this.#plan = plan;
+    this.#progress = progress;
+    this.#stream = streamOf(plan.seed, 'forks');
+  }
+
+  /** Counts a write that has become durable, and decides whether to fork after it. */
+  isDue(changes: readonly DurableChange[]): boolean {
+    const kind = changes.map(({ field }) => field).join();
+    const count = (this.#writesByKind.get(kind) ?? 0) + 1;
+    this.#writesByKind.set(kind, count);
+    return this.#stream.chance((FORKS_PER_WRITE * (++this.#writes + 25)) / count);
+  }
+
+  /** Runs one fork. If it fails, the run's trace continues with the fork, and the run's time moves to the fork's end. */
+  check(world: World, tracing: Pick<WorldOptions, 'recorder' | 'guards'>): Failure | undefined {
+    const seed = seedOf(this.#plan.seed, 'fork', String(world.events));
+    const fork = new Fork(this.#plan, this.#progress, world, { seed });
+    const outcome = fork.run();
+    if (outcome !== 'no majority') this.count++;
+    if (typeof outcome === 'string') return undefined;
+    if (tracing.recorder) new Fork(this.#plan, this.#progress, world, { seed, ...tracing }).run();
+    world.now = fork.world.now;
+    return outcome;
+  }
+}
+
+/** A copy of the cluster without the messages in flight, and without the faults of the run. */
+class Fork {
+  readonly world: World;
+  readonly #plan: Plan;
+  readonly #progress: MajorityProgress;
+  readonly #stream: RandomStream;
+  #majority: readonly SimNode[];
+  #judge: Judge | undefined;
+  #failure: Failure | undefined;
+  #operations = 0;
+
+  constructor(plan: Plan, progress: MajorityProgress, original: World, options: WorldOptions) {
+    this.#plan = plan;
+    this.#progress = progress;
+    this.#stream = streamOf(options.seed, 'majority');
+    const observer = {
+      changed: (actor: number, view: NodeView, stepped: boolean) => this.#judge?.update(actor, view, stepped),
+      emitted: (_: string, { type }: { readonly type: string }) => {
+        if (type === 'operation.returned') this.#operations++;
+      },
+      failed: (part: `${string}@${string}`, error: unknown) => this.#fail(assertionViolation(part, error)),
+      fault: () => {},
+    };
+    const configuration = { ...plan.configuration, requests: [] };
+    this.world = new World(configuration, plan.specification.roles, observer, { ...plan.conditions, ...options });
+    this.world.copyFrom(original);
+    this.#majority = this.world.movable;
+  }
+
+  run(): Failure | 'progress' | 'no majority' {
+    const { world } = this;
+    const { about, withinMs, disturbed } = this.#progress;
+    if (!this.#chooseMajority()) return 'no majority';
+    const others = world.movable.filter((node) => !this.#majority.includes(node));
+    const disturbance = disturbed && others.length > 0 && this.#stream.chance(0.25) ? disturbed : undefined;
+    const scene = this.#setUp(others, disturbance !== undefined);
+    const views = world.actors.map((_, index) => world.view(index));
+    this.#judge = new Judge(views, this.#plan.configuration.properties, (failure) => this.#fail(failure));
+    const end = world.now + micros(withinMs);
+    let before = this.#views(this.#majority);
+    while (!world.over && world.now < end) {
+      world.run(world.now + micros(disturbance?.forMs ?? CHECK_MS));
+      if (world.over) break;
+      const now = this.#views(this.#majority);
+      const isSteady = disturbance?.isSteady(now, before) ?? true;
+      if (isSteady && this.#progress.holds(now, before, this.#operations)) return 'progress';
+      // A restart may have lost an unsynced change of members, or one may have ended since.
+      if (!this.#progress.isMajority(now)) return 'no majority';
+      if (disturbance) [before, this.#operations] = [now, 0];
+    }
+    const message = `${about}: this did not come true within ${withinMs} ms.`;
+    const failure = this.#failure ?? { property: about, kind: 'progress', message };
+    return { ...failure, message: `${failure.message} ${scene}` };
+  }
+
+  /** Leaves out nodes in a random order, as long as the rest is a majority. */
+  #chooseMajority(): boolean {
+    if (!this.#progress.isMajority(this.#views(this.#majority))) return false;
+    for (const node of this.#stream.shuffle(this.#majority)) {
+      const rest = this.#majority.filter((each) => each !== node);
+      if (rest.length > 0 && this.#progress.isMajority(this.#views(rest))) this.#majority = rest;
+    }
+    return true;
+  }
+
+  /** Restarts some of the majority, and stops or disturbs the others. Returns a description. */
+  #setUp(others: readonly SimNode[], isDisturbed: boolean): string {
+    const { world } = this;
+    const restartChance = this.#stream.pick([0, 0, 0.5, 1]);
+    const restarted = this.#majority.filter(({ up }) => !up || this.#stream.chance(restartChance));
+    const names = (nodes: readonly SimNode[]) => nodes.map(({ name }) => name).join(', ');
+    const [cut, cutText] = this.#drawCut(new Set(others.map(({ index }) => index)));
+    const scene = [
+      `In a fork at ${Math.round(world.now / 1_000)} ms, the majority is ${names(this.#majority)}`,
+      ...(restarted.length > 0 ? [`restarted: ${names(restarted)}`] : []),
+      ...(others.length > 0 ? [`${isDisturbed ? cutText : 'down'}: ${names(others)}`] : []),
+    ].join('; ');
+    world.note(this.#majority[0]?.name ?? '', 'FORK', `${scene}. All other faults end.`);
+    if (isDisturbed) world.network.cut(cut);
+    for (const node of [...restarted, ...(isDisturbed ? [] : others)]) node.crash('stopped for a fork');
+    for (const node of [...restarted, ...(isDisturbed ? others : [])]) node.restart();
+    return `${scene}.`;
+  }
+
+  /** Draws the links that stay cut. Each has an end outside the majority. */
+  #drawCut(others: ReadonlySet<number>): readonly [Cut, string] {
+    const inside = new Set(this.#majority.map(({ index }) => index));
+    const all = [...inside, ...others];
+    const outer = all.flatMap((from) =>
+      all.filter((to) => others.has(from) || others.has(to)).map((to) => `${from} ${to}`),
+    );
+    const some = new Set(outer.filter(() => this.#stream.chance(0.5)));
+    return this.#stream.pick<readonly [Cut, string]>([
+      [(from, to) => inside.has(from) && others.has(to), 'not hearing the majority'],
+      [(from, to) => others.has(from) && inside.has(to), 'not heard by the majority'],
+      [(from, to) => some.has(`${from} ${to}`), 'with some links cut'],
+    ]);
+  }
+
+  #views(nodes: readonly SimNode[]): readonly NodeView[] {
+    return nodes.flatMap(({ actors }) => actors.map(({ index }) => this.world.view(index)));
+  }
+
+  #fail(failure: Failure): void {
+    this.#failure ??= failure;
+    this.world.over = true;
+  }
+}

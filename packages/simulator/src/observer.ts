@@ -1,0 +1,33 @@
+import { type Address, type DurableChange, type NodeView, type ObservedStep, viewOf } from '@synod/protocol';
+import type { EventObject } from 'xstate';
+import type { Host } from './host.ts';
+import type { Happening } from './queue.ts';
+
+/** Receives the events of a world. */
+export interface Observer {
+  changed(actor: number, view: NodeView, stepped: boolean): void;
+  emitted(actor: Address, event: EventObject): void;
+  failed(actor: Address, error: unknown): void;
+  fault(happening: Happening): void;
+  stepped?: ((step: ObservedStep) => void) | undefined;
+  synced?(changes: readonly DurableChange[]): void;
+}
+
+interface ObservedWorld {
+  readonly steps: number;
+  view(actor: number): NodeView;
+}
+
+/** Converts the steps of a world's actors to the form that oracles get. */
+export const observing =
+  (world: ObservedWorld, stepped: (step: ObservedStep) => void): Host['observe'] =>
+  (actor, { outputs }, { before, ...cause }) => {
+    const after = world.view(actor);
+    stepped({
+      number: world.steps,
+      after,
+      sent: outputs.filter((output) => output.kind === 'send'),
+      ...(before && { before: viewOf({ address: after.actor, role: after.role }, before, true) }),
+      ...cause,
+    });
+  };
