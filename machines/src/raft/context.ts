@@ -212,7 +212,7 @@ export interface RaftSettings {
   readonly writesInParallel: boolean;
   /** Maximum number of entries in one AppendEntries. Default 256. */
   readonly maxEntries: number;
-  /** Maximum size of the commands in one AppendEntries, in bytes; one entry is always sent. Default 1 MiB. */
+  /** Maximum size of the commands in one AppendEntries, in bytes; one entry is always sent. A state machine may cut its snapshots by it too. Default 1 MiB. */
   readonly maxBytes: number;
   /**
    * Size of the applied entries after which a server replaces them by a snapshot, in bytes; more if the state is larger than that. Default 4 MiB.

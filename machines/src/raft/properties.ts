@@ -8,7 +8,7 @@ import type { Entry } from './messages.ts';
 type Nodes = readonly NodeView<RaftContext>[];
 type Server = NodeView<RaftContext>;
 
-const isLeader = ({ up, value }: NodeView<RaftContext>): boolean =>
+export const isLeader = ({ up, value }: NodeView<RaftContext>): boolean =>
   up && typeof value === 'object' && 'leader' in value;
 
 /** Of the last entry that a snapshot includes, a server may know the term alone. */

@@ -9,7 +9,7 @@ import {
   upTo,
 } from '@synod/protocol';
 import { clientsOf, keyValueObject } from '../replicated/index.ts';
-import { configurationOf, votesIn } from './configuration.ts';
+import { configurationOf, knownIn } from './configuration.ts';
 import type { RaftContext, RaftSettings } from './context.ts';
 import { serverProperties } from './properties.ts';
 
@@ -22,7 +22,7 @@ function isServing(now: readonly NodeView[], healed: readonly NodeView[], operat
   const servers = inRole<RaftContext>(now, 'server');
   const [latest] = servers.toSorted((a, b) => b.context.lastApplied - a.context.lastApplied);
   const configuration = latest && configurationOf(latest.context);
-  const members = servers.filter(({ actor }) => configuration && votesIn(configuration, actor));
+  const members = servers.filter(({ actor }) => configuration && knownIn(configuration, actor) !== undefined);
   return operations > 0 && members.every(({ context }) => context.lastApplied > committed);
 }
 
@@ -31,7 +31,7 @@ type Progress = NonNullable<SimulationConfiguration['progress']>;
 /** What must hold although the leader, or another server, hears nobody. */
 export const PROGRESS_WHILE_DEAF = 'clients are answered although one server hears no other';
 
-const onceHealed = { about: PROGRESS, withinMs: 10_000, holds: isServing };
+export const onceHealed = { about: PROGRESS, withinMs: 10_000, holds: isServing };
 
 const whileDeaf = (clients: number): Progress => ({
   about: PROGRESS_WHILE_DEAF,

@@ -103,7 +103,7 @@ const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snap
 
 export const snapshotActions = (stateMachine: StateMachine) => ({
   takeSnapshot: act((server) => {
-    const parts = save(stateMachine, server.replicated);
+    const parts = save(stateMachine, server.replicated, server.settings.maxBytes);
     assert(parts !== undefined, 'the state machine has snapshots');
     return {
       change: {

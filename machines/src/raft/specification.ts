@@ -8,6 +8,7 @@ import { progressMachine } from './progress.ts';
 import { raft } from './protocol.ts';
 import { reader } from './reader.ts';
 import { raftSimulations } from './simulation.ts';
+import { swarm } from './swarm.ts';
 
 /** Raft with a register, for tools that need a protocol without choosing a state machine. */
 export const protocol = raft(register);
@@ -23,7 +24,7 @@ export const specification = defineSpecification({
     reader: reader as unknown as Protocol,
   },
   models: raftModels,
-  simulations: raftSimulations,
+  simulations: [...raftSimulations, swarm],
   mutants: raftMutants,
   cases: { server: serverCases },
   charts: { progress: progressMachine },

@@ -14,8 +14,11 @@ import {
 import { setup } from 'xstate';
 import type { KeyValueCommand, KeyValueResponse } from './key-value.ts';
 import {
+  type ClientReplies,
   type ClientReply,
   type ClientRequest,
+  type ClientRequests,
+  clientReplies,
   clientReply,
   type RegisterClient,
   type RegisterClientReply,
@@ -33,6 +36,8 @@ export interface ClientInput extends HostInput {
   readonly thinkMs?: number;
   /** How long the client waits for a response before it tries another server, in milliseconds. Default 500. */
   readonly patienceMs?: number;
+  /** Whether it first sends each write as a batch, in `ClientRequests`. Default false. */
+  readonly batches?: boolean;
 }
 
 export interface ClientContext {
@@ -40,12 +45,13 @@ export interface ClientContext {
   readonly keys: readonly string[];
   readonly thinkMs: number;
   readonly patienceMs: number;
+  readonly batches?: true;
   /** The server that it uses: the leader, as far as known. */
   readonly server: Address;
   readonly clientId: number;
-  /** Number of the command in the session; increases by one with each command. */
+  /** Number of the command. It goes on in a new session, so that a late reply is never taken for the answer to another command. */
   readonly sequenceNum: number;
-  /** Number of the operation in the history. Unlike `sequenceNum`, it is unique across sessions. */
+  /** Number of the operation in the history. */
   readonly operation: number;
   readonly command: KeyValueCommand;
   /** By key, the last value that the client saw. A swap expects it. */
@@ -57,9 +63,9 @@ export interface ClientContext {
 
 const { types, guard, act, delay } = rulesFor<{
   context: ClientContext;
-  event: Received<RegisterClientReply | ClientReply>;
+  event: Received<RegisterClientReply | ClientReply | ClientReplies>;
   input: ClientInput;
-  message: RegisterClient | ClientRequest<KeyValueCommand>;
+  message: RegisterClient | ClientRequest<KeyValueCommand> | ClientRequests<KeyValueCommand>;
   emitted: OperationEvent<KeyValueCommand, KeyValueResponse>;
 }>();
 
@@ -107,19 +113,29 @@ const clientMachine = setup({
     register: act(({ server }) => ({ send: { to: server, message: { type: 'RegisterClient' } } })),
     openSession: act('RegisterClientReply', (_, reply) => {
       assert(reply.status === 'OK', 'only a session that was registered is opened');
-      return { change: { clientId: reply.clientId, sequenceNum: 0 } };
+      return { change: { clientId: reply.clientId } };
     }),
     begin: act((client) => {
       const change = draw(client);
       const { operation, command: input } = change;
       return { change, emit: { type: 'operation.invoked', operation, input } };
     }),
-    ask: act(({ server, clientId, sequenceNum, command }) => ({
-      send: {
-        to: server,
-        message: { type: 'ClientRequest', clientId, sequenceNum, answeredBelow: sequenceNum, command },
-      },
-    })),
+    /** Only the first attempt, which follows the pause, can be a batch. */
+    ask: act(({ server: to, clientId, sequenceNum, command, batches }, { type }) => {
+      const numbers = { clientId, sequenceNum, answeredBelow: sequenceNum };
+      return batches && command.type !== 'read' && type.startsWith('xstate.after.think')
+        ? { send: { to, message: { type: 'ClientRequests', ...numbers, commands: [command] } } }
+        : { send: { to, message: { type: 'ClientRequest', ...numbers, command } } };
+    }),
+    /** A batch that was not answered counts as a refusal. */
+    unpack: act('ClientReplies', (_, { from, at, ...replies }) => {
+      const { sequenceNum } = replies;
+      const result =
+        replies.status === 'OK'
+          ? ({ status: 'OK', response: replies.responses[0] } as const)
+          : ({ status: 'NOT_LEADER', leaderHint: from } as const);
+      return { raise: { type: 'ClientReply', sequenceNum, from, at, ...result } };
+    }),
     /** Chooses the next server: the leader if a server named it, else the next one in order. */
     turn: act(({ servers, server }, event) => {
       const next = servers[(servers.indexOf(server) + 1) % servers.length] as Address;
@@ -137,13 +153,14 @@ const clientMachine = setup({
   },
 }).createMachine({
   id: 'client',
-  context: ({ input: { servers, seed, self, keys = ['x', 'y'], thinkMs = 200, patienceMs = 500 } }) => {
+  context: ({ input: { servers, seed, self, keys = ['x', 'y'], thinkMs = 200, patienceMs = 500, batches } }) => {
     assert(servers.length > 0 && keys.length > 0, 'a client has a server and a key');
     return {
       servers,
       keys,
       thinkMs,
       patienceMs,
+      ...(batches && { batches }),
       server: servers[0] as Address,
       clientId: 0,
       sequenceNum: 0,
@@ -173,6 +190,7 @@ const clientMachine = setup({
       entry: 'ask',
       after: { patience: { target: 'asking', reenter: true, actions: 'turn' } },
       on: {
+        ClientReplies: { actions: 'unpack' },
         ClientReply: [
           { guard: 'isAnswer', target: 'thinking', actions: 'tell' },
           { guard: 'isRefusal', target: 'waiting', actions: 'turn' },
@@ -192,10 +210,19 @@ const clientMachine = setup({
 export const client = defineProtocol({
   name: 'replicated-client',
   machine: clientMachine,
-  messages: { RegisterClientReply: registerClientReply, ClientReply: clientReply },
+  messages: { RegisterClientReply: registerClientReply, ClientReply: clientReply, ClientReplies: clientReplies },
   view: { story },
 });
 
 /** The clients of a simulation, each on its own node, which never fails. */
-export const clientsOf = (servers: readonly Address[], count: number): readonly Member[] =>
-  upTo(count).map((client) => ({ address: `client@c${client}`, role: 'client', stable: true, input: { servers } }));
+export const clientsOf = (
+  servers: readonly Address[],
+  count: number,
+  options: Partial<ClientInput> = {},
+): readonly Member[] =>
+  upTo(count).map((client) => ({
+    address: `client@c${client}`,
+    role: 'client',
+    stable: true,
+    input: { servers, ...options },
+  }));

@@ -23,6 +23,7 @@ export {
   session,
 } from './messages.ts';
 export { register } from './register.ts';
+export { sameStateAtSameIndex } from './same-state.ts';
 export { Application, type Applied, emptySessions, type Replicated, type Session } from './sessions.ts';
 export { sizeOf } from './size.ts';
 export { restore, type SnapshotPart, save, snapshotPart } from './snapshots.ts';

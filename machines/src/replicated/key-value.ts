@@ -24,6 +24,15 @@ function applyToKey(value: number | null, command: KeyValueCommand): number | nu
   return command.type === 'write' || command.expected === value ? command.value : value;
 }
 
+/** Approximate size of a key with its value, in bytes. */
+const ITEM_BYTES = 20;
+
+function partsOf<Item>(items: readonly Item[], maxBytes = 262_144): Item[][] {
+  const size = Math.max(1, Math.floor(maxBytes / ITEM_BYTES));
+  const length = Math.max(1, Math.ceil(items.length / size));
+  return Array.from({ length }, (_, part) => items.slice(part * size, (part + 1) * size));
+}
+
 /** A key-value store for numbers, as a state machine for replicated logs. */
 export const keyValue: StateMachine<ImmutableMap<string, number>, KeyValueCommand, KeyValueResponse> = {
   initial: immutableMap(),
@@ -36,7 +45,7 @@ export const keyValue: StateMachine<ImmutableMap<string, number>, KeyValueComman
   bytes: (command) => command.key.length + 16,
   isRead: ({ type }) => type === 'read',
   snapshots: {
-    save: (state) => [[...state]],
+    save: (state, maxBytes) => partsOf([...state], maxBytes),
     restore: (parts) => immutableMap(parts.flat() as [string, number][]),
     part: v.array(v.strictTuple([key, v.number()])),
   },

@@ -53,10 +53,14 @@ function sessionParts(sessions: Replicated['sessions']): SnapshotPart[] {
 }
 
 /** Splits the replicated state into parts, or returns undefined if the state machine has no snapshots. */
-export function save({ snapshots }: StateMachine, { state, sessions }: Replicated): SnapshotPart[] | undefined {
+export function save(
+  { snapshots }: StateMachine,
+  { state, sessions }: Replicated,
+  maxBytes?: number,
+): SnapshotPart[] | undefined {
   if (!snapshots) return undefined;
   const parts = sessionParts(sessions);
-  for (const part of snapshots.save(state)) parts.push({ kind: 'state', state: part });
+  for (const part of snapshots.save(state, maxBytes)) parts.push({ kind: 'state', state: part });
   return parts;
 }
 

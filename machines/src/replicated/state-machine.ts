@@ -26,8 +26,8 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
 
 /** Splits states into parts of plain data, and builds them again. */
 export interface Snapshots<State> {
-  /** Parts of at most about 256 KiB each, or of one item that is larger. */
-  save(state: State): Iterable<unknown>;
+  /** Parts of at most about 256 KiB each, or of one item that is larger. `maxBytes` is the server's limit for a message, if it has one. */
+  save(state: State, maxBytes?: number): Iterable<unknown>;
   restore(parts: readonly unknown[]): State;
   /** Validates a part that another server sends. */
   readonly part: v.GenericSchema;

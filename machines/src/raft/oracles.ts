@@ -1,0 +1,134 @@
+import { type Address, inRole, type NodeView, type ObservedStep, type Oracle, type Property } from '@synod/protocol';
+import { type KeyValueCommand, sameStateAtSameIndex } from '../replicated/index.ts';
+import { addressesIn, configurationOf, knownIn, votesIn } from './configuration.ts';
+import type { RaftContext } from './context.ts';
+import { type Identity, isSameDisk } from './identity.ts';
+import type { RaftEvent, RaftMessage } from './messages.ts';
+import { isLeader } from './properties.ts';
+import { isMajority } from './rules.ts';
+
+// Checks beyond figure 3. They fail at the step that makes a mistake, even if no client would have noticed it in this run.
+
+type Server = NodeView<RaftContext>;
+
+/** A read, at the moment when a server first received it. */
+interface Question {
+  readonly step: number;
+  /** The highest commit index that any leader had announced. */
+  readonly committed: number;
+  /** The highest term that had had a leader. */
+  readonly term: number;
+  /** Whether it was a leader that received it. */
+  readonly atLeader: boolean;
+}
+
+/** Follows the reads of a run, and the messages that can confirm a leader. */
+class ReadLog {
+  readonly #questions = new Map<string, Question>();
+  /** By receiver, sender and term: when the latest of these messages left the sender. */
+  readonly #heard = new Map<string, number>();
+  #committed = 0;
+  #term = 0;
+
+  /** Records a step of a server. Returns whether its answers to reads are justified. */
+  add({ number, before, after, event, sentAfter, sent }: ObservedStep): boolean {
+    const [old, server] = [(before ?? after) as Server, after as Server];
+    if (event) this.#note(number, old, event as RaftEvent, sentAfter);
+    if (isLeader(server)) this.#term = Math.max(this.#term, server.context.currentTerm);
+    return sent.every(({ to, message }) => this.#isJustified(old, server, to, message as RaftMessage));
+  }
+
+  #note(step: number, server: Server, event: RaftEvent, sentAfter = 0): void {
+    if ('term' in event) {
+      const link = `${server.actor} ${event.from} ${event.term}`;
+      this.#heard.set(link, Math.max(sentAfter, this.#heard.get(link) ?? 0));
+    }
+    if (event.type === 'AppendEntries') this.#committed = Math.max(this.#committed, event.leaderCommit);
+    const isRead = event.type === 'ClientRequest' && (event.command as KeyValueCommand).type === 'read';
+    const id = isRead ? `${event.from} ${event.sequenceNum}` : event.type === 'ReadRequest' ? event.from : undefined;
+    if (id === undefined || this.#questions.has(id)) return;
+    this.#questions.set(id, { step, committed: this.#committed, term: this.#term, atLeader: isLeader(server) });
+  }
+
+  #isJustified(before: Server, after: Server, to: Address, answer: RaftMessage): boolean {
+    const isOk = 'status' in answer && answer.status === 'OK';
+    const id =
+      answer.type === 'ReadIndexReply'
+        ? answer.client
+        : isOk && answer.type === 'ClientReply'
+          ? `${to} ${answer.sequenceNum}`
+          : isOk && answer.type === 'ReadReply'
+            ? to
+            : '';
+    const question = this.#questions.get(id);
+    if (!question) return true;
+    const { self, lastApplied, currentTerm, settings } = after.context;
+    if (lastApplied < question.committed) return false;
+    // A follower's answer follows from a ReadIndexReply, which was judged when the leader sent it.
+    if (answer.type === 'ReadReply' && !question.atLeader) return true;
+    if (currentTerm < question.term) return false;
+    const confirms = (each: Address) =>
+      each === self || (this.#heard.get(`${self} ${each} ${currentTerm}`) ?? 0) >= question.step;
+    return settings.leases !== null || isMajority(before.context, confirms) || isMajority(after.context, confirms);
+  }
+}
+
+/** A read sees all that was committed before it, and a majority confirms the leader after it. Under a lease, no later leader exists before it. */
+const readsAreConfirmed: Oracle = {
+  name: 'Reads Are Confirmed',
+  source: 'dissertation §6.4',
+  observe: () => {
+    const reads = new ReadLog();
+    return (step) => step.after.role !== 'server' || reads.add(step);
+  },
+};
+
+const keyOf = ({ id, starts, nonce }: Identity): string => `${id} ${starts} ${nonce}`;
+
+/** A leader accepts a later start of a disk only if that start descends from the one that it knew, and not from an older copy. */
+const copiesAreRefused: Oracle = {
+  name: 'Old Copies Are Refused',
+  source: 'figure 2: persistent state on all servers',
+  observe: () => {
+    const parents = new Map<string, string>();
+    const descends = (identity: string | undefined, ancestor: string): boolean =>
+      identity !== undefined && (identity === ancestor || descends(parents.get(identity), ancestor));
+    return ({ before, after, recovered }) => {
+      if (after.role !== 'server') return true;
+      const [old, now] = [(before?.context ?? recovered) as RaftContext | undefined, (after as Server).context];
+      if (old?.identity && now.identity && old.identity.starts < now.identity.starts)
+        parents.set(keyOf(now.identity), keyOf(old.identity));
+      if (!old || !isLeader(after as Server) || old.configurations === now.configurations) return true;
+      return addressesIn(configurationOf(now).voters).every((server) => {
+        const [was, is] = [knownIn(configurationOf(old), server), knownIn(configurationOf(now), server)];
+        return !was || !is || was.id !== is.id || descends(keyOf(is), keyOf(was));
+      });
+    };
+  },
+};
+
+export const raftOracles: readonly Oracle[] = [readsAreConfirmed, copiesAreRefused];
+
+/** A candidate counts its own vote only if it has the disk that its configuration names. */
+const lostDisksDoNotVote: Property = {
+  name: 'Lost Disks Do Not Vote',
+  source: 'figure 2: persistent state on all servers',
+  kind: 'step',
+  holds: (_, after) => {
+    if (after.role !== 'server' || after.value === 'follower') return true;
+    const { self, identity, settings } = after.context as RaftContext;
+    const configuration = configurationOf(after.context as RaftContext);
+    return !settings.identities || !votesIn(configuration, self) || isSameDisk(knownIn(configuration, self), identity);
+  },
+};
+
+/** The properties that hold beside those of figure 3, where there are other actors beside the servers. */
+export const extensionProperties: readonly Property[] = [
+  {
+    name: 'Same Index, Same State',
+    source: '§2 and §7',
+    kind: 'always',
+    holds: (nodes) => sameStateAtSameIndex(inRole<RaftContext>(nodes, 'server')),
+  },
+  lostDisksDoNotVote,
+];

@@ -1,0 +1,174 @@
+import {
+  type Address,
+  address,
+  inRole,
+  type MajorityProgress,
+  type Member,
+  type NodeView,
+  nodeOf,
+  type RandomStream,
+  type Request,
+  type Simulation,
+  streamOf,
+  upTo,
+} from '@synod/protocol';
+import { clientsOf, keyValueObject } from '../replicated/index.ts';
+import type { RaftContext, RaftSettings } from './context.ts';
+import { isMajorityOf, mayLoseDisk } from './fault-model.ts';
+import { lastIndex } from './log.ts';
+import { extensionProperties, raftOracles } from './oracles.ts';
+import { serverProperties } from './properties.ts';
+import { onceHealed } from './simulation.ts';
+
+// The simulation in which features meet: each seed draws the settings of each server, and what operators ask of the cluster.
+
+/** The values from which settings are drawn. Every heartbeat interval is below every election timeout, as §5.6 requires. */
+const CHOICES = {
+  electionTimeoutMs: [
+    [100, 200],
+    [150, 300],
+    [150, 300],
+    [120, 700],
+    [500, 800],
+  ],
+  heartbeatIntervalMs: [25, 50, 70],
+  alignsHeartbeats: [false, true],
+  gathersEntries: [false, true],
+  preVote: [true, true, true, false],
+  identities: [true, true, true, true, false],
+  leases: [null, null, { clockDriftBound: 1.25 }, { clockDriftBound: 2 }],
+  writesInParallel: [false, true],
+  maxEntries: [1, 3, 256],
+  maxBytes: [1, 40, 100, 1_048_576],
+  snapshotBytes: [1, 300, 2_000, 4_194_304],
+  maxUncommittedBytes: [150, 67_108_864, 67_108_864],
+} as const satisfies Partial<Record<keyof RaftSettings, readonly unknown[]>>;
+
+type Settings = { readonly [Name in keyof typeof CHOICES]: (typeof CHOICES)[Name][number] };
+
+/** Draws each setting again with the probability `chance`. */
+const drawSettings = (stream: RandomStream, chance = 1): Partial<Settings> =>
+  Object.fromEntries(
+    Object.entries(CHOICES)
+      .filter(() => stream.chance(chance))
+      .map(([name, values]) => [name, stream.pick<unknown>(values)]),
+  );
+
+type Timed = Request & { readonly atMs: number };
+
+/** The inputs that a feature sends at one moment. `turn` counts these moments. */
+type Feature = (stream: RandomStream, servers: readonly Address[], turn: number) => readonly Request[];
+
+/** Requests for a leader go to all servers. */
+const FEATURES: Readonly<Record<string, Feature>> = {
+  transfers: (stream, servers) => {
+    const event = { type: 'leadership.transfer', ...(stream.chance(0.7) && { to: stream.pick(servers) }) };
+    return servers.map((to) => ({ to, event }));
+  },
+  'member changes': (stream, servers) => {
+    const remove = stream.shuffle(servers).slice(0, stream.pick([0, 0, 1, 1, 2]));
+    const add = servers.filter((server) => !remove.includes(server) && stream.chance(remove.length > 0 ? 0.2 : 0.8));
+    return servers.map((to) => ({ to, from: 'operator@o1', event: { type: 'ChangeMembers', add, remove } }));
+  },
+  /** A reply names no request, so each read comes from an address of its own. */
+  'reads from any server': (stream, servers, turn) => [
+    { to: stream.pick(servers), from: address(`reader${turn}`, 'r1'), event: { type: 'ReadRequest' } },
+  ],
+  suspicions: (stream, servers) => {
+    const event = { type: 'detector.suspected', node: nodeOf(stream.pick(servers)) };
+    return servers.filter(() => stream.chance(0.7)).map((to) => ({ to, event }));
+  },
+};
+
+function drawRequests(seed: number, name: string, servers: readonly Address[], seconds: number): readonly Timed[] {
+  const stream = streamOf(seed, 'raft', name);
+  const gapMs = stream.pick([300, 1_000, 3_000]);
+  const requests: Timed[] = [];
+  for (let [turn, atMs] = [0, stream.integer(1, gapMs)]; atMs < seconds * 1_000; atMs += stream.integer(1, gapMs))
+    for (const request of FEATURES[name]?.(stream, servers, turn++) ?? []) requests.push({ ...request, atMs });
+  return requests;
+}
+
+const serversIn = (members: readonly NodeView[]) => inRole<RaftContext>(members, 'server');
+const highest = (members: readonly NodeView[], of: (server: RaftContext) => number): number =>
+  Math.max(...serversIn(members).map(({ context }) => of(context)));
+
+/** The progress that forks of a run check. */
+export const MAJORITY_PROGRESS = 'a connected majority elects a leader and commits';
+
+const majority: MajorityProgress = {
+  about: MAJORITY_PROGRESS,
+  withinMs: 30_000,
+  isMajority: (members) => isMajorityOf(new Map(serversIn(members).map(({ actor, context }) => [actor, context]))),
+  holds: (now, before, operations) =>
+    operations > 0 && highest(now, ({ commitIndex }) => commitIndex) > highest(before, ({ log }) => lastIndex(log)),
+};
+
+/** With `preVote`, servers outside the majority cannot depose its leader (dissertation §9.6). */
+const disturbed: MajorityProgress['disturbed'] = {
+  forMs: 2_000,
+  isSteady: (now, before) => highest(now, (each) => each.currentTerm) === highest(before, (each) => each.currentTerm),
+};
+
+/** Draws the servers: some found the cluster, and with `spare` others wait to be added. */
+function drawServers(seed: number, servers: readonly Address[], spare: number) {
+  const stream = streamOf(seed, 'raft', 'settings');
+  // `maxSessions` decides which commands are applied, so it must be the same on all servers.
+  const common = { ...drawSettings(stream), maxSessions: stream.pick([2, 1_000, 1_000]) };
+  const [unevenness, changeChance] = [stream.pick([0, 0.2, 0.6]), stream.pick([0, 0, 0.3])];
+  const founders = servers.slice(0, servers.length - spare);
+  const drawn = [`settings: ${JSON.stringify(common)}`];
+  const all: Partial<Settings>[] = [];
+  const members = servers.map((self): Member => {
+    const own = drawSettings(stream, unevenness);
+    const changesOnRestart = changeChance > 0 ? upTo(3).map(() => drawSettings(stream, changeChance)) : [];
+    const settings = { ...common, ...own };
+    all.push(settings, ...changesOnRestart);
+    if (Object.keys(own).length > 0) drawn.push(`${nodeOf(self)}: ${JSON.stringify(own)}`);
+    const joining = { ...settings, peers: [], join: true };
+    const input = founders.includes(self) ? { ...settings, peers: founders.filter((peer) => peer !== self) } : joining;
+    return { address: self, role: 'server', input, inputOnNewDisk: joining, changesOnRestart };
+  });
+  if (changeChance > 0) drawn.push('settings change at each restart');
+  return { members, drawn, never: (is: (settings: Partial<Settings>) => boolean) => !all.some(is) };
+}
+
+export const swarm: Simulation = {
+  name: 'swarm',
+  about:
+    'Each seed draws the size of the cluster, the settings of each server, the faults, and features such as transfers and changes of members.',
+  swarm: true,
+  nodes: { default: 5, min: 1, max: 9 },
+  clients: { default: 3, min: 1, max: 16 },
+  configure: ({ nodes, clients, seed = 1, seconds = 60 }) => {
+    const stream = streamOf(seed, 'raft', 'features');
+    const features = Object.keys(FEATURES).filter(() => stream.chance(0.6));
+    const spare = Math.min(nodes - 1, features.includes('member changes') ? stream.pick([0, 0, 1, 2]) : 0);
+    const servers = upTo(nodes).map((node) => address('raft', `n${node}`));
+    const { members, drawn, never } = drawServers(seed, servers, spare);
+    const losses = never(({ identities }) => identities === false) ? Math.ceil(seconds / 2) : 0;
+    const [replaces, restores] = [stream.chance(0.5), stream.chance(0.5)];
+    const client = {
+      keys: ['a', 'b', 'c', 'd', 'e', 'f'].slice(0, stream.pick([1, 3, 6])),
+      thinkMs: stream.pick([40, 150, 500]),
+      patienceMs: stream.pick([100, 300]),
+      batches: stream.chance(0.3),
+    };
+    return {
+      members: [...members, ...clientsOf(servers, clients, client)],
+      requests: features.flatMap((name) => drawRequests(seed, name, servers, seconds)).sort((a, b) => a.atMs - b.atMs),
+      properties: [...serverProperties, ...extensionProperties],
+      oracles: raftOracles,
+      object: keyValueObject,
+      progress: { ...onceHealed, withinMs: 60_000 },
+      majority: never(({ preVote }) => preVote === false) ? { ...majority, disturbed } : majority,
+      echoes: stream.chance(0.7),
+      replacedDisks: replaces ? losses : 0,
+      restoredDisks: restores ? losses : 0,
+      mayLoseDisk,
+      // 1.1 / 0.9 is below each clockDriftBound.
+      ...(!never(({ leases }) => !!leases) && { maxDrift: 0.1 }),
+      drawn: [...drawn, `features: ${features.join(', ') || 'none'}`, `clients: ${JSON.stringify(client)}`],
+    };
+  },
+};
