@@ -22,6 +22,12 @@ export { restoreKvNodes } from './backup/restore.ts';
 export { createKvAdmin, type KvAdmin } from './client/admin.ts';
 export { createKvClient, type KvClient, type KvClientOptions, type KvClientWrite } from './client/client.ts';
 export type { KvCompare, KvListed, KvOperation, KvResult } from './commands.ts';
+export {
+  describeComparison,
+  type KvComparison,
+  laterOf as laterComparison,
+  verdictOf as verdictOfComparison,
+} from './compare/comparison.ts';
 export type { KvChange, KvFilter } from './feed.ts';
 export { createKvServer, type KvServer, type KvServerOptions } from './http/server.ts';
 export type { KvCertificates } from './http/tls.ts';

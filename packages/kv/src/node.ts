@@ -13,6 +13,9 @@ import { map, type Observable, takeUntil } from 'rxjs';
 import type { KvApi, KvOptions } from './api.ts';
 import { writeBackup } from './backup/write.ts';
 import { changesOf } from './changes.ts';
+import { type Comparer, startComparer } from './compare/comparer.ts';
+import type { KvComparison } from './compare/comparison.ts';
+import { itemsOfStore } from './compare/hash.ts';
 import { LocalCopy } from './copy.ts';
 import { type KvQuota, quotaIn } from './quota.ts';
 import { requestErrors } from './request-errors.ts';
@@ -31,6 +34,8 @@ export interface KvNodeOptions extends Omit<ReplicaOptions, 'errors'> {
   readonly maxChanges?: number;
   /** Whether followers watch the leader with a φ detector, which brings elections forward. Default true. */
   readonly detector?: boolean;
+  /** The least time between two comparisons of the replicas, in milliseconds; the actor `raft.hashes` makes them. Default: there are none. */
+  readonly compareIntervalMs?: number;
 }
 
 type SessionOptions = Pick<KvOptions, 'timeoutMs'> & Pick<Session, 'owner'>;
@@ -51,6 +56,8 @@ export interface KvNode extends KvApi {
   /** The log index up to which watches have seen changes. */
   readonly revision: number;
   status(): KvStatus;
+  /** Compares the replicas of each shard now. Only a node with `compareIntervalMs` has it. */
+  readonly compareReplicas?: (() => Promise<readonly KvComparison[]>) | undefined;
   /** The leader's node as this node knows it, null while it knows none; the present one first. Completes when the node ends. */
   readonly leader$: Observable<LeaderState>;
   /**
@@ -76,7 +83,14 @@ export interface KvNode extends KvApi {
 export async function createKvNode(options: KvNodeOptions): Promise<KvNode> {
   await checkUnsharded(options);
   const replica = await startReplica(kvStore, { detector: true, ...options, errors: requestErrors });
-  return new ReplicatedKvNode(options, replica);
+  const voters = () => replica.members$.value.voters;
+  const comparer = await startComparer(options, {
+    shards: 1,
+    members: voters,
+    nodesOf: voters,
+    local: (shard) => (shard === 0 ? { replica, machine: kvStore, itemsOf: itemsOfStore } : undefined),
+  });
+  return new ReplicatedKvNode(options, replica, comparer);
 }
 
 type StoreReplica = Replica<KvState, KvCommand, KvResponse>;
@@ -106,11 +120,13 @@ class ReplicatedKvNode extends KvRequests implements KvNode {
   readonly members$: Observable<Members>;
   readonly quota$: Observable<KvQuota>;
   readonly identityRefused$: Observable<void>;
+  readonly compareReplicas: KvNode['compareReplicas'];
   readonly #replica: StoreReplica;
+  readonly #comparer: Comparer<KvState> | undefined;
   readonly #copy: StoreCopy;
   readonly #clock: Clock;
 
-  constructor(options: KvNodeOptions, replica: StoreReplica) {
+  constructor(options: KvNodeOptions, replica: StoreReplica, comparer: Comparer<KvState> | undefined) {
     const { system, clock = systemClock } = options;
     const { actor, leader$, members$, identityRefused$ } = replica;
     const copy = new LocalCopy(replica, {
@@ -128,6 +144,8 @@ class ReplicatedKvNode extends KvRequests implements KvNode {
     this.#clock = clock;
     this.#replica = replica;
     this.#copy = copy;
+    this.#comparer = comparer;
+    this.compareReplicas = comparer?.compare;
     this.quota$ = quotaIn(actor.snapshots$.pipe(map(({ context }) => context))).pipe(takeUntil(system.closed));
   }
 
@@ -158,11 +176,12 @@ class ReplicatedKvNode extends KvRequests implements KvNode {
       leases: leasesOf(state).size,
       storedBytes: storedBytes(state),
       quotaBytes: context.settings.maxStateBytes,
+      ...(this.#comparer && { comparisons: this.#comparer.results }),
     };
   }
 
   async close(): Promise<void> {
-    await this.#replica.close();
+    await Promise.all([this.#comparer?.close(), this.#replica.close()]);
     this.#copy.close();
   }
 }

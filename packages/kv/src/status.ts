@@ -1,4 +1,5 @@
 import type { ReplicaStatus } from '@synod/replicated/replica';
+import type { KvComparison } from './compare/comparison.ts';
 import type { ShardStatus } from './shards/status.ts';
 
 /** A node as it sees itself and its cluster. */
@@ -10,6 +11,8 @@ export interface KvStatus extends ReplicaStatus {
   readonly storedBytes: number;
   /** The size from which on the store takes only deletes; null: no limit. */
   readonly quotaBytes: number | null;
+  /** The last comparison of each shard that this node holds. Missing if the node does not compare replicas. */
+  readonly comparisons?: readonly KvComparison[];
   /** Only in a store with several shards. */
   readonly shards?: readonly ShardStatus[];
   /** Only in such a store: how the transactions over several shards ended that this node was asked for. */

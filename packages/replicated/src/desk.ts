@@ -31,6 +31,12 @@ const machine = setup({
   on: { Question: { actions: 'pass', description: 'The host answers' } },
 });
 
+/** The protocol of a desk that takes these questions. */
+export function deskProtocol(question: v.GenericSchema = v.unknown()) {
+  const messages = { Question: v.strictObject({ type: v.literal('Question'), question }) };
+  return defineProtocol({ name: 'desk', machine, messages });
+}
+
 /** Starts the actor `name`, whose valid questions `answer` gets. */
 export async function openDesk<Q>(
   system: System,
@@ -38,8 +44,7 @@ export async function openDesk<Q>(
   question: v.GenericSchema<unknown, Q>,
   answer: (question: Q) => Promise<unknown>,
 ): Promise<{ stop(): Promise<void> }> {
-  const messages = { Question: v.strictObject({ type: v.literal('Question'), question }) };
-  const actor = await system.spawn(name, defineProtocol({ name: 'desk', machine, messages }), { input: {} });
+  const actor = await system.spawn(name, deskProtocol(question), { input: {} });
   actor.on('asked', async ({ from, question }) => {
     try {
       system.send<Answer>(from, { type: 'Answer', answer: await answer(question as Q) });

@@ -177,7 +177,7 @@ export class Replica<State, Command, Response> {
 }
 
 export { Client, type CommandOptions, type RequestOptions } from './client.ts';
-export { askDesk, openDesk } from './desk.ts';
+export { askDesk, deskProtocol, openDesk } from './desk.ts';
 export { createErrors, type RequestErrors } from './errors.ts';
 export type { MemberChange, Members } from './members.ts';
 export type { Session } from './requests.ts';

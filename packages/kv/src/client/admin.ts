@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { comparisonList, type KvComparison } from '../compare/comparison.ts';
 import { type KvMember, memberList } from '../members.ts';
 import { type Call, Endpoints, responseInvalid, withDefinite } from './endpoints.ts';
 import { withHeaders } from './token.ts';
@@ -15,6 +16,8 @@ export interface KvAdmin {
   changeMembers(change: { readonly add?: readonly string[]; readonly remove?: readonly string[] }): Promise<void>;
   /** Resolves when `to` votes for the shard, and `from` does not. @throws SynodError `KV_MOVE_INVALID`, `KV_NODE_UNKNOWN`. */
   moveShard(shard: number, move: { readonly from: string; readonly to: string }): Promise<void>;
+  /** Has the replicas of each shard compared. A user without the right `admin` gets the last results that the node knows instead. */
+  compareReplicas(): Promise<readonly KvComparison[]>;
 }
 
 /** A node answers after five seconds that a change goes on, so one that takes longer than this is gone. In milliseconds. */
@@ -25,7 +28,7 @@ const READ_TRY_MS = 3_000;
 export function createKvAdmin(options: Pick<KvClientOptions, 'endpoints' | 'token' | 'fetch' | 'timeoutMs'>): KvAdmin {
   const { endpoints, timeoutMs = 60_000 } = options;
   const fetch = withHeaders(options.fetch ?? globalThis.fetch, options);
-  const nodes = new Endpoints({ endpoints, fetch, tryTimeoutMs: CHANGE_TRY_MS });
+  const nodes = new Endpoints({ endpoints, fetch, tryTimeoutMs: timeoutMs });
   const send = async (call: Call) => {
     const outcome = await nodes.send(call, performance.now() + timeoutMs);
     if (outcome.ok) return outcome.body;
@@ -33,17 +36,17 @@ export function createKvAdmin(options: Pick<KvClientOptions, 'endpoints' | 'toke
   };
   const post = async (path: string, content: object) => {
     const headers = { 'content-type': 'application/json' };
-    await send({ method: 'POST', path, headers, body: JSON.stringify(content) });
+    await send({ method: 'POST', path, headers, body: JSON.stringify(content), tryTimeoutMs: CHANGE_TRY_MS });
+  };
+  const read = async <T>(schema: v.GenericSchema<unknown, T>, call: Call): Promise<T> => {
+    const parsed = v.safeParse(schema, await send(call));
+    if (!parsed.success) throw responseInvalid(nodes.current, parsed.issues);
+    return parsed.output;
   };
   return {
-    async members() {
-      const parsed = v.safeParse(
-        memberList,
-        await send({ method: 'GET', path: '/v1/members', tryTimeoutMs: READ_TRY_MS }),
-      );
-      if (!parsed.success) throw responseInvalid(nodes.current, parsed.issues);
-      return parsed.output.members;
-    },
+    members: async () =>
+      (await read(memberList, { method: 'GET', path: '/v1/members', tryTimeoutMs: READ_TRY_MS })).members,
+    compareReplicas: async () => (await read(comparisonList, { method: 'POST', path: '/v1/comparisons' })).comparisons,
     changeMembers: (change) => post('/v1/members', change),
     moveShard: (shard, { from, to }) => post('/v1/shards/move', { shard, from, to }),
   };

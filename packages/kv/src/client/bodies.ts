@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { kvListed, kvResult } from '../commands.ts';
+import { comparison } from '../compare/comparison.ts';
 import { count, leaseId, lifetime, ttlMs } from '../schemas.ts';
 
 // The JSON of the API's answers, for the routes and the client. The client ignores fields that it does not know, since a later version may add some.
@@ -56,6 +57,7 @@ export const bodies = {
     leases: v.optional(count, 0),
     storedBytes: v.optional(count, 0),
     quotaBytes: v.optional(v.nullable(count), null),
+    comparisons: v.exactOptional(v.pipe(v.array(comparison), v.readonly())),
   }),
   /** RFC 9457. */
   problem: v.object({

@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import * as v from 'valibot';
+import { comparisonList } from '../compare/comparison.ts';
 import { type KvCluster, type KvMember, type KvPeer, memberChange, memberList, shardMove } from '../members.ts';
 import type { KvNode } from '../node.ts';
 import type { ShardedKvNode } from '../shards/types.ts';
@@ -9,7 +10,7 @@ export interface AdminOptions {
   readonly cluster?: KvCluster | undefined;
 }
 
-/** `/v1/members` and `/v1/shards/move`. A change goes on after status 504; the same request waits for its end. */
+/** `/v1/members`, `/v1/shards/move` and `/v1/comparisons`. A change goes on after status 504; the same request waits for its end. */
 export const adminRoutes = ({ cluster }: AdminOptions): Route[] => [
   route({
     method: 'GET',
@@ -49,6 +50,18 @@ export const adminRoutes = ({ cluster }: AdminOptions): Route[] => [
       if (cluster && !runs(cluster.peers(), to)) throw notRunning(to);
       await (node as ShardedKvNode).moveShard(shard, { from, to });
       return body;
+    },
+  }),
+  route({
+    method: 'POST',
+    path: '/v1/comparisons',
+    name: 'compareReplicas',
+    summary: 'Compare the replicas of each shard. A user without the right admin gets the last results instead',
+    right: 'user',
+    answer: comparisonList,
+    async serve({ node, user }) {
+      const fresh = user.may('admin', '') ? await node.compareReplicas?.() : undefined;
+      return { comparisons: fresh ?? node.status().comparisons ?? [] };
     },
   }),
 ];

@@ -1,4 +1,5 @@
 import type { Clock, StorageCondition } from '@synod/runtime';
+import { describeComparison, type KvComparison, verdictOf } from '../compare/comparison.ts';
 import type { KvQuota } from '../quota.ts';
 import type { ShardStatus } from '../shards/status.ts';
 import type { KvStatus } from '../status.ts';
@@ -36,6 +37,8 @@ export class Changes {
   readonly #clock: Clock;
   readonly #log: KvLog;
   readonly #shards = new Map<number, Remembered>();
+  /** By shard, the groups of the difference that was logged last. */
+  readonly #differences = new Map<number, string>();
   #disk: StorageCondition['state'] = 'ready';
 
   constructor(clock: Clock, log: KvLog) {
@@ -48,6 +51,10 @@ export class Changes {
     for (const now of shards) {
       const shard = shards.length > 1 ? now.shard : undefined;
       for (const entry of this.#seeShard(now)) this.#log({ ...entry, shard });
+    }
+    for (const comparison of status.comparisons ?? []) {
+      const entry = this.#seeComparison(comparison);
+      if (entry) this.#log({ ...entry, shard: shards.length > 1 ? comparison.shard : undefined });
     }
     if (status.disk.state !== this.#disk) this.#log(ofDisk(status.disk));
     this.#disk = status.disk.state;
@@ -62,6 +69,17 @@ export class Changes {
       recentLeaderChanges: recent.filter((at) => at > now - RECENT_MS).length,
       changingMs: Math.round(now - changingSince),
     }));
+  }
+
+  /** A difference is logged when it appears, when its groups change, and when it ends. */
+  #seeComparison(comparison: KvComparison): KvLogEntry | undefined {
+    const { shard, groups } = comparison;
+    const verdict = verdictOf(comparison);
+    if (verdict === 'equal' && this.#differences.delete(shard))
+      return { level: 'info', code: 'REPLICAS_EQUAL', text: `${describeComparison(comparison)}.` };
+    if (verdict !== 'different' || this.#differences.get(shard) === groups.join(' ')) return undefined;
+    this.#differences.set(shard, groups.join(' '));
+    return { level: 'error', code: 'REPLICAS_DIFFER', text: `${describeComparison(comparison)}. Run "synod doctor".` };
   }
 
   #seeShard(now: ShardStatus): KvLogEntry[] {

@@ -1,5 +1,6 @@
 import type { ReplicaStatus } from '@synod/replicated/replica';
 import type { TransportStats } from '@synod/runtime';
+import { type KvComparison, verdictOf } from '../compare/comparison.ts';
 import type { ShardStatus } from '../shards/status.ts';
 import type { KvDiagnostics } from './diagnostics.ts';
 import { shardsOf } from './shards.ts';
@@ -93,6 +94,18 @@ const RAFT = [
   ofShards('synod_moving', '1 while the shard moves to other nodes.', ({ target }) => target !== null),
 ];
 
+/** A shard has no sample unless at least two of its replicas were compared. */
+const ofComparisons = (name: string, help: string, value: (comparison: KvComparison) => Sample[0]) =>
+  labelled(name, help, ['shard'], ({ status: { comparisons = [] } }) =>
+    comparisons.filter((it) => verdictOf(it) !== 'unknown').map((it) => [value(it), it.shard]),
+  );
+
+const COMPARISONS = [
+  ofComparisons('synod_replicas_differ', '1 if replicas have different states.', (it) => verdictOf(it) === 'different'),
+  ofComparisons('synod_replicas_compared', 'Replicas in the last comparison.', (it) => it.groups.flat().length),
+  ofComparisons('synod_replicas_compared_timestamp_seconds', 'When that comparison ended.', (it) => it.time / 1_000),
+];
+
 const PEERS = [
   ofNode('synod_peers_connected', 'Connections to other nodes.', ({ transport }) => transport?.connections),
   ofNode('synod_peer_reconnects_total', 'Connections that were made again.', ({ transport }) => transport?.reconnects),
@@ -150,4 +163,12 @@ const PROCESS = [
   ofNode('process_start_time_seconds', 'When the process started.', () => Math.round(performance.timeOrigin / 1_000)),
 ];
 
-export const READINGS: readonly Reading[] = [...REQUESTS, ...RAFT, ...PEERS, ...DATA, ...TRANSACTIONS, ...PROCESS];
+export const READINGS: readonly Reading[] = [
+  ...REQUESTS,
+  ...RAFT,
+  ...COMPARISONS,
+  ...PEERS,
+  ...DATA,
+  ...TRANSACTIONS,
+  ...PROCESS,
+];

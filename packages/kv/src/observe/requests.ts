@@ -50,6 +50,7 @@ const BY_RESOURCE = new Map<unknown, Operation>([
   ['status', 'admin'],
   ['members', 'admin'],
   ['shards', 'admin'],
+  ['comparisons', 'admin'],
 ]);
 
 function operationOf({ url = '', method }: IncomingMessage): Operation {

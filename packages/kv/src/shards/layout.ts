@@ -20,7 +20,7 @@ export interface Place {
 /** The name of an actor, or of a record in the storage. */
 export const nameOf = (
   { name = 'raft' }: Pick<Place, 'name'>,
-  part: number | 'directory' | 'routes' | 'desk' | 'layout',
+  part: number | 'directory' | 'routes' | 'desk' | 'hashes' | 'layout',
 ) => `${name}.${part}`;
 
 const stored = async (place: Place) =>

@@ -3,6 +3,8 @@ import { map, merge, type Observable, of, takeUntil } from 'rxjs';
 import type { KvOptions } from '../api.ts';
 import { writeBackup } from '../backup/write.ts';
 import { Driver, type ShardState, shardStore } from '../commit/index.ts';
+import { type Comparer, startComparer } from '../compare/comparer.ts';
+import { itemsOfShard } from '../compare/hash.ts';
 import { type KvQuota, quotaOfShares } from '../quota.ts';
 import { KvRequests } from '../requests.ts';
 import type { KvRouter } from '../router.ts';
@@ -30,6 +32,7 @@ const figuresOf = ({ kv }: ShardState) => ({
 
 interface Parts extends WatchParts {
   readonly driver: Driver;
+  readonly comparer: Comparer<ShardState> | undefined;
   /** Ends all of them. */
   readonly close: () => Promise<void>;
 }
@@ -48,16 +51,26 @@ export async function createShardedKvNode(options: ShardedKvNodeOptions): Promis
     if (asked.type === 'changes') return answerPoll(copies(asked.shard)?.feed, asked, groups.clock);
     return asked.type === 'pin' ? pins.pin(asked) : pins.part(asked);
   });
+  const comparer = await startComparer(options, {
+    shards: groups.count,
+    members: () => groups.directory.members$.value.voters,
+    nodesOf: (shard) => groups.route(shard).nodes,
+    local(shard) {
+      const replica = groups.local(shard);
+      return replica && { replica, machine: shardStore(shard), itemsOf: itemsOfShard };
+    },
+  });
   let isClosed = false;
   const close = async () => {
     isClosed = true;
-    await groups.close();
+    await Promise.all([comparer?.close(), groups.close()]);
     driver.close();
     pins.close();
     await desk.stop();
   };
   void system.closed.then(close);
-  return new ShardedNode(options, { groups, driver, copies, ask: askerOf(options), isClosed: () => isClosed, close });
+  const ask = askerOf(options);
+  return new ShardedNode(options, { groups, driver, comparer, copies, ask, isClosed: () => isClosed, close });
 }
 
 function routerOf(parts: Parts): KvRouter {
@@ -93,6 +106,7 @@ class ShardedNode extends KvRequests implements ShardedKvNode {
   readonly quota$: Observable<KvQuota>;
   readonly identityRefused$: Observable<void>;
   readonly shardOf: (key: string) => number;
+  readonly compareReplicas: ShardedKvNode['compareReplicas'];
   readonly #parts: Parts;
   readonly #groups: StoreGroups;
   readonly #quotaBytes: number | null;
@@ -106,6 +120,7 @@ class ShardedNode extends KvRequests implements ShardedKvNode {
     this.members$ = directory.members$;
     this.identityRefused$ = directory.identityRefused$;
     this.shardOf = groups.shardOf;
+    this.compareReplicas = parts.comparer?.compare;
     this.#parts = parts;
     this.#groups = groups;
     this.#quotaBytes = raft?.maxStateBytes ?? null;
@@ -152,6 +167,7 @@ class ShardedNode extends KvRequests implements ShardedKvNode {
       quotaBytes: this.#quotaBytes,
       shards,
       transactions: this.#parts.driver.status(),
+      ...(this.#parts.comparer && { comparisons: this.#parts.comparer.results }),
     };
   }
 

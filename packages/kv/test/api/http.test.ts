@@ -40,6 +40,7 @@ function testApi(shards: number): void {
     for await (const _ of client.backup());
     const others = ['/v1/openapi.json', '/v1/health/live', '/v1/diagnostics', '/metrics', '/v1/members'];
     for (const path of others) await (await judge.fetch(url + path)).text();
+    await (await judge.fetch(`${url}/v1/comparisons`, { method: 'POST' })).text();
     await until(async () => (await judge.fetch(`${url}/v1/health`)).ok);
     expect(judge.faults).toEqual([]);
     const changeNodes = ([path, method]: string[]) =>

@@ -1,0 +1,104 @@
+import { type AppliedEntry, applyCommand, type StateMachine } from '@synod/machines/raft';
+import type { Replica } from '@synod/replicated/replica';
+import type { Clock } from '@synod/runtime';
+import { type Subscription, takeWhile } from 'rxjs';
+import { HashSum } from './hash.ts';
+
+/** A replica on this node, and the means to hash its state. */
+export interface Hashable<State> {
+  readonly replica: Pick<Replica<State, never, unknown>, 'actor' | 'context' | 'state'>;
+  readonly machine: StateMachine<State>;
+  readonly itemsOf: (state: State) => Iterable<string>;
+}
+
+/** The work between two pauses, in characters; it takes one or two milliseconds. An item or a command counts `ITEM_UNITS` more. */
+const SLICE_UNITS = 262_144;
+const ITEM_UNITS = 512;
+const PAUSE_MS = 10;
+
+/** How long a replica may take to reach the index of a comparison, in milliseconds. */
+const REACH_MS = 3_000;
+
+/**
+ * The state of a replica at one index, and the entries that it applies afterwards. Replicas apply entries in batches of different sizes, so
+ * under load they may never stop at the same index. A checkpoint rebuilds the state at any later index. States are immutable, so it copies nothing.
+ */
+export class Checkpoint<State> {
+  readonly index: number;
+  /** The number of slices that the work has taken so far. */
+  slices = 0;
+  readonly #source: Hashable<State>;
+  readonly #clock: Clock;
+  readonly #state: State;
+  readonly #entries: AppliedEntry[] = [];
+  readonly #following: Subscription;
+  #units = 0;
+  #isClosed = false;
+
+  constructor(source: Hashable<State>, clock: Clock) {
+    const { replica } = source;
+    this.#source = source;
+    this.#clock = clock;
+    this.index = replica.context.lastApplied;
+    this.#state = replica.state;
+    // An installed snapshot skips entries, so the entries after it are of no use.
+    const events$ = replica.actor.emitted$.pipe(takeWhile(({ type }) => type !== 'snapshotInstalled'));
+    this.#following = events$.subscribe((event) => {
+      if (event.type !== 'applied') return;
+      for (const entry of event.entries) if (entry.index > this.#reached) this.#entries.push(entry);
+    });
+  }
+
+  /** Returns the hash of the state at `index`, or undefined if the replica does not get there in time. Call it once. */
+  async hashAt(index: number): Promise<string | undefined> {
+    const state = await this.#stateAt(index);
+    if (state === undefined) return undefined;
+    const sum = new HashSum();
+    for (const item of this.#source.itemsOf(state)) {
+      sum.add(item);
+      if (this.#isSliceOver(item.length) && !(await this.#pause())) return undefined;
+    }
+    return sum.toString();
+  }
+
+  /** Ends the work at its next pause. */
+  close(): void {
+    this.#isClosed = true;
+    this.#following.unsubscribe();
+  }
+
+  get #reached(): number {
+    return this.#entries.at(-1)?.index ?? this.index;
+  }
+
+  async #stateAt(index: number): Promise<State | undefined> {
+    const { replica, machine } = this.#source;
+    const deadline = this.#clock.now() + REACH_MS;
+    const isThere = () => replica.context.lastApplied === index;
+    while (this.#reached < index && !isThere() && this.#clock.now() < deadline) if (!(await this.#pause())) break;
+    this.#following.unsubscribe();
+    if (isThere()) return replica.state;
+    if (index < this.index || this.#reached < index) return undefined;
+    let state = this.#state;
+    for (const { index: at, entry } of this.#entries.splice(0)) {
+      if (at > index) break;
+      if (entry.kind === 'command') [state] = applyCommand(machine, state, entry.command, at);
+      if (this.#isSliceOver(0) && !(await this.#pause())) return undefined;
+    }
+    return state;
+  }
+
+  #isSliceOver(units: number): boolean {
+    this.#units += ITEM_UNITS + units;
+    if (this.#units < SLICE_UNITS) return false;
+    this.slices += this.#units / SLICE_UNITS;
+    this.#units = 0;
+    return true;
+  }
+
+  /** Lets requests run. Returns whether the work goes on. */
+  async #pause(): Promise<boolean> {
+    await new Promise<void>((resolve) => this.#clock.setTimer(resolve, PAUSE_MS));
+    return !this.#isClosed;
+  }
+}

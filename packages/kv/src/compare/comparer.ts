@@ -1,0 +1,179 @@
+import { address } from '@synod/protocol';
+import { askDesk, openDesk, type ReplicaOptions } from '@synod/replicated/replica';
+import { type Clock, systemClock, type Timer } from '@synod/runtime';
+import { nameOf } from '../shards/layout.ts';
+import { Checkpoint, type Hashable } from './checkpoint.ts';
+import { type KvComparison, laterOf } from './comparison.ts';
+import { type Answer, type Question, question, Round } from './round.ts';
+
+/** A node answers each question within `WORK_MS`, and the coordinator waits `ANSWER_MS`. In milliseconds. */
+const WORK_MS = 500;
+const ANSWER_MS = 2_500;
+
+/** How long a checkpoint is kept after the last question about it, in milliseconds. */
+const KEEP_MS = 10_000;
+
+/** The least time between two rounds for each slice of hashing, in milliseconds. It keeps hashing at 1 to 2 % of a core. */
+const REST_MS = 150;
+
+type ComparerOptions = Pick<ReplicaOptions, 'system' | 'name' | 'clock'> & { readonly compareIntervalMs?: number };
+
+/** A store as the comparer sees it. A store with one Raft group has the one shard 0. */
+export interface Compared<State> {
+  readonly shards: number;
+  /** The voters of the store, and those of a shard. */
+  readonly members: () => readonly string[];
+  readonly nodesOf: (shard: number) => readonly string[];
+  readonly local: (shard: number) => Hashable<State> | undefined;
+}
+
+/** The checkpoint that one coordinator has asked for. */
+interface Held<State> {
+  readonly shard: number;
+  readonly checkpoint: Checkpoint<State>;
+  expiry?: Timer;
+  work?: { readonly index: number; readonly hash: Promise<string | undefined> };
+}
+
+/** Starts the comparisons of a node, unless `compareIntervalMs` is missing. */
+export async function startComparer<State>(
+  options: ComparerOptions,
+  store: Compared<State>,
+): Promise<Comparer<State> | undefined> {
+  if (options.compareIntervalMs === undefined) return undefined;
+  const comparer = new Comparer(options, options.compareIntervalMs, store);
+  await comparer.start();
+  return comparer;
+}
+
+/**
+ * Takes part in comparisons of replicas, and coordinates one when no other node has done so for an interval. The coordinator need not be a leader,
+ * so the newer nodes are compared while a node of an earlier version leads.
+ */
+export class Comparer<State> {
+  readonly #options: ComparerOptions;
+  readonly #intervalMs: number;
+  readonly #store: Compared<State>;
+  readonly #clock: Clock;
+  /** By coordinator. */
+  readonly #held = new Map<string, Held<State>>();
+  /** By shard: the last result, and the slices that its hash took. */
+  readonly #results = new Map<number, KvComparison>();
+  readonly #slices = new Map<number, number>();
+  #desk: { stop(): Promise<void> } | undefined;
+  #timer: Timer | undefined;
+  #running: Promise<unknown> = Promise.resolve();
+  #next: Promise<KvComparison[]> | undefined;
+  #isClosed = false;
+
+  constructor(options: ComparerOptions, intervalMs: number, store: Compared<State>) {
+    this.#options = options;
+    this.#intervalMs = intervalMs;
+    this.#store = store;
+    this.#clock = options.clock ?? systemClock;
+  }
+
+  async start(): Promise<void> {
+    const { system } = this.#options;
+    this.#desk = await openDesk(system, nameOf(this.#options, 'hashes'), question, (asked) => this.#answer(asked));
+    this.#schedule();
+    void system.closed.then(() => this.close());
+  }
+
+  /** The last result for each shard of which this node is a voter. */
+  get results(): KvComparison[] {
+    const isHeld = ({ shard }: KvComparison) => this.#store.nodesOf(shard).includes(this.#options.system.node);
+    return [...this.#results.values()].filter(isHeld).sort((a, b) => a.shard - b.shard);
+  }
+
+  /** Compares all shards in a round that begins after the call. Callers that wait for the same round share it. */
+  compare = (): Promise<KvComparison[]> => {
+    this.#next ??= this.#running.then(() => {
+      this.#next = undefined;
+      return this.#round();
+    });
+    this.#running = this.#next.catch(() => {});
+    return this.#next;
+  };
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    for (const coordinator of this.#held.keys()) this.#release(coordinator);
+    await this.#desk?.stop();
+  }
+
+  async #round(): Promise<KvComparison[]> {
+    const { system } = this.#options;
+    const desk = nameOf(this.#options, 'hashes');
+    const round = new Round({
+      coordinator: system.node,
+      ask: async (node, asked) => (this.#isClosed ? null : askDesk(system, address(desk, node), asked, ANSWER_MS)),
+      now: () => this.#clock.wall?.() ?? Date.now(),
+    });
+    const results: KvComparison[] = [];
+    for (let shard = 0; shard < this.#store.shards; shard++)
+      results.push(await round.compare(shard, this.#store.nodesOf(shard).toSorted()));
+    return results;
+  }
+
+  /** Each question restarts the timer. Nodes wait for different times, so that one coordinates and the others only answer. */
+  #schedule(): void {
+    this.#timer?.cancel();
+    if (this.#isClosed) return;
+    const { system } = this.#options;
+    const voters = this.#store.members().toSorted();
+    const rank = voters.includes(system.node) ? voters.indexOf(system.node) : voters.length;
+    const restMs = REST_MS * [...this.#slices.values()].reduce((sum, slices) => sum + slices, 0);
+    const due = () => {
+      (this.#store.members().includes(system.node) ? this.compare() : Promise.resolve())
+        .catch((error: unknown) => system.failed('Comparing the replicas', error))
+        .finally(() => this.#schedule());
+    };
+    this.#timer = this.#clock.setTimer(due, Math.max(this.#intervalMs, restMs) * (1 + rank / 4));
+  }
+
+  async #answer(asked: Question): Promise<Answer> {
+    const { coordinator, shard } = asked;
+    // A node that was removed may not know it, and would compare the wrong nodes.
+    if (!this.#store.members().includes(coordinator)) return null;
+    const source = this.#isClosed ? undefined : this.#store.local(shard);
+    if (asked.type !== 'hash') this.#release(coordinator);
+    this.#schedule();
+    if (!source) return null;
+    if (asked.type === 'result') {
+      this.#results.set(shard, laterOf(this.#results.get(shard), asked.result));
+      return null;
+    }
+    if (asked.type === 'checkpoint')
+      this.#held.set(coordinator, { shard, checkpoint: new Checkpoint(source, this.#clock) });
+    const held = this.#held.get(coordinator);
+    if (held?.shard !== shard) return null;
+    held.expiry?.cancel();
+    held.expiry = this.#clock.setTimer(() => this.#release(coordinator), KEEP_MS);
+    return asked.type === 'hash' ? this.#hash(held, asked.index) : held.checkpoint.index;
+  }
+
+  #hash(held: Held<State>, index: number): Promise<Answer> | Answer {
+    held.work ??= { index, hash: held.checkpoint.hashAt(index) };
+    const { work } = held;
+    // A late message of an earlier round may have named another index.
+    if (work.index !== index) return null;
+    return new Promise((resolve, reject) => {
+      const timer = this.#clock.setTimer(() => resolve('working'), WORK_MS);
+      work.hash
+        .then((hash) => {
+          if (hash !== undefined) this.#slices.set(held.shard, held.checkpoint.slices);
+          resolve(hash === undefined ? null : { hash });
+        }, reject)
+        .finally(() => timer.cancel());
+    });
+  }
+
+  #release(coordinator: string): void {
+    const held = this.#held.get(coordinator);
+    held?.expiry?.cancel();
+    held?.checkpoint.close();
+    this.#held.delete(coordinator);
+  }
+}

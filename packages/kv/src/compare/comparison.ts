@@ -1,0 +1,59 @@
+import * as v from 'valibot';
+
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const list = <T extends v.GenericSchema>(item: T) => v.pipe(v.array(item), v.readonly());
+
+/** Why a replica was not compared. `unsupported`: its node runs an earlier version, or has comparisons turned off. */
+export const reason = v.picklist(['unsupported', 'no-answer', 'behind']);
+export type Reason = v.InferOutput<typeof reason>;
+
+/** The hashes themselves stay between the nodes: they would let a user without the right to read test guesses of values. */
+export const comparison = v.object({
+  shard: count,
+  /** The log index at which the states were compared. */
+  index: count,
+  /** The end of the comparison, in milliseconds since 1970. */
+  time: v.number(),
+  /** The nodes that were compared. Nodes with the same hash form a group; the largest group comes first. */
+  groups: list(list(v.string())),
+  notCompared: list(v.object({ node: v.string(), reason })),
+});
+
+/** The result of comparing the replicas of one shard. */
+export type KvComparison = Readonly<v.InferOutput<typeof comparison>>;
+
+export const comparisonList = v.object({ comparisons: list(comparison) });
+
+/** Equality needs at least two hashes. It says nothing about the replicas in `notCompared`. */
+export function verdictOf({ groups }: Pick<KvComparison, 'groups'>): 'equal' | 'different' | 'unknown' {
+  if (groups.length > 1) return 'different';
+  return groups.flat().length > 1 ? 'equal' : 'unknown';
+}
+
+/** Chooses the result to keep. A difference is kept until a later comparison reaches each of its groups that is still there. */
+export function laterOf(before: KvComparison | undefined, next: KvComparison): KvComparison {
+  if (!before) return next;
+  if (next.index < before.index) return before;
+  const isMissed = (node: string) => next.notCompared.some((each) => each.node === node);
+  const isUnresolved = verdictOf(before) === 'different' && before.groups.some((group) => group.every(isMissed));
+  return isUnresolved && verdictOf(next) !== 'different' ? before : next;
+}
+
+const REASONS: Readonly<Record<Reason, string>> = {
+  unsupported: 'does not support comparisons',
+  'no-answer': 'did not answer',
+  behind: 'is behind',
+};
+
+/** Describes a result in one sentence without a full stop. `at` replaces the index. */
+export function describeComparison(result: Omit<KvComparison, 'time'>, at = `index ${result.index}`): string {
+  const { groups, notCompared } = result;
+  const compared = groups.flat().length;
+  const share = `${compared} of ${compared + notCompared.length} replicas`;
+  const missed = notCompared.map(({ node, reason }) => `${node} ${REASONS[reason]}`).join(', ');
+  const verdict = verdictOf(result);
+  if (verdict === 'unknown') return `No replicas were compared: ${missed || 'there is no second replica'}`;
+  const states = groups.map((group) => group.join(', ')).join('; another on ');
+  const found = verdict === 'equal' ? 'are equal' : `differ: one state is on ${states}`;
+  return `${share} were compared at ${at} and ${found}${missed && ` (${missed})`}`;
+}

@@ -1,0 +1,42 @@
+import { hash } from 'node:crypto';
+import type { ShardState } from '../commit/state.ts';
+import { entriesOf, type KvState, leasesOf } from '../state.ts';
+
+// Nodes of different versions compare these hashes. A change to the items or to the hash needs a new type of question in round.ts.
+
+/** Lists the content of a store as strings, in any order. */
+export function* itemsOfStore(state: KvState): Generator<string> {
+  for (const [key, { value, revision, lease = '', ttlMs = '' }] of entriesOf(state))
+    yield `key ${revision} ${lease} ${ttlMs} ${key.length} ${key}${value}`;
+  for (const { id, ttlMs, revision, owner } of leasesOf(state).values())
+    yield `lease ${JSON.stringify([id, ttlMs, revision, owner])}`;
+}
+
+/** Lists the content of a shard: its store and the records of its transactions. */
+export function* itemsOfShard({ kv, records, lastCommit }: ShardState): Generator<string> {
+  yield* itemsOfStore(kv);
+  yield `lastCommit ${lastCommit}`;
+  for (const { bytes: _, ...record } of records.values()) yield `record ${JSON.stringify(record, canonical)}`;
+}
+
+/** Sorts the fields of objects and omits empty ones, because encoding and validation may change both. */
+function canonical(_: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  const fields = Object.entries(value).filter(([, each]) => each !== undefined && each !== null);
+  return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** The sum of the SHA-256 hashes of items, cut to 128 bits. A sum does not depend on the order of the items, so nothing has to be sorted. */
+export class HashSum {
+  readonly #words = new Uint32Array(4);
+
+  add(item: string): void {
+    const hex = hash('sha256', item);
+    for (let at = 0; at < 4; at++)
+      this.#words[at] = (this.#words[at] as number) + Number.parseInt(hex.slice(8 * at, 8 * at + 8), 16);
+  }
+
+  toString(): string {
+    return Array.from(this.#words, (word) => word.toString(16).padStart(8, '0')).join('');
+  }
+}

@@ -1,0 +1,79 @@
+import { isSynodError } from '@synod/protocol';
+import * as v from 'valibot';
+import { count } from '../schemas.ts';
+import { comparison, type KvComparison, type Reason } from './comparison.ts';
+
+// One comparison, as the node that coordinates it takes its steps. Nothing enters the log, so nodes of earlier versions are not affected.
+
+const about = { coordinator: v.string(), shard: count };
+
+export const question = v.variant('type', [
+  /** Take a checkpoint. The answer is its index. */
+  v.strictObject({ type: v.literal('checkpoint'), ...about }),
+  /** Hash the state at this index. The answer is `{ hash }`, or `'working'` if the question must be repeated. */
+  v.strictObject({ type: v.literal('hash'), ...about, index: count }),
+  v.strictObject({ type: v.literal('result'), ...about, result: comparison }),
+]);
+export type Question = v.InferOutput<typeof question>;
+
+/** The answer is null if the node has no replica of the shard, or cannot get its state at the index. */
+const answer = v.nullable(v.union([count, v.literal('working'), v.object({ hash: v.string() })]));
+export type Answer = v.InferOutput<typeof answer>;
+
+interface RoundParts {
+  readonly coordinator: string;
+  readonly ask: (node: string, question: Question) => Promise<unknown>;
+  /** The time of day. */
+  readonly now: () => number;
+}
+
+/** Compares shards, one after the other. A node that has failed to answer is not asked again, so it delays the round only once. */
+export class Round {
+  readonly #parts: RoundParts;
+  readonly #failed = new Map<string, Reason>();
+
+  constructor(parts: RoundParts) {
+    this.#parts = parts;
+  }
+
+  /** Compares the replicas at the highest index that one of them has applied, and sends them the result. */
+  async compare(shard: number, nodes: readonly string[]): Promise<KvComparison> {
+    const about = { coordinator: this.#parts.coordinator, shard };
+    const indexes = await Promise.all(nodes.map((node) => this.#ask(node, { type: 'checkpoint', ...about })));
+    const ready = nodes.filter((_, at) => typeof indexes[at] === 'number');
+    const index = Math.max(0, ...indexes.filter((each) => typeof each === 'number'));
+    const hashOf = (node: string) => this.#hashOf(node, { type: 'hash', ...about, index });
+    // A single replica has nothing to be compared with.
+    const hashes = ready.length > 1 ? await Promise.all(ready.map(hashOf)) : ready.map(() => '');
+    const groups = [...new Set(hashes)]
+      .filter((hash) => hash !== undefined)
+      .map((hash) => ready.filter((_, at) => hashes[at] === hash))
+      .sort((a, b) => b.length - a.length);
+    const notCompared = nodes
+      .filter((node) => !groups.flat().includes(node))
+      .map((node) => ({ node, reason: this.#failed.get(node) ?? 'behind' }));
+    const result = { shard, index, time: this.#parts.now(), groups, notCompared };
+    await Promise.all(nodes.map((node) => this.#ask(node, { type: 'result', ...about, result })));
+    return result;
+  }
+
+  async #hashOf(node: string, asked: Question): Promise<string | undefined> {
+    for (;;) {
+      const told = await this.#ask(node, asked);
+      if (told !== 'working') return typeof told === 'object' ? told?.hash : undefined;
+    }
+  }
+
+  async #ask(node: string, asked: Question): Promise<Answer> {
+    if (this.#failed.has(node)) return null;
+    try {
+      const told = v.safeParse(answer, await this.#parts.ask(node, asked));
+      if (told.success) return told.output;
+      this.#failed.set(node, 'unsupported');
+    } catch (error) {
+      if (!isSynodError(error)) throw error;
+      this.#failed.set(node, error.code === 'ACTOR_UNKNOWN' ? 'unsupported' : 'no-answer');
+    }
+    return null;
+  }
+}

@@ -1,0 +1,22 @@
+import type { Entry } from '@synod/machines/raft';
+import { durableChanges, Sequence } from '@synod/protocol';
+import type { Storage } from '@synod/runtime';
+import { expect } from 'vitest';
+
+/** Changes the value of each put of `key` in the stored log of a stopped node. The node then starts with a state of its own. */
+export async function falsify(storage: Storage, node: string, actor: string, key: string): Promise<void> {
+  await storage.open(node);
+  try {
+    const { log } = (await storage.recover(actor)) ?? {};
+    const entries = [...(log as Sequence<Entry>)];
+    const changed = entries.map((entry) =>
+      entry.kind === 'command' && (entry.command as { key?: string }).key === key
+        ? { ...entry, command: { type: 'put', key, value: 'false' } }
+        : entry,
+    );
+    expect(changed).not.toEqual(entries);
+    await storage.write(actor, durableChanges(['log'], {}, { log: Sequence.from(changed) }) ?? []);
+  } finally {
+    await storage.close();
+  }
+}
