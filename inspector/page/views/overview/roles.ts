@@ -43,7 +43,10 @@ export const roles = computed((): readonly Role[] => {
   const found = new Map<Omit<Role, 'members'>, Member[]>();
   for (const node of nodeNames.value) {
     const { actors = {}, up = false } = world.value[node] ?? {};
-    const machines = Object.values(actors).filter(({ chart }) => !isStatusChart(chart));
+    const charted = Object.values(actors).filter(({ chart }) => !isStatusChart(chart));
+    // Beside a protocol that reports its health, a machine without states is a helper with nothing to show.
+    const hasHealth = charted.some(({ chart }) => chart.view?.health !== undefined);
+    const machines = charted.filter(({ chart }) => !hasHealth || chart.root.states.length > 0);
     const counts = new Map<object, number>();
     for (const { chart } of machines) counts.set(roleOf(chart), (counts.get(roleOf(chart)) ?? 0) + 1);
     for (const actor of machines) {
