@@ -1,4 +1,4 @@
-import type { KvStatus } from '@synod/kv';
+import type { KvComparison, KvStatus } from '@synod/kv';
 import { describe, expect, it } from 'vitest';
 import { describeFindings } from '../src/doctor/describe.ts';
 import { diagnose } from '../src/doctor/diagnose.ts';
@@ -29,6 +29,7 @@ function cluster({ all = {}, ...nodes }: { all?: Change } & Record<string, Chang
   return {
     answering: entries.flatMap(([node, change]) => (change === 'down' ? [] : answering(node, { ...all, ...change }))),
     silent: entries.flatMap(([node, change]) => (change === 'down' ? { node, why: 'it is paused' } : [])),
+    comparisons: [],
     isLaunched: true,
   };
 }
@@ -119,7 +120,42 @@ describe('the diagnosis of a store with one shard', () => {
       '  Finish the upgrade, one node after the other, before you use new features.',
       '',
       '2 of 3 nodes answered: 1 error, 2 warnings.',
+      'No replicas were compared: the nodes do not support comparisons.',
     ]);
+  });
+});
+
+describe('the report on replicas', () => {
+  const compared = (groups: string, change: Partial<KvComparison> = {}): KvComparison => ({
+    ...{ shard: 0, index: 90, time: NOW, groups: groups.split('|').map((group) => group.split(' ')) },
+    notCompared: THREE.filter((node) => !groups.includes(node)).map((node) => ({ node, reason: 'no-answer' })),
+    ...change,
+  });
+  const examined = (comparisons: KvComparison[], remembered: KvComparison[] = []): Examination => ({
+    ...cluster({ all: { comparisons: remembered } }),
+    comparisons,
+  });
+  const told = (examination: Examination) => describeFindings(diagnose(examination), examination);
+
+  it('says how many replicas were compared at which index, and how long ago', () => {
+    expect(told(examined([compared('n1 n2')]))).toMatch(
+      /\n2 of 3 replicas were compared at index 90 and are equal \(n3 did not answer\)\.$/,
+    );
+    expect(told(examined([], [compared('n1 n2 n3', { time: NOW - 180_000 })]))).toMatch(/made 3 minutes ago\.$/);
+    expect(told(examined([compared('n1')]))).toMatch(/\nNo replicas were compared: n2 did not answer, n3 did not/);
+    expect(told(examined([]))).toMatch(/\nNo replicas were compared: no comparison has ended yet\.$/);
+  });
+
+  it('keeps a difference until the replica that differed is compared again', () => {
+    const earlier = [compared('n1 n2|n3', { index: 80 })];
+    expect(found(examined([compared('n1 n2')], earlier))).toEqual(['error REPLICAS_DIFFER n3']);
+    expect(found(examined([compared('n1 n2 n3')], earlier))).toEqual([]);
+  });
+
+  it('advises to replace a node only if a majority agrees and no other node differs', () => {
+    expect(told(examined([compared('n1 n2|n3')]))).toContain('Run "synod member replace n3"');
+    const unclear = [[compared('n1|n2')], [compared('n1 n2|n3'), compared('n2 n3|n1', { shard: 1 })]];
+    for (const comparisons of unclear) expect(told(examined(comparisons))).not.toContain('member replace');
   });
 });
 

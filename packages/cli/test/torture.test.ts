@@ -252,7 +252,7 @@ describe('synod torture kv', () => {
     expect(readHistory(right)).toEqual(RIGHT);
     expect(await synod('torture', 'kv', '--judge', right)).toMatchObject({
       code: 0,
-      out: expect.stringMatching(/^✓ Linearizable: 9 operations on 1 key\n/),
+      out: expect.stringMatching(/^✓ Linearizable: 9 operations on 1 key\n.*\nreplicas +No replicas were compared/s),
     });
     const failed = await synod('torture', 'kv', '--judge', stale);
     expect(failed).toMatchObject({ code: 1, out: expect.stringMatching(/^✗ 1 violation in 3 operations on 1 key\n/) });
@@ -261,6 +261,20 @@ describe('synod torture kv', () => {
       status: 2,
       says: expect.stringMatching(/^HISTORY_INVALID: Line 10 of /),
     });
+  });
+
+  it('fails a run in which replicas differed, although they are equal at the end', async () => {
+    const file = join(await emptyDirectory(), 'history.jsonl');
+    const compared = (index: number, isFinal: boolean, ...groups: string[][]): HistoryRecord => ({
+      ...{ type: 'comparison', at: 500, shard: 0, notCompared: [] },
+      ...{ index, isFinal, groups },
+    });
+    const history = historyOf(compared(7, false, ['n1', 'n2'], ['n3']), compared(9, true, ['n1', 'n2', 'n3']));
+    await writeFile(file, encodeHistory(history));
+    const { code, out } = await synod('torture', 'kv', '--judge', file);
+    expect(code).toBe(1);
+    expect(out).toContain('compared at index 7 and differ: one state is on n1, n2; another on n3, at 0.5 s.');
+    expect(out).toMatch(/^replicas +3 of 3 replicas were compared at index 9 and are equal\n +1 of 1 earlier/m);
   });
 
   it('refuses what it cannot do', async () => {
@@ -285,6 +299,7 @@ describe('synod torture kv', () => {
     const whole = await begin([...run, '--seconds', '8', '--json'], undefined, directory).ended;
     expect(whole).toMatchObject({ code: 0, err: '' });
     expect(JSON.parse(whole.out)).toMatchObject({ verdict: 'linearizable', seed: 5, history: file });
+    expect(JSON.parse(whole.out).comparisons).toMatchObject([{ groups: [['n1', 'n2', 'n3']], notCompared: [] }]);
     expect((await synod('torture', 'kv', '--judge', file)).code).toBe(0);
 
     const long = begin([...run, '--minutes', '10'], undefined, directory);

@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { createKvClient, kvStore } from '@synod/kv';
 import { raft } from '@synod/machines/raft';
 import { type Protocol, type RecordedLine, recordingHeader } from '@synod/protocol';
+import { deskProtocol } from '@synod/replicated/replica';
 import { judgeTraces, mergeTraces, type OpenTrace, openTrace } from '@synod/validator';
 import { describe, expect, it } from 'vitest';
 import { alterations, drawFrom, refsIn, renumbered } from '../../validator/test/support/alter.ts';
@@ -18,7 +19,7 @@ const isLong = process.env.VALIDATOR === 'long';
 const ROUNDS = isLong ? 6 : 1;
 /** Alterations are made in the beginning of the trace, of so many records: each costs a judging up to where it is made. */
 const ALTERED = isLong ? 20_000 : 3_000;
-const protocol = raft(kvStore) as unknown as Protocol;
+const protocol = [raft(kvStore), deskProtocol()] as unknown as Protocol[];
 
 const open = (files: readonly string[]): Promise<OpenTrace[]> =>
   Promise.all(

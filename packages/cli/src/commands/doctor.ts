@@ -21,16 +21,18 @@ export function addDoctorCommand(program: Command): void {
     .option('--strict', 'fail on warnings too')
     .addHelpText('after', HELP)
     .action(async (options: ClusterOptions & { readonly strict?: boolean }) => {
-      const [{ examine }, { diagnose }, { describeFindings }] = await Promise.all([
+      const [{ examine }, { diagnose }, { describeFindings }, { comparisonsOf }] = await Promise.all([
         import('../doctor/examine.ts'),
         import('../doctor/diagnose.ts'),
         import('../doctor/describe.ts'),
+        import('../doctor/replicas.ts'),
       ]);
       const examination = await examine(options);
       const findings = diagnose(examination);
       const ok = !findings.some(({ severity }) => severity === 'error' || options.strict);
       const answered = examination.answering.map(({ node }) => node);
-      new Output(options.json === true).result(describeFindings(findings, examination), { ok, answered, findings });
+      const json = { ok, answered, findings, comparisons: comparisonsOf(examination) };
+      new Output(options.json === true).result(describeFindings(findings, examination), json);
       if (!ok) process.exitCode = answered.length === 0 ? EXIT.unreachable : EXIT.failed;
     });
 }

@@ -2,6 +2,7 @@ import { ofBalance } from './balance.ts';
 import { type Examination, type Finding, warning } from './finding.ts';
 import { groupsOf, membersOf, ofDirectory, ofGroup } from './groups.ts';
 import { ofNodes } from './nodes.ts';
+import { ofReplicas } from './replicas.ts';
 
 /** Says what is wrong with a cluster, errors first. A pure function. */
 export function diagnose(examination: Examination): Finding[] {
@@ -13,6 +14,7 @@ export function diagnose(examination: Examination): Finding[] {
     ofGroup(group, examination).map((finding) => ({ ...finding, shards: groups.length > 1 ? [group.best.shard] : [] })),
   );
   const findings = [
+    ...ofReplicas(examination, groups.length > 1),
     ...merged(ofGroups),
     ...ofDirectory(statuses),
     ...ofNodes(examination),

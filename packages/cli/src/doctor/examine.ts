@@ -1,4 +1,5 @@
-import { SynodError } from '@synod/protocol';
+import { createKvAdmin, type KvComparison } from '@synod/kv';
+import { isSynodError, SynodError } from '@synod/protocol';
 import * as v from 'valibot';
 import { type ApiAccess, accessOf, clientOptionsOf } from '../api-access.ts';
 import { nodesAt } from '../api-nodes.ts';
@@ -8,6 +9,8 @@ import type { Answering, Examination, Silent } from './finding.ts';
 import { membersOf } from './groups.ts';
 
 const ANSWER_MS = 5_000;
+/** A large store takes longer. The doctor then reports the last comparison that the nodes know. */
+const COMPARE_MS = 10_000;
 
 const number = v.number();
 const diagnostics = v.object({
@@ -40,7 +43,24 @@ export async function examine(options: ClusterOptions): Promise<Examination> {
   const answers = await Promise.all(nodes.map((node) => ask(node, access)));
   const answering = [...new Map(answers.flatMap((each) => (each ? [[each.node, each] as const] : []))).values()];
   const others = nodes.filter((_, at) => !answers[at]);
-  return { answering, silent: silentOf(others, answering, running !== undefined), isLaunched: running !== undefined };
+  const isLaunched = running !== undefined;
+  const comparisons = await compare(
+    nodes.filter((_, at) => answers[at]),
+    access,
+  );
+  return { answering, silent: silentOf(others, answering, isLaunched), comparisons, isLaunched };
+}
+
+/** Asks one node to compare the replicas, if possible a node that is in touch with a leader. */
+async function compare(nodes: readonly KvNodeStatus[], access: ApiAccess): Promise<readonly KvComparison[]> {
+  const able = nodes.filter(({ status }) => status?.comparisons !== undefined);
+  const api = (able.find(({ status }) => status?.leader) ?? able[0])?.api;
+  if (!api) return [];
+  const admin = createKvAdmin({ ...(await clientOptionsOf(access)), endpoints: [api], timeoutMs: COMPARE_MS });
+  return admin.compareReplicas().catch((error: unknown) => {
+    if (isSynodError(error)) return [];
+    throw error;
+  });
 }
 
 async function ask({ node, api, status }: KvNodeStatus, access: ApiAccess): Promise<Answering | undefined> {

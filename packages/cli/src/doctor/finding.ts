@@ -1,4 +1,4 @@
-import type { KvDiagnostics, KvStatus } from '@synod/kv';
+import type { KvComparison, KvDiagnostics, KvStatus } from '@synod/kv';
 
 /** A node that has answered. */
 export interface Answering {
@@ -20,6 +20,8 @@ export interface Silent {
 export interface Examination {
   readonly answering: readonly Answering[];
   readonly silent: readonly Silent[];
+  /** The result of the comparison that the doctor asked for; empty if there was none in time. */
+  readonly comparisons: readonly KvComparison[];
   /** Whether `synod run kv` runs the nodes, so that other commands help. */
   readonly isLaunched: boolean;
 }

@@ -157,10 +157,10 @@ const remedy = ({ node, nodes }: NodeConfig): string =>
 
 const tell = (text: string): void => void say({ type: 'tell', text });
 
-/** Only refusals are news: where nodes are killed for show, messages get lost all the time. */
-function log({ code, text, count = 1 }: KvLogEntry): void {
-  if (/^(HANDSHAKE_|FRAME_|PEER_TOO_|NATS_|KV_)/.test(code))
-    tell(`${code}: ${text}${count > 1 ? ` (${count} times)` : ''}`);
+/** Only refusals and replicas that differ are news: where nodes are killed for show, messages get lost all the time. */
+function log({ code, text, shard, count = 1 }: KvLogEntry): void {
+  if (/^(HANDSHAKE_|FRAME_|PEER_TOO_|NATS_|KV_|REPLICAS_)/.test(code))
+    tell(`${code}${shard === undefined ? '' : ` (shard ${shard})`}: ${text}${count > 1 ? ` (${count} times)` : ''}`);
 }
 
 function say(message: FromNode): Promise<void> {

@@ -19,6 +19,8 @@ import type { NodeTransport } from './transport.ts';
 /** Nodes may share cores, and their disks sync, so the timeouts are well above the 150–300 ms of the paper. */
 export const RAFT = { electionTimeoutMs: [500, 1_000], heartbeatIntervalMs: 100 } as const;
 
+const COMPARE_INTERVAL_MS = 60_000;
+
 interface KvConfig extends Pick<KvNodeOptions, 'system' | 'peers' | 'join' | 'clock'> {
   readonly shards: number;
   readonly quotaBytes?: number | undefined;
@@ -52,6 +54,7 @@ export function startKv({ system, peers, join = false, clock, shards, quotaBytes
     peers,
     join,
     ...(clock && { clock }),
+    compareIntervalMs: COMPARE_INTERVAL_MS,
     raft: { ...RAFT, maxStateBytes: quotaBytes ?? null },
   };
   return shards === 1 ? createKvNode(options) : createShardedKvNode({ ...options, shards });

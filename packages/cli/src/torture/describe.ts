@@ -1,6 +1,7 @@
 import { drawHistory } from '@synod/checker/history';
 import { bad, count, EXIT, good } from '../output.ts';
 import { bankProblem } from './bank-judge.ts';
+import { comparisonLines } from './comparisons.ts';
 import { type Recorded, recordsOf, type TortureHistory } from './history.ts';
 import type { Judgement } from './judge.ts';
 import { commandOf } from './options.ts';
@@ -35,6 +36,7 @@ export function describeRun({ history, judgement, file, data }: Told): readonly 
     `operations  ${count(outcomes.returned)} succeeded, ${count(outcomes.mismatch)} had a condition that did not hold, ` +
       `${count(outcomes.failed)} failed without effect, ${count(outcomes.unknown)} have an unknown outcome`,
     ...(bank ? bankLines(bank) : []),
+    ...comparisonLines(history).map((text, at) => `${at === 0 ? 'replicas' : ''}`.padEnd(12) + text),
     `faults      ${listed(faults)}`,
     `outage      ${outage.seconds.toFixed(1)} s was the longest time without a successful write while a connected majority was up; ` +
       `it began at ${(outage.atMs / 1_000).toFixed(1)} s${during.length > 0 ? `, during: ${during.join('; ')}` : ''}`,
@@ -48,6 +50,7 @@ export function describeRun({ history, judgement, file, data }: Told): readonly 
     ...{
       operations: outcomes,
       ...bank,
+      comparisons: recordsOf(history, 'comparison').filter(({ isFinal }) => isFinal),
       faults,
       outage: { ...outage, during },
       history: file ?? null,

@@ -88,6 +88,18 @@ const record = v.variant('type', [
   audit,
   /** The move of a shard has ended. */
   v.strictObject({ type: v.literal('move'), shard: count, from: v.string(), to: v.string(), at: time }),
+  /** The nodes have compared the replicas of a shard. `isFinal`: after all faults had ended. */
+  v.strictObject({
+    type: v.literal('comparison'),
+    at: time,
+    isFinal: v.boolean(),
+    shard: count,
+    index: count,
+    groups: v.array(v.array(v.string())),
+    notCompared: v.array(
+      v.strictObject({ node: v.string(), reason: v.picklist(['unsupported', 'no-answer', 'behind']) }),
+    ),
+  }),
   /** From now on, a connected majority of nodes is up, or is not. */
   v.strictObject({ type: v.literal('majority'), at: time, up: v.boolean() }),
   /** Something that must not happen, apart from what the operations show. */

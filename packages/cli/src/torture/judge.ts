@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { judgeLinearizable, type Operation } from '@synod/checker/history';
 import type { SequentialObject } from '@synod/protocol';
 import { bankProblem } from './bank-judge.ts';
+import { comparisonProblem } from './comparisons.ts';
 import type { Answer, Asked, Recorded, TortureHistory } from './history.ts';
 import { recordsOf } from './history.ts';
 import { revisionProblem } from './revisions.ts';
@@ -74,15 +75,15 @@ export const plain = ({
   ...(output && { output: plainOutput(output) }),
 });
 
-/** Judges a run: the operations on each key, the revisions, the bank, and the problems that were recorded. `progress` gets the number of keys done. */
+/** Judges a run: the operations on each key, the revisions, the replicas, the bank, and the problems that were recorded. `progress` gets the number of keys done. */
 export async function judgeRun(
   history: TortureHistory,
   progress = (_done: number, _of: number) => {},
 ): Promise<Judgement> {
   const operations = recordsOf(history, 'operation') as Recorded[];
   const violations: Violation[] = recordsOf(history, 'problem').map(({ text }) => ({ message: `${text}.`, part: [] }));
-  const bank = bankProblem(history);
-  if (bank) violations.push({ message: bank, part: [] });
+  for (const message of [comparisonProblem(history), bankProblem(history)])
+    if (message) violations.push({ message, part: [] });
   const undecided: string[] = [];
   const keys = new Map<string, Recorded[]>();
   for (const each of operations) {

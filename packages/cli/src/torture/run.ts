@@ -10,6 +10,7 @@ import { Backups } from './backups.ts';
 import { Bank } from './bank.ts';
 import { Changes } from './changes.ts';
 import { Keys, Place, Recorder, runClients } from './clients.ts';
+import { Comparisons } from './comparisons.ts';
 import { describeRun, statusCode } from './describe.ts';
 import { emptyDirectory } from './directory.ts';
 import { endOf } from './end.ts';
@@ -134,19 +135,22 @@ class Run {
     const faults = runFaults({ target, plan, signal: over, now, tell: (text) => this.#tell(text) });
     faults.catch(() => this.#controller.abort());
     const majority = watchMajority(target, now, over);
+    const comparisons = new Comparisons(apis, now);
+    const comparing = comparisons.during(over);
     await this.#untilOver(over);
     const lengthMs = now();
     this.#tell(signal.aborted ? 'interrupted: all faults end' : 'all faults end');
     const records = [...(await faults), ...(await majority)];
     await target.healAll();
-    await working;
-    await this.#checkHealed(cluster.apis);
+    await Promise.all([working, comparing]);
+    await this.#checkHealed(cluster.apis, comparisons);
     await this.#checkBackup(backups, apis);
     if (bank) await this.#checkBank(bank, backups, cluster.apis);
     const all = [
       ...this.#recorder.operations,
       ...(bank?.records ?? []),
       ...records,
+      ...comparisons.records,
       ...this.#events,
     ] as HistoryRecord[];
     const header = { ...this.#plan, lengthMs, isComplete: !signal.aborted };
@@ -162,11 +166,13 @@ class Run {
     }
   }
 
-  /** After all faults have ended, all nodes must agree, and every key must be readable through each of them. */
-  async #checkHealed(apis: Readonly<Record<string, string>>): Promise<void> {
+  /** After all faults have ended, all nodes must agree, their replicas must be compared, and every key must be readable through each node. */
+  async #checkHealed(apis: Readonly<Record<string, string>>, comparisons: Comparisons): Promise<void> {
     const apart = await disagreement(apis);
     if (apart) return this.#problem(apart);
     this.#tell('all nodes are up and agree; reading all keys');
+    const notCompared = await comparisons.atEnd();
+    if (notCompared) this.#problem(notCompared);
     const unread = await readAll(apis, this.#keys, this.#recorder);
     // The changes of several shards have no common order in which to compare them.
     const wrong = unread ?? (this.#plan.options.shards ? undefined : await difference(apis, this.#recorder));

@@ -23,10 +23,10 @@ export async function machinesOf(
   const wanted = names.length > 0 ? names : [told as string];
   // The store runs Raft with its own state machine, so "raft" means that variant for its traces.
   const meant = wanted.map((name) => (name === 'raft' && about.machine === STORE ? STORE : name));
-  return Promise.all([...new Set(meant)].map(machineOf));
+  return (await Promise.all([...new Set(meant)].map(machineOf))).flat();
 }
 
-async function machineOf(name: string): Promise<Judged> {
+async function machineOf(name: string): Promise<Judged | Judged[]> {
   if (name === STORE) return store();
   if (isSpecificationName(name)) return loadSpecification(name);
   if (!/[./\\#]/.test(name))
@@ -59,7 +59,12 @@ const judgedMachine = (machine: AnyStateMachine): Judged => ({
   properties: [],
 });
 
-async function store(): Promise<Protocol> {
-  const [{ raft }, { kvStore }] = await Promise.all([import('@synod/machines/raft'), import('@synod/kv')]);
-  return raft(kvStore) as unknown as Protocol;
+/** Raft, and the desk at which the nodes compare their replicas. */
+async function store(): Promise<Protocol[]> {
+  const [{ raft }, { kvStore }, { deskProtocol }] = await Promise.all([
+    import('@synod/machines/raft'),
+    import('@synod/kv'),
+    import('@synod/replicated/replica'),
+  ]);
+  return [raft(kvStore), deskProtocol()] as unknown as Protocol[];
 }

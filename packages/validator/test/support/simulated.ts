@@ -42,7 +42,7 @@ export const filed = (record: TraceRecord, isCut = false): RecordedLine =>
 /** The verdict on lines as they are read from a file. */
 export function judgeFiled(
   lines: readonly RecordedLine[],
-  judged: Judged,
+  judged: Judged | readonly Judged[],
   about: Readonly<Record<string, unknown>> = {},
 ): Verdict {
   const validator = new Validator(judged, { header: headerOf(about) });
