@@ -1,0 +1,203 @@
+import { randomInt } from 'node:crypto';
+import { join } from 'node:path';
+import { createKvAdmin, type KvStatus } from '@synod/kv';
+import { isSynodError } from '@synod/protocol';
+import { firstValueFrom } from 'rxjs';
+import { expect, onTestFinished, vi } from 'vitest';
+import { Keys, patient, Recorder, runClients } from '../../src/torture/clients.ts';
+import { disagreement, groupsOf, readAll } from '../../src/torture/healed.ts';
+import { judgeRun } from '../../src/torture/judge.ts';
+import { oldBuild } from './old-build.ts';
+import { type Begun, begin, emptyDirectory, MAIN, WITHIN } from './synod.ts';
+
+export type Build = 'old' | 'new';
+export const NODES = ['n1', 'n2', 'n3'];
+
+/** Log entries that show that two builds do not understand each other, or each other's data. */
+const MISUNDERSTOOD =
+  /"level":"error"|"code":"(\w*INVALID\w*|MESSAGE_UNKNOWN|FRAME_\w+|HANDSHAKE_VERSION|IDENTITY_REFUSED)"/;
+
+interface Running extends Begun {
+  readonly build: Build;
+  readonly address: string;
+  readonly api: string;
+}
+
+/** Three processes of `synod node`, each of the old or the current build, under the load of the clients of `synod torture kv`. */
+export class MixedCluster {
+  readonly #home: string;
+  readonly #mains: Readonly<Record<Build, string>>;
+  readonly #shards: number;
+  /** The last process of each node. */
+  readonly #nodes = new Map<string, Running>();
+  readonly #logs: string[] = [];
+  readonly #seed = randomInt(2 ** 31);
+  readonly #recorder = new Recorder();
+  readonly #keys = new Keys();
+  readonly #over = new AbortController();
+  readonly #written: string[] = [];
+  #load: Promise<void> | undefined;
+
+  private constructor(home: string, old: string, shards: number) {
+    this.#home = home;
+    this.#mains = { old, new: MAIN };
+    this.#shards = shards;
+  }
+
+  /** Founds a cluster with the old build, and starts the load. */
+  static async found(shards: number): Promise<MixedCluster> {
+    const cluster = new MixedCluster(await emptyDirectory(), await oldBuild(), shards);
+    expect(await cluster.#run('old', 'init', 'n1', '--shards', `${shards}`).ended).toMatchObject({ code: 0 });
+    const { address } = await cluster.start('n1', 'old');
+    const joiners = await Promise.all(['n2', 'n3'].map((node) => cluster.start(node, 'old', '--join', address)));
+    for (const node of joiners) await node.saw(/NODE_JOINED/);
+    expect(await disagreement(cluster.#apis)).toBeUndefined();
+    const [recorder, keys, { signal }] = [cluster.#recorder, cluster.#keys, cluster.#over];
+    cluster.#load = runClients({ seed: cluster.#seed, clients: 4, apis: () => cluster.#apis, recorder, keys, signal });
+    onTestFinished(() => cluster.#endLoad());
+    return cluster;
+  }
+
+  async start(node: string, build: Build, ...flags: string[]): Promise<Running> {
+    const begun = this.#run(build, 'node', node, '--listen', '127.0.0.1:0', '--api', '127.0.0.1:0', ...flags);
+    const [, address = '', api = ''] = await begun.saw(/nodes at ws:\/\/([^/\s]+)\S* and for clients at (\S+);/);
+    this.#nodes.set(node, { ...begun, build, address, api });
+    return this.#node(node);
+  }
+
+  async stop(node: string): Promise<void> {
+    const { child, ended, build } = this.#node(node);
+    child.kill('SIGTERM');
+    const { code, err } = await ended;
+    expect(code, err).toBe(0);
+    this.#logs.push(...err.split('\n').map((line) => `${build} ${line}`));
+  }
+
+  /** Restarts a node with the current build, and waits as OPERATE.md says. */
+  async upgrade(node: string): Promise<void> {
+    await this.stop(node);
+    await this.start(node, 'new');
+    await this.progress();
+  }
+
+  /** Waits until each node is ready and applies new writes, and the clients have written and read. */
+  async progress(): Promise<void> {
+    const from = this.#recorder.operations.length;
+    for (const { api } of this.#nodes.values())
+      await vi.waitUntil(async () => (await fetch(`${api}/v1/health`)).ok, WITHIN);
+    await this.#write(`progress/${from}`);
+    const applied = async (node: string) => groupsOf(await this.#status(node)).map((each) => each?.lastApplied ?? 0);
+    const before = await Promise.all(NODES.map(applied));
+    const hasAll = (own: number[]) => before.every((other) => other.every((index, at) => index <= (own[at] ?? 0)));
+    for (const node of NODES) await vi.waitUntil(() => applied(node).then(hasAll), WITHIN);
+    const done = (type: string) => this.#recorder.operations.slice(from).filter(({ output }) => output?.type === type);
+    await vi.waitUntil(() => done('written').length >= 10 && done('value').length >= 10, WITHIN);
+  }
+
+  /** Runs `work` while `node` leads a store of one shard. Repeats it if there was an election meanwhile. */
+  async whileLeads(node: string, work: () => Promise<unknown>): Promise<void> {
+    for (let attempt = 0; attempt < 10; attempt++) {
+      const { leader, term } = await vi.waitUntil(async () => {
+        const status = await this.#status(node);
+        return status.leader !== null && status;
+      }, WITHIN);
+      if (leader !== node) await this.#handOver(leader as string, node);
+      else {
+        await work();
+        if ((await this.#status(node)).term === term) return;
+      }
+    }
+    expect.fail(`${node} did not stay the leader`);
+  }
+
+  /** Stops a node, and writes until the others have compacted what it lacks. Restarted as `build`, it must get a snapshot in several parts. */
+  async restartBehind(node: string, build: Build): Promise<void> {
+    await this.stop(node);
+    const prefix = `large/${this.#written.length}/`;
+    const { revision } = await this.#client.put(`${prefix}0`, '');
+    for (let count = 0; count < 32; count++) await this.#write(`${prefix}${1 + (count % 4)}`, 400_000);
+    const { api } = await this.start(node, build);
+    await this.progress();
+    // A node that has applied the entries one by one can still tell their changes.
+    const told = await firstValueFrom(patient([api]).watch({ prefix }, revision)).catch((error: unknown) => error);
+    expect(isSynodError(told, 'KV_COMPACTED'), `${node} has installed a snapshot`).toBe(true);
+  }
+
+  /** Has `node` compare the replicas until it reaches all nodes of the current build. They must be equal in each shard. */
+  async expectEqual(node: string): Promise<void> {
+    const admin = createKvAdmin({ endpoints: [this.#node(node).api] });
+    const results = await vi.waitUntil(async () => {
+      const all = await admin.compareReplicas();
+      return all.every(({ notCompared }) => notCompared.every(({ reason }) => reason === 'unsupported')) && all;
+    }, WITHIN);
+    const of = (build: Build) => NODES.filter((each) => this.#node(each).build === build);
+    const expected = { groups: [of('new')], notCompared: of('old').map((node) => ({ node })) };
+    expect(results).toMatchObject(Array(this.#shards).fill(expected));
+  }
+
+  /** Ends the load, reads every key through every node, and judges the history and the logs. */
+  async judge(): Promise<void> {
+    await this.#endLoad();
+    const recorder = this.#recorder;
+    expect(await disagreement(this.#apis)).toBeUndefined();
+    expect(await readAll(this.#apis, this.#keys, recorder)).toBeUndefined();
+    for (const [at, key] of [...new Set(this.#written)].entries())
+      expect(await recorder.record('reader', at, this.#client, { type: 'get', key })).toMatchObject({ type: 'value' });
+    await this.expectEqual('n1');
+    await Promise.all(NODES.map((node) => this.stop(node)));
+    expect(this.#logs.filter((line) => MISUNDERSTOOD.test(line))).toEqual([]);
+    const options = { nodes: 3, clients: 4, seconds: 0, faults: [], ...(this.#shards > 1 && { shards: this.#shards }) };
+    const header = { format: 'synod-torture', version: 1, store: 'kv', lengthMs: 0, isComplete: true } as const;
+    const history = { header: { ...header, seed: this.#seed, options }, records: recorder.operations };
+    expect(await judgeRun(history), `seed ${this.#seed}`).toMatchObject({ verdict: 'linearizable', violations: [] });
+  }
+
+  /** A leader that stops hands over to the follower with the longest log, so the other follower is paused meanwhile. */
+  async #handOver(leader: string, successor: string): Promise<void> {
+    const { child } = this.#node(NODES.find((node) => node !== leader && node !== successor) as string);
+    const { api, build } = this.#node(leader);
+    child.kill('SIGSTOP');
+    try {
+      await patient([api]).put('hand-over', '');
+      await this.stop(leader);
+    } finally {
+      child.kill('SIGCONT');
+    }
+    await this.start(leader, build);
+    await this.progress();
+  }
+
+  /** A recorded write of a key that the clients do not overwrite. */
+  async #write(key: string, size = 0): Promise<void> {
+    const number = this.#written.push(key);
+    const value = `w${number}+${size}`;
+    expect(await this.#recorder.record('writer', number, this.#client, { type: 'put', key, value })).toBeDefined();
+  }
+
+  async #endLoad(): Promise<void> {
+    this.#over.abort();
+    await this.#load;
+  }
+
+  #run(build: Build, command: string, node: string, ...flags: string[]): Begun {
+    const args = [command, '--name', node, '--data', join(this.#home, node), ...flags];
+    return begin(args, undefined, undefined, this.#mains[build]);
+  }
+
+  #node(node: string): Running {
+    return this.#nodes.get(node) ?? expect.fail(`${node} was never started`);
+  }
+
+  #status(node: string): Promise<KvStatus> {
+    return patient([this.#node(node).api]).status();
+  }
+
+  get #apis(): Record<string, string> {
+    return Object.fromEntries(Array.from(this.#nodes, ([node, { api }]) => [node, api]));
+  }
+
+  get #client() {
+    const running = [...this.#nodes.values()].filter(({ child }) => child.exitCode === null);
+    return patient(running.map(({ api }) => api));
+  }
+}

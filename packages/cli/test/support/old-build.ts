@@ -1,0 +1,29 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { GIT, ROOT, run } from './packed.ts';
+
+/** The earliest commit whose nodes must run beside the current ones. */
+const COMMIT = '9967d19378432754b6d269bed2c62fe80eea8f44';
+
+/** False in a shallow clone, and in a copy of the checkout without its history. */
+export const hasOldCommit = (): boolean =>
+  spawnSync('git', ['cat-file', '-e', `${COMMIT}^{commit}`], { cwd: ROOT, env: { ...process.env, ...GIT } }).status ===
+  0;
+
+/** Builds that commit with its own dependencies, unless an earlier run has. Returns the path of its command. */
+export async function oldBuild(): Promise<string> {
+  const folder = join(ROOT, '.synod/builds', COMMIT);
+  const archive = join(folder, 'source.tar');
+  // The archive is removed last, so it is still there after an interrupted run.
+  if (!existsSync(join(folder, 'package.json')) || existsSync(archive)) {
+    await mkdir(folder, { recursive: true });
+    await run(ROOT, 'git', 'archive', '--output', archive, COMMIT);
+    await run(folder, 'tar', '-xf', archive);
+    await rm(archive);
+  }
+  // This script installs and builds only if that is due.
+  await run(folder, process.execPath, '.scripts/synod.mjs', '--version');
+  return join(folder, 'packages/cli/dist/main.js');
+}
