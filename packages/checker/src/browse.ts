@@ -101,13 +101,11 @@ export class ModelBrowser {
     maxWorlds = 200_000,
   }: LookBounds = {}): { readonly property: string; readonly run: ModelRun } | undefined {
     const search = new Search(this.#world);
-    const reached = new Set(
-      this.#judgement.properties.filter(({ kind }) => kind === 'sometimes').map(({ name }) => name),
-    );
-    const found = () => [...search.findings].find(([name]) => !reached.has(name));
+    const found = () => [...search.findings].find(([sought]) => sought === 'assertions' || sought.kind !== 'sometimes');
     while (!found() && search.distinct < maxWorlds && search.advance()) {}
-    const [property, finding] = found() ?? [];
-    if (property === undefined || !finding) return undefined;
+    const [sought, finding] = found() ?? [];
+    if (!sought || !finding) return undefined;
+    const property = sought === 'assertions' ? '' : sought.name;
     const path = retrace(search, ancestry(search, finding.at), undefined);
     return { property, run: runOf(finding.step ? withLastStep(this.#world, path, finding.step) : path) };
   }

@@ -1,11 +1,11 @@
-import { type CheckConfiguration, type Roles, SynodError } from '@synod/protocol';
+import { type CheckConfiguration, type Property, type Roles, SynodError } from '@synod/protocol';
 import { tell } from './counterexample.ts';
 import type { CheckOptions } from './options.ts';
 import { Normaliser } from './reduce/normaliser.ts';
 import { ASSERTIONS, type CheckResult, type PropertyResult, type Stopped } from './result.ts';
 import { judgeEventually } from './search/eventually.ts';
 import { ancestry, type Path, retrace, withLastStep } from './search/path.ts';
-import { Search } from './search/search.ts';
+import { Search, type Sought } from './search/search.ts';
 import { Walk } from './search/walk.ts';
 import { growth } from './world/growth.ts';
 import { World } from './world/world.ts';
@@ -17,8 +17,8 @@ const NONE = Number.POSITIVE_INFINITY;
 
 /**
  * Explores every schedule of a configuration.
- * @throws SynodError `MODEL_INVALID` for an inconsistent configuration, `PROPERTY_FAILED` for a property that throws, `CHECK_OPTIONS` for
- * invalid options.
+ * @throws SynodError `MODEL_INVALID` for an inconsistent configuration, `PROPERTY_INVALID` for a property of an unknown kind,
+ * `PROPERTY_FAILED` for a property that throws, `PROTOCOL_IMPURE` for a role that invokes or spawns actors, `CHECK_OPTIONS` for invalid options.
  */
 export function check(configuration: CheckConfiguration, roles: Roles, options: CheckOptions = {}): CheckResult {
   const checking = new Checking(configuration, roles, options);
@@ -87,8 +87,7 @@ class Checking {
 
   #isViolated(): boolean {
     const found = this.#runner instanceof Walk ? this.#runner.paths : this.#runner.findings;
-    const kindOf = (name: string) => this.#configuration.properties.find((property) => property.name === name)?.kind;
-    return [...found.keys()].some((name) => kindOf(name) !== 'sometimes');
+    return [...found.keys()].some((sought) => sought === 'assertions' || sought.kind !== 'sometimes');
   }
 
   #progress(): void {
@@ -101,29 +100,47 @@ class Checking {
   }
 
   result(): CheckResult {
-    const { states, distinct, depth } = this.#runner;
+    const { states, distinct, depth, counts } = this.#runner;
     const cut = this.#runner instanceof Search && this.#runner.cutByDepth;
     const stopped = this.#stopped ?? (cut ? 'depth' : undefined);
     const complete = stopped === undefined;
     const growing = stopped === undefined || stopped === 'violation' ? [] : growth(this.#world);
-    const properties = this.#configuration.properties.map(({ name, kind }) => this.#verdict(name, kind, complete));
+    const properties = this.#configuration.properties.map((property) => this.#verdict(property, complete));
+    const gap = this.#gap();
     const isBounded = this.#configuration.within !== undefined || this.#configuration.maxInFlight !== undefined;
     return {
       states,
       distinct,
       ...(this.#runner instanceof Search && isBounded && { outside: this.#runner.outside }),
+      ...counts,
       depth,
       seconds: this.#seconds,
       complete,
       ...(stopped && { stopped }),
       ...(growing.length > 0 && { growing }),
       ...(this.#runner instanceof Walk && { walks: this.#runner.walks }),
-      properties: [...properties, this.#assertions(complete)],
+      properties: [...properties, this.#assertions(complete)].map((each) =>
+        gap && each.verdict === 'holds' && each.kind !== 'sometimes'
+          ? { ...each, verdict: 'unknown', message: gap }
+          : each,
+      ),
     };
   }
 
-  #verdict(name: string, kind: PropertyResult['kind'], complete: boolean): PropertyResult {
-    if (kind === 'eventually') {
+  /** The reason why a search that met no limit still proves nothing, if there is one. */
+  #gap(): string | undefined {
+    const search = this.#runner;
+    if (search instanceof Walk) return undefined;
+    if (search.findings.has('assertions')) return 'a step failed, so the states after it were not explored';
+    if (search.counts.machineSteps > 0) return undefined;
+    return search.outside === search.distinct
+      ? "the initial state is outside the model's bounds"
+      : "no machine ever changes its state or sends a message; check the model's requests";
+  }
+
+  #verdict(property: Property, complete: boolean): PropertyResult {
+    const { name, kind } = property;
+    if (property.kind === 'eventually') {
       if (this.#runner instanceof Walk)
         return {
           name,
@@ -131,9 +148,9 @@ class Checking {
           verdict: 'unknown',
           message: 'random walks cannot check it; use the breadth-first search',
         };
-      return judgeEventually(this.#runner, name, complete, this.#normaliser);
+      return judgeEventually(this.#runner, property, complete, this.#normaliser);
     }
-    const path = this.#path(name);
+    const path = this.#path(property);
     if (kind === 'sometimes') {
       if (path) return { name, kind, verdict: 'holds', trace: tell(this.#world, path, undefined) };
       return complete && !this.#normaliser.isApproximate
@@ -147,16 +164,16 @@ class Checking {
 
   #assertions(complete: boolean): PropertyResult {
     const [name, kind] = [ASSERTIONS, 'always'] as const;
-    const path = this.#path('');
+    const path = this.#path('assertions');
     if (!path) return { name, kind, verdict: complete && !this.#normaliser.isApproximate ? 'holds' : 'unknown' };
     const message = path.actions.at(-1)?.outcome?.failure ?? 'an assertion failed';
     return { name, kind, verdict: 'violated', message, trace: tell(this.#world, path, undefined) };
   }
 
   /** The run that shows what was found of a property. */
-  #path(name: string): Path | undefined {
-    if (this.#runner instanceof Walk) return this.#runner.paths.get(name);
-    const finding = this.#runner.findings.get(name);
+  #path(sought: Sought): Path | undefined {
+    if (this.#runner instanceof Walk) return this.#runner.paths.get(sought);
+    const finding = this.#runner.findings.get(sought);
     if (!finding) return undefined;
     const path = retrace(this.#runner, ancestry(this.#runner, finding.at), this.#normaliser.normalise);
     return finding.step ? withLastStep(this.#world, path, finding.step) : path;

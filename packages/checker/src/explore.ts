@@ -128,10 +128,10 @@ export class Explorer {
   }
 
   #noteProperties(search: Search, seen: Map<string, Seen>, wanted: ReadonlySet<string> | undefined): true {
-    for (const [name, { at }] of search.findings) {
-      const label = this.#options.labelOfProperty(name);
-      const isSometimes = search.judgement.properties.some((each) => each.name === name && each.kind === 'sometimes');
-      if (isSometimes && !seen.has(label) && (!wanted || wanted.has(label))) seen.set(label, { at });
+    for (const [sought, { at }] of search.findings) {
+      if (sought === 'assertions' || sought.kind !== 'sometimes') continue;
+      const label = this.#options.labelOfProperty(sought.name);
+      if (!seen.has(label) && (!wanted || wanted.has(label))) seen.set(label, { at });
     }
     return true;
   }

@@ -104,12 +104,12 @@ export class StateGraphs {
   }
 
   #add(row: Row, depth: number, by?: Found['by']): number {
-    const bits = this.#judgement.of(row);
+    const mark = this.#judgement.of(row);
     const broken = this.#judgement.properties.filter(
-      ({ kind }, place) => kind === 'always' && (bits & (1 << place)) === 0,
+      ({ kind }, place) => kind === 'always' && !this.#judgement.holds(mark, place),
     );
     const names = new Set(broken.map(({ name }) => name));
-    this.#found.push({ row, depth, ...(by && { by }), broken: names, outside: !Judgement.isWithin(bits) });
+    this.#found.push({ row, depth, ...(by && { by }), broken: names, outside: !Judgement.isWithin(mark) });
     this.#numbers.set(keyOf(row), this.#found.length - 1);
     return this.#found.length - 1;
   }

@@ -21,6 +21,10 @@ export interface CheckResult {
   readonly distinct: number;
   /** Number of these outside the model's `within`. They are checked, but not explored further. TLC does not count such states. */
   readonly outside?: number;
+  /** Number of steps in which a machine changed its state, sent a message or failed. If it is 0, no property is proved. */
+  readonly machineSteps: number;
+  /** Number of steps that were faults: crashes, lost disks, lost or duplicated messages, partitions. */
+  readonly faults: number;
   /** Number of states on the shortest path to the farthest state, including the initial state. */
   readonly depth: number;
   readonly seconds: number;

@@ -16,14 +16,14 @@ export interface PropertyTrack {
 /** Evaluates every property along a path: state properties in each state, step properties for the step that led to it. */
 export function tracksOf(world: World, { rows, actions }: Path): readonly PropertyTrack[] {
   const judgement = new Judgement(world);
-  const bits = rows.map((row) => judgement.of(row));
+  const marks = rows.map((row) => judgement.of(row));
   return world.configuration.properties.map((property) => {
     const { name, kind, source } = property;
     const place = property.kind === 'step' ? -1 : judgement.properties.indexOf(property);
     const holds = (step: number): boolean =>
       property.kind === 'step'
         ? !actions[step - 1]?.outcome?.broken.includes(property)
-        : ((bits[step] as number) & (1 << place)) !== 0;
+        : judgement.holds(marks[step] as number, place);
     const all = rows.map((_, step) => holds(step));
     const changes = all.flatMap((now, step) => (now === all[step - 1] ? [] : [[step, now] as const]));
     return { name, kind, source, changes };

@@ -22,6 +22,7 @@ export type {
   OperationReturned,
   SequentialObject,
 } from './history.ts';
+export { impureProtocol } from './impure.ts';
 export type {
   FactChanged,
   GossipRequest,

@@ -1,4 +1,12 @@
-import { type Address, isProtocol, mayNeedActor, needOfActor, type Protocol, SynodError } from '@synod/protocol';
+import {
+  type Address,
+  impureProtocol,
+  isProtocol,
+  mayNeedActor,
+  needOfActor,
+  type Protocol,
+  SynodError,
+} from '@synod/protocol';
 import type { AnyStateMachine } from 'xstate';
 import type { Cell, CellOptions } from '../cell.ts';
 import type { Host } from '../host.ts';
@@ -23,16 +31,9 @@ export function createCell(
   }
   if (options.persist) throw persistRefused(logic);
   const need = needOfActor(logic.machine);
-  if (need) throw impure(logic, need);
+  if (need) throw impureProtocol(logic, need);
   return new ProtocolCell(host, address, logic, options);
 }
-
-const impure = ({ name }: Protocol, { state, does }: NonNullable<ReturnType<typeof needOfActor>>): SynodError =>
-  new SynodError(
-    'PROTOCOL_IMPURE',
-    `The protocol "${name}" must be a pure function, but its state "${state}" ${does}. Spawn the machine itself instead of the protocol, or move this to another actor that the protocol sends messages to.`,
-    { details: { protocol: name, state } },
-  );
 
 const persistRefused = ({ name }: Protocol): SynodError =>
   new SynodError(

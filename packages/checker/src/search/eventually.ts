@@ -1,3 +1,4 @@
+import type { StateProperty } from '@synod/protocol';
 import { tell } from '../counterexample.ts';
 import type { Normaliser } from '../reduce/normaliser.ts';
 import type { PropertyResult } from '../result.ts';
@@ -11,17 +12,17 @@ import type { Search } from './search.ts';
 /** The verdict on a property of kind `eventually`. */
 export function judgeEventually(
   search: Search,
-  name: string,
+  property: StateProperty,
   complete: boolean,
   normaliser: Normaliser,
 ): PropertyResult {
-  const kind = 'eventually';
-  const bit = search.judgement.properties.findIndex((property) => property.name === name);
+  const { name, kind } = property;
+  const index = search.judgement.properties.indexOf(property);
   const classOf = normaliser.isOrdered ? classes(search.world) : undefined;
   let isUnsure = normaliser.isApproximate;
   for (const thorough of normaliser.isOrdered ? [false, true] : [false]) {
     const options: LassoOptions = { classOf, thorough };
-    const lasso = findLasso(search, bit, options);
+    const lasso = findLasso(search, index, options);
     if (lasso === 'none') return { name, kind, verdict: complete && !isUnsure ? 'holds' : 'unknown' };
     if (lasso === 'undecided') return { name, kind, verdict: 'unknown' };
     const path = realise(search, lasso, normaliser);

@@ -1,22 +1,23 @@
 import type { CheckConfiguration, StateProperty } from '@synod/protocol';
-import { judge } from '../world/actor.ts';
+import { judge } from '../world/failures.ts';
+import { Interner } from '../world/interner.ts';
 import type { Row, World } from '../world/world.ts';
 import { mixHigh, mixLow } from './fingerprint.ts';
 import { Growing } from './growing.ts';
 import { Visited } from './visited.ts';
 
-/** The bit that says a world lies within the model's bounds; lower bits are the properties', in their order. */
-const WITHIN = 1 << 30;
+/** The lowest bit of a mark is set if the world is within the model's bounds. The other bits number a list of results. */
+const WITHIN = 1;
 
-/**
- * What the properties say of a world, one bit each. They see actors and no network, so worlds with the same actors are judged once.
- */
+/** Evaluates the state properties. They see actors but no network, so worlds with the same actors are evaluated once. */
 export class Judgement {
   readonly properties: readonly StateProperty[];
   readonly #world: World;
   readonly #within: CheckConfiguration['within'];
   readonly #known = new Visited(0);
-  readonly #bits = new Growing();
+  readonly #marks = new Growing();
+  /** Each distinct list of results, in the order of the properties. */
+  readonly #results = new Interner<readonly boolean[]>();
 
   constructor(world: World) {
     this.#world = world;
@@ -24,10 +25,24 @@ export class Judgement {
     this.properties = world.configuration.properties.filter((each): each is StateProperty => each.kind !== 'step');
   }
 
-  /** One bit a property: whether it holds in the world of `row`. */
+  /** Returns the mark of a world, from which `holds` and `isWithin` read the results. */
   of(row: Row): number {
-    const bits = this.#ofActors(row);
-    return this.#isCrowded(row) ? bits & ~WITHIN : bits;
+    const mark = this.#ofActors(row);
+    return this.#isCrowded(row) ? mark & ~WITHIN : mark;
+  }
+
+  /** Whether the property at `index` of `properties` holds in a world with this mark. */
+  holds(mark: number, index: number): boolean {
+    return this.#results.at(mark >> 1)[index] as boolean;
+  }
+
+  /** Calls `found` for each `always` property that a world with this mark violates, and each `sometimes` property that it satisfies. */
+  findings(mark: number, found: (property: StateProperty) => void): void {
+    const results = this.#results.at(mark >> 1);
+    for (let index = 0; index < results.length; index++) {
+      const property = this.properties[index] as StateProperty;
+      if (property.kind === (results[index] ? 'sometimes' : 'always')) found(property);
+    }
   }
 
   #isCrowded(row: Row): boolean {
@@ -45,23 +60,22 @@ export class Judgement {
       high = (high + mixHigh(slot, row[slot] as number)) | 0;
     }
     const known = this.#known.find(low, high);
-    if (known >= 0) return this.#bits.at(known);
+    if (known >= 0) return this.#marks.at(known);
     this.#known.add(low, high, row);
-    const bits = this.#judge(row);
-    this.#bits.push(bits);
-    return bits;
+    const mark = this.#judge(row);
+    this.#marks.push(mark);
+    return mark;
   }
 
-  static isWithin(bits: number): boolean {
-    return (bits & WITHIN) !== 0;
+  static isWithin(mark: number): boolean {
+    return (mark & WITHIN) !== 0;
   }
 
   #judge(row: Row): number {
     const views = this.#world.views(row);
-    let bits = 0;
-    for (const [index, property] of this.properties.entries())
-      if (judge(property.name, () => property.holds(views))) bits |= 1 << index;
+    const results = this.properties.map((property) => judge(property.name, () => property.holds(views)));
+    const mark = this.#results.id(results.join(), () => results) << 1;
     const within = this.#within;
-    return !within || judge('within', () => within(views)) ? bits | WITHIN : bits;
+    return !within || judge('within', () => within(views)) ? mark | WITHIN : mark;
   }
 }

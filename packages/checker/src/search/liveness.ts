@@ -17,12 +17,12 @@ export interface LassoOptions {
 }
 
 /**
- * Looks for a weakly fair run on which `bit` never holds: in the graph of worlds where it does not, one that may stay as it is, or a
+ * Looks for a weakly fair run on which the state property at `index` never holds: in the graph of worlds where it does not, one that may stay as it is, or a
  * strongly connected part in which every fair action is either taken or, somewhere, not possible. A part that fails this has no
  * smaller one that passes, so the largest parts are enough. `undecided`: some such world was left unexplored.
  */
-export function findLasso(search: Search, bit: number, options: LassoOptions = {}): Lasso | 'none' | 'undecided' {
-  const graph = new Avoiding(search, bit, options);
+export function findLasso(search: Search, index: number, options: LassoOptions = {}): Lasso | 'none' | 'undecided' {
+  const graph = new Avoiding(search, index, options);
   if (!graph.has(0)) return 'none';
   for (const part of graph.parts()) {
     const cycle = graph.fairCycle(part);
@@ -34,23 +34,22 @@ export function findLasso(search: Search, bit: number, options: LassoOptions = {
 /** The worlds in which a property does not hold, as far as they are reached through such worlds alone. */
 class Avoiding {
   readonly #search: Search;
-  readonly #bit: number;
+  readonly #index: number;
   readonly #options: LassoOptions;
   unexplored = false;
 
-  constructor(search: Search, bit: number, options: LassoOptions) {
+  constructor(search: Search, index: number, options: LassoOptions) {
     this.#search = search;
-    this.#bit = bit;
+    this.#index = index;
     this.#options = options;
   }
 
   has(number: number): boolean {
-    return (this.#search.marks.at(number) & (1 << this.#bit)) === 0;
+    return !this.#search.judgement.holds(this.#search.marks.at(number), this.#index);
   }
 
   isExplored(number: number): boolean {
-    const { marks, edgeStarts } = this.#search;
-    return number < edgeStarts.length && (marks.at(number) & (1 << 30)) !== 0;
+    return this.#search.isExplored(number);
   }
 
   begin(number: number): number {

@@ -1,9 +1,10 @@
-import type { StepProperty } from '@synod/protocol';
+import type { Property, StepProperty } from '@synod/protocol';
 import { Expansion } from '../world/expansion.ts';
 import type { Row, World } from '../world/world.ts';
 import { fingerprint, mixHigh, mixLow } from './fingerprint.ts';
 import { Growing } from './growing.ts';
 import { Judgement } from './judgement.ts';
+import { StepCounts } from './step-counts.ts';
 import { Visited } from './visited.ts';
 
 /** Brings a world into the form that stands for all that count as the same; `parent` is the world before it, where there is one. */
@@ -16,6 +17,9 @@ export interface Finding {
   /** Of a broken step: whether an outcome is the one. */
   readonly step?: { readonly property?: StepProperty; readonly failure?: string };
 }
+
+/** The subject of a finding: a property, or the assertions of the machines. Two properties may have the same name. */
+export type Sought = Property | 'assertions';
 
 export interface SearchOptions {
   /** Default `breadth`. */
@@ -45,8 +49,9 @@ export class Search {
   readonly edgeStarts = new Growing();
   readonly edgeTo = new Growing();
   readonly edgeFair = new Growing();
-  /** By name of the property: where it broke, or for `sometimes` where it was reached. */
-  readonly findings = new Map<string, Finding>();
+  /** For each property: where it was first violated or, for `sometimes`, reached. */
+  readonly findings = new Map<Sought, Finding>();
+  readonly counts = new StepCounts();
   #states = 1;
   /** Of those found, how many lie outside the model's `within`. */
   outside = 0;
@@ -54,6 +59,8 @@ export class Search {
   depth = 1;
   /** Whether worlds were left unexplored because of `maxDepth`. */
   cutByDepth = false;
+  /** With `graph`: the number of the first world that `maxDepth` left unexplored. The search is breadth first, so all later ones are too. */
+  #firstCut = Number.POSITIVE_INFINITY;
   readonly #options: SearchOptions;
   readonly #expansion: Expansion;
   readonly #rows = new Growing();
@@ -67,6 +74,7 @@ export class Search {
   #current = 0;
   #currentDepth = 1;
   readonly #visit = () => this.#successor();
+  readonly #foundInLast = (property: Property) => this.#find(property, { at: this.distinct - 1 });
 
   constructor(world: World, options: SearchOptions = {}) {
     this.world = world;
@@ -122,19 +130,27 @@ export class Search {
     else this.#truncate(at);
     if (this.#options.graph) this.edgeStarts.push(this.edgeTo.length);
     if ((depth & 1) === 0) return true;
-    if (this.#currentDepth >= (this.#options.maxDepth ?? Number.POSITIVE_INFINITY)) this.cutByDepth = true;
-    else this.#expansion.each(this.#row, this.#visit);
+    if (this.#currentDepth >= (this.#options.maxDepth ?? Number.POSITIVE_INFINITY)) {
+      this.cutByDepth = true;
+      this.#firstCut = Math.min(this.#firstCut, this.#current);
+    } else this.#expansion.each(this.#row, this.#visit);
     return true;
+  }
+
+  /** With `graph`: whether the edges of a world are known. */
+  isExplored(number: number): boolean {
+    return number < Math.min(this.edgeStarts.length, this.#firstCut) && Judgement.isWithin(this.marks.at(number));
   }
 
   #successor(): void {
     this.#states++;
+    this.counts.add(this.#expansion);
     this.#options.watch?.(this.#current, this.#expansion);
     const { outcome, count, slots, values } = this.#expansion;
     if (outcome) {
       if (outcome.failure !== undefined)
-        return this.#find('', { at: this.#current, step: { failure: outcome.failure } });
-      for (const property of outcome.broken) this.#find(property.name, { at: this.#current, step: { property } });
+        return this.#find('assertions', { at: this.#current, step: { failure: outcome.failure } });
+      for (const property of outcome.broken) this.#find(property, { at: this.#current, step: { property } });
     }
     let low = this.visited.low(this.#current);
     let high = this.visited.high(this.#current);
@@ -178,21 +194,16 @@ export class Search {
     this.#rows.pushAll(this.#child);
     this.#numbers.push(number);
     this.depth = Math.max(this.depth, depth);
-    const bits = this.judgement.of(this.#child);
-    const isWithin = Judgement.isWithin(bits);
+    const mark = this.judgement.of(this.#child);
+    const isWithin = Judgement.isWithin(mark);
     if (!isWithin) this.outside++;
     this.#depths.push((depth << 1) | (isWithin ? 1 : 0));
-    if (this.#options.graph) this.marks.push(bits);
-    for (let index = 0; index < this.judgement.properties.length; index++) {
-      const property = this.judgement.properties[index] as (typeof this.judgement.properties)[number];
-      const holds = (bits & (1 << index)) !== 0;
-      if (property.kind === 'always' ? !holds : property.kind === 'sometimes' && holds)
-        this.#find(property.name, { at: number });
-    }
+    if (this.#options.graph) this.marks.push(mark);
+    this.judgement.findings(mark, this.#foundInLast);
     return number;
   }
 
-  #find(property: string, finding: Finding): void {
+  #find(property: Sought, finding: Finding): void {
     if (!this.findings.has(property)) this.findings.set(property, finding);
   }
 

@@ -4,6 +4,8 @@ import type { Row, World } from '../world/world.ts';
 import { fingerprint } from './fingerprint.ts';
 import { Judgement } from './judgement.ts';
 import { type Action, actionOf, type Path, successor } from './path.ts';
+import type { Sought } from './search.ts';
+import { StepCounts } from './step-counts.ts';
 import { Visited } from './visited.ts';
 
 export interface WalkOptions {
@@ -22,8 +24,10 @@ export class Walk {
   readonly #visited: Visited;
   readonly #expansion: Expansion;
   readonly #maxDepth: number;
-  /** By name of the property: a run that breaks it, or for `sometimes` reaches it; by '' one that fails an assertion. */
-  readonly paths = new Map<string, Path>();
+  /** For each property: a run that violates it or, for `sometimes`, reaches it. */
+  readonly paths = new Map<Sought, Path>();
+  /** Counts every step that a walk could choose. */
+  readonly counts = new StepCounts();
   /** Steps taken. */
   states = 1;
   /** States on the longest walk. */
@@ -69,6 +73,7 @@ export class Walk {
   /** Keeps one of all that may happen, each as likely (Vitter's reservoir of one). */
   #consider(row: Row): void {
     this.#choices++;
+    this.counts.add(this.#expansion);
     const [drawn, random] = nextRandom(this.#random);
     this.#random = random;
     if (drawn * this.#choices < 1)
@@ -81,9 +86,9 @@ export class Walk {
     this.#actions.push(action);
     this.depth = Math.max(this.depth, this.#rows.length);
     const { outcome } = action;
-    for (const property of outcome?.broken ?? []) this.#find(property.name);
+    for (const property of outcome?.broken ?? []) this.#find(property);
     if (outcome?.failure !== undefined) {
-      this.#find('');
+      this.#find('assertions');
       this.#begin();
     } else this.#see(row);
   }
@@ -98,14 +103,10 @@ export class Walk {
     const [low, high] = fingerprint(row);
     if (this.#visited.find(low, high) >= 0) return;
     this.#visited.add(low, high, row);
-    const bits = this.#judgement.of(row);
-    for (const [index, { kind, name }] of this.#judgement.properties.entries()) {
-      const holds = (bits & (1 << index)) !== 0;
-      if (kind === 'always' ? !holds : kind === 'sometimes' && holds) this.#find(name);
-    }
+    this.#judgement.findings(this.#judgement.of(row), (property) => this.#find(property));
   }
 
-  #find(property: string): void {
+  #find(property: Sought): void {
     if (!this.paths.has(property)) this.paths.set(property, { rows: [...this.#rows], actions: [...this.#actions] });
   }
 }

@@ -7,6 +7,7 @@ import {
   durableState,
   type HostStep,
   isEarly,
+  isSynodError,
   type Member,
   type Message,
   type NodeView,
@@ -16,11 +17,11 @@ import {
   received,
   type StepProperty,
   Stepper,
-  SynodError,
   type TakenTransitions,
   viewOf,
 } from '@synod/protocol';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { judge, refuseImpure } from './failures.ts';
 import { Interner } from './interner.ts';
 import { suppliedInModel } from './supplies.ts';
 
@@ -154,8 +155,13 @@ export class Actor {
 
   /** The first state of a life, and what it asks for; a failed start is a failure of the model. */
   start(recovered?: Readonly<Record<string, unknown>>): Outcome {
-    const first = this.#stepper.start(this.#input(recovered));
-    return { next: this.#up(first, []), sends: sendsOf(first), broken: [], isIdle: false };
+    try {
+      const first = this.#stepper.start(this.#input(recovered));
+      return { next: this.#up(first, []), sends: sendsOf(first), broken: [], isIdle: false };
+    } catch (error) {
+      refuseImpure(this.protocol, error);
+      throw error;
+    }
   }
 
   /** A start once more, for those who want to know its transitions. */
@@ -180,6 +186,7 @@ export class Actor {
     try {
       outcome = this.start(durable);
     } catch (error) {
+      if (isSynodError(error, 'PROTOCOL_IMPURE')) throw error;
       outcome = { ...NOTHING, next: state, failure: describeError(error) };
     }
     steps.set(RESTART, outcome);
@@ -232,7 +239,8 @@ export class Actor {
       );
       return { next, sends, broken, isIdle: sends.length === 0 && broken.length === 0 };
     } catch (error) {
-      if (error instanceof SynodError && error.code === 'PROPERTY_FAILED') throw error;
+      if (isSynodError(error, 'PROPERTY_FAILED')) throw error;
+      refuseImpure(this.protocol, error, from.snapshot);
       return { ...NOTHING, next: from.id, failure: describeError(error) };
     }
   }
@@ -287,16 +295,3 @@ export class Actor {
 }
 
 const sendsOf = ({ outputs }: HostStep): Outcome['sends'] => outputs.filter((output) => output.kind === 'send');
-
-/** Asks a property; one that throws is a mistake in the model, and named. */
-export function judge(property: string, holds: () => boolean): boolean {
-  try {
-    return holds();
-  } catch (error) {
-    throw new SynodError(
-      'PROPERTY_FAILED',
-      `Property "${property}" threw "${describeError(error)}"; it must return true or false for every state.`,
-      { cause: error, details: { property } },
-    );
-  }
-}

@@ -13,6 +13,7 @@ import {
   SynodError,
 } from '@synod/protocol';
 import { Actor, type Outcome } from './actor.ts';
+import { refuseUncheckable } from './failures.ts';
 import { Inboxes } from './inbox.ts';
 
 /** A world as numbers, one a slot: each actor's state, each actor's inbox, then what is left of the budgets. */
@@ -62,6 +63,7 @@ export class World {
     memoLimit = Number.POSITIVE_INFINITY,
     engineOf?: (protocol: Protocol) => Engine,
   ) {
+    refuseUncheckable(configuration);
     this.configuration = configuration;
     const { members, network } = configuration;
     this.actors = members.map((member) => {

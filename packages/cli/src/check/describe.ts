@@ -1,5 +1,5 @@
 import type { CheckProgress, CheckResult, PropertyResult } from '@synod/checker';
-import { count, paint } from '../output.ts';
+import { count, counted, paint } from '../output.ts';
 
 const out = process.stdout;
 
@@ -23,11 +23,27 @@ const STOPPED = {
 
 /** The result of a search: statistics and one verdict per property. */
 export function describe(result: CheckResult): string {
-  const { states, distinct, outside, depth, seconds, stopped, properties, growing = [], walks } = result;
+  const {
+    states,
+    distinct,
+    outside,
+    machineSteps,
+    faults,
+    depth,
+    seconds,
+    stopped,
+    properties,
+    growing = [],
+    walks,
+  } = result;
   const rate = count(states / Math.max(seconds, 0.001));
   const end = stopped ? `${paint('yellow', 'Incomplete', out)}: ${STOPPED[stopped]}.` : 'Complete.';
   return [
     `${count(distinct)} distinct of ${count(states)} states, depth ${depth}, in ${seconds.toFixed(2)} s (${rate} states/s). ${end}`,
+    `Covered: ${counted(machineSteps, 'step')} of machines, ${counted(faults, 'fault')}.`,
+    ...(properties.length === 1
+      ? ['The model has no properties; only the assertions of the machines were checked.']
+      : []),
     ...(outside === undefined
       ? []
       : [

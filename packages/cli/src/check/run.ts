@@ -90,14 +90,17 @@ function report(
     command: commandOf(specification, model, nodes, options),
   };
   const shown = runsOf(result, property);
+  const isFaultless = result.faults === 0 && Object.values(faults).some(Boolean);
   const text = [
     ...(options.allModels ? [paint('bold', `Model ${model.name}`, process.stdout)] : []),
     describe(result),
+    ...(isFaultless ? [`? ${faultArguments(faults).join(' ')}: no fault was possible in this model.`] : []),
     ...(options.trace ? shown.flatMap((each) => ['', describeCounterexample(each)]) : []),
   ];
   output.result(text.join('\n'), { ...facts, ...(options.trace ? result : withoutTraces(result)) });
   if (save !== undefined) saveRun(save, about, shown[0], result.properties, output);
-  return exitCode(result);
+  const code = exitCode(result);
+  return code === EXIT.ok && isFaultless ? EXIT.unknown : code;
 }
 
 /** The command that repeats this search. */
