@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EdnReader } from '../src/history/edn.ts';
-import { emptyDirectory, synod } from './support/synod.ts';
+import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 async function judge(content: string | Buffer, ...flags: string[]) {
   const path = join(await emptyDirectory(), 'history');
@@ -38,6 +38,11 @@ const maps = stale.map(
   ([p, type, f, value], at) => `{:type :${type}, :f :${f}, :value ${value}, :process ${p}, :time ${at * 1e9}}`,
 );
 const edn = maps.join('\n');
+const objects = Array.from(new EdnReader(edn).items(), ({ value }) => value);
+
+/** An invocation and its `:ok` entry. */
+const call = (f: string, asked: unknown, answered = asked) =>
+  `{:process 0 :type :invoke :f :${f} :value ${asked}}\n{:process 0 :type :ok :f :${f} :value ${answered}}\n`;
 
 describe('a stale read is found', () => {
   it.each([
@@ -55,9 +60,16 @@ describe('a stale read is found', () => {
     ],
     ['with independent keys', edn.replace(/:value (\w+)/g, ':value ["__proto__" $1]')],
     ['as PowerShell saves it', Buffer.from(`\ufeff${edn.replaceAll('\n', '\r\n\r\n')}`, 'utf16le')],
+    ['in a JSON array', JSON.stringify(objects, null, 2)],
+    ['in JSON lines', objects.map((each) => JSON.stringify(each)).join('\n')],
+    ['in JSON with keywords', JSON.stringify(objects).replace(/"(type|f|process)":"/g, '$&:')],
     ['packed', gzipSync(log())],
   ])('%s', async (_, content) => {
     expect(await levels(content)).toBe(SEQUENTIAL);
+  });
+
+  it('on standard input', async () => {
+    expect(await begin(['history', '-'], edn).ended).toMatchObject({ code: 1, out: expect.stringContaining('line 4') });
   });
 
   it('in a history of synod torture', async () => {
@@ -110,11 +122,34 @@ describe("Jepsen's operations", () => {
   });
 
   it('append to the text of a key', async () => {
-    const call = (f: string, value: string) =>
+    const text = (f: string, value: string) =>
       ['invoke', 'ok'].map((type) => `{:process 0 :type :${type} :f :${f} :key "k" :value "${value}"}`).join('\n');
-    const run = call('get', '') + call('append', 'a') + call('append', 'b');
-    expect(await levels(run + call('get', 'ab'))).toBe(ALL);
-    expect(await levels(run + call('get', 'a'))).toBe('no no unknown unknown unknown unknown');
+    const run = text('get', '') + text('append', 'a') + text('append', 'b');
+    expect(await levels(run + text('get', 'ab'))).toBe(ALL);
+    expect(await levels(run + text('get', 'a'))).toBe('no no unknown unknown unknown unknown');
+  });
+});
+
+describe('the verdict on linearizability', () => {
+  const stamped = '{:text "tea", :version 1}';
+  const twoKeys = call('write', '[0 1]') + call('write', '[1 5]');
+
+  it.each([
+    ['yes', 'the :ok entry completes a write', call('write', '"tea"', stamped) + call('read', 'nil', stamped)],
+    ['no', 'the :ok entry names a lost write', call('write', 'nil', 7) + call('read', 'nil')],
+    ['yes', 'the :ok entry completes a cas', call('cas', '[nil nil]', '[nil 7]') + call('read', 'nil', 7)],
+    ['yes', 'the :ok entry has no value', call('write', 7, 'nil') + call('read', 'nil', 7)],
+    ['yes', 'the :ok entry is an acknowledgement', call('write', 7, 'true') + call('read', 'nil', 7)],
+    ['yes', 'only the :ok entry has a key', twoKeys + call('read', 'nil', '[0 1]') + call('read', '[1 nil]', '[1 5]')],
+    ['no', 'pairs are the values of one register', twoKeys + call('read', 'nil', '[0 1]')],
+    ['unknown', 'no operation has returned', '0 :invoke :write 1\n0 :fail :write 1\n1 :invoke :read nil'],
+  ])('is %s if %s', async (verdict, _, content) => {
+    expect((await levels(content)).split(' ')[0]).toBe(verdict);
+  });
+
+  it('states how many answers were compared', async () => {
+    expect(JSON.parse((await judge(edn, '--json')).out)).toMatchObject({ operations: 3, compared: 2 });
+    expect((await judge(call('write', 1))).out).toMatch(/compared +0 answers.*No operation has read/s);
   });
 });
 
@@ -126,7 +161,20 @@ it.each([
   ['Line 2 has no valid :type', edn.replace(':ok', ':fine')],
   ['Line 1 ends a :write that process 0 has not invoked', maps[1]],
   ['before that of line 1 has ended', `${maps[0]}\n${maps[0]}`],
-  ['Line 1 has the operation :txn', '0 :invoke :txn [[:r 1 nil]]'],
+  ['Line 3 has no valid :type', '[\n{"process":0,"type":"invoke","f":"read"},\n{"process":0}]'],
+  ['Line 1 has the operation :frobnicate', '0 :invoke :frobnicate 1'],
+  ['history of transactions', '0 :invoke :txn [[:r 1 nil]]'],
+  ['history of transactions', call('read', '[[:r 0 nil] [:r 1 nil]]')],
+  ['history of list-append transactions', '[{"process":0,"type":"invoke","value":[["append",1,2]]}]'],
+  ['history of a set', call('add', 1) + call('read', 'nil', '#{1}')],
+  ['history of a counter', call('add', 1) + call('read', 'nil', 1)],
+  ['history of a bank', call('read', 'nil', '{0 5, 1 5}') + call('transfer', '{:from 0 :to 1 :amount 1}')],
+  ['history of a queue', call('enqueue', 1)],
+  ['history of a lock', call('acquire', 'nil')],
+  ['history of a set, a list or a bank', call('write', 1) + call('read', 'nil', '#{1}')],
+  ['Line 4 has the key 1, but its invocation has the key 0', call('write', '[0 1]') + call('read', '[0 nil]', '[1 1]')],
+  ['Line 3 has no key', call('read', '[0 nil]') + call('read', 'nil')],
+  ['Line 3 has the value 5 where [key value]', call('read', '[0 nil]') + call('write', 5)],
   ['where [old new] should be', '0 :invoke :cas 1'],
   ['more than 500 levels deep', `{:value ${'['.repeat(50_000)}`],
 ])('a refusal says: %s', async (message, content = '') => {

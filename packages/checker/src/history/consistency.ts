@@ -33,10 +33,11 @@ const IMPLIES: Readonly<Partial<Record<Level, readonly Level[]>>> = {
 const ORDER = ['pram', 'causal', 'session', 'eventual', 'sequential'] as const;
 
 const NO_MEMORY: Verdict = { verdict: 'unknown', why: 'This level is judged for reads and writes only.' };
+const NO_ANSWERS: Verdict = { verdict: 'unknown', why: 'No operation has returned, so there is nothing to judge.' };
 
 /**
  * Judges a history at all levels. What holds implies the weaker levels, and a violation also violates the stronger ones, which then have the
- * same verdict. The state of `object` must hold all keys.
+ * same verdict. The state of `object` must hold all keys. If no operation has returned, all levels are unknown.
  * @throws SynodError `HISTORY_INVALID`, or `OBJECT_FAILED` when the object throws.
  */
 export function judgeConsistency(
@@ -45,6 +46,8 @@ export function judgeConsistency(
   options: ConsistencyOptions = {},
 ): Consistency {
   const operations = effective(history);
+  if (!operations.some(({ outcome }) => outcome === 'returned'))
+    return Object.fromEntries(LEVELS.map((level) => [level, NO_ANSWERS])) as Consistency;
   options.onLevel?.('linearizable');
   const linearizable = judgeLinearizable(object, operations, options);
   const verdicts = new Map<Level, Verdict>([['linearizable', linearizable]]);

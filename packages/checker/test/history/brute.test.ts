@@ -174,6 +174,7 @@ describe('the judges against all permutations', () => {
   it('all levels together are what each is alone', () => {
     fc.assert(
       fc.property(drawn, (operations) => {
+        fc.pre(operations.some(({ outcome }) => outcome === 'returned'));
         expect(judgeConsistency(registers, operations, { memory })).toMatchObject({
           sequential: { verdict: hasOrderOfAll(operations, inProgram) ? 'yes' : 'no' },
           causal: { verdict: judgeCausal(memory, operations).verdict },

@@ -22,7 +22,11 @@ Examples:
 export function addHistoryCommand(program: Command): void {
   program
     .command('history')
-    .argument('<file>', "a history of synod torture kv, or Jepsen's history.edn, history.txt or jepsen.log", file)
+    .argument(
+      '<file>',
+      "a history of synod torture kv, or Jepsen's history.edn (also as JSON), history.txt or jepsen.log; - for standard input",
+      file,
+    )
     .description('judge which levels of consistency a history keeps, and show the operations that violate the others')
     .addOption(
       new Option('--require <level>', 'the level that decides the exit status').choices(LEVELS).default('linearizable'),
@@ -39,6 +43,6 @@ export function addHistoryCommand(program: Command): void {
     .addHelpText('after', verdictHelp('the required level is violated'))
     .action(async (path: string, options: HistoryOptions) => {
       const { judgeFile } = await import('../history/run.ts');
-      process.exitCode = judgeFile(path, options, new Output(options.json === true));
+      process.exitCode = await judgeFile(path, options, new Output(options.json === true));
     });
 }

@@ -3,6 +3,8 @@ import { SynodError } from '@synod/protocol';
 
 /** A comment, a string, a bracket, a discard, a character or a word; a lone quote begins a string without an end. */
 const TOKEN = /\n|;.*|"[^"\\]*(?:\\[\s\S][^"\\]*)*"|#[{_]|[()[\]{}"]|\\.\w*|[^\s,;"()[\]{}]+/g;
+/** JSON has the same strings and brackets. Its colons separate like commas. */
+const JSON_TOKEN = /\n|"[^"\\]*(?:\\[\s\S][^"\\]*)*"|[[\]{}"]|[^\s,:"[\]{}]+/g;
 const CLOSERS = new Map(Object.entries({ '(': ')', '[': ']', '{': '}', '#{': '}' }));
 const CONSTANTS = new Map<string, unknown>(Object.entries({ nil: null, true: true, false: false }));
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', f: '\f' };
@@ -19,10 +21,12 @@ export class EdnReader {
   readonly #tokens: Iterator<RegExpExecArray>;
   #next: string | undefined;
   #line: number;
+  readonly #isJson: boolean;
 
-  /** `line` is the number of the text's first line. */
-  constructor(text: string, line = 1) {
-    this.#tokens = text.matchAll(TOKEN);
+  /** `line` is the number of the text's first line. With `isJson`, the text is JSON, for which `JSON.parse` would give no lines. */
+  constructor(text: string, line = 1, isJson = false) {
+    this.#tokens = text.matchAll(isJson ? JSON_TOKEN : TOKEN);
+    this.#isJson = isJson;
     this.#line = line;
     this.#take();
   }
@@ -50,6 +54,7 @@ export class EdnReader {
       );
     if (/^[)\]}"]$/.test(token)) throw invalidLine(line, `has a ${token} without its counterpart`);
     this.#take();
+    if (this.#isJson && token === 'null') return null;
     return /^#[^#]/.test(token) ? this.value(depth + 1) : atom(token);
   }
 

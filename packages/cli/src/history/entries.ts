@@ -1,10 +1,17 @@
 import * as v from 'valibot';
 import { EdnReader, invalidLine } from './edn.ts';
+import { type RawEntry, refuseOtherModels } from './models.ts';
+
+/** Some converters to JSON keep the colon of a keyword. */
+const keyword = v.pipe(
+  v.string(),
+  v.transform((text) => text.replace(/^:/, '')),
+);
 
 const fields = v.object({
   process: v.union([v.number(), v.string()]),
-  type: v.picklist(['invoke', 'ok', 'fail', 'info']),
-  f: v.string(),
+  type: v.pipe(keyword, v.picklist(['invoke', 'ok', 'fail', 'info'])),
+  f: keyword,
   key: v.optional(v.unknown()),
   value: v.optional(v.unknown(), null),
 });
@@ -16,26 +23,41 @@ export interface Entry extends v.InferOutput<typeof fields> {
   readonly atMs: number;
 }
 
-/** The clients' entries in a `history.edn`. @throws SynodError `HISTORY_INVALID`. */
-export function* entriesOfEdn(text: string): Generator<Entry> {
-  for (const { value, line } of new EdnReader(text).items()) {
-    const { process, time } = Object(value) as { readonly process?: unknown; readonly time?: unknown };
-    if (process === 'nemesis') continue;
+/** After comments, and the bracket of a list: a map that begins with a keyword, perhaps with a tag. */
+const EDN = /^(?:[\s[(]|;.*\n)*(?:#[\w./-]+\s*)?\{\s*:/;
+const JSON_OBJECTS = /^[\s[]*\{\s*"/;
+
+/** The clients' entries in a Jepsen history of any format. @throws SynodError `HISTORY_INVALID`. */
+export function entriesOf(text: string): readonly Entry[] {
+  const isJson = JSON_OBJECTS.test(text);
+  const raw = [...(isJson || EDN.test(text) ? entriesOfMaps(text, isJson) : entriesOfLog(text))];
+  // Histories of other models may lack fields that registers need.
+  refuseOtherModels(raw);
+  return raw.map(({ line, atMs, ...value }) => {
     const entry = v.safeParse(fields, value);
     if (!entry.success)
       throw invalidLine(
         line,
         `has no valid :${v.getDotPath(entry.issues[0]) ?? 'process'}; an entry looks like {:process 0, :type :invoke, :f :write, :value 1}`,
       );
-    yield { ...entry.output, line, atMs: Number(time ?? Number.NaN) / 1e6 };
+    return { ...entry.output, line, atMs };
+  });
+}
+
+/** The clients' entries in a `history.edn`, or in the same maps as JSON. */
+function* entriesOfMaps(text: string, isJson: boolean): Generator<RawEntry> {
+  for (const { value, line } of new EdnReader(text, 1, isJson).items()) {
+    const entry = Object(value) as Readonly<Record<string, unknown>>;
+    if (entry.process === 'nemesis' || entry.process === ':nemesis') continue;
+    yield { ...entry, line, atMs: Number(entry.time ?? Number.NaN) / 1e6 };
   }
 }
 
 const LOGGED = /(?:^|\s)(\d+)\s+:(invoke|ok|fail|info)\s+:(\S+)(.*)/;
 const STAMP = /(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})/;
 
-/** The clients' entries in a `jepsen.log` or a `history.txt`, among any other lines. @throws SynodError `HISTORY_INVALID`. */
-export function* entriesOfLog(text: string): Generator<Entry> {
+/** The clients' entries in a `jepsen.log` or a `history.txt`, among any other lines. */
+function* entriesOfLog(text: string): Generator<RawEntry> {
   for (const [index, words] of text.split('\n').entries()) {
     const found = LOGGED.exec(words);
     if (!found) continue;
@@ -45,6 +67,6 @@ export function* entriesOfLog(text: string): Generator<Entry> {
     const line = index + 1;
     // What follows a failure may be any text.
     const value = type === 'invoke' || type === 'ok' ? new EdnReader(rest, line).value() : null;
-    yield { process: Number(process), type: type as Entry['type'], f, value, line, atMs };
+    yield { process: Number(process), type, f, value, line, atMs };
   }
 }

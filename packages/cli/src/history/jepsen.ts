@@ -1,7 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Access } from '@synod/checker/history';
+import { callsOf, isPair, isRead, type KeyedCall, pairIn, withKeys } from './calls.ts';
 import { invalidLine, nameOf } from './edn.ts';
 import type { Entry } from './entries.ts';
+import { isCollection, otherModel } from './models.ts';
 import { type FileOperation, type Keyed, keyOf, type Subject } from './subject.ts';
 
 interface Input extends Keyed {
@@ -10,6 +12,8 @@ interface Input extends Keyed {
   readonly value?: unknown;
 }
 
+type JepsenOperation = FileOperation & { readonly input: Input; readonly line: number };
+
 /** What each `:f` means. */
 const TYPES = new Map<string, Input['type']>(
   Object.entries({ read: 'read', get: 'read', write: 'write', put: 'write', cas: 'cas', append: 'append' } as const),
@@ -17,23 +21,33 @@ const TYPES = new Map<string, Input['type']>(
 /** The least time between two entries, in milliseconds. */
 const INSTANT = 1e-6;
 
-interface Call {
-  readonly begin: Entry;
-  end?: Entry;
-}
-
 /** The history that Jepsen's entries tell. `given` is what keys hold at first. @throws SynodError `HISTORY_INVALID`. */
 export function subjectOfJepsen(entries: readonly Entry[], given: unknown): Subject {
   const isTimed = entries.every(({ atMs }) => Number.isFinite(atMs));
-  const calls = callsOf(inOrder(entries, isTimed));
-  const isIndependent = calls.every(({ begin }) => hasKeyInValue(begin));
-  const operations = calls.map((call, number) => operationOf(call, number, isIndependent));
+  const calls = withKeys(callsOf(inOrder(entries, isTimed)));
+  const isAcknowledged = areAcknowledgements(calls);
+  const operations = calls.map((call, number) => operationOf(call, number, isAcknowledged));
   // Stores of text answer with an empty one for a key that nobody has written.
   const isText = operations.some(({ output }) => output === '') && !operations.some(({ input }) => input.value === '');
   const usual = isText ? '' : null;
   const initial = given === undefined ? usual : given;
+  refuseCollections(operations, initial);
+  const writes = operations.filter(({ input }) => input.type === 'write');
+  const hasPairs = writes.length > 0 && writes.every(({ input }) => input.key === undefined && isPair(input.value));
+  const notes = [
+    ...(isAcknowledged
+      ? ['Written values were taken from the invocations, because no read returns one of an :ok entry.']
+      : []),
+    ...(hasPairs ? ['Pairs were taken as the values of one register, because no read is invoked with [key nil].'] : []),
+  ];
   const hasAppends = operations.some(({ input }) => input.type === 'append');
-  return { operations, isTimed, register: { initial, apply }, ...(!hasAppends && { memory: { initial, access } }) };
+  return {
+    operations,
+    isTimed,
+    notes,
+    register: { initial, apply },
+    ...(!hasAppends && { memory: { initial, access } }),
+  };
 }
 
 function apply(state: unknown, { type, expected, value }: Input): readonly [unknown, unknown] {
@@ -57,72 +71,62 @@ function inOrder(entries: readonly Entry[], isTimed: boolean): readonly Entry[] 
   });
 }
 
-function callsOf(entries: readonly Entry[]): readonly Call[] {
-  const calls: Call[] = [];
-  const open = new Map<Entry['process'], Call>();
-  for (const entry of entries) {
-    const { process, type, f, line } = entry;
-    const call = open.get(process);
-    if (type === 'invoke') {
-      if (call)
-        throw invalidLine(
-          line,
-          `has process ${process} invoke an operation before that of line ${call.begin.line} has ended; give the whole history of one run`,
-        );
-      const begun = { begin: entry };
-      open.set(process, begun);
-      calls.push(begun);
-    } else if (call?.begin.f === f) {
-      call.end = entry;
-      open.delete(process);
-    } else if (type !== 'info')
-      throw invalidLine(
-        line,
-        `ends a :${f} that process ${process} has not invoked; give the whole history of one run`,
-      );
-  }
-  return calls;
+/**
+ * Whether the `:ok` entries of writes hold acknowledgements, such as `true`, instead of the written values. This is so if clients have
+ * seen a value that only an invocation has, and none that only an `:ok` entry has.
+ */
+function areAcknowledgements(calls: readonly KeyedCall[]): boolean {
+  const seen = new Set(
+    calls
+      .filter(({ begin, end }) => end?.type === 'ok' && (isRead(begin) || begin.f === 'cas'))
+      .map(({ begin, asked, answered }) => (isRead(begin) ? answered : isPair(asked) && asked[0]))
+      .filter((value) => value !== null)
+      .map(nameOf),
+  );
+  const changed = calls.filter(
+    ({ begin, asked, answered }) =>
+      TYPES.get(begin.f) === 'write' && answered !== null && !isDeepStrictEqual(asked, answered),
+  );
+  return (
+    changed.some(({ asked }) => seen.has(nameOf(asked))) && !changed.some(({ answered }) => seen.has(nameOf(answered)))
+  );
 }
 
-const isPair = (value: unknown): value is readonly [unknown, unknown] => Array.isArray(value) && value.length === 2;
-
-/** With `jepsen.independent`, each value is a pair of a key and the value proper. */
-const hasKeyInValue = ({ f, key, value }: Entry): boolean =>
-  key === undefined && isPair(value) && (f !== 'cas' || isPair(value[1]));
-
-function pairIn(value: unknown, line: number, what: string): readonly [unknown, unknown] {
-  if (isPair(value)) return value;
-  throw invalidLine(line, `has the value ${nameOf(value)} where ${what} should be`);
-}
-
-function operationOf(
-  { begin, end }: Call,
-  operation: number,
-  isIndependent: boolean,
-): FileOperation & { readonly input: Input } {
-  const split = ({ key, value, line }: Entry) =>
-    isIndependent ? pairIn(value, line, '[key value]') : ([key, value] as const);
-  const input = inputOf(begin, ...split(begin));
+function operationOf(call: KeyedCall, operation: number, isAcknowledged: boolean): JepsenOperation {
+  const { begin, end, answered } = call;
+  const input = inputOf(call, isAcknowledged);
   const invoked = { client: `p${begin.process}`, operation, input, line: begin.line, invokedAt: begin.atMs };
   if (!end || end.type === 'info') return { ...invoked, outcome: 'unknown' };
   if (end.type === 'fail') return { ...invoked, outcome: 'failed', returnedAt: end.atMs };
-  // Some clients answer with a bare nil for a key that they do not find.
-  const answer = input.type === 'read' && { output: end.value === null ? null : split(end)[1] };
-  return { ...invoked, outcome: 'returned', returnedAt: end.atMs, ...answer };
+  return { ...invoked, outcome: 'returned', returnedAt: end.atMs, ...(input.type === 'read' && { output: answered }) };
 }
 
-function inputOf({ f, line }: Entry, key: unknown, value: unknown): Input {
+/** As in Knossos, the `:ok` entry says what was written. The invocation counts if that entry has no value. */
+function inputOf({ begin: { f, line }, end, key, asked, answered }: KeyedCall, isAcknowledged: boolean): Input {
   const type = TYPES.get(f);
   if (!type)
     throw invalidLine(
       line,
       `has the operation :${f}; only registers are judged, with :${[...TYPES.keys()].join(', :')}`,
     );
-  if (type === 'append' && typeof value !== 'string')
-    throw invalidLine(line, `appends ${nameOf(value)}; only text can be appended`);
-  const asked = { type, ...(key !== undefined && { key: nameOf(key) }) };
-  if (type === 'read') return asked;
-  if (type !== 'cas') return { ...asked, value };
-  const [expected, next] = pairIn(value, line, '[old new]');
-  return { ...asked, expected, value: next };
+  const common = { type, ...(key !== undefined && { key }) };
+  if (type === 'read' || (asked === null && end?.type === 'fail')) return common;
+  if (type === 'write') return { ...common, value: isAcknowledged ? (asked ?? answered) : (answered ?? asked) };
+  if (type === 'cas') {
+    const [expected, value] = isPair(answered) ? answered : pairIn(asked, line, '[old new]');
+    return { ...common, expected, value };
+  }
+  // The answer to an append may be the whole text.
+  const value = asked ?? answered;
+  if (typeof value !== 'string') throw otherModel(line, 'a list');
+  return { ...common, value };
+}
+
+/** Refuses a history in which every read returns a collection, although nobody writes one. */
+function refuseCollections(operations: readonly JepsenOperation[], initial: unknown): void {
+  const reads = operations.filter(({ output }) => output !== undefined && output !== null);
+  const [first] = reads;
+  const written = [initial, ...operations.map(({ input }) => input.value)];
+  if (first && reads.every(({ output }) => isCollection(output)) && !written.some(isCollection))
+    throw otherModel(first.line, 'a set, a list or a bank, since reads return collections that nobody writes');
 }

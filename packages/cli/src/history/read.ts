@@ -1,24 +1,23 @@
 import type { Access } from '@synod/checker/history';
 import { SynodError } from '@synod/protocol';
-import { formatOf } from '@synod/trace';
+import { formatOf, linesOf } from '@synod/trace';
 import { inFile, readText } from '../files/text.ts';
 import { usage } from '../options.ts';
 import { parseHistory, type Recorded, recordsOf, type TortureHistory } from '../torture/history.ts';
 import { kvObject, type Plain, plain } from '../torture/judge.ts';
-import { entriesOfEdn, entriesOfLog } from './entries.ts';
+import { entriesOf } from './entries.ts';
 import { subjectOfJepsen } from './jepsen.ts';
 import type { Subject } from './subject.ts';
 
-/** After comments, and the bracket of a list: a map that begins with a keyword, perhaps with a tag. */
-const EDN = /^(?:[\s[(]|;.*\n)*(?:#[\w./-]+\s*)?\{\s*:/;
-const WANTED = "give a history of synod torture kv, or Jepsen's history.edn, history.txt or jepsen.log";
+const WANTED = "give a history of synod torture kv, or Jepsen's history.edn, its JSON, history.txt or jepsen.log";
 
 /**
- * Reads a history in any format. `initial` is what keys hold at first.
+ * Reads a history in any format, from a file or, for `-`, from standard input. `initial` is what keys hold at first.
  * @throws SynodError `HISTORY_INVALID`, `FILE_UNREADABLE`, `USAGE`.
  */
-export function readSubject(path: string, initial?: unknown): Subject {
-  const text = readText(path);
+export async function readSubject(file: string, initial?: unknown): Promise<Subject> {
+  const path = file === '-' ? 'standard input' : file;
+  const text = file === '-' ? await readInput(path) : readText(path);
   const format = formatOf(text);
   if (format && format.name !== 'history')
     throw new SynodError('HISTORY_INVALID', `${path} is a ${format.name}, not a history; ${format.use}.`);
@@ -26,12 +25,18 @@ export function readSubject(path: string, initial?: unknown): Subject {
     throw usage('The store of synod torture is empty at first; leave out --initial.');
   const subject = format
     ? subjectOfTorture(parseHistory(text.split('\n'), path))
-    : inFile(path, () => subjectOfJepsen([...(EDN.test(text) ? entriesOfEdn(text) : entriesOfLog(text))], initial));
+    : inFile(path, () => subjectOfJepsen(entriesOf(text), initial));
   if (subject.operations.length > 0) return subject;
   throw new SynodError(
     'HISTORY_INVALID',
     `${path} ${text.trim() === '' ? 'is empty' : 'has no operations of clients'}; ${WANTED}.`,
   );
+}
+
+async function readInput(name: string): Promise<string> {
+  const lines: string[] = [];
+  for await (const line of linesOf(name, process.stdin)) lines.push(line);
+  return lines.join('\n');
 }
 
 const subjectOfTorture = (history: TortureHistory): Subject => ({

@@ -1,24 +1,32 @@
 import { type Consistency, describeOperation, drawHistory, LEVELS, type Verdict } from '@synod/checker/history';
-import { bad, count, good } from '../output.ts';
-import { type FileOperation, keyOf, type Subject } from './subject.ts';
+import { bad, count, counted, good } from '../output.ts';
+import type { FileOperation, Subject } from './subject.ts';
 
 /** More operations than that make no picture that can be read. */
 const MOST_SHOWN = 30;
 
-export function summaryOf({ operations, register }: Subject) {
+/** Operations whose answers do not depend on the state. */
+const BLIND: readonly string[] = ['write', 'put', 'append'];
+
+export function summaryOf({ operations, register, notes = [] }: Subject) {
+  const compared = operations.filter(
+    ({ outcome, input }) => outcome === 'returned' && !BLIND.includes(input.type),
+  ).length;
   return {
     operations: operations.length,
     failed: operations.filter(({ outcome }) => outcome === 'failed').length,
     unknown: operations.filter(({ outcome }) => outcome === 'unknown').length,
+    compared,
     clients: new Set(operations.map(({ client }) => client)).size,
-    keys: new Set(operations.map(({ input }) => keyOf(input))).size,
+    keys: new Set(operations.flatMap(({ input }) => input.key ?? [])).size || 1,
     initial: register.initial,
+    notes: compared > 0 ? notes : [...notes, 'No operation has read a value, so this history cannot show a violation.'],
   };
 }
 
 /** The verdict of each level, and then the reasons: each of them once. */
 export function reportOf(summary: ReturnType<typeof summaryOf>, levels: Consistency): string {
-  const { operations, failed, unknown, clients, keys, initial } = summary;
+  const { operations, failed, unknown, compared, clients, keys, initial, notes } = summary;
   const reasons = new Map<string, Set<string>>();
   for (const level of LEVELS) {
     const verdict = levels[level];
@@ -29,8 +37,10 @@ export function reportOf(summary: ReturnType<typeof summaryOf>, levels: Consiste
   }
   return [
     `operations  ${count(operations)}: ${count(failed)} failed, ${count(unknown)} with an unknown outcome`,
+    `compared    ${counted(compared, 'answer')} of reads and conditional writes`,
     `clients     ${count(clients)}`,
     `keys        ${count(keys)}, with the initial value ${JSON.stringify(initial)}`,
+    ...notes,
     '',
     ...LEVELS.map((level) => rowOf(level.padEnd(14), levels[level])),
     ...[...reasons].map(([picture, sentences]) => `\n${[...sentences].join('\n')}${picture.replace(/^(?=.)/gm, '  ')}`),

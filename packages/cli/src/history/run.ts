@@ -18,10 +18,10 @@ export interface HistoryOptions {
 const EXITS = { yes: EXIT.ok, no: EXIT.failed, unknown: EXIT.unknown } as const;
 
 /** Judges the history in a file at all levels. Returns the exit code. */
-export function judgeFile(path: string, options: HistoryOptions, output: Output): number {
+export async function judgeFile(path: string, options: HistoryOptions, output: Output): Promise<number> {
   const { within, maxSeconds } = options;
-  const subject = readSubject(path, options.initial === undefined ? undefined : parseInitial(options.initial));
-  const { operations, register, isTimed, ...known } = subject;
+  const subject = await readSubject(path, options.initial === undefined ? undefined : parseInitial(options.initial));
+  const { operations, register, isTimed, notes: _, ...known } = subject;
   if (within && !isTimed) throw usage(`${path} has no times; give --within 0, or a history with times.`);
   const status = statusOf(output);
   const hasKeys = operations.some(({ input }) => input.key !== undefined);

@@ -7,7 +7,7 @@ export interface Keyed {
 }
 
 export interface FileOperation extends Operation {
-  readonly input: Keyed;
+  readonly input: Keyed & { readonly type: string };
   /** The line of its invocation. */
   readonly line?: number;
 }
@@ -20,6 +20,8 @@ export interface Subject {
   readonly memory?: ReadsAndWrites;
   /** Whether its times are milliseconds; otherwise they only tell the order. */
   readonly isTimed: boolean;
+  /** The choices that were made where the file can be read in two ways. */
+  readonly notes?: readonly string[];
   /** When the last fault ended, if that is known. */
   readonly settledAt?: number;
 }

@@ -1,0 +1,93 @@
+import { invalidLine, nameOf } from './edn.ts';
+import type { Entry } from './entries.ts';
+
+/** The invocation of an operation, and its end if the history has one. */
+export interface Call {
+  readonly begin: Entry;
+  end?: Entry;
+}
+
+/** A call with its key and its values proper. */
+export interface KeyedCall extends Call {
+  readonly key: string | undefined;
+  /** The value of the invocation. */
+  readonly asked: unknown;
+  /** The value of the `:ok` entry; null without one. */
+  readonly answered: unknown;
+}
+
+/** Pairs each invocation with its end. @throws SynodError `HISTORY_INVALID`. */
+export function callsOf(entries: readonly Entry[]): readonly Call[] {
+  const calls: Call[] = [];
+  const open = new Map<Entry['process'], Call>();
+  for (const entry of entries) {
+    const { process, type, f, line } = entry;
+    const call = open.get(process);
+    if (type === 'invoke') {
+      if (call)
+        throw invalidLine(
+          line,
+          `has process ${process} invoke an operation before that of line ${call.begin.line} has ended; give the whole history of one run`,
+        );
+      const begun = { begin: entry };
+      open.set(process, begun);
+      calls.push(begun);
+    } else if (call?.begin.f === f) {
+      call.end = entry;
+      open.delete(process);
+    } else if (type !== 'info')
+      throw invalidLine(
+        line,
+        `ends a :${f} that process ${process} has not invoked; give the whole history of one run`,
+      );
+  }
+  return calls;
+}
+
+export const isPair = (value: unknown): value is readonly [unknown, unknown] =>
+  Array.isArray(value) && value.length === 2;
+
+export const isRead = ({ f }: Entry): boolean => f === 'read' || f === 'get';
+
+export function pairIn(value: unknown, line: number, what: string): readonly [unknown, unknown] {
+  if (isPair(value)) return value;
+  throw invalidLine(line, `has the value ${nameOf(value)} where ${what} should be`);
+}
+
+/** With `jepsen.independent`, each value is a pair of a key and the value proper. */
+const mayHaveKey = ({ f, key, value }: Entry): boolean =>
+  key === undefined && isPair(value) && (f !== 'cas' || isPair(value[1]));
+
+/** Whether an invocation cannot be one of a single register of pairs: a read of `[key nil]`, or a cas of `[key [old new]]`. */
+function mustHaveKey(entry: Entry): boolean {
+  if (!mayHaveKey(entry)) return false;
+  const [first, second] = entry.value as readonly [unknown, unknown];
+  return isRead(entry) ? second === null : entry.f === 'cas' && typeof first !== 'object';
+}
+
+/** Finds the key of each call, in its invocation or in its `:ok` entry. @throws SynodError `HISTORY_INVALID`. */
+export function withKeys(calls: readonly Call[]): readonly KeyedCall[] {
+  const isIndependent = calls.every(({ begin }) => mayHaveKey(begin)) || calls.some(({ begin }) => mustHaveKey(begin));
+  const keyed = calls.map((call) => withKey(call, isIndependent));
+  const example = keyed.find(({ key }) => key !== undefined);
+  const keyless = keyed.find((call) => call.key === undefined && affectsVerdict(call));
+  if (example && keyless)
+    throw invalidLine(keyless.begin.line, `has no key, but line ${example.begin.line} has; give every operation a key`);
+  return keyed;
+}
+
+const affectsVerdict = ({ begin, end }: Call): boolean => (isRead(begin) ? end?.type === 'ok' : end?.type !== 'fail');
+
+function withKey(call: Call, isIndependent: boolean): KeyedCall {
+  const { begin, end } = call;
+  // Some clients record a bare nil: before they have chosen a key, or for a key that they do not find.
+  const split = ({ key, value, line }: Entry) =>
+    isIndependent && value !== null ? pairIn(value, line, '[key value]') : ([key, value] as const);
+  const [first, asked] = split(begin);
+  const hasAnswer = end?.type === 'ok' && (!isIndependent || isRead(begin) || isPair(end.value));
+  const [second, answered] = hasAnswer ? split(end) : [undefined, null];
+  const [key, again] = [first ?? second, second ?? first];
+  if (end && nameOf(key) !== nameOf(again))
+    throw invalidLine(end.line, `has the key ${nameOf(again)}, but its invocation has the key ${nameOf(key)}`);
+  return { ...call, key: key === undefined || key === null ? undefined : nameOf(key), asked, answered };
+}
