@@ -140,6 +140,19 @@ describe('synod validate, of a file', () => {
     expect((await refused('validate', other, ...args.slice(2))).says).toMatch(
       /^NOTHING_JUDGED: The mapping .*mapping\.json fits none of the 1 lines of .*other\.log, so nothing was checked/,
     );
+    expect((await refused('validate', await file('empty.log', '\n'), ...args.slice(2))).says).toMatch(
+      /^NOTHING_JUDGED: .* is empty/,
+    );
+    const withRule = async (more: object) =>
+      refused(
+        ...args.slice(0, -1),
+        await file('more.json', JSON.stringify({ lines: [{ ...rule, ...more }] })),
+        '--infer',
+        '1',
+      );
+    expect((await withRule({ state: '{sate}' })).says).toMatch(/^MAPPING_INVALID: .*\{sate\} of lines\.0\.state/);
+    expect((await withRule({ at: '{of}' })).says).toMatch(/^MAPPING_INVALID: Line 2 of the log: .*the time "d"/);
+    expect(refusedLog.out).toContain('Compared: 3 events, 3 states, 0 context fields, 0 times.');
     expect(await synod(...args, '--infer', '1')).toMatchObject({
       code: 0,
       out: expect.stringMatching(/Inferred, because the log does not contain them:\n {2}before line 4, d: send .*open/),
@@ -163,6 +176,7 @@ describe('synod validate, of a file', () => {
     ['no trace', 'hello\n', 'TRACE_INVALID'],
     ['a trace for viewers', '{"type":"header","format":"synod-trace","version":1,"about":{}}\n', 'TRACE_INCOMPLETE'],
     ['one that does not say whose it is', `${JSON.stringify(recordingHeader())}\n`, 'USAGE'],
+    ['no records', `${JSON.stringify(recordingHeader({ machine: '2pc' }))}\n`, 'NOTHING_JUDGED'],
     ['one of a machine that is not known', `${JSON.stringify(recordingHeader({ machine: 'paxoss' }))}\n`, 'USAGE'],
   ])('refuses a file that holds %s', async (_, text, code) => {
     const outcome = await refused('validate', await file('x.jsonl', text));

@@ -65,7 +65,9 @@ describe('the log of an app', () => {
   it('is refused at the first line that does not fit, with what was allowed there', () => {
     const { misfit } = judge([pay]);
     expect(misfit).toMatchObject({ code: 'EVENT_NOT_ALLOWED', line: 1, allowed: { state: 'cart' } });
-    expect(misfit?.message).toBe('Line 1: machine takes PAY in cart, where its chart has no transition for it.');
+    expect(misfit?.message).toBe(
+      'Line 1: machine takes PAY in cart, where the guard of each transition for it is false.',
+    );
     expect(misfit?.allowed.transitions.map(({ event, guard }) => [event, guard])).toEqual([
       ['ADD', undefined],
       ['PAY', 'hasItems'],

@@ -1,11 +1,19 @@
-import { SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import { loadExport, loadModule, referenceOf } from '@synod/testgen';
-import { type LogMapping, LogValidator, type LogVerdict, parseMapping } from '@synod/validator/log';
+import {
+  type DataMapping,
+  type LogMapping,
+  LogValidator,
+  type LogVerdict,
+  parseMapping,
+  type RuleUse,
+  refuseUnfilled,
+} from '@synod/validator/log';
 import { readJson } from '../files/text.ts';
 import { sourceOf } from '../generate/source.ts';
 import { interruptible } from '../interrupt.ts';
 import { usage } from '../options.ts';
-import { count, EXIT, type Output, paint } from '../output.ts';
+import { count, counted, EXIT, type Output, paint } from '../output.ts';
 import { statusOf } from '../progress.ts';
 import { allowedLines, headOf } from './describe.ts';
 import { readLines } from './traces.ts';
@@ -39,29 +47,45 @@ export async function judgeLog(files: readonly string[], options: LogFileOptions
     let [lines, empty] = [0, 0];
     for await (const line of readLines(file)) {
       if (line.trim() === '') empty++;
-      if (validator.next(mapping(line)) || signal.aborted) break;
+      if (inLine(lines + 1, () => validator.next(mapping(line))) || signal.aborted) break;
       if (++lines % EVERY === 0) status.update(`${count(lines)} lines checked`);
     }
     status.stop();
     const found = validator.verdict();
     const verdict = { ...found, lines: found.lines - empty, unmapped: found.unmapped - empty };
     const complete = !signal.aborted;
-    if (complete && verdict.lines > 0 && verdict.observations === 0)
-      throw nothingTold(file, options.map, verdict.lines);
-    output.result(describe(verdict, complete), { ...verdict, complete });
+    const rules = 'uses' in mapping ? mapping.uses() : [];
+    if (complete && !verdict.misfit) {
+      refuseUnfilled(rules, verdict);
+      if (!verdict.valid) throw nothingCompared(file, options.map, verdict);
+    }
+    output.result(describe(verdict, rules, complete), { ...verdict, rules, complete });
     if (verdict.misfit) return EXIT.failed;
     return complete ? EXIT.ok : EXIT.unknown;
   });
 }
 
-const nothingTold = (file: string, map: string, lines: number): SynodError =>
-  new SynodError(
+/** Puts the number of the log's line before the message of a mapping's error. */
+function inLine<T>(line: number, judge: () => T): T {
+  try {
+    return judge();
+  } catch (error) {
+    if (!isSynodError(error, 'MAPPING_INVALID')) throw error;
+    throw new SynodError(error.code, `Line ${line} of the log: ${error.message}`, { cause: error });
+  }
+}
+
+function nothingCompared(file: string, map: string, { lines, observations }: LogVerdict): SynodError {
+  if (lines === 0) return new SynodError('NOTHING_JUDGED', `The log ${file} is empty, so nothing was checked.`);
+  const what = observations === 0 ? 'fits none of' : 'finds no event, outcome, state or context in';
+  return new SynodError(
     'NOTHING_JUDGED',
-    `The mapping ${map} fits none of the ${lines} lines of ${file}, so nothing was checked; compare its rules with a line of the log.`,
+    `The mapping ${map} ${what} the ${lines} lines of ${file}, so nothing was checked; compare its rules with a line of the log.`,
   );
+}
 
 /** Loads a mapping from a JSON file, or from the `mapping` or default export of a module. */
-async function mappingOf(path: string): Promise<LogMapping> {
+async function mappingOf(path: string): Promise<LogMapping | DataMapping> {
   if (/\.jsonc?$/i.test(path)) return readJson(path, 'mapping', 'MAPPING_INVALID', parseMapping);
   const { name, file } = referenceOf(path);
   const all = name === undefined ? await loadModule(file) : undefined;
@@ -69,10 +93,10 @@ async function mappingOf(path: string): Promise<LogMapping> {
   return typeof value === 'function' ? (value as LogMapping) : parseMapping(value);
 }
 
-function describe(verdict: LogVerdict, complete: boolean): string {
+function describe(verdict: LogVerdict, rules: readonly RuleUse[], complete: boolean): string {
   const { misfit, lines, unmapped, observations, actors, inferred, isCut } = verdict;
   const looked = `${count(lines)} lines (${count(unmapped)} not mapped), ${count(observations)} observations of ${count(actors.length)} machines`;
-  const text = [headOf(misfit !== undefined, complete, looked)];
+  const text = [headOf(misfit !== undefined, complete, looked), ...coverageOf(verdict, rules)];
   if (misfit) {
     const { code, message, told, machine, allowed } = misfit;
     text.push(
@@ -93,4 +117,20 @@ function describe(verdict: LogVerdict, complete: boolean): string {
   if (isCut && !misfit)
     text.push('', 'The search for inferred events reached its bounds; a simpler explanation may exist.');
   return text.join('\n');
+}
+
+/** What was compared, and the parts of the mapping that had no effect. */
+function coverageOf({ compared, guessed }: LogVerdict, rules: readonly RuleUse[]): readonly string[] {
+  const { events, states, fields, times } = compared;
+  const formats = [...new Set(rules.flatMap(({ timeFormat }) => timeFormat ?? []))];
+  const format = formats.length > 0 ? ` (${formats.join('; ')})` : '';
+  return [
+    `Compared: ${counted(events, 'event')}, ${counted(states, 'state')}, ${counted(fields, 'context field')}, ${counted(times, 'time')}${format}.`,
+    ...(guessed.length > 0 ? [`Guessed, because lines leave them out of events: ${guessed.join(', ')}.`] : []),
+    ...rules.flatMap(({ lines, unfilled }, index) =>
+      lines === 0
+        ? [`The rule lines.${index} fits none of these lines.`]
+        : unfilled.map(({ place, text }) => `None of these lines has a value for ${text} of lines.${index}.${place}.`),
+    ),
+  ];
 }

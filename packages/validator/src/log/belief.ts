@@ -1,8 +1,9 @@
 import { isSynodError, plainJson } from '@synod/protocol';
-import { type Payloads, type Stimulus, type Subject, stimulusOf, type World } from '@synod/testgen';
+import { type AnyEvent, type Payloads, type Stimulus, type Subject, stimulusOf, type World } from '@synod/testgen';
 import { matchesState } from 'xstate';
 import { sameJson } from '../same.ts';
 import type { Observation } from './observation.ts';
+import { typedLike } from './template.ts';
 
 /** What happened and stands in no line. */
 export interface Hidden {
@@ -37,8 +38,19 @@ export interface InferBounds {
   readonly toleranceMs: number;
 }
 
-/** Why no world fits: the machine takes no transition on the event, or comes to something else than the line says. */
-export type Failure = { readonly kind: 'event' } | { readonly kind: 'state' | 'context'; readonly world: World };
+/**
+ * Why no world fits. `event`, `guard`, `thrown`: in `world`, the chart has no transition for the event, its guards are false, or the machine
+ * throws. `state`, `context`: the machine comes to `world`, which differs from the line.
+ */
+export interface Failure {
+  readonly kind: 'event' | 'guard' | 'thrown' | 'state' | 'context';
+  readonly world: World;
+}
+
+interface Tried {
+  readonly worlds: readonly World[];
+  readonly kind: 'event' | 'guard' | 'thrown';
+}
 
 /** All that a machine may have come to, as far as a log tells. */
 export class Belief {
@@ -51,6 +63,8 @@ export class Belief {
   isCut = false;
   /** What the machine threw at something that was tried, last; a machine that ran did not, so that was not what happened. */
   thrown: string | undefined;
+  /** The fields of events that lines have left out, and for which payloads were tried. */
+  readonly guessed = new Set<string>();
 
   constructor(subject: Subject, payloads: Payloads, bounds: InferBounds) {
     this.#subject = subject;
@@ -78,21 +92,25 @@ export class Belief {
     const { at } = observation;
     let layer = this.#passed(at, line);
     const fits: Candidate[] = [];
-    let failure: Failure = { kind: 'event' };
+    let refusal: Failure | undefined;
+    let difference: Failure | undefined;
     const seen = new Set(layer.map(({ world }) => world.key));
     for (let hidden = 0; ; hidden++) {
       for (const candidate of layer) {
-        for (const after of this.#taken(candidate, observation)) {
-          const wrong = unlike(after.world, observation);
-          if (!wrong) fits.push(after);
-          else if (failure.kind === 'event') failure = { kind: wrong, world: after.world };
+        const { worlds, kind } = this.#taken(candidate.world, observation);
+        refusal ??= { kind, world: candidate.world };
+        for (const world of worlds) {
+          const wrong = unlike(world, observation);
+          if (wrong) difference ??= { kind: wrong, world };
+          else fits.push({ ...candidate, world });
         }
       }
       // With the least that must have happened unseen, it is explained.
       if (fits.length > 0 || hidden >= this.#bounds.infer) break;
       layer = this.#further(layer, seen, line);
     }
-    if (fits.length === 0) return failure;
+    if (fits.length === 0)
+      return difference ?? refusal ?? { kind: 'thrown', world: this.#candidates[0]?.world as World };
     this.#candidates = this.#distinct(fits);
     if (at !== undefined) this.#at = at;
     return undefined;
@@ -160,21 +178,35 @@ export class Belief {
     }
   }
 
-  /** The worlds after what a line says happened; what it leaves out of an event may be what the payloads propose. */
-  #taken(candidate: Candidate, { event, outcome }: Observation): readonly Candidate[] {
-    if (!event && !outcome) return [candidate];
-    const { world } = candidate;
-    const stimuli: Stimulus[] = [];
-    if (outcome) stimuli.push(outcome);
-    else if (event) {
-      stimuli.push({ send: event });
-      for (const proposed of this.#payloads.events(event.type, world, this.#bounds.payloads))
-        if (Object.keys(proposed).some((key) => !(key in event))) stimuli.push({ send: { ...proposed, ...event } });
+  /** The worlds after the event or outcome of a line. `kind` is the cause if there are none. */
+  #taken(world: World, { event, outcome, untyped = [] }: Observation): Tried {
+    if (outcome) return this.#tried(world, [outcome]);
+    if (!event) return { worlds: [world], kind: 'event' };
+    const proposals = this.#payloads.events(event.type, world, this.#bounds.payloads);
+    const typed = typedLike(event, proposals[0], 'event', untyped) as AnyEvent;
+    const tried = this.#tried(world, this.#completed(typed, proposals));
+    // The type of a proposed field may be a guess, so the machine may need the text after all.
+    if (tried.worlds.length > 0 || sameJson(typed, event)) return tried;
+    const asText = this.#tried(world, this.#completed(event, proposals));
+    return asText.worlds.length > 0 ? asText : tried;
+  }
+
+  /** An event as the line has it, and with each proposal for the fields that the line leaves out. */
+  #completed(event: AnyEvent, proposals: readonly AnyEvent[]): readonly Stimulus[] {
+    const stimuli: Stimulus[] = [{ send: event }];
+    for (const proposed of proposals) {
+      const missing = Object.keys(proposed).filter((key) => !(key in event));
+      for (const key of missing) this.guessed.add(key);
+      if (missing.length > 0) stimuli.push({ send: { ...proposed, ...event } });
     }
-    return stimuli.flatMap((stimulus) => {
-      const after = this.#step(world, stimulus);
-      return after && after.transitions.length > 0 ? [{ ...candidate, world: after.world }] : [];
-    });
+    return stimuli;
+  }
+
+  #tried(world: World, stimuli: readonly Stimulus[]): Tried {
+    const steps = stimuli.flatMap((stimulus) => this.#step(world, stimulus) ?? []);
+    const worlds = steps.filter(({ transitions }) => transitions.length > 0).map((step) => step.world);
+    if (steps.length === 0) return { worlds, kind: 'thrown' };
+    return { worlds, kind: steps.some(({ guards }) => guards.length > 0) ? 'guard' : 'event' };
   }
 
   /** A step; undefined where the machine refuses it by throwing, as no machine in a log did. */
@@ -202,6 +234,7 @@ function unlike({ value, context }: World, observed: Observation): 'state' | 'co
   if (observed.state !== undefined && !matchesState(observed.state as never, value)) return 'state';
   const plain = plainJson(context, {}) as Readonly<Record<string, unknown>>;
   for (const [field, told] of Object.entries(observed.context ?? {}))
-    if (!sameJson(plain?.[field], told)) return 'context';
+    if (!sameJson(plain?.[field], typedLike(told, plain?.[field], `context.${field}`, observed.untyped ?? [])))
+      return 'context';
   return undefined;
 }

@@ -5,6 +5,7 @@ import { allowedIn } from '../replay/allowed.ts';
 import { brief } from '../same.ts';
 import { Belief, type Failure, type InferBounds } from './belief.ts';
 import type { Observation } from './observation.ts';
+import { invalidMapping } from './template.ts';
 
 export interface LogOptions extends Partial<InferBounds> {}
 
@@ -29,17 +30,28 @@ export interface Inferred {
 }
 
 export interface LogVerdict {
+  /** False if a line does not fit, or if no event, state or field was compared. */
   readonly valid: boolean;
   readonly misfit?: LogMisfit;
   readonly lines: number;
   /** Lines that tell of no machine. */
   readonly unmapped: number;
   readonly observations: number;
+  /** The numbers of events and outcomes, states and context fields that were compared with the machine, and of times that moved its clock. */
+  readonly compared: Readonly<Record<'events' | 'states' | 'fields' | 'times', number>>;
+  /** The fields of events that lines have left out, and for which generated values were tried. */
+  readonly guessed: readonly string[];
   readonly actors: readonly string[];
   readonly inferred: readonly Inferred[];
   /** Whether the search for unlogged events met a bound: with higher ones, more might be explained. */
   readonly isCut: boolean;
 }
+
+const CAUSES = {
+  event: ['its chart has no transition for it', 'no transition'],
+  guard: ['the guard of each transition for it is false', 'guard is false'],
+  thrown: ['its machine throws', 'throws'],
+} as const;
 
 const DEFAULTS: InferBounds = { infer: 0, payloads: 8, maxWorlds: 5_000, maxCandidates: 64, toleranceMs: 5 };
 
@@ -50,6 +62,8 @@ export class LogValidator {
   readonly #bounds: InferBounds;
   readonly #beliefs = new Map<string, Belief>();
   readonly #counts = { lines: 0, unmapped: 0, observations: 0 };
+  readonly #compared = { events: 0, states: 0, fields: 0, times: 0 };
+  readonly #guessed = new Set<string>();
   #misfit: LogMisfit | undefined;
 
   constructor(subject: Subject, payloads: Payloads, options: LogOptions = {}) {
@@ -58,28 +72,44 @@ export class LogValidator {
     this.#bounds = { ...DEFAULTS, ...options };
   }
 
-  /** Judges the next line. Returns the misfit, if there is one; from then on nothing is judged. */
+  /**
+   * Judges the next line. Returns the misfit, if there is one; from then on nothing is judged.
+   * @throws SynodError `MAPPING_INVALID` for a time that is not a number.
+   */
   next(observed: Observation | readonly Observation[] | undefined): LogMisfit | undefined {
     if (this.#misfit) return this.#misfit;
     const line = ++this.#counts.lines;
-    const all = observed === undefined ? [] : [observed].flat();
+    const all = [observed ?? []].flat();
     if (all.length === 0) this.#counts.unmapped++;
     for (const each of all) {
-      this.#counts.observations++;
+      this.#count(each);
       this.#misfit = this.#judge(each, line);
       if (this.#misfit) break;
     }
     return this.#misfit;
   }
 
+  #count({ event, outcome, state, context, at }: Observation): void {
+    if (at !== undefined && !Number.isFinite(Number(at)))
+      throw invalidMapping(`it gives the time ${at}, which is not milliseconds`);
+    this.#counts.observations++;
+    if (event || outcome) this.#compared.events++;
+    if (state !== undefined) this.#compared.states++;
+    this.#compared.fields += Object.keys(context ?? {}).length;
+    if (at !== undefined) this.#compared.times++;
+  }
+
   verdict(): LogVerdict {
+    const { events, states, fields } = this.#compared;
     const inferred = [...this.#beliefs].flatMap(([actor, { hidden }]) =>
       hidden.map(({ line, stimulus }) => ({ actor, line, what: describeStimulus(stimulus) })),
     );
     return {
-      valid: !this.#misfit,
+      valid: !this.#misfit && events + states + fields > 0,
       ...(this.#misfit && { misfit: this.#misfit }),
       ...this.#counts,
+      compared: { ...this.#compared },
+      guessed: [...this.#guessed],
       actors: [...this.#beliefs.keys()],
       inferred: inferred.sort((a, b) => a.line - b.line),
       isCut: [...this.#beliefs.values()].some(({ isCut }) => isCut),
@@ -95,11 +125,14 @@ export class LogValidator {
       this.#beliefs.set(actor, belief);
     }
     const failure = belief.observe(observation, line);
+    for (const field of belief.guessed) this.#guessed.add(field);
     return failure && this.#tell(failure, observation, actor, line, belief);
   }
 
   #tell(failure: Failure, observation: Observation, actor: string, line: number, belief: Belief): LogMisfit {
-    const before = belief.candidates[0]?.world as World;
+    const { world, kind } = failure;
+    const isDifference = kind === 'state' || kind === 'context';
+    const before = isDifference ? (belief.candidates[0]?.world as World) : world;
     const chart = this.#subject.charts.get('') as Chart;
     const timers = before.timers.map(({ id }) => id);
     const { event, outcome, state, context } = observation;
@@ -111,15 +144,14 @@ export class LogValidator {
     ].join('');
     const common = { line, actor, allowed: allowedIn(chart, before.value, timers) };
     const at = `Line ${line}: ${actor}`;
-    if (failure.kind === 'event')
+    if (!isDifference)
       return {
         ...common,
         code: 'EVENT_NOT_ALLOWED',
-        message: `${at} takes ${what} in ${brief(before.value)}, where its chart has no transition for it${within}.${cut}`,
+        message: `${at} takes ${what} in ${brief(before.value)}, where ${CAUSES[kind][0]}${within}.${cut}`,
         told: what,
-        machine: 'no transition',
+        machine: CAUSES[kind][1],
       };
-    const { world, kind } = failure;
     const [told, machine] =
       kind === 'state'
         ? [state, world.value]

@@ -1,6 +1,9 @@
-import { describeIssues, SynodError } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol';
 import * as v from 'valibot';
-import type { LogMapping, Observation } from './observation.ts';
+import type { LogVerdict } from './log-validator.ts';
+import type { Observation } from './observation.ts';
+import { type Facts, filled, invalidMapping, type Placeholder, TYPES, valueAt } from './template.ts';
+import { TimeReader } from './time.ts';
 
 const text = v.string();
 const record = v.record(text, v.unknown());
@@ -17,34 +20,126 @@ const ruleSchema = v.strictObject({
   state: v.optional(v.union([text, record])),
   context: v.optional(record),
   at: v.optional(text),
+  timeFormat: v.optional(text),
 });
-const mappingSchema = v.strictObject({ lines: v.pipe(v.array(ruleSchema), v.minLength(1)) });
+const mappingSchema = v.strictObject({
+  timeFormat: v.optional(text),
+  lines: v.pipe(v.array(ruleSchema), v.minLength(1)),
+});
 
 type Rule = v.InferOutput<typeof ruleSchema>;
-type Facts = Readonly<Record<string, unknown>>;
+
+/** How a rule has been used by the lines so far. */
+export interface RuleUse {
+  /** Number of lines that the rule fits. */
+  readonly lines: number;
+  /** The placeholders for which none of these lines has a value, except optional ones. */
+  readonly unfilled: readonly Pick<Placeholder, 'place' | 'text'>[];
+  /** The format of its times, if it was given or they are numbers. */
+  readonly timeFormat?: string;
+}
+
+/** A mapping that was written as data. It keeps counts and the last time, so it serves one log. */
+export interface DataMapping {
+  /** @throws SynodError `MAPPING_INVALID` for a time or a typed value that cannot be read. */
+  (line: string): Observation | undefined;
+  /** One for each rule. */
+  uses(): readonly RuleUse[];
+}
 
 /**
  * A mapping written as data. Each rule says which lines it is for, and what they tell; the first one that fits counts. In what they tell,
  * `{path}` stands for a value of the line: alone for the value itself, within a text for its text.
  * @throws SynodError `MAPPING_INVALID`, naming the part.
  */
-export function parseMapping(value: unknown): LogMapping {
+export function parseMapping(value: unknown): DataMapping {
   const result = v.safeParse(mappingSchema, value);
-  if (!result.success) throw invalid(describeIssues(result.issues as never));
-  const rules = result.output.lines.map((rule, index) => ({ rule, read: readerOf(rule, index) }));
-  return (line) => {
-    for (const { rule, read } of rules) {
-      const facts = read(line);
-      if (facts) return observationOf(rule, facts);
+  if (!result.success) throw invalidMapping(describeIssues(result.issues as never));
+  const { timeFormat, lines } = result.output;
+  const common = new TimeReader(timeFormat);
+  const rules = lines.map(
+    (rule, index) =>
+      new RuleReader(rule, index, rule.timeFormat === undefined ? common : new TimeReader(rule.timeFormat)),
+  );
+  const mapping = (line: string): Observation | undefined => {
+    for (const rule of rules) {
+      const observation = rule.read(line);
+      if (observation) return observation;
     }
     return undefined;
   };
+  return Object.assign(mapping, { uses: () => rules.map((rule) => rule.use) });
+}
+
+/**
+ * Refuses a mapping with a placeholder for which no line of a whole log had a value, because that part of the log was not compared.
+ * A field of an event counts only if the validator had to guess it: a log need not contain the events that have the field.
+ * @throws SynodError `MAPPING_INVALID`.
+ */
+export function refuseUnfilled(uses: readonly RuleUse[], { guessed }: Pick<LogVerdict, 'guessed'>): void {
+  for (const [index, { unfilled }] of uses.entries()) {
+    for (const { place, text } of unfilled) {
+      const [part, field = 'type'] = place.split('.');
+      if (part === 'event' && field !== 'type' && !guessed.includes(field)) continue;
+      throw invalidMapping(
+        `no line has a value for ${text} of lines.${index}.${place}; correct the name, or write ${text.slice(0, -1)}?} if a log may lack it`,
+      );
+    }
+  }
+}
+
+class RuleReader {
+  readonly #templates: object;
+  readonly #isText: boolean;
+  readonly #factsOf: (line: string) => Facts | undefined;
+  readonly #times: TimeReader | undefined;
+  #lines = 0;
+  #unfilled: readonly Placeholder[] | undefined;
+
+  constructor(rule: Rule, index: number, times: TimeReader) {
+    const { when: _, timeFormat: __, match, ...templates } = rule;
+    this.#templates = templates;
+    this.#isText = match !== undefined;
+    this.#factsOf = readerOf(rule, index);
+    this.#times = rule.at === undefined ? undefined : times;
+  }
+
+  get use(): RuleUse {
+    const unfilled = (this.#unfilled ?? []).map(({ place, text }) => ({ place, text }));
+    const timeFormat = this.#times?.format;
+    return { lines: this.#lines, unfilled, ...(timeFormat !== undefined && { timeFormat }) };
+  }
+
+  /** Returns undefined if the rule does not fit the line. */
+  read(line: string): Observation | undefined {
+    const facts = this.#factsOf(line);
+    if (!facts) return undefined;
+    const found: Placeholder[] = [];
+    const { actor, event, at, ...rest } = filled(this.#templates, facts, found) as Omit<Observation, 'event' | 'at'> &
+      Pick<Rule, 'event' | 'at'>;
+    this.#lines++;
+    const missing = found.filter(({ value, isOptional }) => value === undefined && !isOptional);
+    this.#unfilled = (this.#unfilled ?? missing).filter(({ place, text }) =>
+      missing.some((each) => each.place === place && each.text === text),
+    );
+    const untyped = found
+      .filter(({ isUntyped, place }) => this.#isText && isUntyped && /^(context\.|event\.(?!type$))/.test(place))
+      .map(({ place }) => place);
+    const sent = typeof event === 'string' ? { type: event } : event;
+    return {
+      ...rest,
+      ...(actor !== undefined && { actor: String(actor) }),
+      ...(sent?.type !== undefined && { event: sent }),
+      ...(this.#times && at !== undefined && { at: this.#times.read(at) }),
+      ...(untyped.length > 0 && { untyped }),
+    };
+  }
 }
 
 /** What a rule finds in a line; undefined where the line is not for it. */
 function readerOf({ when, match }: Rule, index: number): (line: string) => Facts | undefined {
   if ((when === undefined) === (match === undefined))
-    throw invalid(
+    throw invalidMapping(
       `lines.${index} needs either "when", for JSON lines, or "match", a regular expression for text lines`,
     );
   if (match !== undefined) {
@@ -57,8 +152,9 @@ function readerOf({ when, match }: Rule, index: number): (line: string) => Facts
   }
   const conditions = Object.entries(when ?? {});
   return (line) => {
-    const facts = jsonOf(line);
-    return facts && conditions.every(([path, wanted]) => at(facts, path) === wanted) ? facts : undefined;
+    const facts = TYPES.json(line);
+    if (typeof facts !== 'object' || facts === null) return undefined;
+    return conditions.every(([path, wanted]) => valueAt(facts, path) === wanted) ? (facts as Facts) : undefined;
   };
 }
 
@@ -66,66 +162,6 @@ function patternOf(source: string, index: number): RegExp {
   try {
     return new RegExp(source, 'u');
   } catch (cause) {
-    throw invalid(`lines.${index}.match is not a valid regular expression: ${(cause as Error).message}`);
+    throw invalidMapping(`lines.${index}.match is not a valid regular expression: ${(cause as Error).message}`);
   }
 }
-
-function jsonOf(line: string): Facts | undefined {
-  try {
-    const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null ? (value as Facts) : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-function observationOf(rule: Rule, facts: Facts): Observation {
-  // What a line has nothing for is absent.
-  const {
-    actor,
-    event,
-    at: time,
-    ...rest
-  } = filled(rule, facts) as Omit<Observation, 'event' | 'at'> & Pick<Rule, 'event' | 'at'>;
-  const moment = timeOf(time);
-  return {
-    ...rest,
-    ...(actor !== undefined && { actor: String(actor) }),
-    ...(event !== undefined && { event: typeof event === 'string' ? { type: event } : event }),
-    ...(moment !== undefined && { at: moment }),
-  };
-}
-
-/** Milliseconds: a number, or a date as text. */
-function timeOf(value: unknown): number | undefined {
-  if (value === undefined) return undefined;
-  const number = typeof value === 'number' ? value : Number(value);
-  const time = Number.isNaN(number) ? Date.parse(String(value)) : number;
-  return Number.isNaN(time) ? undefined : time;
-}
-
-/** A template with what a line has in the place of `{path}`; fields for which it has nothing are left out. */
-function filled(template: unknown, facts: Facts): unknown {
-  if (typeof template === 'string') {
-    const whole = /^\{([^{}]+)\}$/u.exec(template);
-    if (whole) return at(facts, whole[1] as string);
-    return template.replaceAll(/\{([^{}]+)\}/gu, (_, path: string) => String(at(facts, path) ?? ''));
-  }
-  if (Array.isArray(template)) return template.map((each) => filled(each, facts));
-  if (typeof template !== 'object' || template === null) return template;
-  const entries = Object.entries(template).filter(([key]) => key !== 'when' && key !== 'match');
-  return Object.fromEntries(
-    entries.map(([key, value]) => [key, filled(value, facts)] as const).filter(([, value]) => value !== undefined),
-  );
-}
-
-function at(facts: Facts, path: string): unknown {
-  let value: unknown = facts;
-  for (const key of path.split('.')) {
-    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, key)) return undefined;
-    value = (value as Facts)[key];
-  }
-  return value;
-}
-
-const invalid = (what: string): SynodError => new SynodError('MAPPING_INVALID', `The mapping is invalid: ${what}.`);

@@ -16,6 +16,8 @@ export interface Observation {
   readonly context?: Readonly<Record<string, unknown>>;
   /** When, in milliseconds. Given for all lines, machines' timers run by it. */
   readonly at?: number;
+  /** The places in `event` and `context`, such as `context.people`, whose texts stand for a number or boolean if the machine has one there. */
+  readonly untyped?: readonly string[];
 }
 
 /** A line of a log as observations; nothing for one that does not tell of a machine. */

@@ -42,8 +42,7 @@ export async function judgeTraces(
     if (signal?.aborted) break;
   }
   const verdict = validator.verdict();
-  if (verdict.valid && verdict.summary.actors.length === 0 && records > 0 && !signal?.aborted)
-    throw nothingJudged(verdict.summary);
+  if (verdict.valid && verdict.summary.actors.length === 0 && !signal?.aborted) throw nothingJudged(verdict.summary);
   return verdict;
 }
 

@@ -1,0 +1,100 @@
+import { SynodError } from '@synod/protocol';
+import { brief } from '../same.ts';
+
+/** The values of a line: its JSON, or the named groups of a regular expression. */
+export type Facts = Readonly<Record<string, unknown>>;
+
+/** One `{path}`, `{path:type}` or `{path?}` in a rule. */
+export interface Placeholder {
+  /** The part of the rule that has it, such as `context.people`. */
+  readonly place: string;
+  /** The placeholder as it is written. */
+  readonly text: string;
+  readonly isOptional: boolean;
+  /** Whether it has no type and is all of its template, so that the machine can decide the type. */
+  readonly isUntyped: boolean;
+  /** Undefined if the line has no value for it. */
+  readonly value: unknown;
+}
+
+export const invalidMapping = (what: string): SynodError =>
+  new SynodError('MAPPING_INVALID', `The mapping is invalid: ${what}.`);
+
+/** The conversion of each type. It returns undefined for a text that is not of the type. */
+export const TYPES = {
+  string: (text: string): unknown => text,
+  number: (text: string): unknown => (text.trim() === '' || Number.isNaN(Number(text)) ? undefined : Number(text)),
+  boolean: (text: string): unknown => (/^(true|false)$/i.test(text) ? text.toLowerCase() === 'true' : undefined),
+  json(text: string): unknown {
+    try {
+      return JSON.parse(text);
+    } catch {
+      return undefined;
+    }
+  },
+} as const;
+
+const PLACEHOLDER = /\{([^{}]+?)(?::(string|number|boolean|json))?(\?)?\}/gu;
+
+/**
+ * Replaces the placeholders in a template by the values of a line, and appends each to `found`. Fields without a value are left out.
+ * @throws SynodError `MAPPING_INVALID` for a value that is not of the placeholder's type.
+ */
+export function filled(template: unknown, facts: Facts, found: Placeholder[], place = ''): unknown {
+  if (typeof template === 'string') return filledText(template, facts, found, place);
+  if (typeof template !== 'object' || template === null) return template;
+  const entries = Object.entries(template).map(
+    ([key, value]) => [key, filled(value, facts, found, place === '' ? key : `${place}.${key}`)] as const,
+  );
+  if (Array.isArray(template)) return entries.map(([, value]) => value);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
+
+/** In these places, null says nothing. */
+const NOT_NULL: readonly string[] = ['at', 'state', 'event', 'event.type'];
+
+function filledText(template: string, facts: Facts, found: Placeholder[], place: string): unknown {
+  let whole: Placeholder | undefined;
+  const joined = template.replace(PLACEHOLDER, (text, path: string, type?: keyof typeof TYPES, optional?: string) => {
+    const raw = valueAt(facts, path);
+    const value = raw === null && NOT_NULL.includes(place) ? undefined : converted(raw, type, text);
+    const each = { place, text, value, isOptional: optional !== undefined, isUntyped: !type && text === template };
+    found.push(each);
+    if (text !== template) return String(value ?? '');
+    whole = each;
+    return '';
+  });
+  return whole ? whole.value : joined;
+}
+
+function converted(value: unknown, type: keyof typeof TYPES | undefined, placeholder: string): unknown {
+  if (!type || value === undefined || value === null) return value;
+  const result = TYPES[type](typeof value === 'string' ? value : JSON.stringify(value));
+  if (result !== undefined) return result;
+  throw invalidMapping(`${placeholder} has the value "${brief(value)}", which is not of that type`);
+}
+
+/** The value at a path. A dot leads into an object, or is part of a field's name. */
+export function valueAt(value: unknown, path: string): unknown {
+  if (typeof value !== 'object' || value === null) return undefined;
+  const field = (name: string): unknown => (Object.hasOwn(value, name) ? (value as Facts)[name] : undefined);
+  for (let dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+    const inner = valueAt(field(path.slice(0, dot)), path.slice(dot + 1));
+    if (inner !== undefined) return inner;
+  }
+  return field(path);
+}
+
+/** Converts the texts at the `untyped` places of `value` to numbers or booleans, where `like` has one in the same place. */
+export function typedLike(value: unknown, like: unknown, place: string, untyped: readonly string[]): unknown {
+  if (typeof value === 'string') {
+    const type = typeof like;
+    return untyped.includes(place) && (type === 'number' || type === 'boolean') ? (TYPES[type](value) ?? value) : value;
+  }
+  if (typeof value !== 'object' || value === null || !untyped.some((each) => each.startsWith(`${place}.`)))
+    return value;
+  const entries = Object.entries(value).map(
+    ([key, inner]) => [key, typedLike(inner, (like as Facts | undefined)?.[key], `${place}.${key}`, untyped)] as const,
+  );
+  return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
+}
