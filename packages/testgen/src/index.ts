@@ -59,7 +59,7 @@ export { type FailingTest, failingTests } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { type MachineAdapterOptions, machineAdapter } from './play/machine-adapter.ts';
 export { describeStimulus, type Played, play } from './play/play.ts';
-export { describeFailure, describeSteps } from './property/describe.ts';
+export { describeFailure, describeSteps, whyUnknown } from './property/describe.ts';
 export { explore } from './property/explore.ts';
 export type {
   ExploreControl,

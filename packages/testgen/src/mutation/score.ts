@@ -37,7 +37,7 @@ export interface KindScore {
   readonly killed: number;
   /** The mutants that count: all but equivalent and idle ones. */
   readonly total: number;
-  /** Killed mutants over those that count, from 0 to 1. */
+  /** Killed mutants over those that count, from 0 to 1. It is 0 if none counts. */
   readonly score: number;
 }
 
@@ -218,7 +218,7 @@ class Tally {
       scores: this.#suites.map(({ kind, recordings }) => {
         const killed = this.#killed.get(kind) ?? 0;
         const steps = recordings.reduce((sum, { test }) => sum + test.steps.length, 0);
-        return { kind, tests: recordings.length, steps, killed, total, score: total === 0 ? 1 : killed / total };
+        return { kind, tests: recordings.length, steps, killed, total, score: total === 0 ? 0 : killed / total };
       }),
     };
   }

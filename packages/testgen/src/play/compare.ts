@@ -20,15 +20,36 @@ export class Known {
   /** Undefined while no expectation has said anything about context. */
   #context: Fields | undefined;
   #actors: readonly ActorPath[] = [];
+  /** Number of values that have been compared. */
+  compared = 0;
 
   /** The deviations of one step, in the order in which a reader wants them. */
   judge(expected: Expectation, observed: Expectation): readonly Deviation[] {
+    this.compared += this.#count(expected, observed);
     return [
       ...this.#judgeState(expected, observed),
       ...this.#judgeContext(expected, observed),
       ...judgeLists(expected, observed),
       ...this.#judgeActors(expected, observed),
     ];
+  }
+
+  #count(
+    expected: Expectation,
+    { state, status, output, context, actions, emitted, told, actors }: Expectation,
+  ): number {
+    const fields = this.#context || expected.context ? Object.values(context ?? {}) : [];
+    const values = [
+      expected.state === undefined ? undefined : state,
+      status,
+      output,
+      actions,
+      emitted,
+      told,
+      actors,
+      ...fields,
+    ];
+    return values.filter((value) => value !== undefined).length;
   }
 
   #judgeState(expected: Expectation, observed: Expectation): Deviation[] {

@@ -14,21 +14,44 @@ export type Played = Omit<TestCase, 'name'>;
  * Plays a test: starts the implementation, takes its steps, and after each compares by value what is to be seen with what is expected.
  * The implementation is stopped at the end, whatever the end is.
  * @throws StepFailed at the first step that comes to something else.
- * @throws SynodError `ADAPTER_INCOMPLETE` when a step calls for what the implementation cannot do.
+ * @throws SynodError `ADAPTER_INCOMPLETE` when a step calls for what the implementation cannot do, `ADAPTER_SEES_NOTHING` when its
+ * observations gave the test nothing to compare.
  */
 export async function play(adapter: Adapter, testCase: Played): Promise<void> {
   const implementation = await adapter();
   try {
     const known = new Known();
+    const observations: Expectation[] = [];
+    const observe = async (): Promise<Expectation> => {
+      observations.push(await implementation.observe());
+      return Object(observations.at(-1));
+    };
     await implementation.start(copied(testCase.input));
-    judge(known, testCase.start ?? {}, await implementation.observe(), 0, 'start');
+    judge(known, testCase.start ?? {}, await observe(), 0, 'start');
+    // The start alone shows nothing about the steps.
+    if (testCase.steps.length > 0) known.compared = 0;
     for (const [index, step] of testCase.steps.entries()) {
       await stimulate(implementation, step);
-      judge(known, expectationOf(step), await implementation.observe(), index + 1, describeStimulus(step));
+      judge(known, expectationOf(step), await observe(), index + 1, describeStimulus(step));
     }
+    if (known.compared === 0 || observations.every(hasLostState)) throw seesNothing(known, observations.at(-1));
   } finally {
     await implementation.stop?.();
   }
+}
+
+/** Whether an adapter means to report a state, but has none. */
+const hasLostState = (observed: Expectation): boolean => 'state' in Object(observed) && observed.state === undefined;
+
+function seesNothing({ compared }: Known, last: unknown): SynodError {
+  const what =
+    compared > 0
+      ? 'no state, because observe() returned state: undefined each time; return the state, or leave the field out'
+      : 'nothing, because observe() returned none of the known fields that the test expects; return state, status, output, context, actions, emitted, told or actors';
+  return new SynodError(
+    'ADAPTER_SEES_NOTHING',
+    `The test compared ${what}. The last observation was ${shownFlat(last)}.`,
+  );
 }
 
 /** A stimulus in a few words, for example `send SUBMIT` or `pay ends with { paid: true }`. */

@@ -1,6 +1,6 @@
 import { describeStimulus } from '../play/play.ts';
 import { shown } from '../write/literal.ts';
-import type { Failure } from './explored.ts';
+import type { Explored, Failure } from './explored.ts';
 
 /** The steps of a failing run, a line each: what was done, and the state that it came to. */
 export function describeSteps({ input, steps }: Pick<Failure, 'input' | 'steps'>): readonly string[] {
@@ -20,3 +20,11 @@ export const describeFailure = (failure: Failure): readonly string[] => [
   `${failure.property} (${failure.kind}) is violated after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}: ${failure.message}`,
   ...describeSteps(failure).map((line) => `  ${line}`),
 ];
+
+/** The reason why an exploration without failures is no pass; undefined if it is one. */
+export function whyUnknown({ steps, unchecked }: Explored): string | undefined {
+  if (steps === 0) return 'No run took a step; check the events that the machine accepts, and the options.';
+  if (unchecked.length === 0) return undefined;
+  const names = unchecked.map((name) => `"${name}"`).join(', ');
+  return `No run satisfied or violated ${names}; take more or longer runs, or give cases that lead there.`;
+}

@@ -61,6 +61,10 @@ export interface Explored {
   readonly failure?: Failure;
   /** One for each broken promise, the surest first: the given properties, then errors, then what persisting loses; of these the shortest run. */
   readonly failures: readonly Failure[];
+  /** The given properties that some run has satisfied or violated. */
+  readonly checked: readonly string[];
+  /** The given properties that no run has satisfied or violated, except `sometimes`: for example a `leadsTo` whose `when` never held. */
+  readonly unchecked: readonly string[];
   /** `sometimes` properties that no run showed. */
   readonly unseen: readonly string[];
   /** Properties of which some run decided nothing, since it was cut off, and in how many runs. */

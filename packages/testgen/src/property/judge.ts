@@ -13,6 +13,8 @@ interface Obligation {
 export class Judge {
   /** Names of `sometimes` properties that were seen. */
   readonly seen = new Set<string>();
+  /** Names of the properties that this run has satisfied or violated at least once. */
+  readonly decided = new Set<string>();
   #properties: readonly MachineProperty[];
   /** `eventually` properties that did not hold as yet. */
   readonly #awaited: Set<MachineProperty>;
@@ -26,6 +28,7 @@ export class Judge {
 
   step(before: MachineState, after: MachineState, stimulus: Stimulus): readonly Broken[] {
     this.#steps += 1;
+    for (const { kind, name } of this.#properties) if (kind === 'step') this.decided.add(name);
     const broken = this.#properties.flatMap((property) =>
       property.kind !== 'step' || asked(property.name, () => property.holds(before, after, stimulus))
         ? []
@@ -60,6 +63,7 @@ export class Judge {
       if (property.kind === 'always' && !holds) return this.#tell(property, 'It does not hold in this state.');
       if (holds && property.kind === 'sometimes') this.seen.add(property.name);
       if (holds) this.#awaited.delete(property);
+      if (holds) this.decided.add(property.name);
       return [];
     });
     return [...broken, ...this.#leadsTo(state)];
@@ -70,17 +74,23 @@ export class Judge {
     const late = this.#missed(
       ({ property, sinceMs }) => property.withinMs !== undefined && state.atMs - sinceMs > property.withinMs,
     );
-    this.#obligations = this.#obligations.filter(({ property }) => !asked(property.name, () => property.holds(state)));
+    this.#obligations = this.#obligations.filter(({ property }) => !this.#isMet(property, state));
     const missed = this.#missed(
       ({ property, sinceStep }) =>
         property.withinSteps !== undefined && this.#steps - sinceStep >= property.withinSteps,
     );
     for (const property of this.#properties) {
       if (property.kind !== 'leadsTo' || this.#obligations.some((open) => open.property === property)) continue;
-      const due = asked(property.name, () => property.when(state) && !property.holds(state));
+      const due = asked(property.name, () => property.when(state)) && !this.#isMet(property, state);
       if (due) this.#obligations = [...this.#obligations, { property, sinceStep: this.#steps, sinceMs: state.atMs }];
     }
     return [...late, ...missed];
+  }
+
+  #isMet(property: LeadsToProperty, state: MachineState): boolean {
+    const holds = asked(property.name, () => property.holds(state));
+    if (holds) this.decided.add(property.name);
+    return holds;
   }
 
   #missed(isMissed: (open: Obligation) => boolean): readonly Broken[] {
@@ -88,6 +98,7 @@ export class Judge {
   }
 
   #tell(property: MachineProperty, message: string): readonly Broken[] {
+    this.decided.add(property.name);
     this.#properties = this.#properties.filter((each) => each !== property);
     this.#awaited.delete(property);
     this.#obligations = this.#obligations.filter((open) => open.property !== property);
@@ -100,10 +111,11 @@ const missedBy = ({ property, sinceStep }: Obligation): string => {
   return `It must hold within ${bound} after step ${sinceStep}, but it did not.`;
 };
 
-/** What a property says. @throws SynodError `PROPERTY_THREW`. */
+/** What a property says. @throws SynodError `PROPERTY_THREW`, or `PROPERTY_INVALID` for a promise, which would count as true. */
 function asked(name: string, ask: () => boolean): boolean {
+  let answer: unknown;
   try {
-    return ask();
+    answer = ask();
   } catch (cause) {
     throw new SynodError(
       'PROPERTY_THREW',
@@ -111,6 +123,8 @@ function asked(name: string, ask: () => boolean): boolean {
       { cause },
     );
   }
+  if (!(answer instanceof Promise)) return Boolean(answer);
+  throw new SynodError('PROPERTY_INVALID', `The property "${name}" returned a promise; it must return true or false.`);
 }
 
 const KINDS = new Set(['always', 'step', 'sometimes', 'eventually', 'leadsTo']);

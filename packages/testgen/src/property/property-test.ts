@@ -1,6 +1,7 @@
+import { SynodError } from '@synod/protocol';
 import type { AnyStateMachine } from 'xstate';
 import type { Subject } from '../subject.ts';
-import { describeFailure } from './describe.ts';
+import { describeFailure, whyUnknown } from './describe.ts';
 import { explore } from './explore.ts';
 import type { Explored, ExploreOptions } from './explored.ts';
 
@@ -11,6 +12,7 @@ import type { Explored, ExploreOptions } from './explored.ts';
  * it('keeps its promises', () => propertyTest(checkoutMachine, { properties, runs: 200 }));
  * ```
  * @throws Error naming the broken promises, and what `explore` throws.
+ * @throws SynodError `NOTHING_JUDGED` if no run took a step, or no run decided one of the properties.
  */
 export async function propertyTest(
   machine: AnyStateMachine | Subject,
@@ -18,7 +20,11 @@ export async function propertyTest(
 ): Promise<Explored> {
   const explored = await explore(machine, options);
   const { failures, seed } = explored;
-  if (failures.length === 0) return explored;
+  if (failures.length === 0) {
+    const why = whyUnknown(explored);
+    if (why !== undefined) throw new SynodError('NOTHING_JUDGED', why);
+    return explored;
+  }
   const told = failures.map((each) => [...describeFailure(each), `Seed ${seed}, path ${each.path}.`].join('\n'));
   throw new Error(told.join('\n\n'));
 }

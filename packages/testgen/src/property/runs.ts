@@ -29,6 +29,7 @@ export class Runs {
   readonly #broken = new Map<string, FirstBroken>();
   readonly #worlds = new Set<string>();
   readonly #seen = new Set<string>();
+  readonly #decided = new Set<string>();
   readonly #undecided = new Map<string, number>();
   readonly #lost = new Set<string>();
   readonly #tried = new Set<string>();
@@ -78,6 +79,10 @@ export class Runs {
       runs: this.#runs,
       steps: this.#steps,
       worlds: this.#worlds.size,
+      checked: [...this.#decided].sort(),
+      unchecked: this.#ground.properties
+        .filter(({ kind, name }) => kind !== 'sometimes' && !this.#decided.has(name))
+        .map(({ name }) => name),
       unseen: properties.map(({ name }) => name).filter((name) => !this.#seen.has(name)),
       undecided: Object.fromEntries([...this.#undecided].sort(([a], [b]) => (a < b ? -1 : 1))),
       lostTimers: [...this.#lost].sort(),
@@ -121,6 +126,7 @@ export class Runs {
     this.#steps += walk.steps.length;
     for (const key of walk.keys) this.#worlds.add(key);
     for (const name of walk.seen) this.#seen.add(name);
+    for (const name of walk.decided) this.#decided.add(name);
     for (const name of walk.undecided) this.#undecided.set(name, (this.#undecided.get(name) ?? 0) + 1);
   }
 }

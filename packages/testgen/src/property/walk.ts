@@ -78,6 +78,10 @@ export class Walk {
     return this.#judge.seen;
   }
 
+  get decided(): ReadonlySet<string> {
+    return this.#judge.decided;
+  }
+
   get undecided(): readonly string[] {
     return this.#judge.undecided;
   }
