@@ -29,7 +29,7 @@ Exit status:
   0  no problem found
   1  ${violated}
   2  invalid input: flags, arguments, files, or a model that contradicts itself
-  3  incomplete: stopped at a bound or by Ctrl-C`;
+  3  incomplete: stopped at a bound or by Ctrl-C, or there was nothing to check`;
 
 const USAGE = new Set([
   'USAGE',

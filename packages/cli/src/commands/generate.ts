@@ -45,7 +45,7 @@ Exit status:
   0  tests were generated; targets that they do not cover are listed with the reason
   1  the file would change (with --check), or the machine threw an error
   2  invalid input: flags, arguments, files, a module without such a machine, invalid cases
-  3  stopped by Ctrl-C`;
+  3  stopped by Ctrl-C, or the file has no tests`;
 
 /** generate. */
 export function addGenerateCommand(program: Command): void {

@@ -22,7 +22,7 @@ Exit status:
   0  the tests were scored
   1  the original machine fails some of its tests, or with --at-least: the score of a kind of coverage is lower
   2  invalid input: flags, arguments, files, a module without such a machine, invalid cases
-  3  stopped by Ctrl-C`;
+  3  stopped by Ctrl-C, or there was nothing to score`;
 
 /** mutate. */
 export function addMutateCommand(program: Command): void {

@@ -14,7 +14,7 @@ import { statusOf } from '../progress.ts';
 import { isSpecificationName, loadSpecification, referenceOf } from '../specifications.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { fateOf, notCovered } from './report.ts';
-import { commandLine, importedAs, store, tell } from './run.ts';
+import { commandLine, hasTests, importedAs, store, tell } from './run.ts';
 
 /** The options of `synod generate --cluster`. */
 export interface ClusterCommandOptions
@@ -54,7 +54,8 @@ export async function runGenerateCluster(
   const changed = await store(written, options);
   const json = jsonOf(name, generated, written, options, changed);
   tell(written, options, output, summaryOf(generated, written, options, changed), json);
-  return options.check === true && changed ? EXIT.failed : EXIT.ok;
+  if (options.check === true && changed) return EXIT.failed;
+  return hasTests(generated.tests, written.leftOut, output) ? EXIT.ok : EXIT.unknown;
 }
 
 function boundsOf({ model, nodes, maxWorlds, maxDepth }: ClusterCommandOptions): ClusterOptions {

@@ -50,7 +50,15 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
   tell(written, options, output, summaryOf(report, options), jsonOf(report));
   for (const note of [...source.notes, ...missingIn(generated)]) output.remark(note);
   if (failing.length > 0 || (options.check === true && changed)) return EXIT.failed;
-  return generated.thrown.length > 0 && !source.isProtocol ? EXIT.failed : EXIT.ok;
+  if (generated.thrown.length > 0 && !source.isProtocol) return EXIT.failed;
+  return hasTests(generated.tests, written.leftOut, output) ? EXIT.ok : EXIT.unknown;
+}
+
+/** Whether a generated file has any test. If not, says so. */
+export function hasTests(tests: readonly unknown[], leftOut: readonly unknown[], output: Output): boolean {
+  if (tests.length > leftOut.length) return true;
+  output.remark('The file has no tests, so it checks nothing; choose other kinds of coverage, or raise the bounds.');
+  return false;
 }
 
 /** Names that the machine's functions expect, and that Node lacks. */

@@ -1,10 +1,10 @@
-import type { Specification } from '@synod/protocol';
+import { type Specification, SynodError } from '@synod/protocol';
 import { loadSpecification, type SpecificationReference } from '@synod/simulator';
 import { interruptible } from '../interrupt.ts';
 import { usage } from '../options.ts';
 import { EXIT, type Output } from '../output.ts';
 import { progressOf } from '../progress.ts';
-import { loadAll, referenceOf } from '../specifications.ts';
+import { referenceOf, specificationNames } from '../specifications.ts';
 import { jobsOf } from './jobs.ts';
 import { type Done, doJobs } from './pool.ts';
 import { describeReports, mutantReports, rightReports } from './report.ts';
@@ -37,6 +37,11 @@ export async function runMutants(
   const jobs = all.flatMap(({ specification, reference }) =>
     jobsOf(specification, reference, { only, directory: out, shrink }),
   );
+  if (jobs.length === 0)
+    throw new SynodError(
+      'NOTHING_JUDGED',
+      `There are no mutants in ${specifications.map(({ name }) => name).join(', ')}, so nothing was tested; add "mutants" to the specification.`,
+    );
   const done = await interruptible((signal) => {
     const progress = progressOf(output, jobs.length, 'jobs');
     const onDone = (so: readonly Done[]) => progress.update(so.length, describeLast(so));
@@ -63,14 +68,11 @@ function describeLast(done: readonly Done[]): string {
   return `${job.protocol} ${job.mutant ?? 'original'}, ${job.tool}: ${result.property ?? 'no violation'}`;
 }
 
-async function loaded(protocols: readonly string[]): Promise<readonly Loaded[]> {
-  if (protocols.length > 0)
-    return Promise.all(
-      protocols.map(async (name) => {
-        const reference = referenceOf(name);
-        return { reference, specification: await loadSpecification(reference) };
-      }),
-    );
-  const all = await loadAll();
-  return all.flatMap((each) => ('refused' in each ? [] : [{ specification: each, reference: referenceOf(each.name) }]));
-}
+/** A protocol that cannot be loaded is an error: its mutants would be missing from the result. */
+const loaded = (protocols: readonly string[]): Promise<readonly Loaded[]> =>
+  Promise.all(
+    (protocols.length > 0 ? protocols : specificationNames()).map(async (name) => {
+      const reference = referenceOf(name);
+      return { reference, specification: await loadSpecification(reference) };
+    }),
+  );

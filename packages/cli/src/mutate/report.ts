@@ -1,6 +1,9 @@
 import { describeSteps, describeStimulus, type MutationReport, type Survivor } from '@synod/testgen';
 import { count, paint, table } from '../output.ts';
 
+/** Whether some kind of coverage has tests and mutants to score. */
+export const isScored = ({ scores }: MutationReport): boolean => scores.some(({ total }) => total > 0);
+
 /** The result as text: the score of each kind of coverage, then the surviving mutants with the reason. */
 export function summaryOf(report: MutationReport, isGood: (score: number) => boolean): string {
   const { mutants, equivalent, idle, leftOut, scores, survivors, complete } = report;
@@ -15,7 +18,9 @@ export function summaryOf(report: MutationReport, isGood: (score: number) => boo
   return [
     `${count(mutants)} mutants; not counted: ${count(equivalent.length)} equivalent and ${count(idle.length)} unreachable ones`,
     ...leftOut.map((reason) => `${paint('yellow', 'left out', process.stdout)} ${reason}`),
-    table(rows, ([, , score = '']) => (isGood(Number.parseFloat(score) / 100) ? 'green' : 'yellow')),
+    isScored(report)
+      ? table(rows, ([, , score = '']) => (isGood(Number.parseFloat(score) / 100) ? 'green' : 'yellow'))
+      : '? There is no score: no mutant counts, or the machine has no target of these kinds of coverage.',
     ...survivors
       .filter((each) => living.includes(each))
       .map((each) => `${paint('yellow', 'survives', process.stdout)} ${each.mutant.description}: ${reasonOf(each)}`),

@@ -5,7 +5,7 @@ import { interruptible } from '../interrupt.ts';
 import { EXIT, type Output } from '../output.ts';
 import { progressOf, statusOf } from '../progress.ts';
 import type { MutateCommandOptions } from './options.ts';
-import { jsonOf, summaryOf } from './report.ts';
+import { isScored, jsonOf, summaryOf } from './report.ts';
 
 /** Scores the generated tests of a machine with its mutants. Returns the exit code. */
 export async function runMutate(machine: string, options: MutateCommandOptions, output: Output): Promise<number> {
@@ -14,6 +14,7 @@ export async function runMutate(machine: string, options: MutateCommandOptions, 
   const report = await scored(source, options, output);
   const isGood = (score: number) => 100 * score >= (options.atLeast ?? 100);
   output.result(summaryOf(report, isGood), jsonOf(machine, report));
+  if (!isScored(report)) return EXIT.unknown;
   if (options.atLeast !== undefined && report.scores.some(({ score }) => !isGood(score))) return EXIT.failed;
   return report.complete ? EXIT.ok : EXIT.unknown;
 }

@@ -5,6 +5,7 @@ import {
   type Failure,
   type PropertyReplay,
   type PropertyReplayed,
+  whyUnknown,
 } from '@synod/testgen';
 import { bad, count, good, paint } from '../output.ts';
 
@@ -13,6 +14,8 @@ const out = process.stdout;
 /** The result of an exploration as text. */
 export function describeExplored(explored: Explored, wallSeconds: number): string {
   const { seed, runs, steps, worlds, failures, unseen, undecided, lostTimers, notes, complete } = explored;
+  const given = explored.checked.length + explored.unchecked.length + unseen.length;
+  const unknown = whyUnknown(explored);
   const cut = complete ? '' : ', stopped by Ctrl-C';
   const head = `seed ${seed}: ${count(runs)} runs, ${count(steps)} steps, ${count(worlds)} distinct worlds in ${wallSeconds.toFixed(2)} s${cut}.`;
   const remarks = [
@@ -28,9 +31,14 @@ export function describeExplored(explored: Explored, wallSeconds: number): strin
   ];
   return [
     head,
+    given === 0
+      ? 'No properties were given; only the built-in checks ran.'
+      : `Properties decided: ${explored.checked.length} of ${given}.`,
     ...remarks.map((remark) => paint('dim', remark, out)),
     ...(unseen.length > 0 ? [`never reached: ${unseen.join(', ')}`] : []),
-    ...(failures.length === 0 ? [good('no run violates a property')] : []),
+    ...(failures.length > 0
+      ? []
+      : [unknown === undefined ? good('no run violates a property') : `? unknown: ${unknown}`]),
     ...failures.flatMap(linesOf),
   ].join('\n');
 }

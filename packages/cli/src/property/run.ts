@@ -6,6 +6,7 @@ import {
   encodePropertyReplay,
   explore,
   recordPropertyReplay,
+  whyUnknown,
 } from '@synod/testgen';
 import { writeText } from '../files/files.ts';
 import { interruptible } from '../interrupt.ts';
@@ -57,7 +58,7 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     wallSeconds,
   });
   if (explored.failure) return EXIT.failed;
-  return explored.complete ? EXIT.ok : EXIT.unknown;
+  return explored.complete && whyUnknown(explored) === undefined ? EXIT.ok : EXIT.unknown;
 }
 
 /** Writes a replay file for each failure: the first one where people look for it, the others beside it with their numbers. Returns the paths. */

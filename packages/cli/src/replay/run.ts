@@ -7,9 +7,10 @@ import { diagram } from '../diagram.ts';
 import type { CounterexampleFile } from '../files/counterexample-file.ts';
 import { writeText } from '../files/files.ts';
 import { type RunFile, readAnyRun } from '../files/run-file.ts';
+import { labOfCounterexample } from '../inspect/labs.ts';
 import { inspectFile, storyOf } from '../inspect.ts';
 import { usage } from '../options.ts';
-import { EXIT, type Output, paint } from '../output.ts';
+import { bad, EXIT, good, type Output, paint } from '../output.ts';
 import { referenceOf } from '../specifications.ts';
 import { describeStory } from '../story.ts';
 import { CANNOT_RUN, describeFile, describeReplay, describeReplayed } from './describe.ts';
@@ -40,11 +41,9 @@ export async function runReplay(path: string, options: ReplayOptions, output: Ou
 async function showRun(run: RunFile, options: ReplayOptions, output: Output): Promise<number> {
   const story = await storyOf(run, options.module);
   if (run.kind === 'replay') return showReplay(run.file, story, options, output);
-  if (run.kind === 'counterexample') showCounterexample(run.file, story, options, output);
-  else {
-    const facts = { format: run.file.format, about: run.file.about, records: run.trace.length, story };
-    output.result([rows(run, options), '', told(story, options)].join('\n'), facts);
-  }
+  if (run.kind === 'counterexample') return showCounterexample(run.file, story, options, output);
+  const facts = { format: run.file.format, about: run.file.about, records: run.trace.length, story };
+  output.result([rows(run, options), '', told(story, options)].join('\n'), facts);
   return EXIT.ok;
 }
 
@@ -89,16 +88,42 @@ async function showReplay(file: ReplayFile, story: ToldStory, options: ReplayOpt
   return sameTrace && sameViolation ? EXIT.ok : EXIT.failed;
 }
 
-function showCounterexample(file: CounterexampleFile, story: ToldStory, options: ReplayOptions, output: Output): void {
+/** Takes the steps of a counterexample in the current model. `repeats` is null if the model cannot be loaded. */
+async function takeAgain(
+  file: CounterexampleFile,
+  module: string | undefined,
+): Promise<{ readonly repeats: boolean | null; readonly line: string }> {
+  try {
+    labOfCounterexample(await loadSpecification(referenceOf(module ?? file.protocol)), file);
+    return { repeats: true, line: good(`The run repeats: the ${file.steps.length} steps are the same.`) };
+  } catch (error) {
+    if (!isSynodError(error)) throw error;
+    if (error.code === 'RUN_NOT_REPEATABLE') return { repeats: false, line: bad(error.message) };
+    return { repeats: null, line: `? This is the recorded run; it was not run again. ${error.message}` };
+  }
+}
+
+async function showCounterexample(
+  file: CounterexampleFile,
+  story: ToldStory,
+  options: ReplayOptions,
+  output: Output,
+): Promise<number> {
+  const { repeats, line } = await takeAgain(file, options.module);
   const { property: name, trace, steps, cycleFrom } = file;
   const run = { trace, steps, ...(cycleFrom !== undefined && { cycleFrom }) };
   const shown = describeCounterexample({ name, trace: run }, options.all ? undefined : options.last);
   const { trace: _, ...facts } = file;
-  output.result([paint('bold', describeFile(file), process.stdout), '', shown, '', told(story, options)].join('\n'), {
-    ...facts,
-    records: trace.length,
-    story,
-  });
+  output.result(
+    [paint('bold', describeFile(file), process.stdout), '', shown, '', told(story, options), '', line].join('\n'),
+    {
+      ...facts,
+      records: trace.length,
+      repeats,
+      story,
+    },
+  );
+  return repeats === false ? EXIT.failed : EXIT.ok;
 }
 
 function writeTest(run: RunFile, options: ReplayOptions, output: Output): void {
