@@ -39,8 +39,8 @@ describe('a model is refused', () => {
   });
 
   it.each([
-    ['PROPERTY_INVALID', 'the unknown kind "invariant"', { kind: 'invariant', holds: () => false }],
-    ['PROPERTY_FAILED', 'returned a promise', { holds: async () => false }],
+    ['PROPERTY_INVALID', 'the unknown kind "invariant"', { kind: 'invariant', holds: (): boolean => false }],
+    ['PROPERTY_FAILED', 'returned a promise', { holds: async (): Promise<boolean> => false }],
   ])('with %s: %s', (code, text, fields) => {
     expect(() => verdict(talk(1, [{ ...anything, ...fields } as unknown as Property]))).toThrow(refusal(code, text));
   });

@@ -43,9 +43,14 @@ describe('a property test', () => {
     });
 
   it.each([
-    ['NOTHING_JUDGED', 'No run took a step', { kind: 'always', holds: () => true }, 0],
-    ['NOTHING_JUDGED', 'or violated "it"', { kind: 'eventually', holds: () => false }, 3],
-    ['NOTHING_JUDGED', 'or violated "it"', { kind: 'leadsTo', when: () => false, holds: () => true }, 3],
+    ['NOTHING_JUDGED', 'No run took a step', { kind: 'always', holds: (): boolean => true }, 0],
+    ['NOTHING_JUDGED', 'or violated "it"', { kind: 'eventually', holds: (): boolean => false }, 3],
+    [
+      'NOTHING_JUDGED',
+      'or violated "it"',
+      { kind: 'leadsTo', when: (): boolean => false, holds: (): boolean => true },
+      3,
+    ],
     ['PROPERTY_INVALID', 'returned a promise', { kind: 'always', holds: async () => false }, 3],
   ])('fails with %s: %s (%j)', async (code, text, property, runs) => {
     await expect(run(property, runs)).rejects.toMatchObject(refusal(code, text));
