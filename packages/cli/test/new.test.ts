@@ -17,7 +17,7 @@ it('synod new lays out a protocol that is checked and simulated at once', async 
   expect((await synod('check', lease)).out).toMatch(/✓ always +Mutual Exclusion: holds/);
   const { code, out } = await synod('sim', lease, '--seed', '1', '--seconds', '10');
   expect([code, out]).toEqual([0, expect.stringContaining('no property was violated')]);
-  expect((await synod('mutants', lease)).code).toBe(0);
+  expect((await synod('mutants', lease)).err).toContain('There are no mutants in lease');
 });
 
 it('it never overwrites, and names what it refuses', async () => {
