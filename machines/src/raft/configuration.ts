@@ -55,6 +55,10 @@ export const knownIn = ({ voters, oldVoters, learners }: Configuration, server: 
 export const votesIn = ({ voters, oldVoters = {}, learners }: Configuration, server: Address): boolean =>
   !(server in learners) && (server in voters || server in oldVoters);
 
+/** The other servers whose votes count. */
+export const otherVotersIn = (configuration: Configuration, self: Address): readonly Address[] =>
+  othersIn(configuration, self).filter((server) => votesIn(configuration, server));
+
 /**
  * The highest value that a majority of the voters has. While the configuration is joint, both a majority of the old and one of the new voters
  * must have it (§6).

@@ -1,10 +1,31 @@
+import type { Received } from '@synod/protocol';
+import { configurationOf, otherVotersIn } from './configuration.ts';
+import type { RaftContext } from './context.ts';
 import { isUpToDate, lastIndex, lastTerm } from './log.ts';
+import type { PreVote } from './messages.ts';
 import { act, guard, isMajority, isVoter, leaderUnknown, mayLead, refusedIdentity, shownBy } from './rules.ts';
 
 // Servers that lose contact to some others leave the rest alone: what the dissertation adds to figure 2 in §4.2.3, §6.2 and §9.6.
 
 /** The timer of a leader's next check for a majority. */
 const QUORUM = 'quorum';
+
+export function preVoteRequest(server: RaftContext) {
+  const { self, currentTerm, log } = server;
+  const end = { lastLogIndex: lastIndex(log), lastLogTerm: lastTerm(log), ...shownBy(server) };
+  const message = { type: 'PreVote', nextTerm: currentTerm + 1, ...end } as const;
+  return { to: otherVotersIn(configurationOf(server), self), message };
+}
+
+/** Changes nothing: it is no vote. The term tells a pre-candidate that is behind. */
+export function preVoteReplyTo(server: RaftContext, question: Received<PreVote>) {
+  const { currentTerm: term, hearsLeader, log } = server;
+  const { nextTerm, lastLogIndex, lastLogTerm } = question;
+  const isFree = !hearsLeader && nextTerm > term && mayLead(server, question);
+  const voteGranted = isFree && isUpToDate(log, lastLogIndex, lastLogTerm);
+  const reply = { type: 'PreVoteReply', term, nextTerm, voteGranted, ...shownBy(server) } as const;
+  return { reply, ...refusedIdentity(server, question) };
+}
 
 export const connectionGuards = {
   /** §9.6: a server asks before it starts an election. */
@@ -24,24 +45,12 @@ export const connectionGuards = {
 };
 
 export const connectionActions = {
-  requestPreVotes: act((server) => {
-    const { self, peers, currentTerm, log } = server;
-    const end = { lastLogIndex: lastIndex(log), lastLogTerm: lastTerm(log), ...shownBy(server) };
-    return {
-      change: { votesGranted: [self], leader: null },
-      emit: leaderUnknown(server, currentTerm),
-      send: { to: peers, message: { type: 'PreVote', nextTerm: currentTerm + 1, ...end } },
-    };
-  }),
-  /** Changes nothing: it is no vote. The term tells a pre-candidate that is behind. */
-  replyPreVote: act('PreVote', (server, question) => {
-    const { currentTerm: term, hearsLeader, log } = server;
-    const { nextTerm, lastLogIndex, lastLogTerm } = question;
-    const isFree = !hearsLeader && nextTerm > term && mayLead(server, question);
-    const voteGranted = isFree && isUpToDate(log, lastLogIndex, lastLogTerm);
-    const reply = { type: 'PreVoteReply', term, nextTerm, voteGranted, ...shownBy(server) } as const;
-    return { reply, ...refusedIdentity(server, question) };
-  }),
+  requestPreVotes: act((server) => ({
+    change: { votesGranted: [server.self], leader: null, hearsLeader: false },
+    emit: leaderUnknown(server, server.currentTerm),
+    send: preVoteRequest(server),
+  })),
+  replyPreVote: act('PreVote', preVoteReplyTo),
   missLeader: act(() => ({ change: { hearsLeader: false } })),
 
   hearFollower: act(['AppendEntriesReply', 'InstallSnapshotReply'], ({ heardFrom, settings }, { from }) =>
@@ -55,7 +64,7 @@ export const connectionActions = {
         }
       : {},
   ),
-  /** Whoever leads next, it is not this server, as far as it can tell. */
+  /** The server knows no leader any more. */
   abdicate: act((server) => ({ change: { leader: null }, emit: leaderUnknown(server, server.currentTerm) })),
   leaveLeadership: act(({ settings }) =>
     settings.preVote ? { change: { heardFrom: [], hearsLeader: false, checkpoint: 0 }, cancel: QUORUM } : {},

@@ -1,12 +1,4 @@
-import {
-  type Address,
-  assert,
-  type HostInput,
-  nextRandom,
-  peerAddresses,
-  type RandomState,
-  Sequence,
-} from '@synod/protocol';
+import { type Address, type HostInput, nextRandom, peerAddresses, type RandomState, Sequence } from '@synod/protocol';
 import { type Map as ImmutableMap, Map as immutableMap } from 'immutable';
 import {
   type ClientRequest,
@@ -16,10 +8,11 @@ import {
   type StateMachine,
 } from '../replicated/index.ts';
 import { type Configured, foundedBy, othersIn } from './configuration.ts';
-import { drawIdentity, type Identity, nextIdentity } from './identity.ts';
+import { drawIdentity, type Identity } from './identity.ts';
 import type { Log } from './log.ts';
 import type { ReadIndex, ReadRequest } from './messages.ts';
 import type { Progress } from './progress.ts';
+import { type RaftSettings, settingsOf } from './settings.ts';
 
 /** Figure 2, "State": persistent state, written to stable storage before the server responds. */
 export interface Durable {
@@ -38,8 +31,10 @@ export interface Durable {
    * empty.
    */
   readonly configurations: readonly Configured[];
-  /** Which disk this server has; null if servers do not tell. */
+  /** Which disk this server has; null if it never had the setting `identities`. */
   readonly identity: Identity | null;
+  /** The length of the promise to vote for nobody, on which a leader's lease may rely, in milliseconds; 0: there is none (dissertation §6.4.1). */
+  readonly promisedMs: number;
 }
 
 /** A snapshot, as far as a server has it. */
@@ -95,8 +90,9 @@ export interface FullDisks {
 
 /** A leader's lease. Times are those of its own clock. */
 export interface Lease {
-  readonly until: number;
-  /** The round that renews it once a majority has confirmed it. */
+  /** By server, the end of its promise. */
+  readonly until: Readonly<Record<Address, number>>;
+  /** The round that renews the promises. */
   readonly round: number;
   readonly begunAt: number;
 }
@@ -116,7 +112,7 @@ export interface RaftContext extends Durable {
   readonly garbage: number;
   /** Whether more committed entries are applied in a later step, so that messages and timers have their turn. */
   readonly appliesLater: boolean;
-  /** Follower only: the parts of a snapshot that have arrived so far. */
+  /** Follower only: the parts of a snapshot that have arrived so far in the current term. */
   readonly incoming: Snapshot | null;
   /** Leader only: the snapshots that followers are sent. */
   readonly installing: Readonly<Record<Address, Installation>>;
@@ -131,6 +127,12 @@ export interface RaftContext extends Durable {
   readonly progress: Progress;
   /** Leader only: by server, an identity that the configuration does not have yet. */
   readonly shown: Readonly<Record<Address, Identity>>;
+  /** Leader only: the round that it began when it last recorded another disk of a server. A reply to an earlier one may come from the old disk. */
+  readonly diskRound: number;
+  /** Whether the identity is still that of an earlier start. */
+  readonly inheritsIdentity: boolean;
+  /** Whether this server, which has no vote in its own configuration, had to refuse a candidate whose log is behind. It then stands itself. */
+  readonly isNeeded: boolean;
   /** Leader only: the last log index when it last checked for a majority; 0 if it never does. */
   readonly checkpoint: number;
   /** Leader only: size of the entries of its term that are not committed yet, in bytes. */
@@ -147,8 +149,6 @@ export interface RaftContext extends Durable {
   readonly confirmed: Readonly<Record<Address, number>>;
   /** Leader only: the time in which it answers reads at once (dissertation §6.4.1). Given up for the rest of the term once another server may take over. */
   readonly lease: Lease | 'givenUp' | null;
-  /** Whether this server votes for nobody, because a leader may rely on it. */
-  readonly hasGrantedLease: boolean;
   /** Leader only: by log index, the client that waits for the entry to be applied. */
   readonly waiting: ImmutableMap<number, Address>;
   /** Leader only: by client and sequence number, the log index of each command that is not applied yet. */
@@ -178,89 +178,11 @@ export interface RaftContext extends Durable {
   readonly settings: RaftSettings;
 }
 
-export interface RaftSettings {
-  /** Range of the election timeout, drawn uniformly, in milliseconds (§5.2, §9.3). Default 150 to 300. */
-  readonly electionTimeoutMs: readonly [min: number, max: number];
-  /** Interval between a leader's heartbeats in milliseconds. Must be well below the election timeout (§5.6). Default 50. */
-  readonly heartbeatIntervalMs: number;
-  /** Whether heartbeats fall on multiples of their interval on the host's clock, so that the leaders of one node send theirs together. Default: no. */
-  readonly alignsHeartbeats?: true;
-  /** Whether batches of commands wait for a follower's answer to earlier entries, and then leave together. Default: no. */
-  readonly gathersEntries?: true;
-  /**
-   * Whether servers that lose contact to some others leave the rest alone: a server asks before it starts an election (dissertation §9.6), those
-   * that hear a leader disregard candidates (§4.2.3), and a leader that hears no majority steps down (§6.2). False: the paper's algorithm.
-   * Must be the same on all servers. Default true.
-   */
-  readonly preVote: boolean;
-  /**
-   * Whether servers show which disk they have, so that one whose disk was replaced, or restored from a copy, does not vote before it has caught up.
-   * Must be the same on all servers. Default true.
-   */
-  readonly identities: boolean;
-  /**
-   * Whether leaders answer reads without asking the others, for as long as a majority has promised to vote for nobody else (dissertation §6.4.1).
-   * Reads are linearizable only if the clocks keep this promise: within an election timeout, no server's clock runs more than `clockDriftBound` times
-   * as fast as another's, and none jumps. With leases, servers ignore their failure detectors. Must be the same on all servers. Default null: reads
-   * do not depend on clocks.
-   */
-  readonly leases: { readonly clockDriftBound: number } | null;
-  /**
-   * Whether a leader sends entries to the others while it writes them to its own disk, instead of afterwards (dissertation §10.2.1). Default false, as
-   * in the paper.
-   */
-  readonly writesInParallel: boolean;
-  /** Maximum number of entries in one AppendEntries. Default 256. */
-  readonly maxEntries: number;
-  /** Maximum size of the commands in one AppendEntries, in bytes; one entry is always sent. A state machine may cut its snapshots by it too. Default 1 MiB. */
-  readonly maxBytes: number;
-  /**
-   * Size of the applied entries after which a server replaces them by a snapshot, in bytes; more if the state is larger than that. Default 4 MiB.
-   */
-  readonly snapshotBytes: number;
-  /** Size of uncommitted entries from which on a leader refuses requests, in bytes, so that a slow majority does not fill its memory. Default 64 MiB. */
-  readonly maxUncommittedBytes: number;
-  /**
-   * Size of the state machine's state from which on a leader takes only removals, in bytes; null: no limit. Should be the same on all servers. Default
-   * null.
-   */
-  readonly maxStateBytes: number | null;
-  /** Maximum number of client sessions. A new one replaces the one idle for longest. Must be the same on all servers. Default 1,000. */
-  readonly maxSessions: number;
-}
-
 export interface RaftInput extends HostInput<Durable>, Partial<RaftSettings> {
   /** The names of the other nodes that found the cluster. Once the log has a configuration, that one counts. */
   readonly peers: readonly string[];
   /** With an empty disk, this server founds no cluster: it waits until a leader has made it a member. Default false. */
   readonly join?: boolean;
-}
-
-function settingsOf(input: RaftInput): RaftSettings {
-  const settings: RaftSettings = {
-    electionTimeoutMs: input.electionTimeoutMs ?? [150, 300],
-    heartbeatIntervalMs: input.heartbeatIntervalMs ?? 50,
-    ...(input.alignsHeartbeats && { alignsHeartbeats: true }),
-    ...(input.gathersEntries && { gathersEntries: true }),
-    preVote: input.preVote ?? true,
-    identities: input.identities ?? true,
-    leases: input.leases ?? null,
-    writesInParallel: input.writesInParallel ?? false,
-    maxEntries: input.maxEntries ?? 256,
-    maxBytes: input.maxBytes ?? 1_048_576,
-    snapshotBytes: input.snapshotBytes ?? 4_194_304,
-    maxUncommittedBytes: input.maxUncommittedBytes ?? 67_108_864,
-    maxStateBytes: input.maxStateBytes ?? null,
-    maxSessions: input.maxSessions ?? 1_000,
-  };
-  const [shortest, longest] = settings.electionTimeoutMs;
-  assert(
-    0 < settings.heartbeatIntervalMs && settings.heartbeatIntervalMs < shortest && shortest <= longest,
-    'heartbeatIntervalMs < electionTimeoutMs[0] ≤ electionTimeoutMs[1]',
-  );
-  assert(settings.leases === null || settings.leases.clockDriftBound > 1, 'clockDriftBound is more than 1');
-  assert(settings.maxEntries >= 1 && settings.maxSessions >= 1, 'maxEntries and maxSessions are 1 at least');
-  return settings;
 }
 
 /** The initial context of a server, with the durable fields restored after a crash. */
@@ -271,11 +193,10 @@ export function initialContext(machine: StateMachine, input: RaftInput): RaftCon
   const { lastIncludedIndex = 0, snapshot = Sequence.empty() } = recovered;
   const joins = input.join === true && !input.recovered;
   const configurations = recovered.configurations ?? [foundedBy(joins ? [] : [self, ...peers])];
-  const [identity, random] = !settings.identities
-    ? [null, seed]
-    : recovered.identity
-      ? nextIdentity(recovered.identity, seed)
-      : drawIdentity(seed, joins);
+  const [identity, random] =
+    recovered.identity || !settings.identities ? [recovered.identity ?? null, seed] : drawIdentity(seed, joins);
+  // Earlier releases did not store their promise.
+  const { promisedMs = settings.leases !== null && input.recovered ? settings.electionTimeoutMs[0] : 0 } = recovered;
   return {
     currentTerm: recovered.currentTerm ?? 0,
     votedFor: recovered.votedFor ?? null,
@@ -286,6 +207,7 @@ export function initialContext(machine: StateMachine, input: RaftInput): RaftCon
     snapshot,
     configurations,
     identity,
+    promisedMs,
     replicated: restore(machine, snapshot),
     sinceSnapshot: 0,
     garbage: 0,
@@ -297,6 +219,9 @@ export function initialContext(machine: StateMachine, input: RaftInput): RaftCon
     written: 0,
     progress: {},
     shown: {},
+    diskRound: 0,
+    inheritsIdentity: settings.identities && !!recovered.identity,
+    isNeeded: false,
     checkpoint: 0,
     uncommitted: 0,
     successor: null,
@@ -305,7 +230,6 @@ export function initialContext(machine: StateMachine, input: RaftInput): RaftCon
     round: 0,
     confirmed: {},
     lease: null,
-    hasGrantedLease: settings.leases !== null && input.recovered !== undefined,
     waiting: immutableMap(),
     pending: immutableMap(),
     batches: [],
@@ -321,12 +245,6 @@ export function initialContext(machine: StateMachine, input: RaftInput): RaftCon
     random,
     settings,
   };
-}
-
-/** The time from `at` until the next heartbeat. A timer may fire a little early, so an aligned beat that is very near counts as sent. */
-export function untilHeartbeat({ heartbeatIntervalMs: ms, alignsHeartbeats }: RaftSettings, at: number): number {
-  const near = ms / 20;
-  return alignsHeartbeats ? ms + near - ((at + near) % ms) : ms;
 }
 
 /** Draws an election timeout (§5.2: randomised, so that split votes are rare and quickly resolved). */

@@ -3,6 +3,7 @@
 
 /** In every state. */
 export const always = [
+  { guard: 'mayRenewIdentity', actions: 'renewIdentity', description: 'This start gets an identity of its own' },
   { guard: 'canAnswerReads', actions: 'answerReads', description: 'It is up to date, and its leader confirmed' },
   {
     guard: 'logIsLong',
@@ -17,11 +18,14 @@ export const on = {
   'lease.over': { actions: 'endLease' },
   'storage.full': { actions: 'noteFullDisk' },
   'storage.room': { actions: 'noteRoom' },
-  PreVote: { actions: 'replyPreVote', description: 'Say whether it would get the vote (dissertation §9.6)' },
+  PreVote: {
+    actions: ['replyPreVote', 'noteCandidate'],
+    description: 'Say whether it would get the vote (dissertation §9.6)',
+  },
   IdentityRefused: {
     guard: 'hasForgotten',
     target: '.follower',
-    actions: 'takeNewIdentity',
+    actions: ['takeNewIdentity', 'abdicate'],
     description: 'Its disk is older than what others remember of it: it is a server that they do not know',
   },
   ChangeMembers: { actions: 'redirectChange' },
@@ -42,9 +46,16 @@ export const disregard = {
 
 const followLeader = { guard: 'isCurrent', target: 'follower', actions: 'handleAgain' } as const;
 
+const stayFollower = {
+  guard: 'mayNotStand',
+  target: 'follower',
+  actions: 'abdicate',
+  description: 'It may not stand for election (§6)',
+} as const;
+
 export const follower = {
   electionTimeout: [
-    { guard: 'isNoVoter', target: 'follower', reenter: true, description: 'It has no vote (§6)' },
+    { ...stayFollower, reenter: true },
     { guard: 'asksFirst', target: 'preCandidate', description: 'Ask first who would vote (dissertation §9.6)' },
   ],
   on: {
@@ -54,13 +65,13 @@ export const follower = {
       description: 'The failure detector suspects the leader: do not wait for the whole election timeout',
     },
     'election.due': [
-      { guard: 'isNoVoter' },
+      { guard: 'mayNotStand' },
       { guard: 'isHastyAndAsksFirst', target: 'preCandidate' },
       { guard: 'isHasty', target: 'candidate', description: 'No word of it meanwhile, and no vote granted' },
     ],
     'leader.silent': { actions: 'missLeader' },
     TimeoutNow: {
-      guard: 'isCurrent',
+      guard: 'mayTakeOver',
       target: 'candidate',
       description: 'The leader lets this server take over (dissertation §3.10)',
     },
@@ -89,7 +100,7 @@ export const preCandidate = {
 } as const;
 
 export const candidate = {
-  electionTimeout: [{ guard: 'asksFirst', target: 'preCandidate' }],
+  electionTimeout: [stayFollower, { guard: 'asksFirst', target: 'preCandidate' }],
   on: { InstallSnapshot: followLeader },
 } as const;
 
@@ -142,6 +153,7 @@ export const leader = {
       actions: 'chooseSuccessor',
       description: 'Another server is to take over (dissertation §3.10)',
     },
+    LeaseGranted: { guard: 'isCurrent', actions: 'recordGrant' },
     'transfer.due': { actions: 'endTransfer' },
     ChangeMembers: { actions: ['changeMembers', 'advanceCommitIndex'], description: 'C_old,new first (§6)' },
     ReadRequest: [{ guard: 'hasLease', actions: 'answerRead' }, { actions: 'awaitRead' }],
@@ -160,7 +172,7 @@ export const leader = {
       },
     ],
     InstallSnapshotReply: [
-      unrecognised,
+      { ...unrecognised, actions: [...unrecognised.actions, 'askForIdentity'] },
       { guard: 'hasInstalled', actions: ['hearFollower', 'finishInstallation', 'replicateToSender'] },
       { guard: 'isInstalling', actions: ['hearFollower', 'sendNextPart'] },
     ],

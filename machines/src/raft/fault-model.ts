@@ -57,4 +57,4 @@ export function mayLoseDisk(loss: DiskLoss): boolean {
 }
 
 /** The durable fields beside the log and the snapshot. */
-const PROMISES = ['currentTerm', 'votedFor', 'configurations', 'identity'] as const;
+const PROMISES = ['currentTerm', 'votedFor', 'configurations', 'identity', 'promisedMs'] as const;

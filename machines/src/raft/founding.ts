@@ -7,7 +7,7 @@ import { included } from './log.ts';
 const TERM = 1;
 
 /** What a server starts from that founds a cluster. It draws its identity itself, and the founders are the first configuration. */
-export type FoundingState = Omit<Durable, 'configurations' | 'identity'>;
+export type FoundingState = Omit<Durable, 'configurations' | 'identity' | 'promisedMs'>;
 
 /**
  * The durable state from which all servers of a new cluster start, so that it begins with `state` and counts its entries from `index` on.

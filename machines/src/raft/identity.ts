@@ -4,14 +4,17 @@ import { count } from '../replicated/index.ts';
 
 // What Raft assumes of a server is that its disk forgets nothing. A disk can be replaced, or its directory restored from a copy; the other servers
 // would take what then starts for the server that they know, and count a second vote of it. So servers show which disk they have.
+//
+// The identities of a disk form a chain. After each start, a server draws the next one, but only once it knows that its present one is committed. An
+// old copy can thus get at most one step further than it was, however often it is started, and not by the step that the members have recorded.
 
 /** Which disk a server has, and its present start with it. */
 export const identity = v.strictObject({
   /** Drawn when the server started with an empty disk. */
   id: count,
-  /** How often it was started with this disk. */
+  /** The number of this identity in the chain of its disk. */
   starts: v.pipe(count, v.minValue(1)),
-  /** Drawn at this start: two copies of one disk may have been started equally often. */
+  /** Drawn with each number: two copies of one disk may reach the same number. */
   nonce: count,
   /** It did not found the cluster: whoever expects a founder whose disk is not known yet has another one in mind. */
   joined: v.exactOptional(v.literal(true)),
@@ -24,7 +27,7 @@ export function drawIdentity(random: RandomState, joins: boolean): readonly [Ide
   return [{ id: nonce, starts: 1, nonce, ...(joins && { joined: true }) }, next];
 }
 
-/** The identity of a server that starts again. */
+/** The next identity in the chain of a disk. */
 export function nextIdentity(before: Identity, random: RandomState): readonly [Identity, RandomState] {
   const [nonce, next] = drawNonce(random);
   return [{ ...before, starts: before.starts + 1, nonce }, next];

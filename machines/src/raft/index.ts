@@ -8,20 +8,14 @@ export type {
   StateMachine,
 } from '../replicated/index.ts';
 export { applyCommand, register, sizeOf } from '../replicated/index.ts';
-export type { Durable, RaftContext, RaftInput, RaftSettings } from './context.ts';
+export type { Durable, RaftContext, RaftInput } from './context.ts';
+export type { LeadershipTransfer, RaftEvent } from './events.ts';
 export { type FoundingState, foundingState } from './founding.ts';
 export type { Log } from './log.ts';
 export { raftMachine } from './machine.ts';
-export type {
-  ChangeMembersReply,
-  Entry,
-  LeadershipTransfer,
-  RaftEvent,
-  RaftMessage,
-  ReadReply,
-  ReadRequest,
-} from './messages.ts';
+export type { ChangeMembersReply, Entry, RaftMessage, ReadReply, ReadRequest } from './messages.ts';
 export { raftProperties } from './properties.ts';
 export { raft } from './protocol.ts';
 export type { AppliedEntry, RaftEmitted } from './rules.ts';
+export type { RaftSettings } from './settings.ts';
 export { protocol, specification } from './specification.ts';

@@ -1,6 +1,6 @@
 import { type Address, assert, type Received } from '@synod/protocol';
 import type { StateMachine } from '../replicated/index.ts';
-import { agreedIn, configurationOf, knownIn } from './configuration.ts';
+import { agreedIn, configurationOf } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import { entriesFrom, lastIndex, lastIndexOfTerm, termAt } from './log.ts';
 import type { AppendEntriesReply, Entry } from './messages.ts';
@@ -17,16 +17,16 @@ type Failure = Extract<AppendEntriesReply, { success: false }>;
 const isSuccess = (server: RaftContext, reply: Received<AppendEntriesReply>): reply is Received<Success> =>
   isCurrent(server, reply) && reply.success && reply.from in server.matchIndex && isRecognised(server, reply);
 
-const isConflict = (server: RaftContext, reply: Received<AppendEntriesReply>): reply is Received<Failure> =>
+export const isConflict = (server: RaftContext, reply: Received<AppendEntriesReply>): reply is Received<Failure> =>
   isCurrent(server, reply) &&
   !reply.success &&
-  reply.prevLogIndex > (server.matchIndex[reply.from] ?? Number.POSITIVE_INFINITY) &&
+  reply.prevLogIndex >= Math.max(1, server.matchIndex[reply.from] ?? Number.POSITIVE_INFINITY) &&
   reply.prevLogIndex < (server.nextIndex[reply.from] ?? 0);
 
 export const leaderGuards = {
   isSuccess: guard('AppendEntriesReply', isSuccess),
   /**
-   * A refusal that still says something. It is too late when the entries are known to agree by now, and when the leader has gone
+   * A refusal that still says something. It is too late when later entries are known to agree by now, and when the leader has gone
    * back further already: of entries sent one behind the other, each is refused.
    */
   isConflict: guard('AppendEntriesReply', isConflict),
@@ -70,12 +70,6 @@ function isAboutToAnswer({ nextIndex, matchIndex, commitIndex }: RaftContext, pe
   return (matchIndex[peer] as number) < sent && commitIndex <= sent;
 }
 
-/** Its own identity, if the other members do not know this start yet. */
-function ownNews({ self, peers, identity, configurations }: RaftContext) {
-  if (!identity || peers.length === 0) return {};
-  return knownIn(configurationOf({ configurations }), self)?.starts === identity.starts ? {} : { [self]: identity };
-}
-
 export const leaderActions = (stateMachine: StateMachine) => ({
   /** Reinitialised after election: nextIndex to leader last log index + 1, matchIndex to 0. §8: a no-op opens the term. */
   becomeLeader: act((server) => {
@@ -93,7 +87,7 @@ export const leaderActions = (stateMachine: StateMachine) => ({
         round: 0,
         confirmed: {},
         lease: null,
-        shown: { ...server.shown, ...ownNews(server) },
+        diskRound: 0,
         log: log.append([{ kind: 'noop', term }]),
       },
       emit: { type: 'leaderChanged', leader: self, term },
@@ -129,16 +123,21 @@ export const leaderActions = (stateMachine: StateMachine) => ({
    * If AppendEntries fails because of log inconsistency: go back, by a whole term at a time (§5.3), and retry. If the leader has
    * entries of the conflicting term, to just after its last one; else to the follower's first of that term. From there the follower
    * gets entries once; what follows them waits until it agrees.
+   * A follower that refuses the very entry that it has acknowledged may have lost it, with a disk that was restored from a copy. Nothing is then
+   * known to match. If the refusal was only late, that costs one more message.
    */
   goBack: act('AppendEntriesReply', (server, reply) => {
     assert(isConflict(server, reply), 'nextIndex goes back on a conflict');
     const { from, conflictTerm, conflictIndex, prevLogIndex } = reply;
     const ours = conflictTerm === null ? 0 : lastIndexOfTerm(server.log, conflictTerm);
     const next = Math.min(ours > 0 ? ours + 1 : conflictIndex, server.nextIndex[from] as number, prevLogIndex);
-    const nextIndex = { ...server.nextIndex, [from]: Math.max(next, (server.matchIndex[from] as number) + 1) };
+    const matchIndex =
+      prevLogIndex === server.matchIndex[from] ? { ...server.matchIndex, [from]: 0 } : server.matchIndex;
+    const nextIndex = { ...server.nextIndex, [from]: Math.max(next, (matchIndex[from] as number) + 1) };
     const progress = { ...server.progress, [from]: 'replicate' as const };
     const { change, send } = replicate(stateMachine, { ...server, nextIndex, progress }, [from]);
-    return { change: { ...change, nextIndex, progress: proceed(change.progress ?? progress, from, 'refused') }, send };
+    const probing = proceed(change.progress ?? progress, from, 'refused');
+    return { change: { ...change, matchIndex, nextIndex, progress: probing }, send };
   }),
   /** If there exists an N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm: commitIndex = N (§5.3, §5.4). */
   advanceCommitIndex: act((server) => {

@@ -1,54 +1,73 @@
+import type { Address } from '@synod/protocol';
 import type { StateMachine } from '../replicated/index.ts';
-import type { RaftContext, RaftSettings } from './context.ts';
+import { agreedIn, configurationOf } from './configuration.ts';
+import type { RaftContext } from './context.ts';
 import { confirmedRound, readIndex } from './reads.ts';
-import { act, guard } from './rules.ts';
+import { act, guard, isRecognised, shownBy } from './rules.ts';
 
-// Reads without a message (dissertation §6.4.1). A server that hears the leader grants it a lease: it votes for no other one for the shortest
-// election timeout. While a majority does so, there is no other leader, and this one answers reads at once. Each round of AppendEntries renews the
-// lease, which counts from the beginning of the round.
+// Reads without a message (dissertation §6.4.1). A server that hears the leader grants it a lease: it promises to vote for no other one for its
+// shortest election timeout, and tells the leader how long that is. While a majority keeps this promise, there is no other leader, and this one
+// answers reads at once. Each round of AppendEntries renews the lease, which counts from the beginning of the round.
 
 /** The timer that ends the lease that this server has granted. */
 const LEASE = 'lease';
 
-/** The leader's clock may be slower than those of the servers that granted the lease. */
-const lengthMs = ({ electionTimeoutMs, leases }: RaftSettings): number =>
-  leases === null ? 0 : electionTimeoutMs[0] / leases.clockDriftBound;
-
-const endOf = (server: RaftContext): number => {
-  const { lease, settings } = server;
+/** The time until which a majority votes for no other leader. */
+export function endOfLease(server: RaftContext): number {
+  const { lease, self } = server;
   if (lease === null || lease === 'givenUp') return 0;
-  return lease.round <= confirmedRound(server) ? lease.begunAt + lengthMs(settings) : lease.until;
-};
+  const untilOf = (each: Address) => (each === self ? Number.POSITIVE_INFINITY : (lease.until[each] ?? 0));
+  return agreedIn(configurationOf(server), untilOf);
+}
 
-const granting = ({ settings }: RaftContext) =>
-  ({ id: LEASE, delayMs: settings.electionTimeoutMs[0], event: { type: 'lease.over' } }) as const;
+const promiseTimer = (delayMs: number) => ({ id: LEASE, delayMs, event: { type: 'lease.over' } }) as const;
 
 export const leaseGuards = (stateMachine: StateMachine) => ({
   hasLease: guard(
     ['ClientRequest', 'ReadRequest', 'ReadIndex'],
     (server, event) =>
-      event.at < endOf(server) &&
+      event.at < endOfLease(server) &&
       server.lastApplied >= readIndex(server) &&
       (event.type !== 'ClientRequest' || stateMachine.isRead?.(event.command) === true),
   ),
 });
 
 export const leaseActions = {
-  /** A server that restarts does not know whether it has granted a lease, so it acts as if it had. */
-  honourLease: act((server) => (server.hasGrantedLease ? { set: granting(server) } : {})),
-  grantLease: act((server) =>
-    server.settings.leases === null ? {} : { change: { hasGrantedLease: true }, cancel: LEASE, set: granting(server) },
-  ),
-  endLease: act(() => ({ change: { hasGrantedLease: false } })),
+  /** A server that restarts does not know when it made its promise, so it keeps it from now on. */
+  honourLease: act(({ promisedMs }) => (promisedMs > 0 ? { set: promiseTimer(promisedMs) } : {})),
+  /** A promise from before a restart may be longer than the present settings say. It is never shortened. */
+  grantLease: act(['AppendEntries', 'InstallSnapshot'], (server, event) => {
+    const { settings, currentTerm: term } = server;
+    if (settings.leases === null) return {};
+    const forMs = Math.max(server.promisedMs, settings.electionTimeoutMs[0]);
+    const round = 'round' in event ? event.round : undefined;
+    return {
+      change: { promisedMs: forMs },
+      cancel: LEASE,
+      set: promiseTimer(forMs),
+      ...(round !== undefined && { reply: { type: 'LeaseGranted', term, round, forMs, ...shownBy(server) } }),
+    };
+  }),
+  endLease: act(() => ({ change: { promisedMs: 0 } })),
 
   /** Begins a round, unless one is on its way that can still renew the lease. */
   renewLease: act((server, event) => {
     const { lease, settings } = server;
     if (settings.leases === null || lease === 'givenUp' || !('at' in event)) return {};
     const isUnderWay =
-      lease !== null && lease.round > confirmedRound(server) && event.at < lease.begunAt + lengthMs(settings);
+      lease !== null &&
+      lease.round > confirmedRound(server) &&
+      event.at < lease.begunAt + settings.electionTimeoutMs[0] / settings.leases.clockDriftBound;
     if (isUnderWay) return {};
     const round = server.round + 1;
-    return { change: { round, lease: { until: endOf(server), round, begunAt: event.at } } };
+    return { change: { round, lease: { until: lease?.until ?? {}, round, begunAt: event.at } } };
+  }),
+  /** The leader's clock may be slower than that of the server that made the promise. */
+  recordGrant: act('LeaseGranted', (server, grant) => {
+    const { lease, settings } = server;
+    if (settings.leases === null || lease === null || lease === 'givenUp') return {};
+    if (grant.round < lease.round || !isRecognised(server, grant)) return {};
+    const until = { ...lease.until, [grant.from]: lease.begunAt + grant.forMs / settings.leases.clockDriftBound };
+    return { change: { lease: { ...lease, until } } };
   }),
 };

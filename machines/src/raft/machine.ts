@@ -11,6 +11,7 @@ import { leaseActions, leaseGuards } from './lease.ts';
 import { membershipActions, membershipGuards } from './membership.ts';
 import { parallelActions, parallelGuards } from './parallel.ts';
 import { readActions, readGuards } from './reads.ts';
+import { recognitionActions, recognitionGuards } from './recognition.ts';
 import { actions, delays, guards, types } from './rules.ts';
 import { snapshotActions, snapshotGuards } from './snapshots.ts';
 import { transferActions, transferGuards } from './transfer.ts';
@@ -31,7 +32,8 @@ export const raftMachine = (stateMachine: StateMachine) =>
       ...diskGuards(stateMachine),
       ...leaderGuards,
       ...parallelGuards,
-      ...membershipGuards,
+      ...membershipGuards(),
+      ...recognitionGuards,
       ...readGuards(stateMachine),
       ...leaseGuards(stateMachine),
       ...transferGuards,
@@ -44,6 +46,7 @@ export const raftMachine = (stateMachine: StateMachine) =>
       ...leaderActions(stateMachine),
       ...parallelActions,
       ...membershipActions(stateMachine),
+      ...recognitionActions,
       ...clientActions(stateMachine),
       ...batchActions(stateMachine),
       ...readActions(stateMachine),
@@ -75,12 +78,12 @@ export const raftMachine = (stateMachine: StateMachine) =>
       },
       RequestVote: {
         guard: 'seesNoHigherTerm',
-        actions: 'refuseVote',
+        actions: ['refuseVote', 'noteCandidate'],
         description: 'Refused: the term is over, the vote is given, or the log is behind (§5.1, §5.2, §5.4.1)',
       },
       AppendEntries: {
         guard: 'isStale',
-        actions: 'replyConflict',
+        actions: 'refuseStale',
         description: 'Reply false if term < currentTerm (§5.1)',
       },
       RegisterClient: { actions: 'redirect' },

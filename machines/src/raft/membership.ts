@@ -2,15 +2,16 @@ import type { Address } from '@synod/protocol';
 import type { StateMachine } from '../replicated/index.ts';
 import { addressesIn, type Configuration, configurationOf, knownIn, othersIn, votesIn } from './configuration.ts';
 import type { RaftContext } from './context.ts';
-import { drawIdentity, type Identity, isOutdated, isSameDisk } from './identity.ts';
+import { type Identity, isSameDisk } from './identity.ts';
 import { replicate } from './leader.ts';
-import { configurationsAfter, lastIndex } from './log.ts';
+import { configurationsAfter, isUpToDate, lastIndex, termAt } from './log.ts';
 import type { ChangeMembersReply, Entry } from './messages.ts';
 import { answerOwn } from './parallel.ts';
 import type { ProgressState } from './progress.ts';
-import { act, guard, isCurrent, isRecognised, refusedIdentity } from './rules.ts';
+import { unrecordedIdentity } from './recognition.ts';
+import { act, guard, isCurrent, isRecognised, shownBy } from './rules.ts';
 
-// Membership changes by joint consensus (§6), with learners (dissertation §4.2.1), and servers that come back with another disk.
+// Membership changes by joint consensus (§6), with learners (dissertation §4.2.1). The rules about disks are in recognition.ts.
 
 const isEmpty = (record: object): boolean => {
   for (const _ in record) return false;
@@ -20,19 +21,19 @@ const isEmpty = (record: object): boolean => {
 /** Whether the next configuration may follow: the present one is committed. */
 const isSettled = (server: RaftContext): boolean => configurationOf(server).index <= server.commitIndex;
 
-/** Dissertation §4.2.1: whether a learner has all that the log had when the leader last checked for its majority. */
-const hasCaughtUp = ({ matchIndex, checkpoint }: RaftContext, learner: Address): boolean =>
-  (matchIndex[learner] ?? 0) >= Math.max(1, checkpoint);
+/** Dissertation §4.2.1: whether a learner has the latest configuration, and all that the log had when the leader last checked for its majority. */
+const hasCaughtUp = (server: RaftContext, learner: Address): boolean =>
+  (server.matchIndex[learner] ?? 0) >= Math.max(configurationOf(server).index, server.checkpoint);
 
 /** The members with the identities that they have shown. Those with another disk are learners; learners that have caught up vote. */
-function revised(server: RaftContext): Configuration {
+function revised(server: RaftContext, isReady: typeof hasCaughtUp): Configuration {
   const present = configurationOf(server);
   const { voters, learners } = present;
   const next: Record<'voters' | 'learners', Record<Address, Identity | null>> = { voters: {}, learners: {} };
   for (const member of addressesIn({ ...voters, ...learners })) {
     const known = knownIn(present, member) as Identity | null;
-    const identity = server.shown[member] ?? known;
-    const votes = isSameDisk(known, identity) && (member in voters || hasCaughtUp(server, member));
+    const identity = (member === server.self ? unrecordedIdentity(server) : server.shown[member]) ?? known;
+    const votes = isSameDisk(known, identity) && (member in voters || isReady(server, member));
     next[votes ? 'voters' : 'learners'][member] = identity;
   }
   return next;
@@ -63,33 +64,44 @@ const isIn = (list: readonly string[], item: string): boolean => list.includes(i
 
 const sizeOf = ({ voters, learners }: Configuration): number => addressesIn({ ...voters, ...learners }).length;
 
-export const membershipGuards = {
-  /** Learners, servers that were removed, and those that wait to be added do not stand for election. */
-  isNoVoter: guard((server) => {
-    const configuration = configurationOf(server);
-    const { self, identity } = server;
-    return !votesIn(configuration, self) || !isSameDisk(knownIn(configuration, self), identity);
-  }),
-  /** The members know a later start with this server's disk. */
-  hasForgotten: guard('IdentityRefused', ({ identity }, { known }) => isOutdated(identity, known)),
-  isUnrecognised: guard(
-    ['AppendEntriesReply', 'InstallSnapshotReply'],
-    (server, reply) => isCurrent(server, reply) && reply.from in server.matchIndex && !isRecognised(server, reply),
-  ),
+function isEligible(server: RaftContext): boolean {
+  const { self, isNeeded } = server;
+  const configuration = configurationOf(server);
+  if (knownIn(configuration, self) === undefined) return isNeeded;
+  return (isNeeded || votesIn(configuration, self)) && isRecognised(server, { from: self, ...shownBy(server) });
+}
+
+/** `isReady` says when a learner becomes a voter. */
+export const membershipGuards = (isReady = hasCaughtUp) => ({
+  /**
+   * Only voters with the disk that the members know stand for election, and not while a leader may rely on their promise. Learners and servers
+   * that were removed stand only if a candidate has needed their vote (dissertation §4.2.2).
+   */
+  mayNotStand: guard((server) => server.promisedMs > 0 || !isEligible(server)),
+  /** The leader has given up its lease, so a promise does not matter. */
+  mayTakeOver: guard('TimeoutNow', (server, event) => isCurrent(server, event) && isEligible(server)),
   mayReconfigure: guard((server) => {
     const { oldVoters, learners } = configurationOf(server);
     const isDue =
-      oldVoters || !isEmpty(server.shown) || addressesIn(learners).some((each) => hasCaughtUp(server, each));
+      oldVoters ||
+      !isEmpty(server.shown) ||
+      unrecordedIdentity(server) ||
+      addressesIn(learners).some((each) => isReady(server, each));
     return !!isDue && isSettled(server);
   }),
-  /** §6: a leader that is not in C_new steps down once C_new is committed. */
-  isRemoved: guard((server) => isSettled(server) && !votesIn(configurationOf(server), server.self)),
-};
+  /** §6: a leader that is not in C_new steps down once C_new is committed. One that was elected without a vote of its own first passes its log on. */
+  isRemoved: guard(
+    (server) =>
+      isSettled(server) &&
+      !votesIn(configurationOf(server), server.self) &&
+      termAt(server.log, server.commitIndex) === server.currentTerm,
+  ),
+});
 
-export const membershipActions = (stateMachine: StateMachine) => {
+export const membershipActions = (stateMachine: StateMachine, isReady = hasCaughtUp) => {
   /** Appends a configuration to the log, and uses it at once (§6). Who leaves is told a last time. */
   const enter = (server: RaftContext, next: Configuration) => {
-    const { self, currentTerm: term, nextIndex, matchIndex } = server;
+    const { self, currentTerm: term, nextIndex, matchIndex, lease, round } = server;
     const before = configurationOf(server);
     const entry: Entry = { kind: 'configuration', term, ...next };
     const log = server.log.append([entry]);
@@ -109,9 +121,11 @@ export const membershipActions = (stateMachine: StateMachine) => {
       progress: { ...each((): ProgressState => 'replicate'), ...known(server.progress) },
       installing: known(server.installing),
       confirmed: known(server.confirmed),
+      lease: lease === null || lease === 'givenUp' ? lease : { ...lease, until: known(lease.until) },
+      ...(peers.some((peer) => peer in nextIndex && !isKnown(peer)) && { round: round + 1, diskRound: round + 1 }),
     };
     const leaving = server.peers.filter((peer) => !peers.includes(peer));
-    const farewell = replicate(stateMachine, { ...server, log }, leaving);
+    const farewell = replicate(stateMachine, { ...server, log, configurations: change.configurations }, leaving);
     const sent = replicate(stateMachine, { ...server, ...change }, peers);
     return {
       change: { ...change, ...sent.change },
@@ -124,7 +138,7 @@ export const membershipActions = (stateMachine: StateMachine) => {
     reconfigure: act((server) => {
       const present = configurationOf(server);
       const { voters, learners } = present;
-      return enter(server, present.oldVoters ? { voters, learners } : jointly(present, revised(server)));
+      return enter(server, present.oldVoters ? { voters, learners } : jointly(present, revised(server, isReady)));
     }),
 
     /** Whoever asks repeats the request until all is done. */
@@ -148,21 +162,14 @@ export const membershipActions = (stateMachine: StateMachine) => {
       reply: { type: 'ChangeMembersReply', status: 'NOT_LEADER', leaderHint },
     })),
 
-    /** What the configuration does not have yet: the first start of a member, a later one, or another disk. */
-    noteIdentity: act(
-      ['AppendEntriesReply', 'InstallSnapshotReply', 'RequestVoteReply'],
-      (server, { from, identity }) => {
-        const known = server.shown[from] ?? knownIn(configurationOf(server), from);
-        if (!identity || known === undefined || isOutdated(identity, known)) return {};
-        const isNews = known?.id !== identity.id || known.starts !== identity.starts;
-        return isNews ? { change: { shown: { ...server.shown, [from]: identity } } } : {};
-      },
-    ),
-    refuseIdentity: act(['AppendEntriesReply', 'InstallSnapshotReply'], refusedIdentity),
-    /** Its disk has forgotten what it promised, so to the others it is a server that they do not know. */
-    takeNewIdentity: act(({ random: before }) => {
-      const [identity, random] = drawIdentity(before, true);
-      return { change: { identity, random }, emit: { type: 'identityRefused' } };
+    /**
+     * A candidate asks only servers that vote in its configuration. If this server does not in its own, and its log is ahead, the candidate may be
+     * unable to win, and so may all other voters. This server then has to lead until they have its log.
+     */
+    noteCandidate: act(['PreVote', 'RequestVote'], (server, { lastLogIndex, lastLogTerm }) => {
+      const configuration = configurationOf(server);
+      const isVoterOrNew = votesIn(configuration, server.self) || isEmpty(configuration.voters);
+      return isVoterOrNew || isUpToDate(server.log, lastLogIndex, lastLogTerm) ? {} : { change: { isNeeded: true } };
     }),
   };
 };

@@ -1,14 +1,10 @@
-import type { Address, Received } from '@synod/protocol';
 import * as v from 'valibot';
 import {
   type ClientReplies,
   type ClientReply,
-  type ClientRequest,
-  type ClientRequests,
   command,
   count,
   noop,
-  type RegisterClient,
   type RegisterClientReply,
   session,
   snapshotPart,
@@ -36,7 +32,7 @@ export const entry = v.variant('kind', [
 export type Entry = v.InferOutput<typeof entry>;
 
 /**
- * RequestVote RPC, arguments: candidate → all (figure 2, §5.2, §5.4.1).
+ * RequestVote RPC, arguments: candidate → voters (figure 2, §5.2, §5.4.1).
  * `candidateId` is the envelope's `from`, which a sender cannot forge.
  */
 export const requestVote = v.strictObject({
@@ -61,7 +57,7 @@ export const requestVoteReply = v.strictObject({
 });
 
 /**
- * PreVote RPC, arguments: pre-candidate → all (dissertation §9.6). Would the receiver vote for the sender in `nextTerm`? The field is not called
+ * PreVote RPC, arguments: pre-candidate → voters (dissertation §9.6). Would the receiver vote for the sender in `nextTerm`? The field is not called
  * `term`, because nobody adopts it.
  */
 export const preVote = v.strictObject({
@@ -121,6 +117,18 @@ export const appendEntriesReply = v.variant('success', [
     ...shown,
   }),
 ]);
+
+/**
+ * LeaseGranted: follower → leader (dissertation §6.4.1). The follower has heard `round`, and votes for no other leader for `forMs` from then on.
+ * It is no field of AppendEntriesReply, because servers of earlier releases would refuse the whole reply.
+ */
+export const leaseGranted = v.strictObject({
+  type: v.literal('LeaseGranted'),
+  term: count,
+  round: count,
+  forMs: v.pipe(v.number(), v.finite(), v.minValue(0)),
+  ...shown,
+});
 
 /** ReadRequest: client → any server (dissertation §6.4). The client is about to read the server's own copy of the state. */
 export const readRequest = v.strictObject({ type: v.literal('ReadRequest') });
@@ -195,6 +203,7 @@ export const changeMembersReply = v.variant('status', [
   }),
 ]);
 
+export type LeaseGranted = v.InferOutput<typeof leaseGranted>;
 export type ReadRequest = v.InferOutput<typeof readRequest>;
 export type ReadReply = v.InferOutput<typeof readReply>;
 export type ReadIndex = v.InferOutput<typeof readIndex>;
@@ -222,6 +231,7 @@ export type RaftMessage =
   | AppendEntriesReply
   | InstallSnapshot
   | InstallSnapshotReply
+  | LeaseGranted
   | ReadReply
   | ReadIndex
   | ReadIndexReply
@@ -230,52 +240,3 @@ export type RaftMessage =
   | RegisterClientReply
   | ClientReply
   | ClientReplies;
-
-/** Input from the embedder: its failure detector suspects a node. */
-export interface DetectorSuspected {
-  readonly type: 'detector.suspected';
-  readonly node: string;
-}
-
-/** Input from the embedder: if this server leads, another one is to take over. Default: the one whose log is the most up-to-date. */
-export interface LeadershipTransfer {
-  readonly type: 'leadership.transfer';
-  readonly to?: Address;
-}
-
-/** Input from the host: the disk is full but for the room that keeps a server alive, or it has room again. */
-export type DiskEvent =
-  /** `room`: what a snapshot may take, in bytes. */
-  { readonly type: 'storage.full'; readonly where: string; readonly room: number } | { readonly type: 'storage.room' };
-
-/** The events that a server receives. */
-export type RaftEvent =
-  | LeadershipTransfer
-  | DiskEvent
-  | Received<PreVote | PreVoteReply | RequestVote | RequestVoteReply | AppendEntries | AppendEntriesReply>
-  | Received<
-      | IdentityRefused
-      | ReadRequest
-      | ReadIndex
-      | ReadIndexReply
-      | ChangeMembers
-      | TimeoutNow
-      | InstallSnapshot
-      | InstallSnapshotReply
-      | RegisterClient
-      | ClientRequest
-      | ClientRequests
-    >
-  | DetectorSuspected
-  /** The wait after a suspicion is over. */
-  | { readonly type: 'election.due' }
-  /** The successor did not take over in time. */
-  | { readonly type: 'transfer.due' }
-  /** The lease that this server has granted is over. */
-  | { readonly type: 'lease.over' }
-  /** More committed entries wait to be applied. */
-  | { readonly type: 'apply.due' }
-  /** The leader was not heard for the shortest election timeout. */
-  | { readonly type: 'leader.silent' }
-  /** The leader checks whether it still hears a majority. */
-  | { readonly type: 'quorum.due' };

@@ -10,9 +10,10 @@ import {
   Sequence,
   upTo,
 } from '@synod/protocol';
-import type { RaftContext, RaftSettings } from './context.ts';
+import type { RaftContext } from './context.ts';
 import { raftProperties, serverProperties } from './properties.ts';
 import { question, type ReaderContext } from './reader.ts';
+import type { RaftSettings } from './settings.ts';
 
 const servers = (nodes: readonly NodeView[]) => inRole<RaftContext>(nodes, 'server');
 

@@ -10,6 +10,7 @@ import {
 } from '../replicated/index.ts';
 import { agreedIn, configurationOf } from './configuration.ts';
 import type { RaftContext } from './context.ts';
+import { endOfLease } from './lease.ts';
 import { isUpToDate, lastIndex } from './log.ts';
 import { answerTo } from './reads.ts';
 import { act, appendEntries, appended, guard, isCurrent, seesHigherTerm } from './rules.ts';
@@ -330,11 +331,8 @@ export const raftMutants: readonly Mutant[] = [
     mutate: replacing({
       hasLease: guard(
         'ClientRequest',
-        ({ lease }, { command, at }) =>
-          lease !== null &&
-          lease !== 'givenUp' &&
-          at < lease.until + 2_000 &&
-          (command as KeyValueCommand).type === 'read',
+        (server, { command, at }) =>
+          endOfLease(server) > 0 && at < endOfLease(server) + 2_000 && (command as KeyValueCommand).type === 'read',
       ),
     }),
     violates: [LINEARIZABILITY],

@@ -1,11 +1,12 @@
 import { type Address, inRole, type NodeView, type ObservedStep, type Oracle, type Property } from '@synod/protocol';
 import { type KeyValueCommand, sameStateAtSameIndex } from '../replicated/index.ts';
-import { addressesIn, configurationOf, knownIn, votesIn } from './configuration.ts';
+import { configurationOf, knownIn, othersIn, votesIn } from './configuration.ts';
 import type { RaftContext } from './context.ts';
+import type { RaftEvent } from './events.ts';
 import { type Identity, isSameDisk } from './identity.ts';
-import type { RaftEvent, RaftMessage } from './messages.ts';
+import type { RaftMessage } from './messages.ts';
 import { isLeader } from './properties.ts';
-import { isMajority } from './rules.ts';
+import { isMajority, isRecognised, shownBy } from './rules.ts';
 
 // Checks beyond figure 3. They fail at the step that makes a mistake, even if no client would have noticed it in this run.
 
@@ -27,12 +28,15 @@ class ReadLog {
   readonly #questions = new Map<string, Question>();
   /** By receiver, sender and term: when the latest of these messages left the sender. */
   readonly #heard = new Map<string, number>();
+  /** The latest state of each server. */
+  readonly #servers = new Map<Address, RaftContext>();
   #committed = 0;
   #term = 0;
 
   /** Records a step of a server. Returns whether its answers to reads are justified. */
   add({ number, before, after, event, sentAfter, sent }: ObservedStep): boolean {
     const [old, server] = [(before ?? after) as Server, after as Server];
+    this.#servers.set(server.actor, server.context);
     if (event) this.#note(number, old, event as RaftEvent, sentAfter);
     if (isLeader(server)) this.#term = Math.max(this.#term, server.context.currentTerm);
     return sent.every(({ to, message }) => this.#isJustified(old, server, to, message as RaftMessage));
@@ -69,11 +73,19 @@ class ReadLog {
     if (currentTerm < question.term) return false;
     const confirms = (each: Address) =>
       each === self || (this.#heard.get(`${self} ${each} ${currentTerm}`) ?? 0) >= question.step;
-    return settings.leases !== null || isMajority(before.context, confirms) || isMajority(after.context, confirms);
+    const promises = (each: Address) => each === self || this.#cannotVote(each, after.context);
+    const reasons = settings.leases === null ? [confirms] : [confirms, promises];
+    return reasons.some((reason) => isMajority(before.context, reason) || isMajority(after.context, reason));
+  }
+
+  /** Whether a server is bound by a promise, or has a disk whose vote does not count. */
+  #cannotVote(from: Address, leader: RaftContext): boolean {
+    const server = this.#servers.get(from);
+    return !!server && (server.promisedMs > 0 || !isRecognised(leader, { from, ...shownBy(server) }));
   }
 }
 
-/** A read sees all that was committed before it, and a majority confirms the leader after it. Under a lease, no later leader exists before it. */
+/** A read sees all that was committed before it, and a majority confirms the leader after it. Under a lease, a majority is still bound by its promise. */
 const readsAreConfirmed: Oracle = {
   name: 'Reads Are Confirmed',
   source: 'dissertation §6.4',
@@ -85,12 +97,16 @@ const readsAreConfirmed: Oracle = {
 
 const keyOf = ({ id, starts, nonce }: Identity): string => `${id} ${starts} ${nonce}`;
 
-/** A leader accepts a later start of a disk only if that start descends from the one that it knew, and not from an older copy. */
+/**
+ * A leader accepts a later start of a disk only if that start descends from the one that it knew, and not from an older copy. It accepts another
+ * disk only if the one that it knew is gone.
+ */
 const copiesAreRefused: Oracle = {
-  name: 'Old Copies Are Refused',
+  name: 'Old Disks Are Refused',
   source: 'figure 2: persistent state on all servers',
   observe: () => {
     const parents = new Map<string, string>();
+    const present = new Map<Address, string>();
     const descends = (identity: string | undefined, ancestor: string): boolean =>
       identity !== undefined && (identity === ancestor || descends(parents.get(identity), ancestor));
     return ({ before, after, recovered }) => {
@@ -98,10 +114,12 @@ const copiesAreRefused: Oracle = {
       const [old, now] = [(before?.context ?? recovered) as RaftContext | undefined, (after as Server).context];
       if (old?.identity && now.identity && old.identity.starts < now.identity.starts)
         parents.set(keyOf(now.identity), keyOf(old.identity));
+      if (now.identity && (!before || now.identity !== old?.identity)) present.set(after.actor, keyOf(now.identity));
       if (!old || !isLeader(after as Server) || old.configurations === now.configurations) return true;
-      return addressesIn(configurationOf(now).voters).every((server) => {
+      return othersIn(configurationOf(now), now.self).every((server) => {
         const [was, is] = [knownIn(configurationOf(old), server), knownIn(configurationOf(now), server)];
-        return !was || !is || was.id !== is.id || descends(keyOf(is), keyOf(was));
+        if (!was || !is) return true;
+        return was.id === is.id ? descends(keyOf(is), keyOf(was)) : !descends(present.get(server), keyOf(was));
       });
     };
   },

@@ -1,3 +1,4 @@
+import { configurationOf } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import { lastIndex } from './log.ts';
 import { act, guard, isCurrent } from './rules.ts';
@@ -9,10 +10,13 @@ const EARLY = { early: true } as const;
 
 /**
  * Whether AppendEntries wait for the leader's disk. They promise nothing that a crash could take back: the term is on the disk since others have voted in
- * it, and `leaderCommit` covers only what a majority has written.
+ * it, and `leaderCommit` covers only what a majority has written. A configuration does wait: it may name a new identity of the leader's own disk.
  */
-export const entriesLeave = ({ settings, votesGranted, self }: RaftContext): { readonly early?: true } =>
-  settings.writesInParallel && votesGranted.some((voter) => voter !== self) ? EARLY : {};
+export function entriesLeave(server: RaftContext): { readonly early?: true } {
+  const { settings, votesGranted, self, written, commitIndex } = server;
+  if (!settings.writesInParallel || configurationOf(server).index > Math.max(written, commitIndex)) return {};
+  return votesGranted.some((voter) => voter !== self) ? EARLY : {};
+}
 
 /** Answers about committed entries do not wait for the disk of the server that gives them, either. */
 export const answersLeave = ({ settings }: RaftContext): { readonly early?: true } =>

@@ -2,9 +2,10 @@ import type { Address } from '@synod/protocol';
 import { applyCommand, type StateMachine } from '../replicated/index.ts';
 import { agreedIn, configurationOf } from './configuration.ts';
 import type { Asked, RaftContext, Read } from './context.ts';
+import type { RaftEvent } from './events.ts';
 import { replicate } from './leader.ts';
 import { agreesAt, firstIndexOfTerm, lastIndex, termAt } from './log.ts';
-import type { RaftEvent, RaftMessage } from './messages.ts';
+import type { RaftMessage } from './messages.ts';
 import { answersLeave } from './parallel.ts';
 import { act, guard, isCurrent, isMajority, isVoter, shownBy } from './rules.ts';
 
@@ -104,8 +105,9 @@ export const readActions = (stateMachine: StateMachine) => {
     answerRead: act(read, (server, question) => ({
       send: answerTo(stateMachine, server, { from: question.from, asked: askedIn(question) }),
     })),
-    confirmRound: act('AppendEntriesReply', ({ confirmed }, { from, round = 0 }) =>
-      round > (confirmed[from] ?? 0) ? { change: { confirmed: { ...confirmed, [from]: round } } } : {},
+    /** Only a success counts: servers of earlier releases repeat the round of a message of an earlier term when they refuse it. */
+    confirmRound: act('AppendEntriesReply', ({ confirmed }, { from, success, round = 0 }) =>
+      success && round > (confirmed[from] ?? 0) ? { change: { confirmed: { ...confirmed, [from]: round } } } : {},
     ),
     answerReads: act((server) => {
       const ready = isReady(server);

@@ -1,10 +1,12 @@
 import { type Address, assert, nodeOf, type Received, rulesFor } from '@synod/protocol';
 import type * as replicated from '../replicated/index.ts';
-import { agreedIn, configurationOf, knownIn, othersIn, votesIn } from './configuration.ts';
-import { drawElectionTimeout, drawHaste, type RaftContext, type RaftInput, untilHeartbeat } from './context.ts';
+import { agreedIn, configurationOf, knownIn, othersIn, otherVotersIn, votesIn } from './configuration.ts';
+import { drawElectionTimeout, drawHaste, type RaftContext, type RaftInput } from './context.ts';
+import type { RaftEvent } from './events.ts';
 import { type Identity, isOutdated, isSameDisk } from './identity.ts';
 import { agreesAt, configurationsAfter, firstIndexOfTerm, isUpToDate, lastIndex, lastTerm, termAt } from './log.ts';
-import type { AppendEntries, AppendEntriesReply, Entry, RaftEvent, RaftMessage } from './messages.ts';
+import type { AppendEntries, AppendEntriesReply, Entry, RaftMessage, RequestVote } from './messages.ts';
+import { untilHeartbeat } from './settings.ts';
 
 // Figure 2, "Rules for Servers" and the receivers' parts of its RPCs. What a leader does for its followers is in leader.ts.
 
@@ -36,7 +38,8 @@ export const isMajority = (server: RaftContext, isIn: (server: Address) => boole
 type Shown = { readonly from: Address; readonly identity?: Identity };
 
 /** What this server tells of its disk. */
-export const shownBy = ({ identity }: RaftContext) => (identity ? { identity } : {});
+export const shownBy = ({ identity, settings }: RaftContext): { readonly identity?: Identity } =>
+  identity && settings.identities ? { identity } : {};
 
 /** Whether the sender has the disk that the members know, and has forgotten nothing. */
 export function isRecognised(server: RaftContext, { from, identity }: Shown): boolean {
@@ -56,11 +59,12 @@ export function refusedIdentity(server: RaftContext, { from, identity }: Shown) 
 export const isVoter = (server: RaftContext, reply: Shown): boolean =>
   votesIn(configurationOf(server), reply.from) && isRecognised(server, reply);
 
-/** Whether the sender may have this server's vote: its disk has forgotten nothing, and this server knows a cluster. */
-export function mayLead(server: RaftContext, { from, identity }: Shown): boolean {
-  const configuration = configurationOf(server);
-  return !isOutdated(identity, knownIn(configuration, from)) && Object.keys(configuration.voters).length > 0;
-}
+/**
+ * Whether the sender may have this server's vote: its disk has forgotten nothing. Neither has to be in this server's configuration, which may be
+ * out of date or empty (dissertation §4.1).
+ */
+export const mayLead = (server: RaftContext, { from, identity }: Shown): boolean =>
+  !isOutdated(identity, knownIn(configurationOf(server), from));
 
 /** §5.1: the message is of a term this server has not seen. */
 export const seesHigherTerm = ({ currentTerm }: RaftContext, event: RaftEvent): boolean =>
@@ -68,6 +72,14 @@ export const seesHigherTerm = ({ currentTerm }: RaftContext, event: RaftEvent): 
 
 export const isCurrent = ({ currentTerm }: RaftContext, event: RaftEvent): boolean =>
   'term' in event && event.term === currentTerm;
+
+/** RequestVote RPC, receiver, rule 2: votedFor is null or candidateId, and the candidate's log is at least as up-to-date as ours. */
+export const grantsVote = (server: RaftContext, vote: Received<RequestVote>): boolean =>
+  isCurrent(server, vote) &&
+  (server.votedFor ?? vote.from) === vote.from &&
+  (server.promisedMs === 0 || vote.isTransfer === true) &&
+  mayLead(server, vote) &&
+  isUpToDate(server.log, vote.lastLogIndex, vote.lastLogTerm);
 
 /** A new term begins without a leader. */
 export const leaderUnknown = ({ leader }: RaftContext, term: number): RaftEmitted[] =>
@@ -130,6 +142,9 @@ export const appended = (server: RaftContext, event: Received<AppendEntries>): A
   };
 };
 
+/** A candidate hears no leader, even if one has just asked it to take over, and keeps nothing that belongs to the term before. */
+const BEFORE_ELECTION = { leader: null, hearsLeader: false, isNeeded: false, incoming: null, shown: {} } as const;
+
 /** The timer of an election that was brought forward. */
 const HASTE = 'haste';
 
@@ -148,16 +163,7 @@ export const guards = {
   commitIndexIsAhead: guard(({ commitIndex, lastApplied, appliesLater }) => commitIndex > lastApplied && !appliesLater),
 
   // Followers.
-  /** RequestVote RPC, receiver, rule 2: votedFor is null or candidateId, and the candidate's log is at least as up-to-date as ours. */
-  grantsVote: guard(
-    'RequestVote',
-    (server, vote) =>
-      isCurrent(server, vote) &&
-      (server.votedFor ?? vote.from) === vote.from &&
-      (!server.hasGrantedLease || vote.isTransfer === true) &&
-      mayLead(server, vote) &&
-      isUpToDate(server.log, vote.lastLogIndex, vote.lastLogTerm),
-  ),
+  grantsVote: guard('RequestVote', grantsVote),
   /** AppendEntries RPC, receiver, rule 2, positively: the log contains an entry at prevLogIndex whose term matches prevLogTerm. */
   agreesAtPrev: guard(
     'AppendEntries',
@@ -180,11 +186,11 @@ export const guards = {
 
 export const actions = {
   // All servers.
-  /** §5.1: set currentTerm = T. */
+  /** §5.1: set currentTerm = T. The parts of a snapshot are dropped, because the next leader may cut the same state differently. */
   adoptTerm: act((server, event) => {
     assert('term' in event && event.term > server.currentTerm, 'currentTerm never decreases');
     const { term } = event;
-    const change = { currentTerm: term, votedFor: null, leader: null, hearsLeader: false };
+    const change = { currentTerm: term, votedFor: null, leader: null, hearsLeader: false, incoming: null };
     return { change, emit: leaderUnknown(server, term) };
   }),
   handleAgain: act((_, event) => ({ raise: event })),
@@ -212,8 +218,8 @@ export const actions = {
   followSender: act(['AppendEntries', 'InstallSnapshot'], (server, { from }) => {
     const { leader, currentTerm: term, settings } = server;
     const heard = hearLeader(server);
-    if (leader === from && server.hearsLeader === settings.preVote) return heard;
-    const change = { leader: from, hearsLeader: settings.preVote };
+    if (leader === from && server.hearsLeader === settings.preVote && !server.isNeeded) return heard;
+    const change = { leader: from, hearsLeader: settings.preVote, isNeeded: false };
     return { ...heard, change, emit: leader === from ? [] : { type: 'leaderChanged', leader: from, term } };
   }),
   appendEntries: act('AppendEntries', (server, event) => ({
@@ -222,7 +228,7 @@ export const actions = {
   })),
   /**
    * §5.3, the shortcut at its end: the term of the conflicting entry and the first index of that term; with no entry at
-   * prevLogIndex, the end of the log. An answer to a stale leader carries no more than the term that ends its leadership.
+   * prevLogIndex, the end of the log.
    */
   replyConflict: act('AppendEntries', (server, event) => {
     const { currentTerm: term, log } = server;
@@ -232,6 +238,13 @@ export const actions = {
     const conflict = { conflictTerm, conflictIndex, ...roundOf(event), ...shownBy(server) };
     return { reply: { type: 'AppendEntriesReply', term, success: false, prevLogIndex, ...conflict } };
   }),
+  /**
+   * The answer to a stale leader carries no more than the term that ends its leadership. The same server may lead that term by now, and would take
+   * anything else for the answer to one of its present messages.
+   */
+  refuseStale: act('AppendEntries', ({ currentTerm: term }) => ({
+    reply: { type: 'AppendEntriesReply', term, success: false, prevLogIndex: 0, conflictTerm: null, conflictIndex: 0 },
+  })),
 
   // Candidates.
   /** §5.2, on conversion to candidate: increment currentTerm, vote for self. */
@@ -239,15 +252,16 @@ export const actions = {
     const { self } = server;
     const currentTerm = server.currentTerm + 1;
     return {
-      change: { currentTerm, votedFor: self, votesGranted: [self], leader: null, shown: {} },
+      change: { currentTerm, votedFor: self, votesGranted: [self], ...BEFORE_ELECTION },
       emit: leaderUnknown(server, currentTerm),
     };
   }),
   requestVotes: act((server, { type }) => {
-    const { peers, currentTerm: term, log } = server;
+    const { self, currentTerm: term, log } = server;
+    const to = otherVotersIn(configurationOf(server), self);
     const end = { lastLogIndex: lastIndex(log), lastLogTerm: lastTerm(log), ...shownBy(server) };
     const transfer = type === 'TimeoutNow' ? ({ isTransfer: true } as const) : {};
-    return { send: { to: peers, message: { type: 'RequestVote', term, ...end, ...transfer } } };
+    return { send: { to, message: { type: 'RequestVote', term, ...end, ...transfer } } };
   }),
   /** A vote that arrives twice counts once. */
   countVote: act(['PreVoteReply', 'RequestVoteReply'], ({ votesGranted }, { from }) =>

@@ -10,8 +10,9 @@ import {
 } from '@synod/protocol';
 import { clientsOf, keyValueObject } from '../replicated/index.ts';
 import { configurationOf, knownIn } from './configuration.ts';
-import type { RaftContext, RaftSettings } from './context.ts';
+import type { RaftContext } from './context.ts';
 import { serverProperties } from './properties.ts';
+import type { RaftSettings } from './settings.ts';
 
 /** What must come once faults have healed. */
 export const PROGRESS = 'clients are answered, and every server has applied what was committed when the faults ended';

@@ -141,10 +141,10 @@ export const snapshotActions = (stateMachine: StateMachine) => ({
       emit: { type: 'snapshotInstalled', index: lastIncludedIndex },
     };
   }),
-  refuseSnapshot: act('InstallSnapshot', (server, { lastIncludedIndex }) => {
-    const reply = { term: server.currentTerm, lastIncludedIndex, offset: 0, done: false, ...shownBy(server) };
-    return { reply: { type: 'InstallSnapshotReply', ...reply } };
-  }),
+  /** Like `refuseStale`, the answer carries no more than the term. */
+  refuseSnapshot: act('InstallSnapshot', ({ currentTerm: term }) => ({
+    reply: { type: 'InstallSnapshotReply', term, lastIncludedIndex: 0, offset: 0, done: false },
+  })),
 
   /** The next part, unless the follower still waits for the one on its way: if that is lost, the next heartbeat repeats it. */
   sendNextPart: act('InstallSnapshotReply', (server, { from, offset }) => {

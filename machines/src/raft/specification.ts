@@ -2,6 +2,7 @@ import { defineSpecification, type Protocol } from '@synod/protocol';
 import { client, keyValue, register } from '../replicated/index.ts';
 import { administrator } from './administrator.ts';
 import { serverCases } from './cases.ts';
+import { featureMutants } from './feature-mutants.ts';
 import { raftModels } from './model.ts';
 import { raftMutants } from './mutants.ts';
 import { progressMachine } from './progress.ts';
@@ -25,7 +26,7 @@ export const specification = defineSpecification({
   },
   models: raftModels,
   simulations: [...raftSimulations, swarm],
-  mutants: raftMutants,
+  mutants: [...raftMutants, ...featureMutants],
   cases: { server: serverCases },
   charts: { progress: progressMachine },
 });

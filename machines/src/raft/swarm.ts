@@ -13,11 +13,12 @@ import {
   upTo,
 } from '@synod/protocol';
 import { clientsOf, keyValueObject } from '../replicated/index.ts';
-import type { RaftContext, RaftSettings } from './context.ts';
+import type { RaftContext } from './context.ts';
 import { isMajorityOf, mayLoseDisk } from './fault-model.ts';
 import { lastIndex } from './log.ts';
 import { extensionProperties, raftOracles } from './oracles.ts';
 import { serverProperties } from './properties.ts';
+import type { RaftSettings } from './settings.ts';
 import { onceHealed } from './simulation.ts';
 
 // The simulation in which features meet: each seed draws the settings of each server, and what operators ask of the cluster.
@@ -35,12 +36,12 @@ const CHOICES = {
   alignsHeartbeats: [false, true],
   gathersEntries: [false, true],
   preVote: [true, true, true, false],
-  identities: [true, true, true, true, false],
+  identities: [true, false],
   leases: [null, null, { clockDriftBound: 1.25 }, { clockDriftBound: 2 }],
   writesInParallel: [false, true],
   maxEntries: [1, 3, 256],
-  maxBytes: [1, 40, 100, 1_048_576],
-  snapshotBytes: [1, 300, 2_000, 4_194_304],
+  maxBytes: [1, 1, 40, 1_048_576],
+  snapshotBytes: [1, 300, 1_000, 4_194_304, 4_194_304],
   maxUncommittedBytes: [150, 67_108_864, 67_108_864],
 } as const satisfies Partial<Record<keyof RaftSettings, readonly unknown[]>>;
 
@@ -82,7 +83,7 @@ const FEATURES: Readonly<Record<string, Feature>> = {
 
 function drawRequests(seed: number, name: string, servers: readonly Address[], seconds: number): readonly Timed[] {
   const stream = streamOf(seed, 'raft', name);
-  const gapMs = stream.pick([300, 1_000, 3_000]);
+  const gapMs = stream.pick([200, 600, 2_000]);
   const requests: Timed[] = [];
   for (let [turn, atMs] = [0, stream.integer(1, gapMs)]; atMs < seconds * 1_000; atMs += stream.integer(1, gapMs))
     for (const request of FEATURES[name]?.(stream, servers, turn++) ?? []) requests.push({ ...request, atMs });
@@ -110,21 +111,24 @@ const disturbed: MajorityProgress['disturbed'] = {
   isSteady: (now, before) => highest(now, (each) => each.currentTerm) === highest(before, (each) => each.currentTerm),
 };
 
-/** Draws the servers: some found the cluster, and with `spare` others wait to be added. */
-function drawServers(seed: number, servers: readonly Address[], spare: number) {
+/** Draws the servers: some found the cluster, and `spare` others wait to be added. All have the `fixed` settings. */
+function drawServers(seed: number, servers: readonly Address[], spare: number, fixed: Partial<Settings>) {
   const stream = streamOf(seed, 'raft', 'settings');
   // `maxSessions` decides which commands are applied, so it must be the same on all servers.
-  const common = { ...drawSettings(stream), maxSessions: stream.pick([2, 1_000, 1_000]) };
-  const [unevenness, changeChance] = [stream.pick([0, 0.2, 0.6]), stream.pick([0, 0, 0.3])];
+  const draw = (chance: number) =>
+    Object.fromEntries(Object.entries(drawSettings(stream, chance)).filter(([name]) => !(name in fixed)));
+  const common = { ...draw(1), ...fixed, maxSessions: stream.pick([2, 1_000, 1_000]) };
+  const [unevenness, changeChance] = [stream.pick([0, 0.2, 0.6]), stream.pick([0, 0, 0.5])];
   const founders = servers.slice(0, servers.length - spare);
   const drawn = [`settings: ${JSON.stringify(common)}`];
   const all: Partial<Settings>[] = [];
   const members = servers.map((self): Member => {
-    const own = drawSettings(stream, unevenness);
-    const changesOnRestart = changeChance > 0 ? upTo(3).map(() => drawSettings(stream, changeChance)) : [];
+    // Each server cuts its snapshots differently.
+    const own = { maxBytes: stream.pick(CHOICES.maxBytes), ...draw(unevenness) };
+    const changesOnRestart = changeChance > 0 ? upTo(3).map(() => draw(changeChance)) : [];
     const settings = { ...common, ...own };
     all.push(settings, ...changesOnRestart);
-    if (Object.keys(own).length > 0) drawn.push(`${nodeOf(self)}: ${JSON.stringify(own)}`);
+    drawn.push(`${nodeOf(self)}: ${JSON.stringify(own)}`);
     const joining = { ...settings, peers: [], join: true };
     const input = founders.includes(self) ? { ...settings, peers: founders.filter((peer) => peer !== self) } : joining;
     return { address: self, role: 'server', input, inputOnNewDisk: joining, changesOnRestart };
@@ -143,13 +147,13 @@ export const swarm: Simulation = {
   configure: ({ nodes, clients, seed = 1, seconds = 60 }) => {
     const stream = streamOf(seed, 'raft', 'features');
     const features = Object.keys(FEATURES).filter(() => stream.chance(0.6));
-    const spare = Math.min(nodes - 1, features.includes('member changes') ? stream.pick([0, 0, 1, 2]) : 0);
+    const spare = Math.min(nodes - 1, features.includes('member changes') ? stream.pick([0, 1, 1, 2]) : 0);
     const servers = upTo(nodes).map((node) => address('raft', `n${node}`));
-    const { members, drawn, never } = drawServers(seed, servers, spare);
-    const losses = never(({ identities }) => identities === false) ? Math.ceil(seconds / 2) : 0;
-    const [replaces, restores] = [stream.chance(0.5), stream.chance(0.5)];
+    const [replacedDisks = 0, restoredDisks = 0] = upTo(2).map(() => (stream.chance(0.4) ? Math.ceil(seconds) : 0));
+    const fixed = replacedDisks + restoredDisks > 0 ? { identities: true } : {};
+    const { members, drawn, never } = drawServers(seed, servers, spare, fixed);
     const client = {
-      keys: ['a', 'b', 'c', 'd', 'e', 'f'].slice(0, stream.pick([1, 3, 6])),
+      keys: ['a', 'b', 'c', 'd', 'e', 'f'].slice(0, stream.pick([1, 6, 6])),
       thinkMs: stream.pick([40, 150, 500]),
       patienceMs: stream.pick([100, 300]),
       batches: stream.chance(0.3),
@@ -163,8 +167,8 @@ export const swarm: Simulation = {
       progress: { ...onceHealed, withinMs: 60_000 },
       majority: never(({ preVote }) => preVote === false) ? { ...majority, disturbed } : majority,
       echoes: stream.chance(0.7),
-      replacedDisks: replaces ? losses : 0,
-      restoredDisks: restores ? losses : 0,
+      replacedDisks,
+      restoredDisks,
       mayLoseDisk,
       // 1.1 / 0.9 is below each clockDriftBound.
       ...(!never(({ leases }) => !!leases) && { maxDrift: 0.1 }),

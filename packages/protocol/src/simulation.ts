@@ -49,7 +49,7 @@ export interface DiskLoss {
 }
 
 /**
- * The progress of a connected majority. After rare writes to a disk, the simulator copies the cluster and keeps a smallest majority without
+ * The progress of a connected majority. After rare writes, messages and restarts, the simulator copies the cluster and keeps a smallest majority without
  * faults, running or restarted from its disks. Stable members, such as clients, keep running. The functions get the members of the majority.
  */
 export interface MajorityProgress {

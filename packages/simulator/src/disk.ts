@@ -41,6 +41,8 @@ export class Disk {
   torn = 0;
   /** Whether it has taken the place of another one. */
   isReplacement = false;
+  /** How often its contents were replaced. The first restarts after that are rare events. */
+  replacements = 0;
 
   constructor(stream: RandomStream, { syncMs = [0.2, 1] }: DiskOptions = {}) {
     this.#stream = stream;
@@ -101,6 +103,7 @@ export class Disk {
   replace({ stable, isReplacement }: DiskImage = { stable: new Map(), isReplacement: true }): void {
     this.#stable = new Map(stable);
     this.isReplacement = isReplacement;
+    this.replacements++;
   }
 
   /** Takes over the contents of another disk, without its faults. Its unsynced records wait for the next sync. */

@@ -2,8 +2,8 @@ import { type RandomStream, streamOf } from '@synod/protocol';
 import type { FaultOf } from './faults.ts';
 import type { Happening } from './queue.ts';
 
-/** Messages of one type that are kept. Beyond that, every second one is forgotten, so some of every age remain. */
-const MAX_KEPT = 4_096;
+/** Messages of one type that are kept for each receiver. Beyond that, every second one is forgotten, so some of every age remain. */
+const MAX_KEPT = 1_024;
 
 /** A message between two nodes. `target` is the index of an actor, `source` that of a node. */
 export type SentMessage = Pick<Happening, 'target' | 'source' | 'from' | 'message' | 'envelope' | 'sentAfter'>;
@@ -18,8 +18,8 @@ export class Echoes {
   /** Number of messages that were picked. */
   count = 0;
   readonly #stream: RandomStream;
-  /** By type, so that a rare message is picked as often as a heartbeat. */
-  readonly #byType = new Map<string, SentMessage[]>();
+  /** By receiver and type, so that a rare message is picked as often as a heartbeat. */
+  readonly #kept: Map<string, SentMessage[]>[] = [];
   #faults: readonly ActiveFault[] = [];
 
   constructor(seed: number) {
@@ -35,22 +35,23 @@ export class Echoes {
     };
   }
 
-  /** Keeps a message that is being sent. Returns the old message to deliver now, if there is one. */
+  /** Keeps a message that is being sent. Returns an old message to the same receiver, if one is to be delivered now. */
   record(sent: SentMessage): SentMessage | undefined {
     const type = sent.message?.type ?? '';
-    const kept = this.#byType.get(type) ?? [];
+    const byType = this.#kept[sent.target] ?? new Map<string, SentMessage[]>();
+    this.#kept[sent.target] = byType;
+    const kept = byType.get(type) ?? [];
     kept.push(sent);
-    this.#byType.set(type, kept.length > MAX_KEPT ? kept.filter((_, index) => index % 2 === 0) : kept);
+    byType.set(type, kept.length > MAX_KEPT ? kept.filter((_, index) => index % 2 === 0) : kept);
     const fault = this.#faults.find(({ chance }) => this.#stream.chance(chance));
-    const old = fault && this.#pick();
+    const old = fault && this.#pick(this.#stream.pick([...byType.values()]));
     if (!old || !fault.affects(old)) return undefined;
     this.count++;
     return old;
   }
 
   /** The cube of a uniform number favours recent messages without excluding any. */
-  #pick(): SentMessage | undefined {
-    const kept = this.#stream.pick([...this.#byType.values()]);
+  #pick(kept: readonly SentMessage[]): SentMessage | undefined {
     const uniform = this.#stream.next();
     return kept.at(-1 - Math.floor(uniform * uniform * uniform * kept.length));
   }

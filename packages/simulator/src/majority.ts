@@ -1,21 +1,18 @@
-import {
-  type DurableChange,
-  type MajorityProgress,
-  type NodeView,
-  type RandomStream,
-  seedOf,
-  streamOf,
-} from '@synod/protocol';
+import { type MajorityProgress, type NodeView, type RandomStream, seedOf, streamOf } from '@synod/protocol';
 import { Judge } from './judge.ts';
 import type { SimNode } from './node.ts';
+import type { Occasion } from './observer.ts';
 import type { Plan } from './options.ts';
 import type { Cut } from './partition.ts';
 import { micros } from './time.ts';
 import { assertionViolation, type Violation } from './violation.ts';
 import { World, type WorldOptions } from './world.ts';
 
-/** Forks for each kind of write, as a fraction of all writes. A kind is a set of changed fields; a rare kind thus leads to a fork more often. */
-const FORKS_PER_WRITE = 0.004;
+/** The n-th event of a kind leads to a fork with the probability `FORKS / √n`, as long as the kind is rare. */
+const FORKS = { write: 0.4, message: 0.1, restart: 0.4 } as const;
+
+/** A kind is rare while it has at most this share of all events. No kind is rare while the cluster starts. */
+const RARE_SHARE = 0.01;
 
 /** Interval at which a fork is checked for progress, in milliseconds. */
 const CHECK_MS = 50;
@@ -29,8 +26,8 @@ export class MajorityForks {
   readonly #plan: Plan;
   readonly #progress: MajorityProgress;
   readonly #stream: RandomStream;
-  readonly #writesByKind = new Map<string, number>();
-  #writes = 0;
+  readonly #countByKind = new Map<string, number>();
+  #events = 0;
 
   constructor(plan: Plan, progress: MajorityProgress) {
     this.#plan = plan;
@@ -38,17 +35,17 @@ export class MajorityForks {
     this.#stream = streamOf(plan.seed, 'forks');
   }
 
-  /** Counts a write that has become durable, and decides whether to fork after it. */
-  isDue(changes: readonly DurableChange[]): boolean {
-    const kind = changes.map(({ field }) => field).join();
-    const count = (this.#writesByKind.get(kind) ?? 0) + 1;
-    this.#writesByKind.set(kind, count);
-    return this.#stream.chance((FORKS_PER_WRITE * (++this.#writes + 25)) / count);
+  /** Counts an event, and decides whether to fork after it. */
+  isDue(occasion: Occasion, kind: string): boolean {
+    const count = (this.#countByKind.get(kind) ?? 0) + 1;
+    this.#countByKind.set(kind, count);
+    const isRare = count <= RARE_SHARE * ++this.#events;
+    return isRare && this.#stream.chance(FORKS[occasion] / Math.sqrt(count));
   }
 
   /** Runs one fork. If it fails, the run's trace continues with the fork, and the run's time moves to the fork's end. */
   check(world: World, tracing: Pick<WorldOptions, 'recorder' | 'guards'>): Failure | undefined {
-    const seed = seedOf(this.#plan.seed, 'fork', String(world.events));
+    const seed = seedOf(this.#plan.seed, 'fork', String(world.events), String(this.count));
     const fork = new Fork(this.#plan, this.#progress, world, { seed });
     const outcome = fork.run();
     if (outcome !== 'no majority') this.count++;
@@ -90,21 +87,27 @@ class Fork {
 
   run(): Failure | 'progress' | 'no majority' {
     const { world } = this;
-    const { about, withinMs, disturbed } = this.#progress;
-    if (!this.#chooseMajority()) return 'no majority';
+    const { progress: healed } = this.#plan.configuration;
+    const { disturbed } = this.#progress;
+    if (!this.#progress.isMajority(this.#views(this.#majority))) return 'no majority';
+    // Some forks keep all nodes, and must then make the progress of a healed cluster.
+    const keepsAll = healed !== undefined && !healed.whileDeaf && this.#stream.chance(0.2);
+    if (!keepsAll) this.#reduceMajority();
+    const { about, withinMs, holds } = keepsAll ? healed : this.#progress;
+    const judged = keepsAll ? world.nodes : this.#majority;
     const others = world.movable.filter((node) => !this.#majority.includes(node));
     const disturbance = disturbed && others.length > 0 && this.#stream.chance(0.25) ? disturbed : undefined;
     const scene = this.#setUp(others, disturbance !== undefined);
     const views = world.actors.map((_, index) => world.view(index));
     this.#judge = new Judge(views, this.#plan.configuration.properties, (failure) => this.#fail(failure));
     const end = world.now + micros(withinMs);
-    let before = this.#views(this.#majority);
+    let before = this.#views(judged);
     while (!world.over && world.now < end) {
       world.run(world.now + micros(disturbance?.forMs ?? CHECK_MS));
       if (world.over) break;
-      const now = this.#views(this.#majority);
+      const now = this.#views(judged);
       const isSteady = disturbance?.isSteady(now, before) ?? true;
-      if (isSteady && this.#progress.holds(now, before, this.#operations)) return 'progress';
+      if (isSteady && holds(now, before, this.#operations)) return 'progress';
       // A restart may have lost an unsynced change of members, or one may have ended since.
       if (!this.#progress.isMajority(now)) return 'no majority';
       if (disturbance) [before, this.#operations] = [now, 0];
@@ -115,13 +118,11 @@ class Fork {
   }
 
   /** Leaves out nodes in a random order, as long as the rest is a majority. */
-  #chooseMajority(): boolean {
-    if (!this.#progress.isMajority(this.#views(this.#majority))) return false;
+  #reduceMajority(): void {
     for (const node of this.#stream.shuffle(this.#majority)) {
       const rest = this.#majority.filter((each) => each !== node);
       if (rest.length > 0 && this.#progress.isMajority(this.#views(rest))) this.#majority = rest;
     }
-    return true;
   }
 
   /** Restarts some of the majority, and stops or disturbs the others. Returns a description. */

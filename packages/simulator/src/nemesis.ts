@@ -42,7 +42,7 @@ export interface NemesisOptions {
   readonly restoredDisks?: number;
   /** Whether `duplicate` includes echoes. Default false. */
   readonly echoes?: boolean;
-  /** Changes the frequency and the length of each kind of fault. */
+  /** Changes the frequency and the length of each kind of fault, or switches it off. Lost disks and echoes are never switched off. */
   readonly pace?: (kind: FaultName) => Pace;
 }
 
@@ -50,7 +50,10 @@ export interface NemesisOptions {
 export interface Pace {
   readonly gap: number;
   readonly length: number;
+  readonly isOff?: boolean;
 }
+
+const USUAL_PACE: Pace = { gap: 1, length: 1 };
 
 /** Draws a fault schedule. Each kind of fault has its own random stream, so omitting one does not change the others. */
 export function drawSchedule(options: NemesisOptions): Schedule {
@@ -61,7 +64,8 @@ export function drawSchedule(options: NemesisOptions): Schedule {
     const intensity = faults[kind] ?? 'none';
     if (intensity === 'none') continue;
     const stream = streamOf(seed, 'nemesis', kind);
-    const pace = options.pace?.(kind) ?? { gap: 1, length: 1 };
+    const pace = options.pace?.(kind) ?? USUAL_PACE;
+    if (pace.isOff) continue;
     const gap = GAP_MS[intensity] * pace.gap;
     for (
       let atMs = round(stream.between(0, gap));
@@ -75,7 +79,7 @@ export function drawSchedule(options: NemesisOptions): Schedule {
     }
   }
   if (options.echoes && (faults.duplicate ?? 'none') !== 'none') {
-    const chance = streamOf(seed, 'nemesis', 'echoes').pick([0.01, 0.05, 0.3]);
+    const chance = streamOf(seed, 'nemesis', 'echoes').pick([0.03, 0.1, 0.3]);
     drawn.push({ kind: 'duplicate', atMs: 0, forMs, chance, echoes: true });
   }
   return drawn.sort((a, b) => a.atMs - b.atMs);
@@ -85,7 +89,7 @@ function drawLostDisks(options: NemesisOptions): Fault[] {
   const { seed, faults, nodes, forMs, replacedDisks = 0, restoredDisks = 0 } = options;
   const { disk = 'none' } = faults;
   if (disk === 'none') return [];
-  const pace = options.pace?.('disk') ?? { gap: 1, length: 1 };
+  const pace = options.pace?.('disk') ?? USUAL_PACE;
   const lost = (mode: string, most: number) =>
     drawReplaced(streamOf(seed, 'nemesis', 'disk', mode), nodes, forMs, most, GAP_MS[disk] * pace.gap).map((fault) => ({
       ...fault,

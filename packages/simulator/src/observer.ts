@@ -1,7 +1,10 @@
-import { type Address, type DurableChange, type NodeView, type ObservedStep, viewOf } from '@synod/protocol';
+import { type Address, type NodeView, type ObservedStep, viewOf } from '@synod/protocol';
 import type { EventObject } from 'xstate';
 import type { Host } from './host.ts';
 import type { Happening } from './queue.ts';
+
+/** An event after which a run may fork. Writes are of one kind if the last durable field that they change is the same, messages if they have the same type. */
+export type Occasion = 'write' | 'message' | 'restart';
 
 /** Receives the events of a world. */
 export interface Observer {
@@ -10,7 +13,8 @@ export interface Observer {
   failed(actor: Address, error: unknown): void;
   fault(happening: Happening): void;
   stepped?: ((step: ObservedStep) => void) | undefined;
-  synced?(changes: readonly DurableChange[]): void;
+  /** Called after a write has become durable, a message was taken, or a fault has let a node restart. */
+  occurred?: ((occasion: Occasion, kind: string) => void) | undefined;
 }
 
 interface ObservedWorld {

@@ -17,7 +17,7 @@ import { movableNodes } from './injector.ts';
 import { type Faults, toFaults } from './intensities.ts';
 import { drawSchedule } from './nemesis.ts';
 import type { NetworkOptions } from './network.ts';
-import { drawConditions, drawFaults, drawPace, drawSize } from './variation.ts';
+import { drawConditions, drawPace, drawSize } from './variation.ts';
 
 export interface SimulateOptions {
   /** An integer. The same seed gives the same run. Default 1. */
@@ -125,14 +125,16 @@ function randomSchedule(
   const { members, faults: claimed, replacedDisks = 0, restoredDisks = 0, echoes = false, maxDrift } = configuration;
   const allowed = claimed && Object.keys(toFaults(claimed));
   const faults = Object.fromEntries(Object.entries(asked).filter(([kind]) => allowed?.includes(kind) ?? true));
+  // Faults that were chosen by name stay on.
   const isAll = FAULT_NAMES.every((kind) => kind in asked);
+  const optional = isAll ? FAULT_NAMES.filter((kind) => (faults[kind] ?? 'none') !== 'none') : [];
   return drawSchedule({
     seed,
-    faults: swarm && isAll ? drawFaults(seed, faults) : faults,
+    faults,
     nodes: movableNodes(members),
     ...{ forMs, replacedDisks, restoredDisks, echoes },
     ...(maxDrift !== undefined && { maxDrift }),
-    ...(swarm && { pace: drawPace(seed) }),
+    ...(swarm && { pace: drawPace(seed, optional) }),
   });
 }
 

@@ -245,9 +245,11 @@ class Run {
       },
       failed: (part, error) => this.#violated(assertionViolation(part, error)),
       stepped: oraclesOf(this.#plan.configuration.oracles ?? [], (violation) => this.#violated(violation)),
-      synced: (changes) => {
-        if (!this.#isHealed && this.#forks?.isDue(changes)) this.#fork();
-      },
+      occurred:
+        this.#forks &&
+        ((occasion, kind) => {
+          if (!this.#isHealed && this.#forks?.isDue(occasion, kind)) this.#fork();
+        }),
       fault: (happening) => this.#injector.happen(happening),
     };
   }

@@ -1,7 +1,6 @@
 import { type Simulation, streamOf } from '@synod/protocol';
 import type { Conditions } from './conditions.ts';
 import type { FaultName } from './faults.ts';
-import type { Faults } from './intensities.ts';
 import type { Pace } from './nemesis.ts';
 
 // The parts of a swarm simulation that the simulator draws from the seed. Settings and features are drawn by the simulation itself.
@@ -30,18 +29,16 @@ export function drawConditions(seed: number): Conditions {
   return { network: { latency: { minMs, maxMs, tail: 2 } }, disk: { syncMs } };
 }
 
-/** Switches some faults off, but never all. */
-export function drawFaults(seed: number, faults: Faults): Faults {
-  const stream = streamOf(seed, 'swarm', 'faults');
-  const on = Object.entries(faults).filter(([, intensity]) => intensity !== 'none');
-  return Object.fromEntries(stream.shuffle(on).filter((_, index) => index === 0 || stream.chance(0.6)));
-}
-
-/** Draws how often each kind of fault occurs. Faults that are more frequent are also shorter, so the cluster works in between. */
-export const drawPace =
-  (seed: number) =>
-  (kind: FaultName): Pace => {
+/**
+ * Draws how often each kind of fault occurs. Faults that are more frequent are also shorter, so the cluster works in between. Of the `optional`
+ * kinds, some are switched off, but never all.
+ */
+export function drawPace(seed: number, optional: readonly string[]): (kind: FaultName) => Pace {
+  const choice = streamOf(seed, 'swarm', 'faults');
+  const off = choice.shuffle(optional).filter((_, index) => index > 0 && choice.chance(0.5));
+  return (kind) => {
     const stream = streamOf(seed, 'swarm', 'pace', kind);
     const gap = stream.pick([0.3, 0.1, 0.1, 0.03]);
-    return { gap, length: gap * stream.pick([0.3, 1, 2]) };
+    return { gap, length: gap * stream.pick([0.3, 1, 2]), isOff: off.includes(kind) };
   };
+}

@@ -181,7 +181,7 @@ export class World implements Host {
       case 'request':
         return this.#request(happening);
       default:
-        return this.#observer.fault(happening);
+        return this.#fault(happening);
     }
   }
 
@@ -205,7 +205,7 @@ export class World implements Host {
   }
 
   synced(changes: readonly DurableChange[]): void {
-    this.#observer.synced?.(changes);
+    this.#observer.occurred?.('write', changes.at(-1)?.field ?? '');
   }
 
   send(index: number, to: Address, message: Message): void {
@@ -275,6 +275,14 @@ export class World implements Host {
     if (envelope) this.recorder?.deliver(millis(this.now), envelope);
     this.steps++;
     actor.take(received(taken, from as Address, node.clock.read(this.now)), happening);
+    this.#observer.occurred?.('message', taken.type);
+  }
+
+  #fault(happening: Happening): void {
+    const down = this.#observer.occurred && this.nodes.filter(({ up }) => !up);
+    this.#observer.fault(happening);
+    const restarted = down?.find(({ up }) => up);
+    if (restarted) this.#observer.occurred?.('restart', `disk ${restarted.disk.replacements}`);
   }
 
   #request(happening: Happening): void {

@@ -2,10 +2,12 @@ import { type Address, createEngine, type Effect, nodeOf, received, Sequence, st
 import * as v from 'valibot';
 import type { EventObject, SnapshotFrom } from 'xstate';
 import type { ClientReply, RegisterClientReply, StateMachine } from '../../replicated/index.ts';
-import type { Durable, RaftContext, RaftInput, RaftSettings } from '../context.ts';
+import type { Durable, RaftContext, RaftInput } from '../context.ts';
+import type { RaftEvent } from '../events.ts';
 import { raftMachine } from '../machine.ts';
-import type { Entry, RaftEvent, RaftMessage } from '../messages.ts';
+import type { Entry, RaftMessage } from '../messages.ts';
 import type { RaftEmitted } from '../rules.ts';
+import type { RaftSettings } from '../settings.ts';
 import { entries, type Incoming, vote } from './builders.ts';
 
 // One server, driven by step() alone: no runtime, no clock. It gets into a role by events, never by writing its state.

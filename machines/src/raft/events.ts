@@ -1,0 +1,69 @@
+import type { Address, Received } from '@synod/protocol';
+import type { ClientRequest, ClientRequests, RegisterClient } from '../replicated/index.ts';
+import type {
+  AppendEntries,
+  AppendEntriesReply,
+  ChangeMembers,
+  IdentityRefused,
+  InstallSnapshot,
+  InstallSnapshotReply,
+  LeaseGranted,
+  PreVote,
+  PreVoteReply,
+  ReadIndex,
+  ReadIndexReply,
+  ReadRequest,
+  RequestVote,
+  RequestVoteReply,
+  TimeoutNow,
+} from './messages.ts';
+
+/** Input from the embedder: its failure detector suspects a node. */
+export interface DetectorSuspected {
+  readonly type: 'detector.suspected';
+  readonly node: string;
+}
+
+/** Input from the embedder: if this server leads, another one is to take over. Default: the one whose log is the most up-to-date. */
+export interface LeadershipTransfer {
+  readonly type: 'leadership.transfer';
+  readonly to?: Address;
+}
+
+/** Input from the host: the disk is full but for the room that keeps a server alive, or it has room again. */
+export type DiskEvent =
+  /** `room`: what a snapshot may take, in bytes. */
+  { readonly type: 'storage.full'; readonly where: string; readonly room: number } | { readonly type: 'storage.room' };
+
+/** The events that a server receives. */
+export type RaftEvent =
+  | LeadershipTransfer
+  | DiskEvent
+  | Received<PreVote | PreVoteReply | RequestVote | RequestVoteReply | AppendEntries | AppendEntriesReply>
+  | Received<
+      | IdentityRefused
+      | LeaseGranted
+      | ReadRequest
+      | ReadIndex
+      | ReadIndexReply
+      | ChangeMembers
+      | TimeoutNow
+      | InstallSnapshot
+      | InstallSnapshotReply
+      | RegisterClient
+      | ClientRequest
+      | ClientRequests
+    >
+  | DetectorSuspected
+  /** The wait after a suspicion is over. */
+  | { readonly type: 'election.due' }
+  /** The successor did not take over in time. */
+  | { readonly type: 'transfer.due' }
+  /** The lease that this server has granted is over. */
+  | { readonly type: 'lease.over' }
+  /** More committed entries wait to be applied. */
+  | { readonly type: 'apply.due' }
+  /** The leader was not heard for the shortest election timeout. */
+  | { readonly type: 'leader.silent' }
+  /** The leader checks whether it still hears a majority. */
+  | { readonly type: 'quorum.due' };

@@ -1,0 +1,213 @@
+import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { keyValue, type StateMachine } from '../replicated/index.ts';
+import { configurationOf, knownIn, votesIn } from './configuration.ts';
+import { preVoteReplyTo, preVoteRequest } from './connection.ts';
+import type { RaftContext } from './context.ts';
+import { isOutdated } from './identity.ts';
+import { isConflict } from './leader.ts';
+import { isUpToDate } from './log.ts';
+import { membershipActions, membershipGuards } from './membership.ts';
+import { act, actions, grantsVote, guard, isCurrent, leaderUnknown } from './rules.ts';
+import { PROGRESS } from './simulation.ts';
+import { MAJORITY_PROGRESS } from './swarm.ts';
+
+// Mistakes that show only where features meet. The swarm simulation finds each of them.
+
+const READS = ['Reads Are Confirmed', 'Linearizability'];
+const LIVENESS = [MAJORITY_PROGRESS, PROGRESS];
+
+const mutant = (
+  name: string,
+  mistake: string,
+  source: string,
+  rest: Pick<Mutant, 'mutate' | 'violates' | 'check'>,
+): Mutant => ({
+  ...{ name, mistake, source, role: 'server', ...rest },
+  simulate: { simulation: 'swarm', faults: ['all'], seeds: 500, seconds: 5 },
+});
+
+const knowsCluster = (server: RaftContext): boolean => Object.keys(configurationOf(server).voters).length > 0;
+
+/** The checkpoint may be older than the entry that adds the learner, and is 0 without `preVote`. */
+const isAtCheckpoint = ({ matchIndex, checkpoint }: RaftContext, learner: `${string}@${string}`): boolean =>
+  (matchIndex[learner] ?? 0) >= Math.max(1, checkpoint);
+
+export const featureMutants: readonly Mutant[] = [
+  mutant(
+    'counts-old-rounds',
+    'A refusal repeats the round of a message of an earlier term, and the leader takes it for a confirmation.',
+    'dissertation §6.4: the confirmation must follow the read',
+    {
+      mutate: replacing({
+        refuseStale: actions.replyConflict,
+        confirmRound: act('AppendEntriesReply', ({ confirmed }, { from, round = 0 }) => ({
+          change: { confirmed: { ...confirmed, [from]: Math.max(round, confirmed[from] ?? 0) } },
+        })),
+      }),
+      violates: READS,
+    },
+  ),
+  mutant(
+    'joins-snapshots',
+    'A follower continues a snapshot with the parts of the next leader, which has cut it differently.',
+    'figure 13: offsets are those of one snapshot file',
+    {
+      mutate: replacing({
+        adoptTerm: act((server, event) => {
+          const currentTerm = 'term' in event ? event.term : server.currentTerm;
+          const change = { currentTerm, votedFor: null, leader: null, hearsLeader: false };
+          return { change, emit: leaderUnknown(server, currentTerm) };
+        }),
+      }),
+      violates: ['Same Index, Same State', 'Linearizability'],
+    },
+  ),
+  mutant(
+    'obeys-any-timeout-now',
+    'A server with a new disk obeys a late TimeoutNow, and counts its own vote.',
+    'dissertation §3.10, and figure 2: persistent state on all servers',
+    {
+      mutate: replacing({ mayTakeOver: guard(isCurrent) }),
+      violates: ['Lost Disks Do Not Vote', 'Leader Completeness', ...LIVENESS],
+    },
+  ),
+  mutant(
+    'counts-starts',
+    'Each start has the next identity at once, so an old copy that is started often enough is taken for the real disk.',
+    'figure 2: persistent state on all servers',
+    {
+      mutate: replacing({ mayRenewIdentity: guard(({ inheritsIdentity }) => inheritsIdentity) }),
+      violates: ['Old Disks Are Refused'],
+    },
+  ),
+  mutant(
+    'trusts-match-index',
+    'A leader ignores a follower that refuses an entry which it has acknowledged, so a restored copy never catches up.',
+    '§5.3: the leader retries until the logs match',
+    {
+      mutate: replacing({
+        isConflict: guard(
+          'AppendEntriesReply',
+          (server, reply) => isConflict(server, reply) && reply.prevLogIndex !== server.matchIndex[reply.from],
+        ),
+      }),
+      violates: LIVENESS,
+    },
+  ),
+  mutant(
+    'removed-never-stands',
+    'A leader that has removed itself never stands again, although the others need its vote and lack its log.',
+    'dissertation §4.2.2 and figure 4.6',
+    { mutate: replacing({ noteCandidate: act(() => ({})) }), violates: LIVENESS },
+  ),
+  mutant(
+    'learner-never-stands',
+    'A learner never stands, although a candidate for which it is a voter needs its vote and lacks its log.',
+    'dissertation §4.2.1 and §4.2.2',
+    {
+      mutate: replacing({
+        noteCandidate: act(['PreVote', 'RequestVote'], (server, { lastLogIndex, lastLogTerm }) => {
+          const isRemoved = knowsCluster(server) && knownIn(configurationOf(server), server.self) === undefined;
+          return { change: { isNeeded: isRemoved && !isUpToDate(server.log, lastLogIndex, lastLogTerm) } };
+        }),
+      }),
+      violates: LIVENESS,
+    },
+  ),
+  mutant(
+    'hears-leader-for-ever',
+    'A successor whose election fails goes on to refuse pre-votes, as if it still heard the leader.',
+    'dissertation §4.2.3: only within the minimum election timeout of hearing from a leader',
+    {
+      mutate: replacing({
+        startElection: act(({ self, currentTerm }) => ({
+          change: {
+            currentTerm: currentTerm + 1,
+            votedFor: self,
+            votesGranted: [self],
+            leader: null,
+            isNeeded: false,
+            incoming: null,
+            shown: {},
+          },
+        })),
+        requestPreVotes: act((server) => ({
+          change: { votesGranted: [server.self], leader: null },
+          send: preVoteRequest(server),
+        })),
+      }),
+      violates: LIVENESS,
+    },
+  ),
+  mutant(
+    'promotes-empty-voter',
+    'A learner becomes a voter before it has any configuration, and grants no vote without one.',
+    'dissertation §4.1: servers process requests without consulting their configurations',
+    {
+      mutate: replacing({
+        mayReconfigure: membershipGuards(isAtCheckpoint).mayReconfigure,
+        reconfigure: membershipActions(keyValue as unknown as StateMachine, isAtCheckpoint).reconfigure,
+        grantsVote: guard('RequestVote', (server, vote) => knowsCluster(server) && grantsVote(server, vote)),
+        replyPreVote: act('PreVote', (server, question) =>
+          knowsCluster(server) ? preVoteReplyTo(server, question) : {},
+        ),
+      }),
+      violates: LIVENESS,
+    },
+  ),
+  mutant(
+    'leases-by-own-timeout',
+    'A leader takes the length of its lease from its own settings, although followers promise for theirs.',
+    'dissertation §6.4.1',
+    {
+      mutate: replacing({
+        recordGrant: act('LeaseGranted', ({ lease, settings }, { from, round }) => {
+          if (!settings.leases || lease === null || lease === 'givenUp' || round < lease.round) return {};
+          const end = lease.begunAt + settings.electionTimeoutMs[0] / settings.leases.clockDriftBound;
+          return { change: { lease: { ...lease, until: { ...lease.until, [from]: end } } } };
+        }),
+      }),
+      violates: READS,
+    },
+  ),
+  mutant(
+    'forgets-promise',
+    'A server that restarts with a shorter election timeout, or without leases, breaks the promise that it made before.',
+    'dissertation §6.4.1',
+    { mutate: forgetting('promisedMs'), violates: READS },
+  ),
+  mutant(
+    'believes-late-disks',
+    'A late reply of a disk that is gone displaces the disk that has replaced it.',
+    'figure 2: persistent state on all servers',
+    {
+      mutate: replacing({
+        noteIdentity: act(
+          ['AppendEntriesReply', 'InstallSnapshotReply', 'RequestVoteReply'],
+          (server, { from, identity }) => {
+            const known = server.shown[from] ?? knownIn(configurationOf(server), from);
+            if (!identity || known === undefined || isOutdated(identity, known)) return {};
+            const isNews = known?.id !== identity.id || known.starts !== identity.starts;
+            return isNews ? { change: { shown: { ...server.shown, [from]: identity } } } : {};
+          },
+        ),
+      }),
+      violates: ['Old Disks Are Refused'],
+    },
+  ),
+  mutant(
+    'names-old-leader',
+    'A server that was removed sends clients to its last leader for ever.',
+    'dissertation §6.2: a follower must discard its leader, or clients are redirected in a loop',
+    {
+      mutate: replacing({
+        abdicate: act((server) =>
+          server.leader === server.self || votesIn(configurationOf(server), server.self)
+            ? { change: { leader: null } }
+            : {},
+        ),
+      }),
+      violates: LIVENESS,
+    },
+  ),
+];

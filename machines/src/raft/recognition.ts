@@ -1,0 +1,59 @@
+import { configurationOf, knownIn } from './configuration.ts';
+import type { RaftContext } from './context.ts';
+import { drawIdentity, type Identity, isOutdated, nextIdentity } from './identity.ts';
+import { act, guard, isCurrent, isRecognised, refusedIdentity, shownBy } from './rules.ts';
+
+// The rules by which servers recognise each other's disks (no paper). identity.ts explains the identities.
+
+const replies = ['AppendEntriesReply', 'InstallSnapshotReply'] as const;
+
+/** The leader's own identity, if the configuration does not have it yet and there is another server to remember it. */
+export function unrecordedIdentity(server: RaftContext): Identity | undefined {
+  const { self, peers, identity, settings } = server;
+  if (!identity || !settings.identities || peers.length === 0) return undefined;
+  const known = knownIn(configurationOf(server), self);
+  return known === undefined || known?.starts === identity.starts ? undefined : identity;
+}
+
+export const recognitionGuards = {
+  /** The identity of an earlier start is committed, so this start can have the next one. */
+  mayRenewIdentity: guard(({ inheritsIdentity, identity, self, configurations, commitIndex }) => {
+    const committed = inheritsIdentity ? configurations.findLast(({ index }) => index <= commitIndex) : undefined;
+    const known = committed && knownIn(committed, self);
+    return !!known && known.id === identity?.id && known.starts === identity.starts && known.nonce === identity.nonce;
+  }),
+  /** The members know a later start with this server's disk. */
+  hasForgotten: guard('IdentityRefused', (server, { known }) => isOutdated(shownBy(server).identity, known)),
+  isUnrecognised: guard(
+    replies,
+    (server, reply) => isCurrent(server, reply) && reply.from in server.matchIndex && !isRecognised(server, reply),
+  ),
+};
+
+export const recognitionActions = {
+  renewIdentity: act((server) => {
+    const [identity, random] = nextIdentity(server.identity as Identity, server.random);
+    return { change: { identity, random, inheritsIdentity: false } };
+  }),
+  /** Notes an identity that the configuration does not have yet: the first start of a member, a later one, or another disk. */
+  noteIdentity: act([...replies, 'RequestVoteReply'], (server, reply) => {
+    const { from, identity } = reply;
+    const known = server.shown[from] ?? knownIn(configurationOf(server), from);
+    if (!identity || known === undefined || isOutdated(identity, known)) return {};
+    if (known?.id === identity.id && known.starts === identity.starts) return {};
+    const round = 'round' in reply ? reply.round : undefined;
+    // A late reply of a disk that is gone must not displace the one that has replaced it.
+    if (known && known.id !== identity.id && (round ?? 0) < server.diskRound) return {};
+    return { change: { shown: { ...server.shown, [from]: identity } } };
+  }),
+  refuseIdentity: act(replies, refusedIdentity),
+  /** InstallSnapshotReply repeats no round, so it may be late. The answer to an empty AppendEntries shows which disk the server has now. */
+  askForIdentity: act('InstallSnapshotReply', ({ currentTerm: term, round }) => ({
+    reply: { type: 'AppendEntries', term, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, round },
+  })),
+  /** Its disk has forgotten what it promised, so to the others it is a server that they do not know. */
+  takeNewIdentity: act(({ random: before }) => {
+    const [identity, random] = drawIdentity(before, true);
+    return { change: { identity, random, inheritsIdentity: false }, emit: { type: 'identityRefused' } };
+  }),
+};

@@ -1,0 +1,87 @@
+import { assert } from '@synod/protocol';
+
+/** The settings of a server. They may differ between servers and change at a restart, unless a setting says otherwise. */
+export interface RaftSettings {
+  /** Range of the election timeout, drawn uniformly, in milliseconds (§5.2, §9.3). Default 150 to 300. */
+  readonly electionTimeoutMs: readonly [min: number, max: number];
+  /** Interval between a leader's heartbeats in milliseconds. Must be well below the election timeouts of all servers (§5.6). Default 50. */
+  readonly heartbeatIntervalMs: number;
+  /** Whether heartbeats fall on multiples of their interval on the host's clock, so that the leaders of one node send theirs together. Default: no. */
+  readonly alignsHeartbeats?: true;
+  /** Whether batches of commands wait for a follower's answer to earlier entries, and then leave together. Default: no. */
+  readonly gathersEntries?: true;
+  /**
+   * Whether servers that lose contact to some others leave the rest alone: a server asks before it starts an election (dissertation §9.6), those
+   * that hear a leader disregard candidates (§4.2.3), and a leader that hears no majority steps down (§6.2). False: the paper's algorithm.
+   * One server without it can disturb the others. Default true.
+   */
+  readonly preVote: boolean;
+  /**
+   * Whether servers show which disk they have, so that one whose disk was replaced, or restored from a copy, does not vote before it has caught up.
+   * The loss of a disk is tolerated only if all servers have it. Default true.
+   */
+  readonly identities: boolean;
+  /**
+   * Whether leaders answer reads without asking the others, for as long as a majority has promised to vote for nobody else (dissertation §6.4.1).
+   * Reads are linearizable only if the clocks keep this promise: within an election timeout, no server's clock runs more than `clockDriftBound` times
+   * as fast as another's, and none jumps. With leases, servers ignore their failure detectors. A leader has a lease only if a majority has this setting. Default null: reads
+   * do not depend on clocks.
+   */
+  readonly leases: { readonly clockDriftBound: number } | null;
+  /**
+   * Whether a leader sends entries to the others while it writes them to its own disk, instead of afterwards (dissertation §10.2.1). Default false, as
+   * in the paper.
+   */
+  readonly writesInParallel: boolean;
+  /** Maximum number of entries in one AppendEntries. Default 256. */
+  readonly maxEntries: number;
+  /** Maximum size of the commands in one AppendEntries, in bytes; one entry is always sent. A state machine may cut its snapshots by it too. Default 1 MiB. */
+  readonly maxBytes: number;
+  /**
+   * Size of the applied entries after which a server replaces them by a snapshot, in bytes; more if the state is larger than that. Default 4 MiB.
+   */
+  readonly snapshotBytes: number;
+  /** Size of uncommitted entries from which on a leader refuses requests, in bytes, so that a slow majority does not fill its memory. Default 64 MiB. */
+  readonly maxUncommittedBytes: number;
+  /**
+   * Size of the state machine's state from which on a leader takes only removals, in bytes; null: no limit. Should be the same on all servers. Default
+   * null.
+   */
+  readonly maxStateBytes: number | null;
+  /** Maximum number of client sessions. A new one replaces the one idle for longest. Must be the same on all servers. Default 1,000. */
+  readonly maxSessions: number;
+}
+
+/** The settings with their defaults. */
+export function settingsOf(input: Partial<RaftSettings>): RaftSettings {
+  const settings: RaftSettings = {
+    electionTimeoutMs: input.electionTimeoutMs ?? [150, 300],
+    heartbeatIntervalMs: input.heartbeatIntervalMs ?? 50,
+    ...(input.alignsHeartbeats && { alignsHeartbeats: true }),
+    ...(input.gathersEntries && { gathersEntries: true }),
+    preVote: input.preVote ?? true,
+    identities: input.identities ?? true,
+    leases: input.leases ?? null,
+    writesInParallel: input.writesInParallel ?? false,
+    maxEntries: input.maxEntries ?? 256,
+    maxBytes: input.maxBytes ?? 1_048_576,
+    snapshotBytes: input.snapshotBytes ?? 4_194_304,
+    maxUncommittedBytes: input.maxUncommittedBytes ?? 67_108_864,
+    maxStateBytes: input.maxStateBytes ?? null,
+    maxSessions: input.maxSessions ?? 1_000,
+  };
+  const [shortest, longest] = settings.electionTimeoutMs;
+  assert(
+    0 < settings.heartbeatIntervalMs && settings.heartbeatIntervalMs < shortest && shortest <= longest,
+    'heartbeatIntervalMs < electionTimeoutMs[0] ≤ electionTimeoutMs[1]',
+  );
+  assert(settings.leases === null || settings.leases.clockDriftBound > 1, 'clockDriftBound is more than 1');
+  assert(settings.maxEntries >= 1 && settings.maxSessions >= 1, 'maxEntries and maxSessions are 1 at least');
+  return settings;
+}
+
+/** The time from `at` until the next heartbeat. A timer may fire a little early, so an aligned beat that is very near counts as sent. */
+export function untilHeartbeat({ heartbeatIntervalMs: ms, alignsHeartbeats }: RaftSettings, at: number): number {
+  const near = ms / 20;
+  return alignsHeartbeats ? ms + near - ((at + near) % ms) : ms;
+}
