@@ -78,6 +78,11 @@ export interface SimulationConfiguration extends Cluster {
   readonly object?: SequentialObject;
   /** The kinds of faults that the protocol claims to survive, such as `['delay', 'pause']`. Random schedules have no others. Default: all. */
   readonly faults?: readonly string[];
+  /**
+   * Set this if crashed nodes stay down. A perfect failure detector then gives this event to each other member, after the last message
+   * of the member that is down. The last running node never crashes. Default: crashed nodes restart.
+   */
+  crashStop?(down: Address): EventObject;
   /** Whether random `duplicate` faults include echoes: messages of any age that are delivered again. Default false. */
   readonly echoes?: boolean;
   /** Checks that remember earlier steps, or look at messages. */

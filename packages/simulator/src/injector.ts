@@ -6,7 +6,9 @@ import {
   type SimulationConfiguration,
   streamOf,
   type TraceFault,
+  timed,
 } from '@synod/protocol';
+import type { SimActor } from './actor.ts';
 import type { DiskImage } from './disk.ts';
 import { Echoes } from './echoes.ts';
 import { BUSIEST, type Fault, type FaultOf, type PartitionShape, type Schedule } from './faults.ts';
@@ -19,6 +21,9 @@ import type { World } from './world.ts';
 
 /** How long before a fault one begins to count who is the busiest, in milliseconds. */
 const PROBE_MS = 500;
+
+/** Upper bounds for the delay of a perfect failure detector, in milliseconds. One is drawn for each member and crash. */
+const DETECTION_MS = [1, 30, 1_000];
 
 /** Lets the faults of a schedule come and go. */
 export class Injector {
@@ -53,7 +58,8 @@ export class Injector {
     }
   }
 
-  happen({ kind, target }: Happening): void {
+  happen(happening: Happening): void {
+    const { kind, target } = happening;
     if (kind === 'probe') this.#probes.set(target, this.#world.network.sent.slice());
     else if (kind === 'copyDisks')
       this.#copies.set(
@@ -61,6 +67,7 @@ export class Injector {
         this.#world.nodes.map(({ disk }) => disk.image()),
       );
     else if (kind === 'faultBegins') this.#begin(target);
+    else if (happening.from) this.#detect(happening, happening.from);
     else this.#end(target);
   }
 
@@ -74,14 +81,44 @@ export class Injector {
   #begin(index: number): void {
     const world = this.#world;
     const fault = this.#schedule[index] as Fault;
-    const nodes = this.#nodesOf(index, fault)?.filter((node) => !losesDisk(fault) || this.#mayLoseDisk(index, node));
+    const isForGood = fault.kind === 'crash' && this.#configuration.crashStop !== undefined;
+    const named = this.#nodesOf(index, fault)?.filter((node) => !losesDisk(fault) || this.#mayLoseDisk(index, node));
+    const nodes = isForGood ? named?.filter(isUp).slice(0, world.movable.filter(isUp).length - 1) : named;
     if (nodes && nodes.length === 0) return;
     const name = losesDisk(fault) ? `${fault.mode} disk` : fault.kind;
     this.injected[name] = (this.injected[name] ?? 0) + 1;
     if (world.recorder) this.#told.set(index, { fault: this.#toldOf(index, fault, nodes), by: nodes ?? world.movable });
     this.#tell(index, 'begin');
-    this.#inForce.set(index, this.#apply(index, fault, nodes ?? []));
+    const end = this.#apply(index, fault, nodes ?? []);
+    if (isForGood) return each(nodes ?? [], (node) => this.#scheduleDetection(index, node));
+    this.#inForce.set(index, end);
     world.queue.push(new Happening('faultEnds', world.now + micros(fault.forMs), index));
+  }
+
+  /** A crash for good ends for each other member by itself, when its detector reports it. `source` is that member, `from` the crashed one. */
+  #scheduleDetection(index: number, down: SimNode): void {
+    const { queue, actors, now } = this.#world;
+    const inFlight = queue.all().filter(({ kind, source }) => kind === 'deliver' && source === down.index);
+    for (const { index: member } of actors) {
+      const last = inFlight.reduce(
+        (latest, { target, at }) => (target === member ? Math.max(latest, at) : latest),
+        now,
+      );
+      const at = last + micros(this.#stream.between(0, this.#stream.pick(DETECTION_MS)));
+      for (const { address: from } of down.actors)
+        queue.push(Object.assign(new Happening('faultEnds', at, index), { source: member, from }));
+    }
+  }
+
+  #detect(happening: Happening, down: Address): void {
+    const world = this.#world;
+    const actor = world.actors[happening.source] as SimActor;
+    const node = world.nodes[actor.premises.index] as SimNode;
+    const event = this.#configuration.crashStop?.(down);
+    if (!node.up || !event) return;
+    if (node.paused || node.blocked) return void node.backlog.push(happening);
+    world.steps++;
+    actor.take(timed(event, node.clock.read(world.now)));
   }
 
   #end(index: number): void {
@@ -210,6 +247,8 @@ export class Injector {
 function each<T>(items: readonly T[], work: (item: T) => void): void {
   for (const item of items) work(item);
 }
+
+const isUp = ({ up }: SimNode): boolean => up;
 
 const losesDisk = (fault: Fault): fault is FaultOf<'disk'> & { readonly mode: 'replaced' | 'restored' } =>
   fault.kind === 'disk' && (fault.mode === 'replaced' || fault.mode === 'restored');
