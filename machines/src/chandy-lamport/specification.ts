@@ -21,11 +21,14 @@ type Cut = readonly (readonly [Address, Recording<Account>])[];
 const all = (count: number) => upTo(count).map((node) => address('process', `n${node}`));
 const processes = (nodes: readonly NodeView[]) => inRole<RecorderContext<Account>>(nodes, 'process');
 
-/** What has been recorded so far, by snapshot. */
-function cuts(nodes: readonly NodeView[]): readonly Cut[] {
+/** Safety is checked in so many of the latest snapshots after each step, so that a step of a long run stays cheap. */
+const RECENT = 20;
+
+/** What has been recorded so far, by snapshot. `most` limits it to the latest snapshots. */
+function cuts(nodes: readonly NodeView[], most = Number.POSITIVE_INFINITY): readonly Cut[] {
   const now = processes(nodes);
   const snapshots = new Set(now.flatMap(({ context }) => Object.keys(context.recordings)));
-  return [...snapshots].map((snapshot) =>
+  return [...snapshots].slice(-most).map((snapshot) =>
     now.flatMap(({ actor, context }) => {
       const recording = context.recordings[snapshot];
       return recording ? [[actor, recording] as const] : [];
@@ -45,7 +48,7 @@ const consistentCut: Property = {
   source: 'no message is recorded as received but not as sent, by vector clocks',
   kind: 'always',
   holds: (nodes) =>
-    cuts(nodes).every((cut) =>
+    cuts(nodes, RECENT).every((cut) =>
       isConsistentCut(Object.fromEntries(cut.map(([actor, { state }]) => [actor, state.clock]))),
     ),
 };
@@ -56,7 +59,8 @@ const conservation: Property = {
   source:
     'example 2.1, with money for its token: a recorded global state, with its channels, has as much as the system',
   kind: 'always',
-  holds: (nodes) => cuts(nodes).every((cut) => !isComplete(cut, nodes) || sum(cut.map(moneyIn)) === nodes.length),
+  holds: (nodes) =>
+    cuts(nodes, RECENT).every((cut) => !isComplete(cut, nodes) || sum(cut.map(moneyIn)) === nodes.length),
 };
 
 const termination: Property = {
@@ -66,9 +70,9 @@ const termination: Property = {
   holds: (nodes) => cuts(nodes).some((cut) => isComplete(cut, nodes)),
 };
 
-/** The paper assumes that no process fails and no message is lost: `stable`. */
-const members = (count: number): readonly Member[] =>
-  all(count).map((self) => ({ address: self, role: 'process', stable: true, input: { balance: 1 } }));
+/** The paper assumes that no process fails and no message is lost. Models say so with `stable`, the simulation with `faults`. */
+const members = (count: number, stable = true): readonly Member[] =>
+  all(count).map((self) => ({ address: self, role: 'process', stable, input: { balance: 1 } }));
 
 const begin = (count: number, snapshot: string, to: Address) => ({
   to,
@@ -89,6 +93,21 @@ function world(count: number, snapshots: number): CheckConfiguration {
     network: { order: 'fifo' },
     properties: [consistentCut, conservation, termination],
   };
+}
+
+/** The payments and snapshots of one period of ten seconds. Periods count from 0. */
+function tenSeconds(count: number, period: number) {
+  const list = all(count);
+  const some = (index: number) => list[index % count] as Address;
+  const payments = upTo(500).map((index) => ({
+    ...transfer(some(index), some(index + 1 + (index % (count - 1)))),
+    atMs: 10_000 * period + 20 * index,
+  }));
+  const snapshots = upTo(20).map((index) => ({
+    ...begin(count, `s${20 * period + index}`, some(index)),
+    atMs: 10_000 * period + 450 * index,
+  }));
+  return [...payments, ...snapshots];
 }
 
 export const specification = defineSpecification({
@@ -127,24 +146,18 @@ export const specification = defineSpecification({
   simulations: [
     {
       name: 'payments',
-      about: 'Money goes from process to process for ten seconds, while each of them begins snapshots.',
+      about: 'Money goes from process to process, while each of them begins snapshots.',
       nodes: { default: 5, min: 2, max: 9 },
       clients: { default: 0, min: 0, max: 0 },
-      configure: ({ nodes }) => {
-        const list = all(nodes);
-        const some = (index: number) => list[index % nodes] as Address;
-        const payments = upTo(500).map((index) => ({
-          ...transfer(some(index), some(index + 1 + (index % (nodes - 1)))),
-          atMs: 20 * index,
-        }));
-        const snapshots = upTo(20).map((index) => ({ ...begin(nodes, `s${index}`, some(index)), atMs: 450 * index }));
+      configure: ({ nodes, seconds = 60 }) => {
         return {
-          members: members(nodes),
-          requests: [...payments, ...snapshots],
+          members: members(nodes, false),
+          requests: upTo(Math.ceil(seconds / 10)).flatMap((period) => tenSeconds(nodes, period - 1)),
           properties: [consistentCut, conservation],
+          faults: ['delay', 'pause', 'skew'],
           progress: {
             about: 'every snapshot is complete',
-            withinMs: 1_000,
+            withinMs: 10_000,
             holds: (now) => cuts(now).length > 0 && cuts(now).every((cut) => isComplete(cut, now)),
           },
         };
@@ -160,6 +173,7 @@ export const specification = defineSpecification({
       mutate: replacing({ keep: act(() => ({})) }),
       violates: ['Conservation'],
       check: { model: 'bank', nodes: 2 },
+      simulate: { simulation: 'payments', faults: ['all:high'], seeds: 10, seconds: 5 },
     },
     {
       name: 'records-at-the-last-marker',
@@ -176,6 +190,7 @@ export const specification = defineSpecification({
       }),
       violates: ['Consistent Cut', 'Conservation'],
       check: { model: 'bank', nodes: 2 },
+      simulate: { simulation: 'payments', faults: ['all:high'], seeds: 10, seconds: 5 },
     },
     {
       name: 'passes-no-marker-on',
@@ -192,8 +207,9 @@ export const specification = defineSpecification({
           return { change, send: { to: others, message: { type: 'Marker', snapshot, members: [...members] } } };
         }),
       }),
-      violates: ['Termination'],
+      violates: ['Termination', 'every snapshot is complete'],
       check: { model: 'bank', nodes: 2 },
+      simulate: { simulation: 'payments', faults: ['all:high'], seeds: 10, seconds: 5 },
     },
   ],
 });

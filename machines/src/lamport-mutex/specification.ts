@@ -99,6 +99,7 @@ export const specification = defineSpecification({
       mutate: replacing({ isGranted: guard(({ self, queue: [first] }) => first?.process === self) }),
       violates: ['Mutual Exclusion', 'Order'],
       check: { model: 'again', nodes: 2 },
+      simulate: { simulation: 'rounds', faults: ['all:high'], seeds: 10, seconds: 15 },
     },
   ],
 });

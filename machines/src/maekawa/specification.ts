@@ -79,8 +79,9 @@ export const specification = defineSpecification({
       source: 'deadlock of three processes with the request sets {1, 2}, {2, 3} and {1, 3}',
       role: 'process',
       mutate: replacing({ isFirst: guard(() => false) }),
-      violates: ['No Starvation'],
+      violates: ['No Starvation', 'every request was granted'],
       check: { model: 'once', nodes: 3 },
+      simulate: { simulation: 'rounds', faults: ['all:high'], seeds: 10, seconds: 15 },
     },
     {
       name: 'never-fails',
@@ -88,8 +89,9 @@ export const specification = defineSpecification({
       source: 'FAILED',
       role: 'process',
       mutate: replacing({ yieldAll: act(() => ({})) }),
-      violates: ['No Starvation'],
+      violates: ['No Starvation', 'every request was granted'],
       check: { model: 'once', nodes: 3 },
+      simulate: { simulation: 'rounds', faults: ['all:high'], seeds: 10, seconds: 15 },
     },
     {
       name: 'forgets-the-overtaken',

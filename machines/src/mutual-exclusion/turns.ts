@@ -47,26 +47,38 @@ export const isAccurate = ({ event }: Request, nodes: readonly NodeView[]): bool
 interface Rounds {
   readonly role: string;
   readonly properties: readonly Property[];
-  /** Whether no member wants the resource. */
+  /** Whether no member wants the resource. It gets the members that are up. */
   readonly isQuiet: (nodes: readonly NodeView[]) => boolean;
   readonly nodes?: SimulationDefinition['nodes'];
+  /** The faults that the algorithm survives beside delays, pauses and skewed clocks. A crash is for good, and `mutex.down` reports it. */
+  readonly survives?: readonly ('reorder' | 'crash')[];
 }
 
-export const rounds = ({ role, properties, isQuiet, nodes: size }: Rounds): SimulationDefinition => ({
+/** Time after the faults in which all requests must be granted. A slow link may still have a backlog then. */
+const HEALED_SECONDS = 10;
+
+export const rounds = ({ role, properties, isQuiet, nodes: size, survives = [] }: Rounds): SimulationDefinition => ({
   name: 'rounds',
   about: 'All members request the resource at the same time, once per second, and each gets it.',
   nodes: size ?? { default: 5, min: 1, max: 9 },
-  configure: ({ nodes }) => {
+  configure: ({ nodes, seconds = 60 }) => {
     const all = addresses(nodes);
     const every = (event: Request['event'], atMs: number) => all.map((to) => ({ to, event, atMs }));
     // A release concerns the one that has the resource: as many as there are members, one after the other.
     const round = (atMs: number) =>
       [every(request, atMs), ...all.map((_, turn) => every(release, atMs + 50 * (turn + 1)))].flat();
     return {
-      members: group(nodes, role),
-      requests: upTo(20).flatMap((index) => round(1_000 * (index - 1))),
+      members: group(nodes, role, false),
+      // Replay files name requests by index, and may count on 20 rounds.
+      requests: upTo(Math.max(20, Math.ceil(seconds) + HEALED_SECONDS)).flatMap((index) => round(1_000 * (index - 1))),
       properties,
-      progress: { about: 'every request was granted', withinMs: 1_000, holds: isQuiet },
+      faults: ['delay', 'pause', 'skew', ...survives],
+      ...(survives.includes('crash') && { crashStop: (peer: Address) => ({ type: 'mutex.down', peer }) }),
+      progress: {
+        about: 'every request was granted',
+        withinMs: HEALED_SECONDS * 1_000,
+        holds: (now) => isQuiet(now.filter(({ up }) => up)),
+      },
     };
   },
 });

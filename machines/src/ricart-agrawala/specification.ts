@@ -95,6 +95,7 @@ export const specification = defineSpecification({
       role: 'process',
       properties,
       isQuiet: (nodes) => nodes.every(({ value }) => value === 'idle'),
+      survives: ['reorder', 'crash'],
     }),
   ],
   mutants: [
@@ -108,6 +109,7 @@ export const specification = defineSpecification({
       }),
       violates: ['Mutual Exclusion', 'Order'],
       check: { model: 'again', nodes: 2 },
+      simulate: { simulation: 'rounds', faults: ['all:high'], seeds: 10, seconds: 15 },
     },
     {
       name: 'forgets-highest',
@@ -117,6 +119,7 @@ export const specification = defineSpecification({
       mutate: replacing({ reply: act('Request', () => ({ reply: { type: 'Reply' } })) }),
       violates: ['Mutual Exclusion', 'Order'],
       check: { model: 'again', nodes: 2 },
+      simulate: { simulation: 'rounds', faults: ['all:high'], seeds: 100, seconds: 15 },
     },
     {
       name: 'waits-for-the-dead',
@@ -124,8 +127,9 @@ export const specification = defineSpecification({
       source: 'node failures',
       role: 'process',
       mutate: replacing({ forget: act(() => ({})) }),
-      violates: ['Progress'],
+      violates: ['Progress', 'every request was granted'],
       check: { model: 'crash', nodes: 2 },
+      simulate: { simulation: 'rounds', faults: ['all:high'], seeds: 10, seconds: 15 },
     },
   ],
 });

@@ -28,6 +28,13 @@ const forwarded = (member: MutexContext, { candidate, round, number, isFound }: 
 const numberAbove = ({ place, size }: MutexContext, number: number): number =>
   place + size * (Math.floor((number - place) / size) + 1);
 
+/**
+ * A predecessor that stands may just have heard of a crash. It may have answered an earlier request by passing the token to the crashed member,
+ * so the request is sent again.
+ */
+const reminder = ({ candidate, from }: Election) =>
+  candidate === from ? ({ reply: { type: 'Request' } } as const) : {};
+
 const about = 'Election';
 
 export const electionGuards = {
@@ -51,6 +58,8 @@ export const electionActions = {
   standWithToken: act((member) => stand(member, true)),
   forward: act(about, (member, election) => ({ send: forwarded(member, election, false) })),
   forwardWithToken: act(about, (member, election) => ({ send: forwarded(member, election, true) })),
+  remind: act(about, (_, election) => reminder(election)),
+  remindIfAsked: act(about, ({ isAsked }, election) => (isAsked ? reminder(election) : {})),
   replace: act(about, (member, { from, at, number }) => ({
     raise: { type: 'Token', from, at, number: numberAbove(member, number) },
   })),

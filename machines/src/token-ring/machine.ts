@@ -9,15 +9,16 @@ import { story } from './story.ts';
 const old = { guard: 'isOld', description: 'It was replaced' } as const;
 
 /** What a member without the token does about an election. */
-const electing = {
-  Election: [
-    { guard: 'isEarly' },
-    { guard: 'isPast' },
-    { guard: 'isAhead', actions: 'forward' },
-    { guard: 'isBehind', actions: 'stand' },
-    { guard: 'isLost', actions: 'replace' },
-  ],
-} as const;
+const electing = (remind: 'remind' | 'remindIfAsked') =>
+  ({
+    Election: [
+      { guard: 'isEarly' },
+      { guard: 'isPast' },
+      { guard: 'isAhead', actions: ['forward', remind] },
+      { guard: 'isBehind', actions: ['stand', remind] },
+      { guard: 'isLost', actions: 'replace' },
+    ],
+  }) as const;
 
 /** The same with the token: nobody replaces it. */
 const keeping = {
@@ -45,7 +46,7 @@ const machine = setup({
     starting: { always: [{ guard: 'isFirst', target: 'resting' }, { target: 'idle' }] },
     idle: {
       on: {
-        ...electing,
+        ...electing('remindIfAsked'),
         'mutex.request': { target: 'requesting', actions: 'ask' },
         Request: { actions: ['ask', 'noteRequest'] },
         Token: [old, { guard: 'isAsked', actions: ['take', 'pass'] }, { target: 'resting', actions: 'take' }],
@@ -57,7 +58,7 @@ const machine = setup({
     },
     requesting: {
       on: {
-        ...electing,
+        ...electing('remind'),
         Request: { actions: 'noteRequest' },
         Token: [old, { target: 'critical', actions: ['take', 'tellGranted'] }],
         'mutex.down': { actions: ['passOver', 'askAgain', 'stand'] },

@@ -83,7 +83,7 @@ export const specification = defineSpecification({
       }),
       expected: [
         { nodes: 2, distinct: 206, depth: 12 },
-        { nodes: 3, distinct: 27_987, depth: 34 },
+        { nodes: 3, distinct: 40_858, depth: 32 },
       ],
     },
     {
@@ -97,7 +97,7 @@ export const specification = defineSpecification({
         network: { order: 'fifo' },
         properties: [oneToken, fencing],
       }),
-      expected: [{ nodes: 3, distinct: 763, depth: 22, violates: ['One Token'] }],
+      expected: [{ nodes: 3, distinct: 1_405, depth: 24, violates: ['One Token'] }],
     },
   ],
   simulations: [
@@ -105,6 +105,7 @@ export const specification = defineSpecification({
       role: 'member',
       properties: [oneToken, fencing],
       isQuiet: (nodes) => nodes.every(({ value }) => value === 'idle' || value === 'resting'),
+      survives: ['crash'],
     }),
   ],
   mutants: [
@@ -120,6 +121,7 @@ export const specification = defineSpecification({
       }),
       violates: ['One Token', 'Fencing'],
       check: { model: 'crash', nodes: 3 },
+      simulate: { simulation: 'rounds', faults: ['all:high'], seeds: 10, seconds: 15 },
     },
     {
       name: 'overtakes-the-token',
@@ -147,8 +149,18 @@ export const specification = defineSpecification({
       source: 'crashed members are passed over',
       role: 'member',
       mutate: replacing({ askAgain: act(() => ({})) }),
-      violates: ['No Starvation'],
+      violates: ['No Starvation', 'every request was granted'],
       check: { model: 'crash', nodes: 3 },
+      simulate: { simulation: 'rounds', faults: ['all:high'], seeds: 1000, seconds: 15 },
+    },
+    {
+      name: 'never-reminds',
+      mistake: 'A member does not repeat its request when its predecessor hears of a crash later than it did.',
+      source: 'the predecessor may have passed the token to the crashed member',
+      role: 'member',
+      mutate: replacing({ remind: act(() => ({})), remindIfAsked: act(() => ({})) }),
+      violates: ['every request was granted'],
+      simulate: { simulation: 'rounds', faults: ['all:high'], seeds: 200, seconds: 15 },
     },
   ],
 });

@@ -73,6 +73,19 @@ describe('Chang and Roberts', () => {
     expect(Object.keys(ring.tokens)).toEqual(['n5']);
   });
 
+  it('a request is repeated if the predecessor had not yet heard of the crash, and passed the token to the crashed member', () => {
+    const ring = new Ring();
+    const tell = (to: number) => ring.take(`mutex@n${to}`, { type: 'mutex.down', peer: 'mutex@n2', at: 0 } as never);
+    const settle = () => ring.settle(({ to }) => to !== 'mutex@n2');
+    ring.crash('mutex@n2');
+    for (const member of [3, 4, 5]) tell(member);
+    ring.request('mutex@n3', 'mutex.request');
+    settle();
+    tell(1);
+    settle();
+    expect(ring.states['mutex@n3']).toBe('critical');
+  });
+
   it('parts of a ring that hold each other to be down make tokens with different numbers', () => {
     const ring = new Ring();
     ring.isolate(2, 3);
