@@ -32,7 +32,7 @@ export const actions = {
 
   /** Takes the sender for the leader. To act in a ballot is to promise it. */
   follow: act(['Accept', 'Heartbeat'], (replica, { ballot, from }) =>
-    changing(replica, { promised: ballot, leader: from }),
+    changing(replica, { promised: ballot, leader: from, hasStood: false }),
   ),
   /**
    * Phase 2b: accept. In a slot known to be chosen there is nothing left to decide: the proposal can only be what was chosen.

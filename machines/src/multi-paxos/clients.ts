@@ -2,12 +2,31 @@ import { assert } from '@synod/protocol';
 import { applyEntries, entryOf, refusal, type StateMachine } from '../replicated/index.ts';
 import { notLeading } from './context.ts';
 import { acceptedIn } from './log.ts';
-import type { Proposal } from './messages.ts';
-import { act } from './rules.ts';
+import type { Entry, Proposal } from './messages.ts';
+import { act, guard } from './rules.ts';
 
 // How clients' requests come into the log, and how their answers leave it.
 
 const request = ['RegisterClient', 'ClientRequest'] as const;
+
+const isSameRequest = (a: Entry, b: Entry | undefined): boolean =>
+  a.kind === 'command'
+    ? b?.kind === 'command' && a.clientId === b.clientId && a.sequenceNum === b.sequenceNum
+    : a.kind === 'session' && b?.kind === 'session' && a.owner === b.owner;
+
+export const guards = {
+  /**
+   * The sender already waits for the answer to this request. If each retry took a slot, a slow leader would become slower, and its clients
+   * would retry more often.
+   */
+  isPending: guard(request, ({ queue, waiting, log }, event) => {
+    const entry = entryOf(event);
+    return (
+      waiting.some((from, slot) => from === event.from && isSameRequest(entry, acceptedIn(log, slot)?.entry)) ||
+      queue.some((queued) => queued.from === event.from && isSameRequest(entry, queued.entry))
+    );
+  }),
+};
 
 export const actions = (stateMachine: StateMachine) => ({
   /** A replica that does not lead refuses, and says who it thinks does. */

@@ -9,6 +9,9 @@ const hearsMajority = (replica: ReplicaContext): boolean => isMajority(replica, 
 
 export const guards = {
   hearsMajority: guard(hearsMajority),
+  hasStood: guard(({ hasStood }) => hasStood),
+  /** The sender of the Ping is not the leader that this replica follows. A Pong would let it depose that leader. */
+  followsAnother: guard('Ping', ({ leader }, { from }) => leader !== null && leader !== from),
   /** Too few acceptors have answered the ballot for it to succeed. */
   isUnanswered: guard((replica) => replica.settings.checkQuorum && !isMajority(replica, replica.promisedBy)),
   /** The silence lasts by now as long as the most patient replica waits for a leader. */
@@ -25,6 +28,7 @@ export const actions = {
   hear: act('Pong', ({ heardFrom, peers }, { from }) =>
     peers.includes(from) ? { change: { heardFrom: including(heardFrom, from) } } : {},
   ),
+  allowBallot: act(() => ({ change: { hasStood: false } })),
   forgetHeard: act(() => ({ change: unheard })),
   /** Whoever answered has answered the heartbeats so far. */
   countSilence: act((replica) => {

@@ -42,6 +42,9 @@ export interface ReplicaContext extends Durable {
   /** Number of heartbeats to wait before requesting missing entries again. */
   readonly patience: number;
 
+  /** With `checkQuorum`: whether it has started a ballot since it last heard a leader, or the Pongs of a majority while disconnected. */
+  readonly hasStood: boolean;
+
   // Only while preparing.
   /** The acceptors that promised this replica's ballot, sorted. */
   readonly promisedBy: readonly Address[];
@@ -77,14 +80,14 @@ export interface ReplicaContext extends Durable {
 export interface ReplicaSettings {
   /** Range of the leader timeout, drawn uniformly, in milliseconds. Default 150 to 300. */
   readonly leaderTimeoutMs: readonly [min: number, max: number];
-  /** Interval between a leader's heartbeats in milliseconds. Must be well below the leader timeout. Default 50. */
+  /** Interval between a leader's heartbeats in milliseconds. Must be well below the leader timeouts of all replicas. Default 50. */
   readonly heartbeatIntervalMs: number;
   /**
    * Whether a replica that hears no majority stops to lead and to start ballots, so that the others find a leader that can have values chosen.
    * Default true.
    */
   readonly checkQuorum: boolean;
-  /** Maximum number of slots open at a time: α of *Paxos Made Simple* §3. Must be the same on all replicas. Default 256. */
+  /** Maximum number of slots open at a time: α of *Paxos Made Simple* §3. Best the same on all replicas. Default 256. */
   readonly window: number;
   /**
    * Number of heartbeats that a replica waits before it requests missing entries again. On a slow link, a request for every heartbeat would
@@ -95,7 +98,7 @@ export interface ReplicaSettings {
   readonly maxEntries: number;
   /** Maximum size of the commands in one CatchUp, in bytes; one entry is always sent. Default 1 MiB. */
   readonly maxBytes: number;
-  /** Maximum number of client sessions. A new one replaces the one idle for longest. Must be the same on all replicas. Default 1,000. */
+  /** Maximum number of client sessions. A new one replaces the one idle for longest. Must be the same on all replicas, for ever. Default 1,000. */
   readonly maxSessions: number;
 }
 
@@ -148,6 +151,7 @@ export function initialContext(machine: StateMachine, input: ReplicaInput): Repl
     replicated: { state: machine.initial, sessions: emptySessions() },
     leader: null,
     patience: 0,
+    hasStood: false,
     ...notPreparing,
     ...notLeading,
     ...unheard,

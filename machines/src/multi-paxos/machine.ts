@@ -18,7 +18,7 @@ export const replicaMachine = (stateMachine: StateMachine) =>
   setup({
     types,
     delays,
-    guards: { ...acceptor.guards, ...proposer.guards, ...learner.guards, ...connection.guards },
+    guards: { ...acceptor.guards, ...proposer.guards, ...learner.guards, ...clients.guards, ...connection.guards },
     actions: {
       ...acceptor.actions,
       ...proposer.actions,
@@ -77,7 +77,18 @@ export const replicaMachine = (stateMachine: StateMachine) =>
         description: 'Accepts, and waits for a leader',
         entry: ['forgetBallot', 'drawLeaderTimeout'],
         after: {
-          leaderTimeout: { target: 'preparing', description: 'No word of a leader: try to become it (§2.4, §3)' },
+          leaderTimeout: [
+            {
+              guard: 'hasStood',
+              target: 'disconnected',
+              description:
+                'No leader was heard since its own ballot: ask first whether a majority would answer another',
+            },
+            { target: 'preparing', description: 'No word of a leader: try to become it (§2.4, §3)' },
+          ],
+        },
+        on: {
+          Ping: { guard: 'followsAnother', description: 'The leader is alive: no answer (Paxos Made Live §5.2)' },
         },
       },
 
@@ -116,11 +127,11 @@ export const replicaMachine = (stateMachine: StateMachine) =>
         entry: ['takeOver', 'sendAccepts', 'sendHeartbeat', 'advanceChosen'],
         exit: 'redirectWaiting',
         on: {
-          RegisterClient: { actions: ['enqueue', 'propose', 'advanceChosen'] },
-          ClientRequest: {
-            actions: ['enqueue', 'propose', 'advanceChosen'],
-            description: 'Phase 2a alone, in the next slot (§3)',
-          },
+          RegisterClient: [{ guard: 'isPending' }, { actions: ['enqueue', 'propose', 'advanceChosen'] }],
+          ClientRequest: [
+            { guard: 'isPending', description: 'A retry: the first copy will be answered' },
+            { actions: ['enqueue', 'propose', 'advanceChosen'], description: 'Phase 2a alone, in the next slot (§3)' },
+          ],
           Accepted: {
             guard: 'isOurs',
             actions: ['countAccepted', 'advanceChosen', 'propose'],
@@ -158,7 +169,12 @@ export const replicaMachine = (stateMachine: StateMachine) =>
       disconnected: {
         description: 'Reaches no majority',
         entry: ['forgetBallot', 'drawLeaderTimeout', 'forgetHeard', 'ping'],
-        always: { guard: 'hearsMajority', target: 'passive', description: 'It can win a ballot again' },
+        always: {
+          guard: 'hearsMajority',
+          target: 'passive',
+          actions: 'allowBallot',
+          description: 'It can win a ballot again',
+        },
         after: {
           leaderTimeout: { target: 'disconnected', reenter: true, description: 'Ask again' },
         },

@@ -56,7 +56,7 @@ export const heartbeat = v.strictObject({ type: v.literal('Heartbeat'), ballot, 
  */
 export const ping = v.strictObject({ type: v.literal('Ping') });
 
-/** Pong: any → leading, disconnected (Paxos Made Moderately Complex §3). Answers a Ping. */
+/** Pong: any → leading, disconnected (Paxos Made Moderately Complex §3). Answers a Ping, unless the sender follows another leader. */
 export const pong = v.strictObject({ type: v.literal('Pong') });
 
 /** CatchUpRequest: any → any (Paxos Made Live §4.2). Asks for what is chosen above `chosenThrough`. */

@@ -5,6 +5,7 @@ import {
   type Member,
   type Model,
   type NodeView,
+  type Property,
   type Request,
   Sequence,
   upTo,
@@ -43,8 +44,8 @@ const members = (nodes: number, { recovered = {}, crashes = [], checkQuorum = []
 };
 
 /** A command that any client might send; without a session it is chosen, applied and refused, which is enough here. */
-const ask = (node: number, value: string): Request => {
-  const { kind: _, ...command } = entryOf(value);
+const ask = (node: number, value: string, sequenceNum = 1): Request => {
+  const { kind: _, ...command } = { ...entryOf(value), sequenceNum };
   return { to: at(node), from: 'client@c1', event: { type: 'ClientRequest', ...command } };
 };
 
@@ -92,6 +93,26 @@ const accepted = (values: readonly (readonly [proposer: number, value: string])[
   return { promised: log.at(-1)?.ballot ?? null, log: Sequence.from(log), chosenThrough };
 };
 
+const hasLeader = (nodes: readonly NodeView[]): boolean =>
+  inRole<ReplicaContext>(nodes, 'replica').some(({ up, actor, context }) => up && context.leader === actor);
+
+const leaderElected: Property = {
+  name: 'Leader Elected',
+  source: 'Paxos Made Simple §2.4',
+  kind: 'eventually',
+  holds: hasLeader,
+};
+
+/** Progress needs timeouts that are longer than the delays (§2.4): a timer fires only when no message is on its way. */
+const election = (nodes: number): CheckConfiguration => ({
+  members: members(nodes, { crashes: upTo(nodes), checkQuorum: upTo(nodes) }),
+  properties: [...multiPaxosProperties.filter(({ kind }) => kind !== 'sometimes'), leaderElected],
+  network: { order: 'fifo' },
+  faults: { crashes: 1, drops: 2 },
+  timerMayFire: (_, all, { inFlight }) => inFlight.length === 0 && !hasLeader(all),
+  ignored: ['random', 'leaderTimeoutMs'],
+});
+
 export const models: readonly Model[] = [
   {
     name: 'recovery',
@@ -105,7 +126,7 @@ export const models: readonly Model[] = [
     name: 'replication',
     about: 'One leader proposes two commands, which replicas accept in any order.',
     nodes: { default: 3, min: 2, max: 5 },
-    configure: (nodes) => world(nodes, { rounds: 1, ballots: [1], slots: 2 }, [ask(1, 'x'), ask(1, 'y')]),
+    configure: (nodes) => world(nodes, { rounds: 1, ballots: [1], slots: 2 }, [ask(1, 'x'), ask(1, 'y', 2)]),
     expected: [
       { nodes: 2, distinct: 1_030, depth: 19 },
       { nodes: 3, distinct: 4_544_284, depth: 32 },
@@ -175,7 +196,7 @@ export const models: readonly Model[] = [
         checkQuorum: [1],
       }),
     expected: [
-      { nodes: 2, distinct: 479, depth: 16 },
+      { nodes: 2, distinct: 490, depth: 16 },
       { nodes: 3, distinct: 1_050_554, depth: 32 },
     ],
   },
@@ -190,5 +211,16 @@ export const models: readonly Model[] = [
         recovered: { 1: accepted([[1, 'x']]), 2: accepted([[2, 'y']]) },
       }),
     expected: [],
+  },
+  {
+    name: 'election',
+    about:
+      'Two messages are lost and one replica restarts, with checkQuorum on all replicas. One of them becomes the leader.',
+    nodes: { default: 3, min: 2, max: 3 },
+    configure: election,
+    expected: [
+      { nodes: 2, distinct: 3_791, depth: 30 },
+      { nodes: 3, distinct: 124_731, depth: 52 },
+    ],
   },
 ];

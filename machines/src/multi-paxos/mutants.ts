@@ -6,6 +6,8 @@ import { acceptedAbove, acceptedIn, lastSlot } from './log.ts';
 import type { Proposal } from './messages.ts';
 import * as proposer from './proposer.ts';
 import { act, guard } from './rules.ts';
+import { onceHealed } from './simulation.ts';
+import { MAJORITY_PROGRESS } from './swarm.ts';
 
 // Mistakes of which the literature and real systems tell, each in one guard, one action or one list of fields.
 
@@ -187,6 +189,26 @@ const connection: readonly Mutant[] = [
     role: 'replica',
     simulate: { simulation: 'deaf-leader', nodes: 3, faults: ['partition'], seeds: 10, seconds: 5 },
   },
+  {
+    name: 'stands-again-unheard',
+    mistake:
+      'After a Prepare or a Nack, a replica starts another ballot without hearing a majority. Two such replicas depose the leader for ever.',
+    source: `${live} §5.2: a replica that is cut off must not raise the ballot again and again`,
+    mutate: replacing({ hasStood: guard(() => false) }),
+    violates: [MAJORITY_PROGRESS],
+    role: 'replica',
+    simulate: { simulation: 'swarm', nodes: 5, faults: ['all'], seeds: 100, seconds: 2 },
+  },
+  {
+    name: 'answers-rivals',
+    mistake:
+      'A replica that follows a leader answers every Ping. Two replicas that reach a majority, but not each other, depose each other for ever.',
+    source: `${live} §5.2: replicas that have granted a lease ignore other proposers`,
+    mutate: replacing({ followsAnother: guard(() => false) }),
+    violates: [MAJORITY_PROGRESS],
+    role: 'replica',
+    simulate: { simulation: 'swarm', nodes: 3, faults: ['all'], seeds: 100, seconds: 2 },
+  },
 ];
 
 /** The mistakes, in a cluster that replicates `machine`. */
@@ -195,6 +217,16 @@ export const mutantsOf = (machine: StateMachine): readonly Mutant[] => [
   ...phase2,
   ...disk,
   ...connection,
+  {
+    name: 'queues-retries',
+    mistake:
+      'Each retry of a waiting request takes a slot. Once a leader is slower than its clients retry, its queue only grows.',
+    source: 'Ongaro, Consensus, §6.3: clients repeat a request until it is answered',
+    mutate: replacing({ isPending: guard(() => false) }),
+    violates: [MAJORITY_PROGRESS, onceHealed.about],
+    role: 'replica',
+    simulate: { simulation: 'swarm', faults: ['all'], seeds: 300, seconds: 2 },
+  },
   {
     name: 'applies-anew',
     mistake: 'A command that was chosen in two slots, because its client retried it, is applied twice.',

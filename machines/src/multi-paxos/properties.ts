@@ -1,6 +1,7 @@
 import { canonical, inRole, type NodeView, type Property, Sequence } from '@synod/protocol';
 import { isQuorum, majority, type QuorumSystem } from '@synod/quorum';
 import { compareBallots, isHigher, sameBallot } from '../paxos/ballot.ts';
+import { sameStateAtSameIndex } from '../replicated/index.ts';
 import type { ReplicaContext } from './context.ts';
 import { acceptedIn, lastSlot } from './log.ts';
 import type { Entry, Proposal } from './messages.ts';
@@ -37,6 +38,15 @@ function chosenIn(system: QuorumSystem, all: readonly Replica[], slot: number): 
 }
 
 /** Only a single value is chosen in a slot: none knows of another, and no majority has accepted another in one ballot. */
+function agreesIn(system: QuorumSystem, all: readonly Replica[], slot: number): boolean {
+  const knowing = all.filter(({ context }) => slot <= context.chosenThrough);
+  const [one, ...rest] = [
+    ...knowing.map(({ context }) => entryIn(context, slot)),
+    ...chosenIn(system, all, slot).map(({ entry }) => entry),
+  ];
+  return rest.every((entry) => sameEntry(entry, one));
+}
+
 function agreement(nodes: readonly NodeView[]): boolean {
   const all = replicas(nodes);
   const system = majority(all.map(({ actor }) => actor));
@@ -47,16 +57,16 @@ function agreement(nodes: readonly NodeView[]): boolean {
   return (
     everySlot(1, knownToAll, (slot) =>
       others.every((other) => sameEntry(entryIn(other.context, slot), first && entryIn(first.context, slot))),
-    ) &&
-    everySlot(knownToAll + 1, last, (slot) => {
-      const knowing = all.filter(({ context }) => slot <= context.chosenThrough);
-      const [one, ...rest] = [
-        ...knowing.map(({ context }) => entryIn(context, slot)),
-        ...chosenIn(system, all, slot).map(({ entry }) => entry),
-      ];
-      return rest.every((entry) => sameEntry(entry, one));
-    })
+    ) && everySlot(knownToAll + 1, last, (slot) => agreesIn(system, all, slot))
   );
+}
+
+/** Agreement in the last chosen and the last accepted slot of each replica. Its cost does not grow with the log. */
+function agreementAtEnds(nodes: readonly NodeView[]): boolean {
+  const all = replicas(nodes);
+  const system = majority(all.map(({ actor }) => actor));
+  const slots = new Set(all.flatMap(({ context }) => [context.chosenThrough, lastSlot(context.log)]));
+  return [...slots].every((slot) => slot === 0 || agreesIn(system, all, slot));
 }
 
 /** P2 rests on it: a proposer proposes one value for a slot in a ballot. */
@@ -136,4 +146,16 @@ export const multiPaxosProperties: readonly Property<ReplicaContext>[] = [
         [...context.log.slice(0, context.lastApplied)].some((proposal) => proposal?.entry.kind === 'command'),
       ),
   },
+];
+
+/** The properties for long logs of the key-value store. A difference in an earlier slot shows as a difference of states. */
+export const swarmProperties: readonly Property<ReplicaContext>[] = [
+  { name: 'Agreement', source: 'Paxos Made Simple §2.1, §3', kind: 'always', holds: agreementAtEnds },
+  {
+    name: 'State Machine Safety',
+    source: 'Paxos Made Simple §3',
+    kind: 'always',
+    holds: (nodes) => sameStateAtSameIndex(replicas(nodes)),
+  },
+  ...multiPaxosProperties.filter(({ kind }) => kind !== 'always'),
 ];

@@ -59,6 +59,7 @@ export const actions = {
     return changing(replica, {
       promised: ballotAbove(promised, self),
       leader: null,
+      hasStood: replica.settings.checkQuorum,
       promisedBy: [self],
       found: acceptedAbove(log, chosenThrough),
       mustLearnThrough: chosenThrough,

@@ -54,6 +54,12 @@ function isServing(now: readonly NodeView[], healed: readonly NodeView[], operat
   return operations > 0 && inRole<ReplicaContext>(now, 'replica').every(({ context }) => context.lastApplied >= chosen);
 }
 
+export const onceHealed = {
+  about: 'clients are answered, and every replica has applied what was chosen when the faults ended',
+  withinMs: 30_000,
+  holds: isServing,
+};
+
 export const simulations: readonly Simulation[] = [
   {
     name: 'store',
@@ -64,11 +70,7 @@ export const simulations: readonly Simulation[] = [
       members: [...replicas(nodes), ...clientsOf(upTo(nodes).map(at), clients)],
       properties: multiPaxosProperties,
       object: keyValueObject,
-      progress: {
-        about: 'clients are answered, and every replica has applied what was chosen when the faults ended',
-        withinMs: 30_000,
-        holds: isServing,
-      },
+      progress: onceHealed,
     }),
   },
   {

@@ -5,6 +5,7 @@ import { models } from './model.ts';
 import { mutantsOf } from './mutants.ts';
 import { multiPaxos } from './protocol.ts';
 import { simulations } from './simulation.ts';
+import { swarm } from './swarm.ts';
 
 /** Multi-Paxos with a register, for tools that need a protocol without choosing a state machine. */
 export const protocol = multiPaxos(register);
@@ -15,7 +16,7 @@ export const specification = defineSpecification({
   title: 'Multi-Paxos',
   roles: { replica: multiPaxos(keyValue) as unknown as Protocol, client: client as unknown as Protocol },
   models,
-  simulations,
+  simulations: [...simulations, swarm],
   mutants: mutantsOf(keyValue as unknown as StateMachine),
   cases: { replica: replicaCases },
 });

@@ -8,6 +8,7 @@ export const story: StoryView = {
   },
   steps: {
     '> leading': 'has promises from a majority and leads ballot {promised.round} (§3)',
+    'passive > disconnected': 'has heard no leader since its own ballot and asks who would answer another',
     '> disconnected': 'reaches no majority and waits until it does',
     'preparing > preparing': 'has no majority and tries again with ballot {promised.round}',
     '> preparing': 'has heard no leader[ for {timeout}] and asks for promises for ballot {promised.round} (§2.2)',

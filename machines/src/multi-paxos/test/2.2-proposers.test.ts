@@ -133,6 +133,8 @@ describe('§2.2, its end: a proposer abandons a ballot that is hopeless', () => 
     expect(replica.state).toBe('passive');
     expect(replica.context).toMatchObject({ promised: b(4, n3), leader: null });
     replica.fire('leaderTimeout');
+    replica.deliver(n2, { type: 'Pong' });
+    replica.fire('leaderTimeout');
     expect(own(replica)).toEqual(b(5, n1));
   });
 

@@ -16,6 +16,7 @@ import {
   preparing,
   promise,
   proposal,
+  register,
   request,
   sent,
   word,
@@ -133,6 +134,16 @@ describe('§3 at most α = window slots are open at a time', () => {
       3, 3, 4, 4,
     ]);
     expect(replica.slots).toEqual(['a', 'b', 'c', 'd']);
+  });
+
+  it('a repeated request takes no further slot and no further place in the queue', () => {
+    const replica = leading({ window: 2 });
+    for (const message of [register, request('a', 1), request('b', 2)])
+      for (const _ of [1, 2, 3]) replica.deliver(client, message);
+    expect(replica.slots).toEqual(['+', 'a']);
+    expect(replica.context.queue).toHaveLength(1);
+    replica.deliver('client@c2', request('b', 2));
+    expect(replica.context.queue, 'another sender needs its own answer').toHaveLength(2);
   });
 
   it('of one replica alone, none waits', () => {

@@ -87,6 +87,7 @@ describe('clients', () => {
   it('a command asked for twice takes effect once, and is answered twice', () => {
     const cluster = withSession();
     cluster.propose('n1', 'x', 1);
+    cluster.settle();
     cluster.propose('n1', 'x', 1);
     cluster.settle();
     const reply = { type: 'ClientReply', status: 'OK', sequenceNum: 1, response: 1 };

@@ -12,6 +12,7 @@ import {
   n2,
   n3,
   n4,
+  nack,
   own,
   passive,
   ping,
@@ -98,11 +99,35 @@ describe('a replica that hears no majority leaves the others alone', () => {
     expect(sent(replica.fire('leaderTimeout'), 'Prepare')[0]).toEqual(prepare(b(2, n1)));
   });
 
+  it.each([
+    ['a Prepare', disconnected, prepare(b(5))],
+    ['a Nack', preparing, nack(b(5))],
+    ['the end of its leadership', leading, nack(b(5))],
+  ])('%s does not let it start another ballot before a majority answers', (_, start, message) => {
+    const replica = start({ size: 5 });
+    replica.deliver(n2, message);
+    expect(replica.context.promised).toEqual(b(5));
+    expect(sent(replica.fire('leaderTimeout'), 'Prepare')).toEqual([]);
+    expect(replica.state).toBe('disconnected');
+  });
+
+  it('a replica that follows a leader answers the Ping of that leader only, until its timeout', () => {
+    const replica = passive();
+    replica.deliver(n2, heartbeat(b(2)));
+    expect(sent(replica.deliver(n2, ping), 'Pong')).toEqual([pong]);
+    expect(sent(replica.deliver(n3, ping), 'Pong')).toEqual([]);
+    replica.fire('leaderTimeout');
+    expect(sent(replica.deliver(n3, ping), 'Pong')).toEqual([pong]);
+  });
+
   it('it follows a leader that it hears', () => {
     const replica = disconnected();
     replica.deliver(n2, heartbeat(b(2)));
     expect(replica.state).toBe('passive');
     expect(replica.context.leader).toBe(n2);
+    expect(sent(replica.fire('leaderTimeout'), 'Prepare')[0], 'and stands once that is silent').toEqual(
+      prepare(b(3, n1)),
+    );
   });
 
   it.each(states)('%s answers a Ping, and is not disturbed', (state) => {

@@ -6,8 +6,9 @@ import { Cluster } from './cluster.ts';
 import { play } from './random-schedules.ts';
 import { at, journal, protocol } from './support.ts';
 
-// One breaks no property of a state, only progress: that takes simulated time.
-const mutants = mutantsOf(journal as unknown as StateMachine).filter(({ name }) => name !== 'never-steps-down');
+/** These mutants break only progress, which takes simulated time. */
+const OF_PROGRESS = ['never-steps-down', 'stands-again-unheard', 'answers-rivals', 'queues-retries'];
+const mutants = mutantsOf(journal as unknown as StateMachine).filter(({ name }) => !OF_PROGRESS.includes(name));
 
 /** What random schedules come across too seldom. */
 const schedules: Readonly<Record<string, (cluster: Cluster) => void>> = {

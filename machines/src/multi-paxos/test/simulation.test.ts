@@ -6,7 +6,7 @@ import { few } from '../../../../vitest.few.ts';
 import { specification } from '../specification.ts';
 
 describe('in simulated time, under every fault', () => {
-  const table = few(specification.simulations).flatMap(({ name }) =>
+  const table = few(specification.simulations.filter(({ swarm }) => !swarm)).flatMap(({ name }) =>
     few([1, 2, 3]).map((seed) => [name, seed] as const),
   );
   it.each(table)('%s, seed %i: what is promised holds, and the cluster recovers', (simulation, seed) => {

@@ -1,0 +1,32 @@
+import { type Member, nodeOf, type RandomStream, upTo } from '@synod/protocol';
+
+/** By setting, the values from which a swarm simulation draws. */
+type Choices = Readonly<Record<string, readonly unknown[]>>;
+
+type Settings<C extends Choices> = { readonly [Name in keyof C]?: C[Name][number] };
+
+/**
+ * Adds drawn settings to the inputs of members. Depending on the stream, they are the same for all members, differ between them, or also
+ * change at each restart. `used` lists all settings that occur, and `drawn` describes them for a report.
+ */
+export function drawMembers<C extends Choices>(stream: RandomStream, choices: C, given: readonly Member[]) {
+  const draw = (chance: number) =>
+    Object.fromEntries(
+      Object.entries(choices)
+        .filter(() => stream.chance(chance))
+        .map(([name, values]) => [name, stream.pick(values)]),
+    ) as Settings<C>;
+  const common = draw(1);
+  const [unevenness, changeChance] = [stream.pick([0, 0.2, 0.6]), stream.pick([0, 0, 0.3])];
+  const drawn = [`settings: ${JSON.stringify(common)}`];
+  const used: Settings<C>[] = [];
+  const members = given.map((member): Member => {
+    const own = draw(unevenness);
+    const changesOnRestart = changeChance > 0 ? upTo(3).map(() => draw(changeChance)) : [];
+    used.push({ ...common, ...own }, ...changesOnRestart);
+    if (Object.keys(own).length > 0) drawn.push(`${nodeOf(member.address)}: ${JSON.stringify(own)}`);
+    return { ...member, input: { ...member.input, ...common, ...own }, changesOnRestart };
+  });
+  if (changeChance > 0) drawn.push('settings change at each restart');
+  return { members, drawn, used };
+}
