@@ -23,6 +23,24 @@ export const sameData: Property = {
     ),
 };
 
+function areLevel(nodes: readonly NodeView[]): boolean {
+  const { number, active } = latestView(nodes);
+  return (
+    active &&
+    serversOf(nodes)
+      .map(endOf)
+      .every(({ lsn, lsnView }, _, [first]) => lsnView === number && lsn === first?.lsn)
+  );
+}
+
+/** The progress of a simulation after its faults. */
+export const onceHealed = (clients: number) => ({
+  about: 'clients are answered, and all servers have the whole log of the latest view',
+  withinMs: 10_000,
+  holds: (now: readonly NodeView[], _: readonly NodeView[], operations: number) =>
+    operations > 3 * clients && areLevel(now),
+});
+
 // The client of a model writes x = 1, and may then read it.
 
 const isAcknowledged = (nodes: readonly NodeView[]): boolean => resultsOf(nodes)[0]?.[1] === 1;

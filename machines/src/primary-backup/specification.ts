@@ -1,24 +1,14 @@
-import { defineSpecification, type NodeView, type Simulation } from '@synod/protocol';
+import { defineSpecification, type Simulation } from '@synod/protocol';
 import { client } from '../store/client.ts';
 import { storeObject } from '../store/object.ts';
 import { clientsAt, invalidRequests, onNodes, SIZES } from '../store/world.ts';
 import type { ServerSettings } from './context.ts';
-import { endOf } from './log.ts';
 import { models, primaryBackupMembers } from './model.ts';
 import { mutants } from './mutants.ts';
-import { latestView, sameData, serversOf } from './properties.ts';
+import { onceHealed, sameData } from './properties.ts';
 import { server } from './server.ts';
+import { swarm } from './swarm.ts';
 import { viewService } from './view-service.ts';
-
-function areLevel(nodes: readonly NodeView[]): boolean {
-  const { number, active } = latestView(nodes);
-  return (
-    active &&
-    serversOf(nodes)
-      .map(endOf)
-      .every(({ lsn, lsnView }, _, [first]) => lsnView === number && lsn === first?.lsn)
-  );
-}
 
 const simulation = (mode: ServerSettings['mode'], about: string): Simulation => ({
   ...{ name: mode, about, ...SIZES },
@@ -30,11 +20,7 @@ const simulation = (mode: ServerSettings['mode'], about: string): Simulation => 
     ],
     properties: [sameData],
     ...(mode === 'synchronous' && { object: storeObject }),
-    progress: {
-      about: 'clients are answered, and all servers have the whole log of the latest view',
-      withinMs: 10_000,
-      holds: (now, _, operations) => operations > 3 * clients && areLevel(now),
-    },
+    progress: onceHealed(clients),
   }),
 });
 
@@ -50,6 +36,7 @@ export const specification = defineSpecification({
       'Clients read and write two keys, each at the server of its node. Their history must be linearizable.',
     ),
     simulation('asynchronous', 'Like synchronous, but writes may be lost. The servers must agree again in the end.'),
+    swarm,
   ],
   mutants,
 });
