@@ -108,7 +108,7 @@ export const swimMutants: readonly Mutant[] = [
     role: 'member',
     mutate: hearing({ by: ({ node }) => node }),
     violates: ['Suspected First', NO_HEARSAY],
-    simulate: { ...troubled, simulation: 'returning' },
+    simulate: { ...troubled, simulation: 'returning', faults: ['duplicate'] },
   },
   {
     name: 'tells-for-ever',

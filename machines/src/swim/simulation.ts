@@ -62,7 +62,10 @@ const returning: Simulation = {
     }));
     const table = { type: 'PushPull', cluster: 'synod', joining: false, members: claims };
     return {
-      members: names.map((node) => ({ address: addressOf(node), role: 'member', input, stable: true })),
+      members: names.map((node) => ({ address: addressOf(node), role: 'member', input })),
+      // Other faults could make a member look dead for good reason.
+      faults: ['duplicate', 'skew'],
+      maxDrift: 0.1,
       requests: others.map((node, index) => ({
         atMs: 5_000 + 100 * index,
         from: addressOf('n1'),
