@@ -27,7 +27,7 @@ const CHOICES = {
   ],
   heartbeatIntervalMs: [25, 50, 70],
   checkQuorum: [true, true, true, true, false],
-  window: [1, 2, 8, 256],
+  window: [1, 1, 2, 8, 256],
   catchUpPatience: [0, 2, 8],
   maxEntries: [1, 3, 256],
   maxBytes: [1, 100, 1_048_576],
@@ -65,7 +65,7 @@ export const swarm: Simulation = {
   about: 'Each seed draws the size of the cluster, the settings of each replica, and the faults.',
   swarm: true,
   nodes: { default: 5, min: 1, max: 9 },
-  clients: { default: 3, min: 1, max: 16 },
+  clients: { default: 6, min: 1, max: 16 },
   configure: ({ nodes, clients, seed = 1 }) => {
     const stream = streamOf(seed, 'multi-paxos', 'swarm');
     const replicas: readonly Address[] = upTo(nodes).map((node) => address('replica', `n${node}`));
@@ -90,7 +90,11 @@ export const swarm: Simulation = {
       members: [...members, ...clientsOf(replicas, clients, client)],
       properties: swarmProperties,
       object: keyValueObject,
-      progress: { ...onceHealed, withinMs: 60_000 },
+      // A leader that becomes ever slower still answers a few operations.
+      progress: {
+        ...onceHealed,
+        holds: (now, healed, operations) => operations > 10 * clients && onceHealed.holds(now, healed, operations),
+      },
       majority: used.some(({ checkQuorum }) => checkQuorum === false) ? majority : { ...majority, disturbed },
       echoes,
       drawn: [...drawn, `maxSessions: ${maxSessions}`, `clients: ${JSON.stringify(client)}`],
