@@ -59,7 +59,7 @@ export const featureMutants: readonly Mutant[] = [
           return { change, emit: leaderUnknown(server, currentTerm) };
         }),
       }),
-      violates: ['Same Index, Same State', 'Linearizability'],
+      violates: ['Same Index, Same State', 'Linearizability', ...LIVENESS],
     },
   ),
   mutant(

@@ -11,7 +11,7 @@ import { World, type WorldOptions } from './world.ts';
 /** The n-th event of a kind leads to a fork with the probability `FORKS / √n`, as long as the kind is rare. */
 const FORKS = { write: 0.4, message: 0.1, restart: 0.4 } as const;
 
-/** A kind is rare while it has at most this share of all events. No kind is rare while the cluster starts. */
+/** A kind is rare while it has at most this share of all events. The first writes of each kind are rare too. */
 const RARE_SHARE = 0.01;
 
 /** Interval at which a fork is checked for progress, in milliseconds. */
@@ -39,7 +39,7 @@ export class MajorityForks {
   isDue(occasion: Occasion, kind: string): boolean {
     const count = (this.#countByKind.get(kind) ?? 0) + 1;
     this.#countByKind.set(kind, count);
-    const isRare = count <= RARE_SHARE * ++this.#events;
+    const isRare = count <= RARE_SHARE * ++this.#events + (occasion === 'write' ? 6 : 0);
     return isRare && this.#stream.chance(FORKS[occasion] / Math.sqrt(count));
   }
 
@@ -128,7 +128,7 @@ class Fork {
   /** Restarts some of the majority, and stops or disturbs the others. Returns a description. */
   #setUp(others: readonly SimNode[], isDisturbed: boolean): string {
     const { world } = this;
-    const restartChance = this.#stream.pick([0, 0, 0.5, 1]);
+    const restartChance = this.#stream.pick([0, 0.5, 1]);
     const restarted = this.#majority.filter(({ up }) => !up || this.#stream.chance(restartChance));
     const names = (nodes: readonly SimNode[]) => nodes.map(({ name }) => name).join(', ');
     const [cut, cutText] = this.#drawCut(new Set(others.map(({ index }) => index)));

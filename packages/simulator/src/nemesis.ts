@@ -42,6 +42,8 @@ export interface NemesisOptions {
   readonly restoredDisks?: number;
   /** Whether `duplicate` includes echoes. Default false. */
   readonly echoes?: boolean;
+  /** Times of requests, in ascending order. Half of the faults are moved to just after the next one, so that they meet its messages. */
+  readonly moments?: readonly number[];
   /** Changes the frequency and the length of each kind of fault, or switches it off. Lost disks and echoes are never switched off. */
   readonly pace?: (kind: FaultName) => Pace;
 }
@@ -75,7 +77,8 @@ export function drawSchedule(options: NemesisOptions): Schedule {
       // Faults that outlast the safety phase would only be cut off by the healing.
       const lasts = round(Math.min(stream.between(...LASTS_MS[kind]) * pace.length, forMs - atMs));
       const fault = draw[kind](stream, nodes, { atMs, forMs: lasts });
-      drawn.push(fault.kind === 'skew' && maxDrift !== undefined ? bounded(fault, maxDrift, gap / 2) : fault);
+      if (fault.kind !== 'skew') drawn.push(aligned(fault, options));
+      else drawn.push(maxDrift === undefined ? fault : bounded(fault, maxDrift, gap / 2));
     }
   }
   if (options.echoes && (faults.duplicate ?? 'none') !== 'none') {
@@ -85,16 +88,22 @@ export function drawSchedule(options: NemesisOptions): Schedule {
   return drawn.sort((a, b) => a.atMs - b.atMs);
 }
 
+function aligned<F extends Fault>(fault: F, { seed, moments }: NemesisOptions): F {
+  const next = moments?.find((atMs) => atMs >= fault.atMs);
+  if (next === undefined) return fault;
+  const stream = streamOf(seed, 'nemesis', 'aligned', fault.kind, String(fault.atMs));
+  return stream.chance(0.5) ? { ...fault, atMs: next + hundredths(stream.between(0, stream.pick([0.1, 10]))) } : fault;
+}
+
 function drawLostDisks(options: NemesisOptions): Fault[] {
   const { seed, faults, nodes, forMs, replacedDisks = 0, restoredDisks = 0 } = options;
   const { disk = 'none' } = faults;
   if (disk === 'none') return [];
   const pace = options.pace?.('disk') ?? USUAL_PACE;
   const lost = (mode: string, most: number) =>
-    drawReplaced(streamOf(seed, 'nemesis', 'disk', mode), nodes, forMs, most, GAP_MS[disk] * pace.gap).map((fault) => ({
-      ...fault,
-      forMs: Math.floor(fault.forMs * pace.length),
-    }));
+    drawReplaced(streamOf(seed, 'nemesis', 'disk', mode), nodes, forMs, most, GAP_MS[disk] * pace.gap).map((fault) =>
+      aligned({ ...fault, forMs: Math.floor(fault.forMs * pace.length) }, options),
+    );
   const stream = streamOf(seed, 'nemesis', 'disk', 'copies');
   const restored = lost('restored', restoredDisks).flatMap((fault): Fault[] => {
     const copiedAtMs = Math.floor(Math.max(0, fault.atMs - stream.between(0, stream.pick([100, 1_000, 10_000]))));

@@ -125,6 +125,7 @@ function randomSchedule(
   const { members, faults: claimed, replacedDisks = 0, restoredDisks = 0, echoes = false, maxDrift } = configuration;
   const allowed = claimed && Object.keys(toFaults(claimed));
   const faults = Object.fromEntries(Object.entries(asked).filter(([kind]) => allowed?.includes(kind) ?? true));
+  const moments = (configuration.requests ?? []).map(({ atMs }) => atMs).sort((a, b) => a - b);
   // Faults that were chosen by name stay on.
   const isAll = FAULT_NAMES.every((kind) => kind in asked);
   const optional = isAll ? FAULT_NAMES.filter((kind) => (faults[kind] ?? 'none') !== 'none') : [];
@@ -134,7 +135,7 @@ function randomSchedule(
     nodes: movableNodes(members),
     ...{ forMs, replacedDisks, restoredDisks, echoes },
     ...(maxDrift !== undefined && { maxDrift }),
-    ...(swarm && { pace: drawPace(seed, optional) }),
+    ...(swarm && { pace: drawPace(seed, optional), moments }),
   });
 }
 

@@ -134,12 +134,19 @@ describe('§5.3 answers to AppendEntries', () => {
     expect(outcome.sends).toEqual([]);
   });
 
-  it.each([2, 4])('a refusal of what is known to agree by now, up to %i, is too late', (known) => {
+  it.each([3, 4])('a refusal before what is known to agree by now, up to %i, is too late', (known) => {
     const server = leader({ log: [1, 1, 1] });
     server.deliver(n2, success(2, known));
-    const outcome = server.deliver(n2, refusal(2, Math.min(known, 3), 1));
+    const outcome = server.deliver(n2, refusal(2, 2, 1));
     expect(outcome.sends).toEqual([]);
     expect(outcome.after).toEqual(outcome.before);
+  });
+
+  it('a follower that refuses the entry that it has acknowledged gets its entries again', () => {
+    const server = leader({ log: [1, 1, 1] });
+    server.deliver(n2, success(2, 4));
+    expect(only(server.deliver(n2, refusal(2, 4, 2)), 'AppendEntries')).toMatchObject({ prevLogIndex: 1 });
+    expect(match(server)).toBe(0);
   });
 
   it('nextIndex never goes below what is known to agree', () => {

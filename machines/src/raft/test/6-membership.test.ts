@@ -146,12 +146,12 @@ describe('§6: cluster membership changes', () => {
     expect(votersOf(all, 'n1')).toEqual(['n2', 'n3']);
   });
 
-  it('who has no vote does not stand for election, and a server without a cluster does not vote', () => {
+  it('a server without a configuration does not stand for election, but votes (dissertation §4.1)', () => {
     const { all } = cluster();
     all.timeout('n4');
     expect(all.server('n4').role).toBe('follower');
     const outcome = all.server('n4').deliver(n2, requestVote(5, 9, 4));
-    expect(sent(outcome, 'RequestVoteReply')).toMatchObject([{ voteGranted: false }]);
+    expect(sent(outcome, 'RequestVoteReply')).toMatchObject([{ voteGranted: true }]);
   });
 
   it('a configuration is kept as long as the next snapshot may end before the one that follows it', () => {

@@ -3,8 +3,11 @@ import { append, request, requestVote, success } from './builders.ts';
 import { answers, client, follower, leader, n2, n3, only, type Server, sent } from './support.ts';
 
 const settings = { leases: { clockDriftBound: 1.5 } } as const;
-const confirm = (server: Server) =>
-  server.deliver(n2, { ...success(1, server.context.log.length), round: server.context.round });
+function confirm(server: Server, forMs = 150) {
+  const { round, log } = server.context;
+  server.deliver(n2, { type: 'LeaseGranted', term: 1, round, forMs });
+  return server.deliver(n2, { ...success(1, log.length), round });
+}
 
 /** A leader whose first entry is committed, and whose heartbeat at 1,000 ms a majority has confirmed. */
 function leasing(): Server {
@@ -37,6 +40,24 @@ describe('D6.4.1: a leader with a lease', () => {
     expect(answers(confirm(server))).toEqual(answer);
   });
 
+  it('has it for as long as the followers promise, whatever its own election timeout is', () => {
+    const server = leader({ ...settings, electionTimeoutMs: [1_000, 2_000] });
+    server.deliver(n2, success(1, 1));
+    server.fire('heartbeatInterval');
+    confirm(server, 30);
+    server.now = 19;
+    expect(answers(read(server))).toEqual(answer);
+    server.now = 20;
+    expect(answers(read(server))).toEqual([]);
+  });
+
+  it('has none from followers without the setting', () => {
+    const server = leader(settings);
+    server.fire('heartbeatInterval');
+    for (const peer of [n2, n3]) server.deliver(peer, { ...success(1, 1), round: 1 });
+    expect(answers(read(server))).toEqual([]);
+  });
+
   it('renews it with heartbeats and with writes', () => {
     for (const renew of [
       (server: Server) => server.fire('heartbeatInterval'),
@@ -56,7 +77,7 @@ describe('D6.4.1: a leader with a lease', () => {
   it('that has committed nothing in its term asks the others', () => {
     const server = leader({ ...settings, size: 5 });
     server.fire('heartbeatInterval');
-    for (const peer of [n2, n3]) server.deliver(peer, { ...success(1, 0), round: 1 });
+    for (const peer of [n2, n3]) server.deliver(peer, { type: 'LeaseGranted', term: 1, round: 1, forMs: 150 });
     expect(answers(read(server))).toEqual([]);
   });
 
@@ -94,6 +115,20 @@ describe('D6.4.1: a server that has granted a lease', () => {
   it('does not listen to its failure detector', () => {
     const server = granting();
     expect(server.suspect('n2').effects).toEqual([]);
+  });
+
+  it('tells the leader how long it promises', () => {
+    const outcome = follower(settings).deliver(n2, { ...append(1), round: 4 });
+    expect(sent(outcome, 'LeaseGranted')).toEqual([{ type: 'LeaseGranted', term: 1, round: 4, forMs: 150 }]);
+  });
+
+  it('neither votes nor stands during its promise if it restarts with other settings', () => {
+    const { currentTerm, promisedMs } = granting().context;
+    const server = follower({ recovered: { currentTerm, promisedMs }, electionTimeoutMs: [60, 70] });
+    expect(server.timers.lease).toBe(150);
+    server.fire('electionTimeout');
+    expect(server.role).toBe('follower');
+    expect(only(server.deliver(n3, requestVote(2)), 'RequestVoteReply').voteGranted).toBe(false);
   });
 
   it('keeps its word if it restarts', () => {

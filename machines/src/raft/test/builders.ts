@@ -8,6 +8,7 @@ import type {
   Entry,
   InstallSnapshot,
   InstallSnapshotReply,
+  LeaseGranted,
   PreVote,
   PreVoteReply,
   ReadIndex,
@@ -32,6 +33,7 @@ export type Incoming =
   | AppendEntriesReply
   | InstallSnapshot
   | InstallSnapshotReply
+  | LeaseGranted
   | RegisterClient
   | ClientRequest
   | ClientRequests

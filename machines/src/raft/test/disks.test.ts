@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { configurationOf, votesIn } from '../configuration.ts';
+import { append, success } from './builders.ts';
 import { Cluster, Historian } from './cluster.ts';
-import { at } from './support.ts';
+import { at, follower } from './support.ts';
 
 // What the paper assumes is that a disk forgets nothing. Here, disks are replaced with empty ones, and with copies of themselves.
 
@@ -73,7 +74,7 @@ describe('a server with another disk', () => {
     historian.check(all);
   });
 
-  it('learns that its disk is older than what the others remember, and takes a new identity', () => {
+  it.each([1, 2, 5])('learns that its disk is an old copy after %i starts, and takes a new identity', (starts) => {
     const { all, meet, votes } = cluster();
     meet();
     const copy = all.diskOf('n2');
@@ -82,10 +83,57 @@ describe('a server with another disk', () => {
     const before = all.server('n2').context.identity;
     expect(before).toMatchObject({ starts: 2 });
     all.replaceDisk('n2', copy);
-    // As often as before, but it is another start.
-    expect(all.server('n2').context.identity).toMatchObject({ id: before?.id, starts: 2 });
+    for (let start = 1; start < starts; start++) all.restart('n2');
     meet();
     expect(all.server('n2').context.identity?.id).not.toBe(before?.id);
     expect(votes('n2')).toBe(true);
   });
+
+  it('gets its entries again if it is a copy from the same start, which no identity shows', () => {
+    const { all, meet } = cluster();
+    meet();
+    const copy = all.diskOf('n2');
+    all.propose('n1', 'x');
+    meet();
+    all.replaceDisk('n2', copy);
+    meet();
+    expect(all.server('n2').context.log.length).toBe(all.server('n1').context.log.length);
+  });
+
+  it('ignores a late TimeoutNow while it has only configurations in which its address votes', () => {
+    const { all, meet } = cluster();
+    meet();
+    const { configurations, log, currentTerm: term } = all.server('n2').context;
+    all.replaceDisk('n2');
+    const server = all.server('n2');
+    server.deliver(at('n1'), append(term, [0, 0], [...log]));
+    expect(configurationOf(server.context)).toEqual(configurations.at(-1));
+    server.deliver(at('n1'), { type: 'TimeoutNow', term });
+    expect(server.role).toBe('follower');
+  });
+
+  it('is not displaced by a late reply of the disk that it has replaced', () => {
+    const { all, meet, votes } = cluster();
+    meet();
+    const { identity, log, currentTerm } = all.server('n2').context;
+    all.replaceDisk('n2');
+    meet();
+    const late = { ...success(currentTerm, log.length), ...(identity && { identity }) };
+    all.server('n1').deliver(at('n2'), late);
+    expect(votes('n2')).toBe(true);
+    expect(identities(all, 'n1')[at('n2')]).toEqual(all.server('n2').context.identity);
+  });
+
+  it('knows no leader after it has learned, as the leader, that its disk is an old copy', () => {
+    const { all } = cluster();
+    const server = all.server('n1');
+    const known = { ...server.context.identity, starts: 9 };
+    server.tell({ type: 'IdentityRefused', known, from: at('n2'), at: 0 } as never);
+    expect([server.role, server.context.leader]).toEqual(['follower', null]);
+  });
+});
+
+it('a disk keeps its identity while the setting is off', () => {
+  const { identity } = follower({ identities: true }).context;
+  expect(follower({ identities: false, recovered: { identity } }).context.identity).toEqual(identity);
 });

@@ -19,6 +19,7 @@ describe('figure 2: persistent state is updated on stable storage before respond
       'snapshot',
       'configurations',
       'identity',
+      'promisedMs',
     ]);
   });
 

@@ -5,7 +5,9 @@ import { BUSIEST, type Fault, simulate } from '../../../../packages/simulator/sr
 import { specification } from '../specification.ts';
 
 describe('five servers in simulated time, under every fault', () => {
-  const table = specification.simulations.flatMap(({ name }) => [1, 2].map((seed) => [name, seed] as const));
+  const table = specification.simulations
+    .filter(({ swarm }) => !swarm)
+    .flatMap(({ name }) => [1, 2].map((seed) => [name, seed] as const));
   it.each(table)(
     '%s, seed %i: figure 3 holds, histories are linearizable, and the cluster recovers',
     (simulation, seed) => {

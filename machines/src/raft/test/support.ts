@@ -214,6 +214,7 @@ export const follower = (options: ServerOptions = {}): Server => new Server(opti
 /** A server whose election timeout has run out, once. Its term is one higher than `currentTerm`. */
 export function candidate(options: ServerOptions = {}): Server {
   const server = new Server(options);
+  if (server.timers.lease) server.fire('lease');
   server.fire('electionTimeout');
   return server;
 }

@@ -87,6 +87,6 @@ describe('a client of a replicated store', () => {
     one.hear({ type: 'RegisterClientReply', status: 'OK', clientId: 9 } as EventObject);
     one.timeout('think');
     expect(one.told).toMatchObject([{ type: 'operation.invoked', operation: 2 }]);
-    expect(one.sends).toMatchObject([{ clientId: 9, sequenceNum: 1 }]);
+    expect(one.sends).toMatchObject([{ clientId: 9, sequenceNum: 2 }]);
   });
 });

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { runSeeds } from '../../../../packages/simulator/src/index.ts';
+import { few } from '../../../../vitest.few.ts';
+import { specification } from '../specification.ts';
+
+const [SEEDS] = few([20, 300], 1).slice(-1) as [number];
+
+it(`the swarm finds nothing in ${SEEDS} seeds, which inject every fault and use every feature`, {
+  timeout: 900_000,
+}, () => {
+  const { failing, coverage } = runSeeds(specification, { from: 1, to: SEEDS }, { simulation: 'swarm', seconds: 5 });
+  expect(failing).toEqual([]);
+  const kinds = ['crash', 'partition', 'disk', 'echoed message', 'replaced disk', 'restored disk'];
+  for (const kind of kinds) expect(coverage.faults[kind], kind).toBeGreaterThan(0);
+  expect(coverage.checks.forks).toBeGreaterThan(3 * SEEDS);
+  expect(coverage.checks.progress).toBeGreaterThan(0.9 * SEEDS);
+  const taken = coverage.transitions.server?.taken.join();
+  for (const event of ['TimeoutNow', 'ChangeMembers', 'InstallSnapshot', 'LeaseGranted', 'ReadIndex', 'ClientRequests'])
+    expect(taken).toContain(`#${event}[`);
+});
