@@ -1,7 +1,11 @@
 import { type Mutant, replacing } from '@synod/protocol';
 import * as coordinator from './coordinator.ts';
+import { type Chart, stepChart } from './hosting.ts';
+import { ALL_ENDED } from './oracles.ts';
+import { act, applying } from './shard.ts';
+import { type Hosted, hosted } from './shard-entry.ts';
 
-export const mutants: readonly Mutant[] = [
+const inCharts: readonly Mutant[] = [
   {
     name: 'commits-any-record',
     mistake:
@@ -38,11 +42,57 @@ export const mutants: readonly Mutant[] = [
     source: 'Gray 1978 §5.7: locks are requested in a fixed order',
     role: 'coordinator',
     mutate: replacing({
-      askNext: coordinator.act(({ participants, votes }) =>
-        Object.keys(votes).length > 0 ? {} : { send: { to: participants, message: { type: 'Prepare', part: null } } },
-      ),
+      askNext: coordinator.act(({ participants, parts, votes }) => {
+        const send = participants.map((to, at) => ({
+          to,
+          message: { type: 'Prepare', part: parts[at] ?? null } as const,
+        }));
+        return Object.keys(votes).length > 0 ? {} : { send };
+      }),
     }),
     violates: ['No Deadlock'],
     check: { model: 'locks', nodes: 2 },
+  },
+];
+
+const simulate = { simulation: 'swarm', faults: ['all'], seeds: 200, seconds: 10 };
+
+const shardWith = (pieces: Partial<Hosted>) =>
+  ({ role: 'shard', mutate: replacing({ applyEntry: applying({ ...hosted, ...pieces }) }), simulate }) as const;
+
+/** The same mistake in a chart that a shard hosts. A mutant changes one role, and the members of the simulation are shards. */
+const inShard = ({ name, mistake, source, role, mutate, violates }: Mutant): Mutant => ({
+  name: `shard-${name}`,
+  mistake,
+  source,
+  violates: violates.map((property) => (property === 'Termination' ? ALL_ENDED : property)),
+  ...shardWith({ [role]: mutate(hosted[role as Chart]) }),
+});
+
+export const mutants: readonly Mutant[] = [
+  ...inCharts,
+  ...inCharts.map(inShard),
+  {
+    name: 'shard-reuses-record-numbers',
+    mistake: 'A shard gives each new redo record the number 1, so a late copy of Commit fits a second record.',
+    source: 'Gray 1978 §5.8: redo must not be done twice',
+    violates: ['Once Only'],
+    ...shardWith({ stepChart: (step) => stepChart({ ...step, index: 0 }) }),
+  },
+  {
+    name: 'shard-locks-only-writes',
+    mistake: 'A shard takes no locks for keys that a transaction only reads.',
+    source: 'BHG §3.2: a read conflicts with a write',
+    violates: ['Serializability'],
+    ...shardWith({ conflict: (a, b) => a.writes.some((key) => b.writes.includes(key)) }),
+  },
+  {
+    name: 'shard-loses-timers',
+    mistake: 'A new leader does not run the timers of the records that it finds.',
+    source: 'R* §2: recovery resumes each transaction that has a record',
+    role: 'shard',
+    mutate: replacing({ startTimers: act(() => ({})) }),
+    violates: [ALL_ENDED],
+    simulate,
   },
 ];

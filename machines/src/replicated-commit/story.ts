@@ -24,3 +24,7 @@ export const participantStory: StoryView = {
   },
   outcomes: { committing: 'committed' },
 };
+
+export const shardStory: StoryView = {
+  steps: { applyEntry: 'applies an entry of its log' },
+};

@@ -1,13 +1,15 @@
 import {
   type Branch,
+  type Chart,
   type CoordinatorContext,
   coordinator,
   KEEP_MS,
   type ParticipantContext,
   participant,
+  stepChart,
   toCoordinator,
 } from '@synod/machines/replicated-commit';
-import { type Address, address, assert, engineFor, nodeOf, type Protocol } from '@synod/protocol';
+import { type Address, address, assert, nodeOf, type Protocol } from '@synod/protocol';
 import { changesIn, changesOf, type KvChange } from '../changes.ts';
 import type { KvCommand, KvOperation, KvResponse, KvResult } from '../commands.ts';
 import { MAX_TRANSACTION_BYTES, utf8Length } from '../limits.ts';
@@ -28,15 +30,10 @@ import {
 import { freeIn, isBlocked, MAX_QUEUE } from './locks.ts';
 import { nameOf, type ShardRecord, type ShardState, timerOf, withRecord } from './state.ts';
 
-type Charted = 'coordinator' | 'participant';
-
-const MACHINES: Record<Charted, Protocol['machine']> = {
+const MACHINES: Record<Chart, Protocol['machine']> = {
   coordinator: coordinator.machine,
   participant: participant.machine,
 };
-
-/** The state of a chart that has no record. */
-const WITHOUT_RECORD = { coordinator: 'forgotten', participant: 'idle' };
 
 /** What it is called when a chart enters a state. */
 const STEPS: Readonly<Record<string, string>> = {
@@ -50,7 +47,7 @@ const STEPS: Readonly<Record<string, string>> = {
   'participant idle': 'forget',
 };
 
-const addressOf = (role: Charted, shard: number): Address => address(role, `s${shard}`);
+const addressOf = (role: Chart, shard: number): Address => address(role, `s${shard}`);
 const shardOf = (actor: Address): number => Number(nodeOf(actor).slice(1));
 
 /** One entry of a shard's log: it hosts the charts of the transactions that the entry is about, and collects what they send. */
@@ -182,30 +179,19 @@ export class Entry {
 
   /** Takes one step of a chart, and keeps its state as a record. `input` begins a coordinator. */
   #step(
-    role: Charted,
+    role: Chart,
     id: string,
     event: { readonly type: string; readonly [field: string]: unknown },
     input?: object,
   ): void {
-    const [machine, index] = [MACHINES[role], this.#index];
-    const engine = engineFor(machine);
-    const record = this.#record(role, id);
-    const fresh = { participants: [], coordinator: addressOf('coordinator', homeOf(id)), record: index, ...input };
-    const { value, context } = record ?? engine.initial(fresh).snapshot;
-    const before = machine.resolveState({ value: record || input ? value : WITHOUT_RECORD[role], context });
-    const { snapshot, effects } = engine.step(before, event);
-    let timer = record?.timer ?? null;
-    for (const effect of effects) {
-      if (effect.kind === 'cancelTimer') timer = null;
-      if (effect.kind === 'setTimer') timer = { event: effect.event.type, delayMs: effect.delayMs, index };
-    }
-    const next = { role, id, since: record?.since ?? index, value: snapshot.value, context: snapshot.context, timer };
-    this.#state = withRecord(this.#state, nameOf(next), next.value === WITHOUT_RECORD[role] ? undefined : next);
-    const step = next.value !== before.value && STEPS[`${role} ${next.value}`];
+    const [machine, index, before] = [MACHINES[role], this.#index, this.#record(role, id)];
+    const coordinator = addressOf('coordinator', homeOf(id));
+    const { record, entered, sent } = stepChart({ role, machine, record: before, event, index, coordinator, input });
+    const next = record && { role, id, since: before?.since ?? index, ...record };
+    this.#state = withRecord(this.#state, nameOf({ role, id }), next);
+    const step = entered && STEPS[`${role} ${entered}`];
     if (step) this.#steps.push(step);
-    for (const effect of effects)
-      if (effect.kind === 'send')
-        for (const to of effect.to) this.#post(id, shardOf(to), effect.message as CommitMessage);
+    for (const { to, message } of sent) this.#post(id, shardOf(to), message as CommitMessage);
   }
 
   /** A message to this shard arrives within the entry. */

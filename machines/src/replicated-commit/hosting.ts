@@ -1,0 +1,51 @@
+import { type Address, engineFor, type Message, type Protocol } from '@synod/protocol';
+import type { EventObject } from 'xstate';
+
+// A shard keeps each chart as a record in its replicated state, and each step of a chart is part of an entry of its log.
+
+export type Chart = 'coordinator' | 'participant';
+
+export interface ChartRecord {
+  readonly value: string;
+  readonly context: unknown;
+  /** `index` is that of the entry that set the timer. The shard's leader measures the time. */
+  readonly timer: { readonly event: string; readonly delayMs: number; readonly index: number } | null;
+}
+
+export interface ChartStep {
+  readonly role: Chart;
+  readonly machine: Protocol['machine'];
+  readonly record: ChartRecord | undefined;
+  readonly event: EventObject;
+  /** The index of the entry. It numbers a new redo record, so a participant that has dropped its record uses no number twice. */
+  readonly index: number;
+  /** The address of the transaction's coordinator. */
+  readonly coordinator: Address;
+  /** The input of a coordinator that begins with this step. */
+  readonly input?: object | undefined;
+}
+
+/** The state of a chart that has no record. */
+const WITHOUT_RECORD = { coordinator: 'forgotten', participant: 'idle' };
+
+/** Takes one step of a chart. Returns the record to keep, if any; the state that the chart has changed to, if any; and its messages. */
+export function stepChart({ role, machine, record, event, index, coordinator, input }: ChartStep) {
+  const engine = engineFor(machine);
+  const { value, context } =
+    record ?? engine.initial({ participants: [], coordinator, record: index, ...input }).snapshot;
+  const before = machine.resolveState({ value: record || input ? value : WITHOUT_RECORD[role], context });
+  const { snapshot, effects } = engine.step(before, event);
+  let timer = record?.timer ?? null;
+  const sent: { readonly to: Address; readonly message: Message }[] = [];
+  for (const effect of effects) {
+    if (effect.kind === 'cancelTimer') timer = null;
+    if (effect.kind === 'setTimer') timer = { event: effect.event.type, delayMs: effect.delayMs, index };
+    if (effect.kind === 'send') sent.push(...effect.to.map((to) => ({ to, message: effect.message })));
+  }
+  const next: ChartRecord = { value: snapshot.value, context: snapshot.context, timer };
+  return {
+    record: next.value === WITHOUT_RECORD[role] ? undefined : next,
+    entered: next.value === before.value ? undefined : next.value,
+    sent,
+  };
+}

@@ -1,0 +1,127 @@
+import type { Address, NodeView, Oracle, Property } from '@synod/protocol';
+import type { CoordinatorContext } from './coordinator.ts';
+import { blockersOf, homeOf, queueOf, type ShardContext } from './shard-entry.ts';
+
+// The checks of a simulation, in which each actor is a whole shard.
+
+type Shards = ReadonlyMap<Address, ShardContext>;
+
+/** An oracle that checks the latest states of all shards after each step for which `matters` is true. */
+const oracle = (
+  name: string,
+  source: string,
+  matters: (before: ShardContext, after: ShardContext) => boolean,
+  holds: (shard: ShardContext, all: Shards) => boolean,
+): Oracle => ({
+  name,
+  source,
+  observe: () => {
+    const all = new Map<Address, ShardContext>();
+    return ({ before, after }) => {
+      const shard = after.context as ShardContext;
+      all.set(after.actor, shard);
+      return !before || !matters(before.context as ShardContext, shard) || holds(shard, all);
+    };
+  },
+});
+
+/** Whether a directed graph, given as its edges, has no cycle. */
+function isAcyclic(edges: readonly (readonly [string, string])[]): boolean {
+  const next = new Map<string, string[]>();
+  for (const [from, to] of edges) next.set(from, [...(next.get(from) ?? []), to]);
+  const isFinished = new Map<string, boolean>();
+  const visit = (node: string): boolean => {
+    if (isFinished.has(node)) return isFinished.get(node) === true;
+    isFinished.set(node, false);
+    isFinished.set(node, (next.get(node) ?? []).every(visit));
+    return isFinished.get(node) === true;
+  };
+  return [...next.keys()].every(visit);
+}
+
+/** The pairs of transactions that conflict on a shard, in the order in which it did their parts. Pairs that follow from others are left out. */
+function conflictsOn({ done }: ShardContext): [string, string][] {
+  const [writer, readers] = [new Map<string, string>(), new Map<string, string[]>()];
+  return done.flatMap(({ id, part: { reads, writes } }) => {
+    const earlier = [
+      ...[...reads, ...writes].flatMap((key) => writer.get(key) ?? []),
+      ...writes.flatMap((key) => readers.get(key) ?? []),
+    ];
+    for (const key of reads) readers.set(key, [...(readers.get(key) ?? []), id]);
+    for (const key of writes) {
+      writer.set(key, id);
+      readers.delete(key);
+    }
+    return earlier.map((each): [string, string] => [each, id]);
+  });
+}
+
+/** The pairs of undecided transactions in which the first waits for the second. A decided one releases its locks without waiting. */
+function waitsOn(shard: ShardContext, all: Shards): [string, string][] {
+  const isUndecided = ({ id }: { id: string }) =>
+    all.get(homeOf(id))?.records[`coordinator ${id}`]?.value === 'preparing';
+  const queue = queueOf(shard).filter(isUndecided);
+  return queue.flatMap((each) =>
+    each.value === 'waiting' ? blockersOf(each, queue).map(({ id }): [string, string] => [each.id, id]) : [],
+  );
+}
+
+const hasDoneMore = (before: ShardContext, after: ShardContext) => before.done !== after.done;
+
+export const oracles: readonly Oracle[] = [
+  oracle('Agreement', 'AC1: BHG §7.3', hasDoneMore, ({ done }, all) =>
+    done.every(
+      ({ id, branch, part }) =>
+        all.get(homeOf(id))?.decisions[id] === branch && (branch === 'failure' || (part.holds && !part.isImpossible)),
+    ),
+  ),
+  oracle(
+    'Once Only',
+    'Gray 1978 §5.8: redo must not be done twice',
+    hasDoneMore,
+    ({ done }) => new Set(done.map(({ id }) => id)).size === done.length,
+  ),
+  oracle(
+    'All Parts Done',
+    'R* §3.1: the coordinator ends a commit when all have acknowledged',
+    () => true,
+    ({ records }, all) =>
+      Object.values(records).every(({ role, id, value, context }) => {
+        if (role !== 'coordinator' || value !== 'committed') return true;
+        const { participants } = context as CoordinatorContext;
+        return participants.every((each) => all.get(each)?.done.findLast((part) => part.id === id));
+      }),
+  ),
+  oracle('Serializability', 'BHG §2.3: the serialization graph has no cycle', hasDoneMore, (_, all) =>
+    isAcyclic([...all.values()].flatMap(conflictsOn)),
+  ),
+  oracle(
+    'No Deadlock',
+    'Gray 1978 §5.7: locks are requested in a fixed order',
+    (_, after) => queueOf(after).some(({ value }) => value === 'waiting'),
+    (_, all) => isAcyclic([...all.values()].flatMap((shard) => waitsOn(shard, all))),
+  ),
+];
+
+const recordsIn = (nodes: readonly NodeView[]) =>
+  nodes.flatMap(({ context }) => Object.values((context as ShardContext).records));
+
+export const ALL_ENDED = 'every transaction ends, and leaves neither lock nor record';
+export const haveAllEnded = (nodes: readonly NodeView[]): boolean => recordsIn(nodes).length === 0;
+
+const reached = (name: string, state: string, branch?: string): Property => ({
+  name,
+  source: 'the run reaches this state',
+  kind: 'sometimes',
+  holds: (nodes) =>
+    recordsIn(nodes).some(
+      ({ value, context }) => value === state && (!branch || (context as CoordinatorContext).branch === branch),
+    ),
+});
+
+export const reachedStates: readonly Property[] = [
+  reached('Success', 'committed', 'success'),
+  reached('Failure', 'committed', 'failure'),
+  reached('Abort', 'aborted'),
+  reached('Wait For Locks', 'waiting'),
+];

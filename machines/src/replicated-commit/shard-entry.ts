@@ -1,0 +1,134 @@
+import { type Address, address, type Message, nodeOf, type Protocol } from '@synod/protocol';
+import { type CoordinatorContext, coordinator } from './coordinator.ts';
+import { type Chart, type ChartRecord, stepChart } from './hosting.ts';
+import { type Branch, toCoordinator } from './messages.ts';
+import { type ParticipantContext, participant } from './participant.ts';
+
+// One entry of a simulated shard's log. The store has its own entries, with real keys and leases; both step the charts with `stepChart`.
+
+/** A transaction's part on one shard: the keys that it locks, and how the shard votes. */
+export interface Part {
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  readonly holds: boolean;
+  /** Whether the branch `success` cannot be done. */
+  readonly isImpossible: boolean;
+}
+
+export interface ShardRecord extends ChartRecord {
+  readonly role: Chart;
+  /** The transaction: its coordinator's node, and the index of the entry that began it. */
+  readonly id: string;
+}
+
+export interface ShardDurable {
+  /** The index of the last entry. */
+  readonly index: number;
+  /** By role and transaction, the oldest first. */
+  readonly records: Readonly<Record<string, ShardRecord>>;
+  /** For oracles: the commit records that this shard has ever written, by transaction. */
+  readonly decisions: Readonly<Record<string, Branch>>;
+  /** For oracles: the parts that this shard has done, in order. */
+  readonly done: readonly { readonly id: string; readonly branch: Branch; readonly part: Part }[];
+}
+
+export interface ShardSettings {
+  readonly retryMs: number;
+  readonly keepMs: number;
+  readonly maxTimeouts: number;
+  /** The most participants that hold locks or wait for them. */
+  readonly maxQueue: number;
+}
+
+export interface ShardContext extends ShardDurable {
+  readonly self: Address;
+  readonly settings: ShardSettings;
+}
+
+/** The pieces of a shard that mutants replace. */
+export interface Hosted extends Readonly<Record<Chart, Protocol>> {
+  conflict(a: Part, b: Part): boolean;
+  readonly stepChart: typeof stepChart;
+}
+
+export const conflict = (a: Part, b: Part): boolean =>
+  a.writes.some((key) => b.reads.includes(key) || b.writes.includes(key)) ||
+  b.writes.some((key) => a.reads.includes(key));
+
+export const hosted: Hosted = { coordinator, participant, conflict, stepChart };
+
+export const homeOf = (id: string): Address => address('shard', id.slice(0, id.indexOf('.')));
+export const partOf = ({ context }: ShardRecord): Part => (context as ParticipantContext).part as Part;
+
+/** The participants that hold locks or wait for them, the oldest first. */
+export const queueOf = ({ records }: ShardDurable): readonly ShardRecord[] =>
+  Object.values(records).filter(({ value }) => value === 'waiting' || value === 'prepared');
+
+/** The participants for which this one waits. Nobody passes an earlier one with which it conflicts. */
+export const blockersOf = (record: ShardRecord, queue: readonly ShardRecord[], conflicts = conflict) =>
+  queue.slice(0, queue.indexOf(record)).filter((each) => conflicts(partOf(each), partOf(record)));
+
+export class Entry {
+  state: ShardContext;
+  readonly send: { readonly to: Address; readonly message: Message & { readonly id: string } }[] = [];
+  readonly #hosted: Hosted;
+
+  constructor(before: ShardContext, pieces: Hosted) {
+    this.state = { ...before, index: before.index + 1 };
+    this.#hosted = pieces;
+  }
+
+  begin(participants: readonly Address[], parts: readonly Part[]): void {
+    const { self, index, settings } = this.state;
+    const input = { participants, parts, maxTimeouts: settings.maxTimeouts };
+    this.step('coordinator', `${nodeOf(self)}.${index}`, { type: 'transaction.begin' }, input);
+  }
+
+  receive(id: string, from: Address, message: Message): void {
+    const role = message.type in toCoordinator ? 'coordinator' : 'participant';
+    const isRefused =
+      !this.state.records[`${role} ${id}`] && queueOf(this.state).length >= this.state.settings.maxQueue;
+    this.step(role, id, { ...message, from });
+    if (role === 'coordinator') return;
+    const record = this.state.records[`${role} ${id}`];
+    if (record?.value === 'committing') this.#redo(record);
+    else if (isRefused) this.step(role, id, { type: 'locks.refused', reason: 'busy' });
+  }
+
+  /** Gives their locks to all participants whose turn it is. */
+  grant(): void {
+    const queue = queueOf(this.state);
+    const isFree = (each: ShardRecord) => blockersOf(each, queue, this.#hosted.conflict).length === 0;
+    const next = queue.find((each) => each.value === 'waiting' && isFree(each));
+    if (!next) return;
+    const { holds, isImpossible } = partOf(next);
+    const success = { reads: 0, ...(isImpossible && { refusal: 'impossible' }) };
+    this.step('participant', next.id, { type: 'locks.granted', holds, success, failure: { reads: 0 } });
+    this.grant();
+  }
+
+  step(role: Chart, id: string, event: Message & Readonly<Record<string, unknown>>, input?: object): void {
+    const { self, index, records: before, decisions } = this.state;
+    const [name, { machine }] = [`${role} ${id}`, this.#hosted[role]];
+    const step = { role, machine, record: before[name], event, index, coordinator: homeOf(id), input };
+    const { record, sent } = this.#hosted.stepChart(step);
+    const { [name]: _, ...others } = before;
+    const branch = role === 'coordinator' && !decisions[id] && (record?.context as CoordinatorContext)?.branch;
+    this.state = {
+      ...this.state,
+      records: record ? { ...before, [name]: { role, id, ...record } } : others,
+      ...(branch && { decisions: { ...decisions, [id]: branch } }),
+    };
+    // A message to this shard arrives within the entry.
+    for (const { to, message } of sent)
+      if (to === self) this.receive(id, self, message);
+      else this.send.push({ to, message: { ...message, id } });
+  }
+
+  #redo(record: ShardRecord): void {
+    const { id } = record;
+    const branch = (record.context as ParticipantContext).branch as Branch;
+    this.state = { ...this.state, done: [...this.state.done, { id, branch, part: partOf(record) }] };
+    this.step('participant', id, { type: 'redo.done', result: this.state.index });
+  }
+}

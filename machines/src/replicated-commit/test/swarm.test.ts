@@ -1,0 +1,17 @@
+import { upTo } from '@synod/protocol';
+import { expect, it } from 'vitest';
+import { mergeCoverage, simulate } from '../../../../packages/simulator/src/index.ts';
+import { few } from '../../../../vitest.few.ts';
+import { specification } from '../index.ts';
+
+it('transactions are atomic and serializable, and all end, whatever a seed draws', () => {
+  const runs = few(upTo(80), 12).map((seed) => {
+    const { violations, coverage } = simulate(specification, { simulation: 'swarm', seed, seconds: 10 });
+    expect(violations, `synod sim replicated-commit --seed ${seed} --seconds 10`).toEqual([]);
+    return coverage;
+  });
+  const { faults, checks, sometimes } = runs.reduce(mergeCoverage);
+  expect(checks).toMatchObject({ safety: runs.length, progress: runs.length });
+  expect(sometimes).toEqual({ Success: true, Failure: true, Abort: true, 'Wait For Locks': true });
+  for (const kind of ['crash', 'partition', 'drop', 'echoed message']) expect(faults[kind], kind).toBeGreaterThan(0);
+});
