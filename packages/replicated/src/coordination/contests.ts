@@ -3,6 +3,7 @@ import { Lease } from './lease.ts';
 import type { NamesCommand, Run } from './names.ts';
 import { type AppliedCommand, type Parts, RETRY_MS, unanswered } from './parts.ts';
 import { Sight } from './sight.ts';
+import { newHolder } from './times.ts';
 import { orAborted, pause } from './waiting.ts';
 
 export interface Attempt {
@@ -116,7 +117,7 @@ export class Contests {
   async #contend({ name, since, signal }: Attempt): Promise<Turn> {
     const { log, clock, node, leaseMs } = this.#parts;
     const { sight } = this.#lines.get(name) as Line;
-    const holder = crypto.randomUUID();
+    const holder = newHolder(leaseMs);
     for (;;) {
       signal.throwIfAborted();
       const requestedAt = clock.now();

@@ -1,5 +1,6 @@
 import type { Protocol } from '@synod/protocol';
 import { type SpawnArguments, type SpawnOptions, systemClock } from '@synod/runtime';
+import { BehaviorSubject } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import { type ReplicateOptions, replicate } from '../replicate.ts';
 import { Coordinator } from './coordinator.ts';
@@ -13,8 +14,8 @@ export interface CoordinateOptions
   /** Tells several coordinations of one system apart. Must be the same on all nodes. Default `coordination`. */
   readonly name?: string;
   /**
-   * Milliseconds for which a node keeps what it holds without news from the others. So long must others wait when it dies. Must be the same on all
-   * nodes. Default 5,000.
+   * Milliseconds for which a node keeps what it holds without news from the others. So long must others wait when it dies. Nodes may have different
+   * values. Default 5,000.
    */
   readonly leaseMs?: number;
   /** How much faster one clock may run than another. Default 1.1: by a tenth. */
@@ -59,6 +60,7 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   const log = await replicate({ ...rest, name, stateMachine: names });
   const coordinator = new Coordinator({ log, clock, node, leaseMs, clockDriftBound });
   const { elections } = coordinator;
+  const local$ = new BehaviorSubject<readonly string[]>([]);
   let closing: Promise<void> | undefined;
   const close = () => {
     closing ??= coordinator.close().then(() => log.close());
@@ -73,7 +75,7 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
     lock: (...call) => coordinator.lock(...call),
     singleton: (actor, logic, ...[spawn = {}]) =>
       singleton(
-        { system, clock, elections, state$: log.state$ },
+        { system, clock, elections, state$: log.state$, local$ },
         { name: actor, logic, options: spawn as SpawnOptions },
       ),
     close,

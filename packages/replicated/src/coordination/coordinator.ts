@@ -5,19 +5,7 @@ import { Elections, type ElectOptions, type Job } from './elections.ts';
 import { stopped } from './errors.ts';
 import { checkName } from './limits.ts';
 import { type Lock, type LockOptions, lock } from './locks.ts';
-import type { NamesLog, Parts } from './parts.ts';
-
-export interface CoordinatorOptions {
-  readonly log: NamesLog;
-  readonly clock: Clock;
-  readonly node: string;
-  readonly leaseMs: number;
-  readonly clockDriftBound: number;
-  /** Milliseconds since 1970. Default: the computer's. */
-  readonly wallClock?: () => number;
-  /** Default: from the request on, shortened by the drift of clocks. Simulations replace it with mistakes. */
-  readonly endOf?: Parts['endOf'];
-}
+import type { Parts } from './parts.ts';
 
 /** How long a node that stops waits until its jobs have ended and their names are released, in milliseconds. */
 const CLOSE_MS = 2_000;
@@ -30,12 +18,12 @@ export class Coordinator {
   readonly #stop = new AbortController();
   #closing: Promise<void> | undefined;
 
-  constructor({ clock, leaseMs, clockDriftBound, wallClock = Date.now, ...options }: CoordinatorOptions) {
+  constructor(parts: Parts) {
+    const { clock, leaseMs, clockDriftBound } = parts;
     assert(leaseMs > 0 && clockDriftBound >= 1, 'a lease has a length, and no clock is more exact than exact');
-    const endOf = (requestedAt: number) => requestedAt + leaseMs / clockDriftBound;
     this.#clock = clock;
-    this.#contests = new Contests({ endOf, ...options, clock, leaseMs });
-    this.elections = new Elections({ contests: this.#contests, wallClock, stop: this.#stop.signal });
+    this.#contests = new Contests(parts);
+    this.elections = new Elections({ contests: this.#contests, clock, stop: this.#stop.signal });
   }
 
   async elect<T>(name: string, job: Job<T>, options?: ElectOptions): Promise<T | undefined> {

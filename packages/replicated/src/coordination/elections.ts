@@ -1,6 +1,9 @@
 import { isSynodError } from '@synod/protocol';
+import type { Clock } from '@synod/runtime';
 import type { Contests } from './contests.ts';
 import type { Lease } from './lease.ts';
+import type { Run } from './names.ts';
+import { sinceOf, wallTimeOf } from './times.ts';
 import { firstOf } from './waiting.ts';
 
 export interface ElectOptions {
@@ -27,8 +30,7 @@ export type Job<T> = (leadership: Leadership) => T | Promise<T>;
 
 interface ElectionParts {
   readonly contests: Contests;
-  /** Milliseconds since 1970. */
-  readonly wallClock: () => number;
+  readonly clock: Clock;
   /** Aborted when the node stops. */
   readonly stop: AbortSignal;
 }
@@ -39,8 +41,8 @@ type Outcome<T> = { readonly value: T } | undefined;
 /** Runs jobs on one node at a time. */
 export class Elections {
   readonly #parts: ElectionParts;
-  /** By job, the last run that answered a call of this node. It answers no other one. */
-  readonly #answered = new Map<string, number>();
+  /** By job, the last run that answered a call of this node. It answers no other one. If its number is not known, `at` is a time after its end. */
+  readonly #answered = new Map<string, Run>();
 
   constructor(parts: ElectionParts) {
     this.#parts = parts;
@@ -48,14 +50,14 @@ export class Elections {
 
   async elect<T>(key: string, job: Job<T>, options: ElectOptions = {}): Promise<T | undefined> {
     const { once = true, togetherMs = 10_000 } = options;
-    const { contests, wallClock, stop } = this.#parts;
-    const since = once ? { number: this.#answered.get(key) ?? 0, at: wallClock() - togetherMs } : null;
+    const { contests, clock, stop } = this.#parts;
+    const since = once ? sinceOf(this.#answered.get(key), wallTimeOf(clock), togetherMs) : null;
     const { signal, done } = firstOf([stop, options.signal]);
     try {
       for (;;) {
         const turn = await contests.enter({ name: key, since, signal });
         if (typeof turn === 'number') {
-          this.#answered.set(key, turn);
+          this.#answered.set(key, { number: turn, at: 0 });
           return undefined;
         }
         const outcome = await this.#run(turn, job, { signal, once });
@@ -94,8 +96,11 @@ export class Elections {
   }
 
   async #end(lease: Lease, isDone: boolean): Promise<void> {
-    const run = await lease.release(isDone ? this.#parts.wallClock() : null);
-    if (run !== null) this.#answered.set(lease.name, run);
+    const endedAt = wallTimeOf(this.#parts.clock);
+    const number = await lease.release(isDone ? endedAt : null);
+    if (number !== null) this.#answered.set(lease.name, { number, at: 0 });
+    // A release without an answer may still take effect.
+    else if (isDone) this.#answered.set(lease.name, { number: 0, at: endedAt + 1 });
   }
 }
 

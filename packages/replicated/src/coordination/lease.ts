@@ -1,6 +1,7 @@
 import type { Timer } from '@synod/runtime';
 import { leaseLost, released } from './errors.ts';
 import { type Parts, RETRY_MS, unanswered } from './parts.ts';
+import { endOf } from './times.ts';
 import { pause } from './waiting.ts';
 
 /** Renewals in the time of one lease, so that one may be lost. */
@@ -35,7 +36,7 @@ export class Lease {
     this.ended = new Promise((resolve) => {
       this.#end = resolve;
     });
-    this.#endsAt = parts.endOf(requestedAt);
+    this.#endsAt = endOf(parts, requestedAt);
     this.#expiry = this.#watch();
     this.#renewal = this.#renewLater(requestedAt);
     watchful(this.#controller.signal, () => this.#check());
@@ -120,7 +121,7 @@ export class Lease {
 
   async #renew(): Promise<void> {
     if (this.isOver) return;
-    const { log, clock, endOf } = this.#parts;
+    const { log, clock } = this.#parts;
     const { name, token } = this;
     const requestedAt = clock.now();
     const answer = await log.execute({ type: 'renew', name, token }, { timeoutMs: this.#restMs }).catch(unanswered);
@@ -128,7 +129,7 @@ export class Lease {
     if (!answer) this.#renewal = this.#renewIn(RETRY_MS);
     else if (answer.type === 'renewed') {
       // Even after the former end: nobody else can have had the name, or there would be no such answer.
-      this.#endsAt = endOf(requestedAt);
+      this.#endsAt = endOf(this.#parts, requestedAt);
       this.#renewal = this.#renewLater(requestedAt);
     } else {
       this.#stop(leaseLost(name));

@@ -21,10 +21,10 @@ export interface Parts {
   readonly log: NamesLog;
   readonly clock: Clock;
   readonly node: string;
-  /** How long a contender must see no renewal before it replaces a holder, in milliseconds. */
+  /** The length of this node's leases, in milliseconds. */
   readonly leaseMs: number;
-  /** When a lease ends for its holder that asked for it at `requestedAt`. Called when the answer is here. */
-  readonly endOf: (requestedAt: number) => number;
+  /** How much faster another clock may run than this node's. */
+  readonly clockDriftBound: number;
 }
 
 /** Time between two tries when there is no leader or no answer, in milliseconds. */

@@ -1,11 +1,12 @@
 import type { Holding } from './names.ts';
 import type { AppliedCommand, Parts } from './parts.ts';
+import { leaseMsOf } from './times.ts';
 import { pause } from './waiting.ts';
 
 /** What a contender sees of the holder of a name, and since when by its own clock. */
 export class Sight {
   readonly #parts: Pick<Parts, 'clock' | 'leaseMs'>;
-  #seen: (Pick<Holding, 'token' | 'renewal' | 'node'> & { readonly at: number }) | undefined;
+  #seen: (Pick<Holding, 'token' | 'renewal' | 'node'> & { readonly overAt: number }) | undefined;
   /** The copy of this node may be ahead of an answer: what was released is not seen again. */
   #released = 0;
   #wake = () => {};
@@ -27,15 +28,16 @@ export class Sight {
   }
 
   get #restMs(): number {
-    const { clock, leaseMs } = this.#parts;
-    return this.#seen ? this.#seen.at + leaseMs - clock.now() : 0;
+    return this.#seen ? this.#seen.overAt - this.#parts.clock.now() : 0;
   }
 
-  see({ token, renewal, node }: Holding): void {
+  see({ holder, token, renewal, node }: Holding): void {
+    const { clock, leaseMs } = this.#parts;
     const seen = this.#seen;
     // The copy of this node may also lag behind an answer.
     const isNews = !seen || token > seen.token || (token === seen.token && renewal > seen.renewal);
-    if (isNews && token > this.#released) this.#seen = { token, renewal, node, at: this.#parts.clock.now() };
+    if (isNews && token > this.#released)
+      this.#seen = { token, renewal, node, overAt: clock.now() + leaseMsOf(holder, leaseMs) };
   }
 
   follow({ command, answer }: AppliedCommand): void {

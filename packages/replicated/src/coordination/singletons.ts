@@ -38,6 +38,8 @@ export interface SingletonParts {
   readonly clock: Clock;
   readonly elections: Elections;
   readonly state$: Observable<Names>;
+  /** The names of the singletons that run on this node. */
+  readonly local$: BehaviorSubject<readonly string[]>;
 }
 
 interface Recipe {
@@ -46,9 +48,12 @@ interface Recipe {
   readonly options: SpawnOptions;
 }
 
+/** The reason with which `stop` ends an offer. */
+const WITHDRAWN = new Error('The node no longer offers to run the singleton.');
+
 /** Offers to run an actor. Resolves when a node runs it. @throws SynodError `NAME_INVALID`; what `spawn` throws on this node. */
 export async function singleton(parts: SingletonParts, recipe: Recipe): Promise<Singleton> {
-  const { system, elections, state$ } = parts;
+  const { system, elections, state$, local$ } = parts;
   const { name, logic, options } = recipe;
   if (!isName(name)) throw nameInvalid(String(name));
   const isKept = options.persist || (isProtocol(logic) && logic.durable.length > 0);
@@ -72,7 +77,9 @@ export async function singleton(parts: SingletonParts, recipe: Recipe): Promise<
       resolve();
     };
   });
-  const job = (leadership: Leadership) => live(system, recipe, leadership, { leaving, begin });
+  // The actor may also run here for another call.
+  following.add(local$.pipe(filter((local) => local.includes(name))).subscribe(begin));
+  const job = (leadership: Leadership) => live(parts, recipe, leadership, leaving);
   const running = elections.elect(key, job, { signal: leaving.signal }).finally(() => {
     following.unsubscribe();
     address$.next(null);
@@ -80,7 +87,7 @@ export async function singleton(parts: SingletonParts, recipe: Recipe): Promise<
   });
   // Once the actor has run somewhere, the caller is not there any more to hear of it.
   running.catch((error: unknown) => {
-    if (hasBegun) system.failed(`The singleton ${name} on ${system.node}`, error);
+    if (hasBegun && error !== WITHDRAWN) system.failed(`The singleton ${name} on ${system.node}`, error);
   });
   address$.pipe(filter((each) => each !== null && nodeOf(each) !== system.node)).subscribe(begin);
   await Promise.race([running, begun]);
@@ -90,7 +97,7 @@ export async function singleton(parts: SingletonParts, recipe: Recipe): Promise<
     send: (message) => system.send(present(), message),
     ask: (message, options) => ask(parts, present, message, options),
     async stop() {
-      leaving.abort();
+      leaving.abort(WITHDRAWN);
       await running.catch(() => {});
     },
   };
@@ -98,18 +105,19 @@ export async function singleton(parts: SingletonParts, recipe: Recipe): Promise<
 
 /** The actor's life on this node, which ends with the actor or with the leadership. */
 async function live(
-  system: System,
+  { system, local$ }: SingletonParts,
   { name, logic, options }: Recipe,
   { signal }: Leadership,
-  { leaving, begin }: { readonly leaving: AbortController; readonly begin: () => void },
+  leaving: AbortController,
 ): Promise<void> {
   const actor = await system.spawn(name, logic, options).catch((error: unknown) => {
     // Another node may be able to run it.
     leaving.abort(error);
     throw error;
   });
-  begin();
+  local$.next([...local$.value, name]);
   await orAborted(firstValueFrom(system.watch(actor.address)), signal).catch(() => {});
+  local$.next(local$.value.filter((each) => each !== name));
   await actor.stop();
 }
 

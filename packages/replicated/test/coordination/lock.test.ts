@@ -83,6 +83,19 @@ describe('a lock', () => {
     expect((await fourth).signal.aborted).toBe(false);
   });
 
+  it('is taken from a dead holder after the lease that the holder has told, or else after that of the contender', async () => {
+    const world = new World();
+    const holders = { untold: crypto.randomUUID(), told: `${crypto.randomUUID()} ${3 * LEASE_MS}` };
+    const { coordinator } = world.node('b');
+    const calls = Object.entries(holders).map(async ([name, holder]) => {
+      world.apply({ type: 'acquire', name: `lock/${name}`, holder, node: 'a', over: null, since: null });
+      await coordinator.lock(name);
+      return Math.floor(world.clock.now() / LEASE_MS);
+    });
+    await world.clock.advance(4 * LEASE_MS);
+    expect(await Promise.all(calls)).toEqual([1, 3]);
+  });
+
   it('says that there is no answer when there is none', async () => {
     const world = new World();
     const a = world.node('a', { delay: () => undefined }).coordinator;

@@ -1,39 +1,19 @@
 import { SynodError } from '@synod/protocol';
-import { type Clock, createSkewedClock, createVirtualClock, type SkewedClock, type VirtualClock } from '@synod/runtime';
+import { createVirtualClock, type SkewedClock, type VirtualClock } from '@synod/runtime';
 import { Observable, Subject } from 'rxjs';
-import { Coordinator, type CoordinatorOptions } from '../../src/coordination/coordinator.ts';
+import { Coordinator } from '../../src/coordination/coordinator.ts';
 import { type Names, type NamesAnswer, type NamesCommand, names } from '../../src/coordination/names.ts';
-import type { AppliedCommand, NamesLog } from '../../src/coordination/parts.ts';
+import type { AppliedCommand, NamesLog, Parts } from '../../src/coordination/parts.ts';
+import { Process } from './process.ts';
 
 export const LEASE_MS = 1_000;
 
 /** Milliseconds that a message takes; undefined: it is lost. */
 export type Delay = () => number | undefined;
 
-/** What happens in one process. While it is paused, nothing does, but its clock goes on. */
-class Process {
-  readonly #clock: Clock;
-  #pausedUntil = 0;
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-
-  pause(ms: number): void {
-    this.#pausedUntil = this.#clock.now() + ms;
-  }
-
-  run(then: () => void): void {
-    const restMs = this.#pausedUntil - this.#clock.now();
-    if (restMs <= 0) then();
-    else this.#clock.setTimer(() => this.run(then), restMs);
-  }
-}
-
 interface Node {
   readonly coordinator: Coordinator;
   readonly clock: SkewedClock;
-  readonly process: Process;
 }
 
 /** Nodes on one copy of the names, which applies a command when it arrives. Time is virtual. */
@@ -47,21 +27,9 @@ export class World {
   }
 
   /** `delay`: what each request and each answer takes. */
-  node(node: string, { delay = () => 1, ...options }: { delay?: Delay } & Partial<CoordinatorOptions> = {}): Node {
+  node(node: string, { delay = () => 1, ...options }: { delay?: Delay } & Partial<Parts> = {}): Node {
     const process = new Process(this.clock);
-    const skewed = createSkewedClock(this.clock);
-    const clock: Clock = {
-      ...skewed,
-      setTimer: (callback, delayMs) => {
-        let isCancelled = false;
-        const timer = skewed.setTimer(() => process.run(() => isCancelled || callback()), delayMs);
-        const cancel = () => {
-          isCancelled = true;
-          timer.cancel();
-        };
-        return { cancel };
-      },
-    };
+    const { clock } = process;
     const after = (then: () => void) => {
       const ms = delay();
       if (ms !== undefined) this.clock.setTimer(() => process.run(then), ms);
@@ -82,8 +50,8 @@ export class World {
           }, ms);
         }),
     };
-    const given = { log, clock, node, leaseMs: LEASE_MS, clockDriftBound: 1.1, wallClock: this.clock.now, ...options };
-    return { coordinator: new Coordinator(given), clock: skewed, process };
+    const given = { log, clock, node, leaseMs: LEASE_MS, clockDriftBound: 1.1, ...options };
+    return { coordinator: new Coordinator(given), clock };
   }
 
   apply(command: NamesCommand): NamesAnswer {

@@ -1,0 +1,49 @@
+import { type Clock, createSkewedClock, type SkewedClock } from '@synod/runtime';
+
+/** A skewed clock may fire a timer a rounding error too early. The timer for the rest must take some time, or time would stand still. */
+const SHORTEST_MS = 0.001;
+
+/** A process in virtual time. While it is paused it runs no callbacks, but its clock goes on. */
+export class Process {
+  readonly clock: SkewedClock;
+  isDead = false;
+  readonly #time: Clock;
+  #pausedUntil = 0;
+
+  constructor(time: Clock) {
+    this.#time = time;
+    const skewed = createSkewedClock(time);
+    this.clock = {
+      ...skewed,
+      defer: (callback) => skewed.defer(() => this.run(callback)),
+      setTimer: (callback, delayMs) => {
+        let isCancelled = false;
+        const fire = () => this.run(() => isCancelled || callback());
+        const timer = skewed.setTimer(fire, Math.max(SHORTEST_MS, delayMs));
+        const cancel = () => {
+          isCancelled = true;
+          timer.cancel();
+        };
+        return { cancel };
+      },
+    };
+  }
+
+  get isPaused(): boolean {
+    return this.#pausedUntil > this.#time.now();
+  }
+
+  pause(ms: number): void {
+    this.#pausedUntil = Math.max(this.#pausedUntil, this.#time.now() + ms);
+  }
+
+  run(callback: () => void): void {
+    if (this.isDead) return;
+    if (!this.isPaused) callback();
+    else this.#time.setTimer(() => this.run(callback), this.#pausedUntil - this.#time.now() + SHORTEST_MS);
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.clock.setTimer(resolve, ms));
+  }
+}

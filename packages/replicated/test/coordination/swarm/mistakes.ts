@@ -1,0 +1,92 @@
+import { BehaviorSubject } from 'rxjs';
+import { type MockInstance, vi } from 'vitest';
+import { Elections } from '../../../src/coordination/elections.ts';
+import { names } from '../../../src/coordination/names.ts';
+import * as singletons from '../../../src/coordination/singletons.ts';
+import * as times from '../../../src/coordination/times.ts';
+import type { Property } from './judge.ts';
+
+interface Mistake {
+  readonly mistake: string;
+  readonly violates: Property;
+  /** The search begins here, to save time: a search from 1 has found the mistake with this seed. Default 1. */
+  readonly firstSeed?: number;
+  /** Puts the mistake into the code, until `mockRestore`. */
+  inject(): Pick<MockInstance, 'mockRestore'>;
+}
+
+const { endOf, sinceOf } = times;
+const { singleton } = singletons;
+const { apply } = names;
+const { elect } = Elections.prototype;
+
+export const mistakes: readonly Mistake[] = [
+  {
+    mistake: 'a contender waits for the length of its own lease, and not for that of the holder',
+    firstSeed: 25,
+    violates: 'one holder',
+    inject: () => vi.spyOn(times, 'leaseMsOf').mockImplementation((_, ownMs) => ownMs),
+  },
+  {
+    mistake: 'a holder counts its lease from the answer instead of the request',
+    firstSeed: 6,
+    violates: 'one holder',
+    inject: () => vi.spyOn(times, 'endOf').mockImplementation((parts) => endOf(parts, parts.clock.now())),
+  },
+  {
+    mistake: 'a holder ignores the drift of clocks',
+    firstSeed: 40,
+    violates: 'one holder',
+    inject: () => vi.spyOn(times, 'endOf').mockImplementation(({ leaseMs }, requestedAt) => requestedAt + leaseMs),
+  },
+  {
+    mistake: 'a release gives its token back',
+    violates: 'tokens rise',
+    inject: () =>
+      vi.spyOn(names, 'apply').mockImplementation((before, command) => {
+        const [state, answer] = apply(before, command);
+        return [answer.type === 'released' ? { ...state, count: before.count - 1 } : state, answer];
+      }),
+  },
+  {
+    mistake: 'a node forgets its own run if the release gets no answer',
+    firstSeed: 69,
+    violates: 'no job is skipped',
+    inject: () =>
+      vi.spyOn(times, 'sinceOf').mockImplementation((last, ...rest) => sinceOf(last && { ...last, at: 0 }, ...rest)),
+  },
+  {
+    mistake: 'the time of day does not come from the given clock',
+    firstSeed: 9,
+    violates: 'no job is skipped',
+    inject: () => vi.spyOn(times, 'wallTimeOf').mockReturnValue(1e12),
+  },
+  {
+    mistake: 'an infinite togetherMs makes an invalid command',
+    violates: 'every waiter is served',
+    inject: () =>
+      vi.spyOn(times, 'sinceOf').mockImplementation((last, now, togetherMs) => {
+        const since = sinceOf(last, now, togetherMs);
+        return Number.isFinite(togetherMs) ? since : { ...since, at: now - togetherMs };
+      }),
+  },
+  {
+    mistake: 'a singleton does not see that another call runs its actor on the same node',
+    violates: 'every waiter is served',
+    inject: () =>
+      vi
+        .spyOn(singletons, 'singleton')
+        .mockImplementation((parts, recipe) =>
+          singleton({ ...parts, local$: new BehaviorSubject<readonly string[]>([]) }, recipe),
+        ),
+  },
+  {
+    mistake: 'a singleton takes its own stop for a failure',
+    violates: 'no unexpected error',
+    inject: () =>
+      vi.spyOn(Elections.prototype, 'elect').mockImplementation(function (this: Elections, key, ...rest) {
+        const call = elect.call(this, key, ...rest);
+        return key.startsWith('actor/') ? call.catch((cause) => Promise.reject(new Error('aborted', { cause }))) : call;
+      }),
+  },
+];
