@@ -115,16 +115,16 @@ export class App {
   #watchActors(): void {
     const { system, judge, life } = this.#parts;
     const spawn = system.spawn.bind(system);
-    system.spawn = async (...call) => {
-      const actor = await spawn(...call);
-      const key = `actor ${call[0]}`;
+    system.spawn = async (name: string) => {
+      const actor = await spawn(name, actorMachine);
+      const key = `actor ${name}`;
       let isAlive = true;
       system.watch(actor.address).subscribe(() => {
         isAlive = false;
         if (actor.getSnapshot().status === 'done') judge.ran(key);
       });
       judge.granted(key, { life, holds: () => isAlive });
-      return actor;
+      return actor as never;
     };
   }
 
