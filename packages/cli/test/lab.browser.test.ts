@@ -77,7 +77,7 @@ it('a Raft mutant of the simulator: the broken property, its first bad step, and
 });
 
 it('what is not linearizable: the operations that offend, and those without a place', async (context) => {
-  const run = ['--seed', '1', '--nodes', '3', '--seconds', '20', '--faults', 'drop:high,delay:high', '--no-shrink'];
+  const run = '--simulation store --seed 1 --nodes 3 --seconds 20 --faults drop:high,delay:high --no-shrink'.split(' ');
   const { page } = await inspected(context, await saved('sim', 'multi-paxos', '--mutant', 'applies-anew', ...run));
   await tab(page, 'Verdicts');
   await expect.poll(() => page.locator('.history-verdict').textContent()).toContain('Not linearizable on key');
