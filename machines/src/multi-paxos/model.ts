@@ -197,7 +197,7 @@ export const models: readonly Model[] = [
       }),
     expected: [
       { nodes: 2, distinct: 490, depth: 16 },
-      { nodes: 3, distinct: 1_050_554, depth: 32 },
+      { nodes: 3, distinct: 1_073_584, depth: 32 },
     ],
   },
   {

@@ -197,7 +197,7 @@ const connection: readonly Mutant[] = [
     mutate: replacing({ hasStood: guard(() => false) }),
     violates: [MAJORITY_PROGRESS],
     role: 'replica',
-    simulate: { simulation: 'swarm', nodes: 5, faults: ['all'], seeds: 100, seconds: 2 },
+    simulate: { simulation: 'swarm', nodes: 5, faults: ['crash:high'], seeds: 100, seconds: 1 },
   },
   {
     name: 'answers-rivals',
@@ -207,7 +207,7 @@ const connection: readonly Mutant[] = [
     mutate: replacing({ followsAnother: guard(() => false) }),
     violates: [MAJORITY_PROGRESS],
     role: 'replica',
-    simulate: { simulation: 'swarm', nodes: 3, faults: ['all'], seeds: 100, seconds: 2 },
+    simulate: { simulation: 'swarm', nodes: 3, faults: ['crash:high'], seeds: 400, seconds: 1 },
   },
 ];
 

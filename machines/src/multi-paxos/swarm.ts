@@ -26,7 +26,7 @@ const CHOICES = {
     [500, 800],
   ],
   heartbeatIntervalMs: [25, 50, 70],
-  checkQuorum: [true, true, true, true, false],
+  checkQuorum: [true, true, true, true, true, true, true, false],
   window: [1, 1, 2, 8, 256],
   catchUpPatience: [0, 2, 8],
   maxEntries: [1, 3, 256],
