@@ -5,6 +5,7 @@ import { preVoteReplyTo, preVoteRequest } from './connection.ts';
 import type { RaftContext } from './context.ts';
 import { isOutdated } from './identity.ts';
 import { isConflict } from './leader.ts';
+import { NEXT_LEADER } from './liveness-models.ts';
 import { isUpToDate } from './log.ts';
 import { membershipActions, membershipGuards } from './membership.ts';
 import { act, actions, grantsVote, guard, isCurrent, leaderUnknown } from './rules.ts';
@@ -14,7 +15,7 @@ import { MAJORITY_PROGRESS } from './swarm.ts';
 // Mistakes that show only where features meet. The swarm simulation finds each of them.
 
 const READS = ['Reads Are Confirmed', 'Linearizability'];
-const LIVENESS = [MAJORITY_PROGRESS, PROGRESS];
+const LIVENESS = [MAJORITY_PROGRESS, PROGRESS, NEXT_LEADER];
 
 const mutant = (
   name: string,
@@ -98,7 +99,7 @@ export const featureMutants: readonly Mutant[] = [
     'removed-never-stands',
     'A leader that has removed itself never stands again, although the others need its vote and lack its log.',
     'dissertation §4.2.2 and figure 4.6',
-    { mutate: replacing({ noteCandidate: act(() => ({})) }), violates: LIVENESS },
+    { mutate: replacing({ noteCandidate: act(() => ({})) }), violates: LIVENESS, check: { model: 'leader-leaves' } },
   ),
   mutant(
     'learner-never-stands',
@@ -137,6 +138,7 @@ export const featureMutants: readonly Mutant[] = [
         })),
       }),
       violates: LIVENESS,
+      check: { model: 'failed-transfer' },
     },
   ),
   mutant(
@@ -153,6 +155,7 @@ export const featureMutants: readonly Mutant[] = [
         ),
       }),
       violates: LIVENESS,
+      check: { model: 'second-server' },
     },
   ),
   mutant(

@@ -64,7 +64,8 @@ const isIn = (list: readonly string[], item: string): boolean => list.includes(i
 
 const sizeOf = ({ voters, learners }: Configuration): number => addressesIn({ ...voters, ...learners }).length;
 
-function isEligible(server: RaftContext): boolean {
+/** Whether the configuration lets this server stand for election. */
+export function isEligible(server: RaftContext): boolean {
   const { self, isNeeded } = server;
   const configuration = configurationOf(server);
   if (knownIn(configuration, self) === undefined) return isNeeded;

@@ -3,6 +3,7 @@ import { client, keyValue, register } from '../replicated/index.ts';
 import { administrator } from './administrator.ts';
 import { serverCases } from './cases.ts';
 import { featureMutants } from './feature-mutants.ts';
+import { livenessModels } from './liveness-models.ts';
 import { raftModels } from './model.ts';
 import { raftMutants } from './mutants.ts';
 import { progressMachine } from './progress.ts';
@@ -24,7 +25,7 @@ export const specification = defineSpecification({
     administrator: administrator as unknown as Protocol,
     reader: reader as unknown as Protocol,
   },
-  models: raftModels,
+  models: [...raftModels, ...livenessModels],
   simulations: [...raftSimulations, swarm],
   mutants: [...raftMutants, ...featureMutants],
   cases: { server: serverCases },

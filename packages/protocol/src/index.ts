@@ -14,6 +14,7 @@ export {
 } from './define-specification.ts';
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
 export { type Envelope, type Received, received, timed, type VectorTimestamp } from './envelope.ts';
+export { checkPropertyKinds, evaluateProperty } from './evaluate.ts';
 export { concealed, withoutSecrets } from './hide-secrets.ts';
 export type {
   OperationEvent,
@@ -22,7 +23,7 @@ export type {
   OperationReturned,
   SequentialObject,
 } from './history.ts';
-export { impureProtocol } from './impure.ts';
+export { impureProtocol, refuseImpure } from './impure.ts';
 export type {
   FactChanged,
   GossipRequest,

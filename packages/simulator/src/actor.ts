@@ -12,6 +12,7 @@ import {
   nodeOf,
   type Output,
   type Protocol,
+  refuseImpure,
   Stepper,
   type Supplier,
   seededEntropy,
@@ -143,6 +144,7 @@ export class SimActor {
     try {
       next = this.#stepper.take(before, event, this.#taken, this.#asked);
     } catch (error) {
+      refuseImpure(this.protocol, error, before);
       return host.failed(this.index, error);
     }
     if (host.recorder) {
@@ -208,6 +210,7 @@ export class SimActor {
     try {
       return this.#stepper.start(this.#given(seed, recovered));
     } catch (error) {
+      refuseImpure(this.protocol, error);
       this.#host.failed(this.index, error);
       return undefined;
     }

@@ -9,7 +9,7 @@ export interface RoleCoverage {
 
 /** The coverage of a specification by one or more runs. */
 export interface Coverage {
-  /** By role. */
+  /** By role, for the roles that have members. */
   readonly transitions: Readonly<Record<string, RoleCoverage>>;
   /** For each `sometimes` property, whether it was reached. */
   readonly sometimes: Readonly<Record<string, boolean>>;

@@ -1,13 +1,12 @@
 import {
   type Address,
-  describeError,
+  evaluateProperty,
   type NodeView,
   type ObservedStep,
   type Oracle,
   type Property,
   type StateProperty,
   type StepProperty,
-  SynodError,
 } from '@synod/protocol';
 import { bitOf, TrackedViews } from './tracked.ts';
 import type { Violation } from './violation.ts';
@@ -85,7 +84,7 @@ export class Judge {
     this.#due |= this.#views.update(actor, view);
     if (stepped) {
       for (const property of this.#steps) {
-        if (!asked(property.name, () => property.holds(before, view))) this.#broken(property, view.actor);
+        if (!evaluateProperty(property.name, () => property.holds(before, view))) this.#broken(property, view.actor);
       }
     }
     if (this.#due !== 0) this.check(view.actor);
@@ -106,7 +105,7 @@ export class Judge {
     }
     const aim = this.#aim;
     if (aim && !this.#aimReached && (due & bitOf(0)) !== 0) {
-      this.#aimReached = this.#views.ask(bitOf(0), (views) => asked(aim.name, () => aim.reached(views)));
+      this.#aimReached = this.#views.ask(bitOf(0), (views) => evaluateProperty(aim.name, () => aim.reached(views)));
     }
   }
 
@@ -118,7 +117,9 @@ export class Judge {
   #bit = (property: StateProperty): number => bitOf(this.#numbers.get(property) as number);
 
   #holds(property: StateProperty): boolean {
-    return this.#views.ask(this.#bit(property), (views) => asked(property.name, () => property.holds(views)));
+    return this.#views.ask(this.#bit(property), (views) =>
+      evaluateProperty(property.name, () => property.holds(views)),
+    );
   }
 
   #broken(property: Property, actor: Address | undefined): void {
@@ -135,7 +136,7 @@ export function oraclesOf(
   const running = oracles.map((oracle) => ({ ...oracle, kind: 'step' as const, holds: oracle.observe() }));
   return (step) => {
     for (const oracle of running)
-      if (!asked(oracle.name, () => oracle.holds(step))) onViolation(violationOf(oracle, step.after.actor));
+      if (!evaluateProperty(oracle.name, () => oracle.holds(step))) onViolation(violationOf(oracle, step.after.actor));
   };
 }
 
@@ -148,16 +149,3 @@ const violationOf = (
   message: `${name} (${source}) does not hold${actor === undefined ? '' : ` after a step of ${actor}`}.`,
   ...(actor === undefined ? {} : { part: actor }),
 });
-
-/** A property that throws is a mistake in the specification, and named. */
-function asked(property: string, holds: () => boolean): boolean {
-  try {
-    return holds();
-  } catch (error) {
-    throw new SynodError(
-      'PROPERTY_FAILED',
-      `Property "${property}" threw "${describeError(error)}"; it must return true or false for every state.`,
-      { cause: error, details: { property } },
-    );
-  }
-}

@@ -1,5 +1,6 @@
 import {
   type Address,
+  checkPropertyKinds,
   type Mutant,
   type Simulation,
   type SimulationConfiguration,
@@ -85,6 +86,10 @@ export function planOf(given: Specification, options: SimulateOptions = {}): Pla
   const seen = new Set<string>();
   const twice = whole.members.find(({ address }) => seen.size === seen.add(address).size);
   if (twice) throw invalid(`two members with the address ${twice.address}`, 'a different address for each member');
+  checkPropertyKinds(whole);
+  const mutatedRole = given.mutants.find(({ name }) => name === mutant)?.role;
+  if (mutatedRole !== undefined && !whole.members.some(({ role }) => role === mutatedRole))
+    throw invalid(`mutant "${mutant}"`, `a simulation that has a member of its role "${mutatedRole}"`);
   const configuration = withRequests(whole, options.requests);
   const all = movableNodes(configuration.members.map(({ address }) => ({ address })));
   checkConditions(options, all);

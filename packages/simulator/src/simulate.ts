@@ -95,7 +95,10 @@ class Run {
   constructor(plan: Plan, options: SimulateOptions, pilot: Pilot | undefined) {
     this.#plan = plan;
     const { configuration, specification, seed } = plan;
-    this.#counter = new TransitionCounter(specification.roles);
+    const roles = Object.entries(specification.roles).filter(([name]) =>
+      configuration.members.some(({ role }) => role === name),
+    );
+    this.#counter = new TransitionCounter(Object.fromEntries(roles));
     const { trace } = options;
     this.#forks = configuration.majority && new MajorityForks(plan, configuration.majority);
     this.#onEmit = options.onEmit;

@@ -116,11 +116,19 @@ export class Validator {
         if (record.actor === undefined) return this.#nodeEnds(record.node, record.reason);
         return this.#at(record)?.crash(record.reason, true);
       case 'fault':
+        return this.#fault(record);
       case 'note':
         return;
       default:
         return this.#ofActor(record, opaque);
     }
+  }
+
+  /** A node whose disk is replaced or restored does not recover what its actors made durable. Their next start says what it has. */
+  #fault({ node, phase, fault }: RecordOf<'fault'>): void {
+    if (phase !== 'begin' || fault.kind !== 'disk' || (fault.mode !== 'replaced' && fault.mode !== 'restored')) return;
+    if (!fault.nodes.includes(node)) return;
+    for (const address of this.#actors.keys()) if (nodeOf(address) === node) this.#actors.delete(address);
   }
 
   /** Without its secrets, nobody can repeat the steps of a machine. Returns whether nothing is left to check of the record. */
@@ -237,7 +245,10 @@ export class Validator {
     }
     const { id } = record;
     if (id !== undefined && record.from !== undefined) checkId(id, record.from);
-    actor.receive(record, id !== undefined && this.#mayBeUnseen(id) !== undefined);
+    // The requests of a simulation are not sent by any member.
+    const { from } = record.event as { readonly from?: Address };
+    const isRequest = this.#scene.promises.byReference && from !== undefined && !this.#actors.has(from);
+    actor.receive(record, id === undefined ? isRequest : this.#mayBeUnseen(id) !== undefined);
   }
 
   /** The actor of a record; undefined for one that is not judged. */

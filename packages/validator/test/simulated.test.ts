@@ -30,6 +30,21 @@ it('may cut off what lies deep in a snapshot', async () => {
   expect(judgeFiled(lines, specification, { transport: SIMULATED }).misfit).toBeUndefined();
 });
 
+it('may be of a swarm, with requests, echoes, and disks that are replaced and restored', async () => {
+  const specification = await specificationOf('raft');
+  const seen = new Set<string>();
+  for (let seed = 1; seen.size < 3; seed++) {
+    const options = { simulation: 'swarm', seed, seconds: 3 };
+    const faults = Object.entries(simulate(specification, options).coverage.faults);
+    const news = faults.filter(([kind, count]) => kind.includes(' ') && count > 0 && !seen.has(kind));
+    if (news.length === 0) continue;
+    for (const [kind] of news) seen.add(kind);
+    const { trace = [] } = simulate(specification, { ...options, trace: true, guards: true });
+    const lines = trace.map((record) => filed(record));
+    expect(judgeFiled(lines, specification, { transport: SIMULATED }).misfit, `seed ${seed}`).toBeUndefined();
+  }
+});
+
 const withoutDelays = <T>(chart: T): T =>
   JSON.parse(JSON.stringify(chart, (key, value: unknown) => (key === 'delayMs' ? undefined : value))) as T;
 

@@ -1,5 +1,5 @@
 import type { CheckConfiguration, StateProperty } from '@synod/protocol';
-import { judge } from '../world/failures.ts';
+import { evaluateProperty } from '@synod/protocol';
 import { Interner } from '../world/interner.ts';
 import type { Row, World } from '../world/world.ts';
 import { mixHigh, mixLow } from './fingerprint.ts';
@@ -73,9 +73,9 @@ export class Judgement {
 
   #judge(row: Row): number {
     const views = this.#world.views(row);
-    const results = this.properties.map((property) => judge(property.name, () => property.holds(views)));
+    const results = this.properties.map((property) => evaluateProperty(property.name, () => property.holds(views)));
     const mark = this.#results.id(results.join(), () => results) << 1;
     const within = this.#within;
-    return !within || judge('within', () => within(views)) ? mark | WITHIN : mark;
+    return !within || evaluateProperty('within', () => within(views)) ? mark | WITHIN : mark;
   }
 }

@@ -5,6 +5,7 @@ import {
   canonical,
   describeError,
   durableState,
+  evaluateProperty,
   type HostStep,
   isEarly,
   isSynodError,
@@ -15,13 +16,13 @@ import {
   type Output,
   type Protocol,
   received,
+  refuseImpure,
   type StepProperty,
   Stepper,
   type TakenTransitions,
   viewOf,
 } from '@synod/protocol';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import { judge, refuseImpure } from './failures.ts';
 import { Interner } from './interner.ts';
 import { suppliedInModel } from './supplies.ts';
 
@@ -235,7 +236,7 @@ export class Actor {
       const next = this.#up(step, timers, disk);
       const view = this.state(next).view;
       const broken = this.#stepProperties.filter(
-        (property) => !judge(property.name, () => property.holds(from.view, view)),
+        (property) => !evaluateProperty(property.name, () => property.holds(from.view, view)),
       );
       return { next, sends, broken, isIdle: sends.length === 0 && broken.length === 0 };
     } catch (error) {

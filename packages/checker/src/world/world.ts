@@ -3,6 +3,7 @@ import {
   actorOf,
   assert,
   type CheckConfiguration,
+  checkPropertyKinds,
   type Engine,
   isAddress,
   type NetworkView,
@@ -13,7 +14,6 @@ import {
   SynodError,
 } from '@synod/protocol';
 import { Actor, type Outcome } from './actor.ts';
-import { refuseUncheckable } from './failures.ts';
 import { Inboxes } from './inbox.ts';
 
 /** A world as numbers, one a slot: each actor's state, each actor's inbox, then what is left of the budgets. */
@@ -63,7 +63,9 @@ export class World {
     memoLimit = Number.POSITIVE_INFINITY,
     engineOf?: (protocol: Protocol) => Engine,
   ) {
-    refuseUncheckable(configuration);
+    if (configuration.members.length === 0)
+      throw new SynodError('MODEL_INVALID', 'The model has no members; add at least one.');
+    checkPropertyKinds(configuration);
     this.configuration = configuration;
     const { members, network } = configuration;
     this.actors = members.map((member) => {

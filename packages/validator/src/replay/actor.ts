@@ -77,7 +77,7 @@ export class ActorTrack {
         event = taken.event;
       } else if (event.type.startsWith('xstate.'))
         throw this.#misfit('TIMER_NOT_ARMED', `${this.address} receives ${event.type}, but no timer has fired.`);
-      else if (Object.hasOwn(this.part.protocol.messages, event.type))
+      else if (Object.hasOwn(this.part.protocol.messages, event.type) && !mayBeUnknown)
         throw this.#misfit(
           'EVENT_UNEXPLAINED',
           `${this.address} receives ${event.type}, but the trace has no such message to it.`,

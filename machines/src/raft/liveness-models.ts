@@ -1,0 +1,126 @@
+import {
+  type Address,
+  address,
+  type CheckConfiguration,
+  inRole,
+  type Member,
+  type Model,
+  type NodeView,
+  type Property,
+  type Request,
+  upTo,
+} from '@synod/protocol';
+import type { RaftContext } from './context.ts';
+import { isUpToDate, lastIndex, lastTerm, termAt } from './log.ts';
+import { isEligible } from './membership.ts';
+import { extensionProperties } from './oracles.ts';
+import { isLeader, serverProperties } from './properties.ts';
+import { isMajority } from './rules.ts';
+import type { RaftSettings } from './settings.ts';
+
+// Models in which features meet. The first server is elected and gets some requests. Whatever comes of them and of the
+// faults, its term ends, and a later leader must commit.
+
+type Server = NodeView<RaftContext>;
+
+const first = address('raft', 'n1');
+
+const FIRST_TERM = 1;
+
+const running = (nodes: readonly NodeView[]) => inRole<RaftContext>(nodes, 'server').filter(({ up }) => up);
+const isLaterLeader = (server: Server): boolean => isLeader(server) && server.context.currentTerm > FIRST_TERM;
+
+/** The name of the liveness property of these models. */
+export const NEXT_LEADER = 'A Later Leader Commits';
+
+const hasCommitted = ({ context }: Server): boolean => termAt(context.log, context.commitIndex) === context.currentTerm;
+const laterLeaderCommits = (nodes: readonly NodeView[]): boolean =>
+  running(nodes).some((server) => isLaterLeader(server) && hasCommitted(server));
+
+const nextLeader: Property = { name: NEXT_LEADER, source: '§5.6', kind: 'eventually', holds: laterLeaderCommits };
+
+/**
+ * The timing that §5.6 requires: timers fire only when no message is on its way. Weak fairness would let a pre-candidate that cannot win keep all
+ * others from asking, so only the one with the newest log asks again, after all other timers.
+ */
+const timerMayFire: CheckConfiguration['timerMayFire'] = ({ actor, id }, nodes, { inFlight }) => {
+  if (inFlight.length > 0 || laterLeaderCommits(nodes)) return false;
+  const servers = running(nodes);
+  const own = servers.find((server) => server.actor === actor) as Server;
+  const isRepetition = id.includes('heartbeatInterval');
+  if (servers.some(isLaterLeader)) return isRepetition && isLaterLeader(own);
+  const isStart = servers[0]?.actor === first && servers.every(({ context }) => context.currentTerm < FIRST_TERM);
+  if (isStart) return actor === first;
+  if (!isRepetition) return true;
+  // A leader that is its own majority stays until its learner votes.
+  if (isLeader(own)) return isMajority(own.context, (server) => server === actor);
+  const mayWait = ({ value, context }: Server) =>
+    value === 'preCandidate'
+      ? isUpToDate(context.log, lastIndex(own.context.log), lastTerm(own.context.log))
+      : value === 'follower' && !isEligible(context) && !context.hearsLeader;
+  return servers.every(mayWait);
+};
+
+const founders = (count: number, settings: Partial<RaftSettings> = {}): readonly Member[] => {
+  const all = upTo(count).map((node) => address('raft', `n${node}`));
+  return all.map((self) => ({
+    address: self,
+    role: 'server',
+    input: { peers: all.filter((peer) => peer !== self), maxEntries: 1, ...settings },
+  }));
+};
+
+const changeMembers = (add: readonly Address[], remove: readonly Address[]) => ({ type: 'ChangeMembers', add, remove });
+
+const configuration = (
+  members: readonly Member[],
+  events: readonly Request['event'][],
+  faults: NonNullable<CheckConfiguration['faults']>,
+): CheckConfiguration => ({
+  members,
+  properties: [...serverProperties, ...extensionProperties, nextLeader],
+  requests: events.map((event) => ({ to: first, from: address('operator', 'o1'), event })),
+  requestMayCome: (_, nodes) =>
+    running(nodes).some((server) => isLeader(server) && server.context.currentTerm === FIRST_TERM),
+  network: { order: 'fifo' },
+  faults,
+  timerMayFire,
+  ignored: ['random', 'electionTimeoutMs'],
+});
+
+export const livenessModels: readonly Model[] = [
+  {
+    name: 'leader-leaves',
+    about: 'The leader removes itself, while a message is lost. A later leader must commit.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure: (count) => configuration(founders(count), [changeMembers([], [first])], { drops: 1 }),
+    expected: [{ nodes: 2, distinct: 1_462, depth: 31 }],
+  },
+  {
+    name: 'second-server',
+    about:
+      'A single server adds a second one, while a message is lost and one of them restarts. A later leader must commit.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure: () => {
+      const second = address('raft', 'n2');
+      const joining = { address: second, role: 'server', input: { peers: [], join: true } };
+      return configuration([...founders(1), joining], [changeMembers([second], [])], {
+        crashes: 1,
+        drops: 1,
+      });
+    },
+    expected: [{ nodes: 2, distinct: 13_225, depth: 49 }],
+  },
+  {
+    name: 'failed-transfer',
+    about: 'The leader hands over, adds a learner, and may crash for good. A later leader must commit.',
+    nodes: { default: 3, min: 3, max: 3 },
+    configure: (count) =>
+      configuration(
+        founders(count, { identities: false }).map((member) => ({ ...member, stable: member.address !== first })),
+        [{ type: 'leadership.transfer' }, changeMembers([address('raft', 'n4')], [])],
+        { crashes: 1, restarts: false },
+      ),
+    expected: [{ nodes: 3, distinct: 520_757, depth: 64 }],
+  },
+];
