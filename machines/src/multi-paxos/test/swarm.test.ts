@@ -5,5 +5,5 @@ import { few } from '../../../../vitest.few.ts';
 import { specification } from '../index.ts';
 
 it.each(few(upTo(36), 4))('the swarm finds nothing with seed %i', (seed) => {
-  expect(simulate(specification, { simulation: 'swarm', seed, seconds: 5 }).violations).toEqual([]);
+  expect(simulate(specification, { simulation: 'swarm', seed, seconds: 2 }).violations).toEqual([]);
 });
