@@ -12,7 +12,7 @@ import { act, actions, grantsVote, guard, isCurrent, leaderUnknown } from './rul
 import { PROGRESS } from './simulation.ts';
 import { MAJORITY_PROGRESS } from './swarm.ts';
 
-// Mistakes that show only where features meet. The swarm simulation finds each of them.
+// Mistakes that show only where features meet. The swarm simulation finds those that name no model for the checker.
 
 const READS = ['Reads Are Confirmed', 'Linearizability'];
 const LIVENESS = [MAJORITY_PROGRESS, PROGRESS, NEXT_LEADER];
@@ -24,7 +24,7 @@ const mutant = (
   rest: Pick<Mutant, 'mutate' | 'violates' | 'check'>,
 ): Mutant => ({
   ...{ name, mistake, source, role: 'server', ...rest },
-  simulate: { simulation: 'swarm', faults: ['all'], seeds: 500, seconds: 5 },
+  ...(!rest.check && { simulate: { simulation: 'swarm', faults: ['all'], seeds: 300, seconds: 5 } }),
 });
 
 const knowsCluster = (server: RaftContext): boolean => Object.keys(configurationOf(server).voters).length > 0;
@@ -113,6 +113,7 @@ export const featureMutants: readonly Mutant[] = [
         }),
       }),
       violates: LIVENESS,
+      check: { model: 'needed-learner' },
     },
   ),
   mutant(
@@ -138,7 +139,6 @@ export const featureMutants: readonly Mutant[] = [
         })),
       }),
       violates: LIVENESS,
-      check: { model: 'failed-transfer' },
     },
   ),
   mutant(

@@ -8,6 +8,7 @@ import {
   type NodeView,
   type Property,
   type Request,
+  Sequence,
   upTo,
 } from '@synod/protocol';
 import type { RaftContext } from './context.ts';
@@ -88,6 +89,25 @@ const configuration = (
   ignored: ['random', 'electionTimeoutMs'],
 });
 
+/** The first leader was making the learner n4 a voter, and only its own log has that. The next leader, n3, reached only n4 before it failed. */
+function afterInterruptedPromotion(): readonly Member[] {
+  const [n1, n2, n3, n4] = upTo(4).map((node) => address('raft', `n${node}`)) as [Address, Address, Address, Address];
+  const voters = { [n1]: null, [n2]: null, [n3]: null };
+  const withLearner = { voters, learners: { [n4]: null } };
+  const joint = { voters: { ...voters, [n4]: null }, oldVoters: voters, learners: {} };
+  const entryOf = (configuration: object) => ({ kind: 'configuration', term: 1, ...configuration });
+  const server = (self: Address, entries: readonly object[], later: readonly object[] = []): Member => {
+    const log = Sequence.from([entryOf(withLearner), ...entries]);
+    const recovered = { currentTerm: 2, log, configurations: [{ index: 1, ...withLearner }, ...later] };
+    return { address: self, role: 'server', input: { peers: [], identities: false, recovered } };
+  };
+  return [
+    server(n1, [entryOf(joint)], [{ index: 2, ...joint }]),
+    server(n2, []),
+    server(n4, [{ kind: 'noop', term: 2 }]),
+  ];
+}
+
 export const livenessModels: readonly Model[] = [
   {
     name: 'leader-leaves',
@@ -122,5 +142,13 @@ export const livenessModels: readonly Model[] = [
         { crashes: 1, restarts: false },
       ),
     expected: [{ nodes: 3, distinct: 520_757, depth: 64 }],
+  },
+  {
+    name: 'needed-learner',
+    about:
+      'A learner has the newest log, and is a voter for the only candidate that could win. A later leader must commit.',
+    nodes: { default: 3, min: 3, max: 3 },
+    configure: () => configuration(afterInterruptedPromotion(), [], { drops: 1 }),
+    expected: [{ nodes: 3, distinct: 4_815, depth: 54 }],
   },
 ];

@@ -191,8 +191,8 @@ export const raftModels: readonly Model[] = [
     nodes: { default: 3, min: 2, max: 3 },
     configure: (count) => preVotes(count),
     expected: [
-      { nodes: 2, distinct: 790, depth: 22 },
-      { nodes: 3, distinct: 880_220, depth: 35 },
+      { nodes: 2, distinct: 740, depth: 22 },
+      { nodes: 3, distinct: 718_185, depth: 35 },
     ],
   },
   {
@@ -221,8 +221,8 @@ export const raftModels: readonly Model[] = [
     nodes: { default: 3, min: 2, max: 3 },
     configure: (count) => registrations(rivals(count, 2)),
     expected: [
-      { nodes: 2, distinct: 1_294, depth: 17 },
-      { nodes: 3, distinct: 805_743, depth: 34 },
+      { nodes: 2, distinct: 1_267, depth: 17 },
+      { nodes: 3, distinct: 784_270, depth: 34 },
     ],
   },
   {
@@ -230,14 +230,14 @@ export const raftModels: readonly Model[] = [
     about: 'The second of two leaders commits a write. A client reads from it, and then from the first one.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => readTwice(count, 'first leader'),
-    expected: [{ nodes: 3, distinct: 70_220, depth: 28 }],
+    expected: [{ nodes: 3, distinct: 60_228, depth: 28 }],
   },
   {
     name: 'follower-reads',
     about: 'The second of two leaders commits a write. A client reads from it, and then from a follower.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => readTwice(count, 'follower'),
-    expected: [{ nodes: 3, distinct: 75_943, depth: 31 }],
+    expected: [{ nodes: 3, distinct: 64_321, depth: 31 }],
   },
   {
     name: 'compaction',
@@ -245,7 +245,7 @@ export const raftModels: readonly Model[] = [
       'Like replication, but each applied entry leads to a snapshot, so a follower that lacks one is sent the snapshot.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => registrations(rivals(count, 2, { snapshotBytes: 1 })),
-    expected: [{ nodes: 3, distinct: 1_073_209, depth: 41 }],
+    expected: [{ nodes: 3, distinct: 998_826, depth: 41 }],
   },
   {
     name: 'parallel-writes',
@@ -269,8 +269,8 @@ export const raftModels: readonly Model[] = [
       };
     },
     expected: [
-      { nodes: 2, distinct: 3_155, depth: 22 },
-      { nodes: 3, distinct: 771_634, depth: 33 },
+      { nodes: 2, distinct: 3_111, depth: 22 },
+      { nodes: 3, distinct: 763_224, depth: 33 },
     ],
   },
   {
@@ -287,7 +287,7 @@ export const raftModels: readonly Model[] = [
         faults: { lostDisks: 1 },
       };
     },
-    expected: [{ nodes: 3, distinct: 34_564, depth: 58 }],
+    expected: [{ nodes: 3, distinct: 20_297, depth: 59 }],
   },
   {
     name: 'membership',
@@ -305,7 +305,7 @@ export const raftModels: readonly Model[] = [
     },
     expected: [
       { nodes: 2, distinct: 237, depth: 16 },
-      { nodes: 3, distinct: 51_761, depth: 31 },
+      { nodes: 3, distinct: 51_007, depth: 31 },
     ],
   },
   {
@@ -314,6 +314,6 @@ export const raftModels: readonly Model[] = [
       'Two servers become candidates in turn, over four terms, and send one entry per message. This includes the schedule of figure 8.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => rivals(count, 4),
-    expected: [{ nodes: 3, distinct: 273_235, depth: 36 }],
+    expected: [{ nodes: 3, distinct: 272_926, depth: 36 }],
   },
 ];

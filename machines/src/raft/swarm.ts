@@ -13,6 +13,7 @@ import {
   upTo,
 } from '@synod/protocol';
 import { clientsOf, keyValueObject } from '../replicated/index.ts';
+import { drawMembers } from '../swarm/settings.ts';
 import type { RaftContext } from './context.ts';
 import { isMajorityOf, mayLoseDisk } from './fault-model.ts';
 import { lastIndex } from './log.ts';
@@ -44,16 +45,6 @@ const CHOICES = {
   snapshotBytes: [1, 300, 1_000, 4_194_304, 4_194_304],
   maxUncommittedBytes: [150, 67_108_864, 67_108_864],
 } as const satisfies Partial<Record<keyof RaftSettings, readonly unknown[]>>;
-
-type Settings = { readonly [Name in keyof typeof CHOICES]: (typeof CHOICES)[Name][number] };
-
-/** Draws each setting again with the probability `chance`. */
-const drawSettings = (stream: RandomStream, chance = 1): Partial<Settings> =>
-  Object.fromEntries(
-    Object.entries(CHOICES)
-      .filter(() => stream.chance(chance))
-      .map(([name, values]) => [name, stream.pick<unknown>(values)]),
-  );
 
 type Timed = Request & { readonly atMs: number };
 
@@ -111,30 +102,14 @@ const disturbed: MajorityProgress['disturbed'] = {
   isSteady: (now, before) => highest(now, (each) => each.currentTerm) === highest(before, (each) => each.currentTerm),
 };
 
-/** Draws the servers: some found the cluster, and `spare` others wait to be added. All have the `fixed` settings. */
-function drawServers(seed: number, servers: readonly Address[], spare: number, fixed: Partial<Settings>) {
-  const stream = streamOf(seed, 'raft', 'settings');
-  // `maxSessions` decides which commands are applied, so it must be the same on all servers.
-  const draw = (chance: number) =>
-    Object.fromEntries(Object.entries(drawSettings(stream, chance)).filter(([name]) => !(name in fixed)));
-  const common = { ...draw(1), ...fixed, maxSessions: stream.pick([2, 1_000, 1_000]) };
-  const [unevenness, changeChance] = [stream.pick([0, 0.2, 0.6]), stream.pick([0, 0, 0.5])];
+/** Some servers found the cluster, and `spare` others wait to be added. */
+function serversOf(servers: readonly Address[], spare: number): readonly Member[] {
   const founders = servers.slice(0, servers.length - spare);
-  const drawn = [`settings: ${JSON.stringify(common)}`];
-  const all: Partial<Settings>[] = [];
-  const members = servers.map((self): Member => {
-    // Each server cuts its snapshots differently.
-    const own = { maxBytes: stream.pick(CHOICES.maxBytes), ...draw(unevenness) };
-    const changesOnRestart = changeChance > 0 ? upTo(3).map(() => draw(changeChance)) : [];
-    const settings = { ...common, ...own };
-    all.push(settings, ...changesOnRestart);
-    drawn.push(`${nodeOf(self)}: ${JSON.stringify(own)}`);
-    const joining = { ...settings, peers: [], join: true };
-    const input = founders.includes(self) ? { ...settings, peers: founders.filter((peer) => peer !== self) } : joining;
-    return { address: self, role: 'server', input, inputOnNewDisk: joining, changesOnRestart };
+  const joining = { peers: [], join: true };
+  return servers.map((self) => {
+    const input = founders.includes(self) ? { peers: founders.filter((peer) => peer !== self) } : joining;
+    return { address: self, role: 'server', input, inputOnNewDisk: joining };
   });
-  if (changeChance > 0) drawn.push('settings change at each restart');
-  return { members, drawn, never: (is: (settings: Partial<Settings>) => boolean) => !all.some(is) };
 }
 
 export const swarm: Simulation = {
@@ -150,8 +125,18 @@ export const swarm: Simulation = {
     const spare = Math.min(nodes - 1, features.includes('member changes') ? stream.pick([0, 1, 1, 2]) : 0);
     const servers = upTo(nodes).map((node) => address('raft', `n${node}`));
     const [replacedDisks = 0, restoredDisks = 0] = upTo(2).map(() => (stream.chance(0.4) ? Math.ceil(seconds) : 0));
-    const fixed = replacedDisks + restoredDisks > 0 ? { identities: true } : {};
-    const { members, drawn, never } = drawServers(seed, servers, spare, fixed);
+    const { members, drawn, used } = drawMembers(
+      streamOf(seed, 'raft', 'settings'),
+      CHOICES,
+      serversOf(servers, spare),
+      {
+        fixed: replacedDisks + restoredDisks > 0 ? { identities: true } : {},
+        // It decides which commands are applied.
+        shared: { maxSessions: [2, 1_000, 1_000] },
+        // Each server cuts its snapshots differently.
+        individual: { maxBytes: CHOICES.maxBytes },
+      },
+    );
     const client = {
       keys: ['a', 'b', 'c', 'd', 'e', 'f'].slice(0, stream.pick([1, 6, 6])),
       thinkMs: stream.pick([40, 150, 500]),
@@ -165,13 +150,13 @@ export const swarm: Simulation = {
       oracles: raftOracles,
       object: keyValueObject,
       progress: { ...onceHealed, withinMs: 60_000 },
-      majority: never(({ preVote }) => preVote === false) ? { ...majority, disturbed } : majority,
+      majority: used.every(({ preVote }) => preVote !== false) ? { ...majority, disturbed } : majority,
       echoes: stream.chance(0.7),
       replacedDisks,
       restoredDisks,
       mayLoseDisk,
       // 1.1 / 0.9 is below each clockDriftBound.
-      ...(!never(({ leases }) => !!leases) && { maxDrift: 0.1 }),
+      ...(used.some(({ leases }) => leases) && { maxDrift: 0.1 }),
       drawn: [...drawn, `features: ${features.join(', ') || 'none'}`, `clients: ${JSON.stringify(client)}`],
     };
   },

@@ -5,27 +5,48 @@ type Choices = Readonly<Record<string, readonly unknown[]>>;
 
 type Settings<C extends Choices> = { readonly [Name in keyof C]?: C[Name][number] };
 
+/** Settings that are drawn in another way. */
+interface Exceptions<C extends Choices> {
+  /** Values that all members have. */
+  readonly fixed?: Settings<C>;
+  /** Further settings that must be the same for all members, and never change. */
+  readonly shared?: Choices;
+  /** Settings that are always drawn for each member. */
+  readonly individual?: Choices;
+}
+
 /**
  * Adds drawn settings to the inputs of members. Depending on the stream, they are the same for all members, differ between them, or also
  * change at each restart. `used` lists all settings that occur, and `drawn` describes them for a report.
  */
-export function drawMembers<C extends Choices>(stream: RandomStream, choices: C, given: readonly Member[]) {
+export function drawMembers<C extends Choices>(
+  stream: RandomStream,
+  choices: C,
+  given: readonly Member[],
+  { fixed = {}, shared = {}, individual = {} }: Exceptions<C> = {},
+) {
+  const pickEach = (some: Choices) =>
+    Object.fromEntries(Object.entries(some).map(([name, values]) => [name, stream.pick(values)]));
   const draw = (chance: number) =>
     Object.fromEntries(
       Object.entries(choices)
         .filter(() => stream.chance(chance))
-        .map(([name, values]) => [name, stream.pick(values)]),
+        .map(([name, values]) => [name, stream.pick(values)] as const)
+        .filter(([name]) => !(name in fixed)),
     ) as Settings<C>;
-  const common = draw(1);
-  const [unevenness, changeChance] = [stream.pick([0, 0.2, 0.6]), stream.pick([0, 0, 0.3])];
+  const common = { ...draw(1), ...fixed, ...pickEach(shared) };
+  const [unevenness, changeChance] = [stream.pick([0, 0.2, 0.6]), stream.pick([0, 0, 0.5])];
   const drawn = [`settings: ${JSON.stringify(common)}`];
   const used: Settings<C>[] = [];
   const members = given.map((member): Member => {
-    const own = draw(unevenness);
+    const own = { ...pickEach(individual), ...draw(unevenness) };
     const changesOnRestart = changeChance > 0 ? upTo(3).map(() => draw(changeChance)) : [];
     used.push({ ...common, ...own }, ...changesOnRestart);
     if (Object.keys(own).length > 0) drawn.push(`${nodeOf(member.address)}: ${JSON.stringify(own)}`);
-    return { ...member, input: { ...member.input, ...common, ...own }, changesOnRestart };
+    const withSettings = (input: object | undefined) => ({ ...input, ...common, ...own });
+    const { input, inputOnNewDisk } = member;
+    const onNewDisk = inputOnNewDisk && { inputOnNewDisk: withSettings(inputOnNewDisk) };
+    return { ...member, input: withSettings(input), ...onNewDisk, changesOnRestart };
   });
   if (changeChance > 0) drawn.push('settings change at each restart');
   return { members, drawn, used };

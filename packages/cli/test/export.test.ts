@@ -22,7 +22,7 @@ let text: string;
 beforeAll(async () => {
   home = await mkdtemp(join(tmpdir(), 'synod-'));
   trace = join(home, 'trace.jsonl');
-  execFileSync(process.execPath, [MAIN, 'sim', 'raft', '--seed', '7', '--seconds', '2', '--trace', trace, '--no-save']);
+  execFileSync(process.execPath, [MAIN, 'sim', 'raft', '--simulation', 'store', '--seed', '7', '--seconds', '2', '--trace', trace, '--no-save']);
   text = await readFile(trace, 'utf8');
 });
 
@@ -77,7 +77,7 @@ describe('synod inspect --export', () => {
 
   it('reads a replay file as it reads a trace', async () => {
     const saved = join(await emptyDirectory(), 'saved.json');
-    await synod('sim', 'raft', '--seed', '7', '--seconds', '2', '--save', saved);
+    await synod('sim', 'raft', '--simulation', 'store', '--seed', '7', '--seconds', '2', '--save', saved);
     expect(await exported(saved, '--export', 'shiviz')).toBe(await exported(trace, '--export', 'shiviz'));
   });
 

@@ -6,7 +6,7 @@ import { NATS_STATUS, threadsOrUrl } from './worker.ts';
 
 const EXAMPLES = `
 Examples:
-  synod sim multi-paxos --seed 42 --nodes 5 --minutes 60 --faults partition,crash,skew
+  synod sim multi-paxos --simulation store --seed 42 --nodes 5 --minutes 60 --faults partition,crash,skew
   synod sim raft --faults all:high --trace raft.trace
   synod sim raft --seed 1 --seconds 20 --faults crash,partition --story
   synod sim raft --seeds 1..10000 --workers 2

@@ -3,10 +3,10 @@
  *
  *   synod generate raft --cluster --model election --nodes 2 --max-worlds 1000 --out raft.generated.test.ts
  *
- * Covered: 15 of 82 transitions, 10 of 68 messages, 0 of 7 restarts, 1 of 1 sometimes. 4 of 30 traces: the fewest that
+ * Covered: 15 of 85 transitions, 10 of 72 messages, 0 of 8 restarts, 1 of 1 sometimes. 4 of 30 traces: the fewest that
  * do.
  *
- * Explored: election of 2 (176 worlds, all there are); election of 2 with any timer at any time (5001 worlds).
+ * Explored: election of 2 (176 worlds, all there are); election of 2 with any timer at any time (5000 worlds).
  *
  * Not covered, transitions:
  *
@@ -27,6 +27,7 @@
  * - server raft#ClientRequest[0]: No ClientRequest comes to a server in what was explored.
  * - server raft#always[1]: Not within the bounds of the search through election of 2.
  * - server raft#always[2]: Not within the bounds of the search through election of 2.
+ * - server raft#always[3]: Not within the bounds of the search through election of 2.
  * - server raft.follower#detector.suspected[0]: No detector.suspected comes to a server in what was explored.
  * - server raft.follower#election.due[0]: No election.due comes to a server in what was explored.
  * - server raft.follower#election.due[1]: No election.due comes to a server in what was explored.
@@ -50,11 +51,11 @@
  * - server raft.candidate#AppendEntries[0]: Not within the bounds of the search through election of 2.
  * - server raft.candidate#xstate.after.electionTimeout.raft.candidate[0]: Not within the bounds of the search through
  *   election of 2.
+ * - server raft.candidate#xstate.after.electionTimeout.raft.candidate[1]: Not within the bounds of the search through
+ *   election of 2.
  * - server raft.leader#quorum.due[0]: No quorum.due comes to a server in what was explored.
  * - server raft.leader#quorum.due[1]: No quorum.due comes to a server in what was explored.
- * - server raft.leader#leadership.transfer[0]: No leadership.transfer comes to a server in what was explored.
- * - server raft.leader#transfer.due[0]: No transfer.due comes to a server in what was explored.
- * - and 27 more, which synod generate --cluster --json lists.
+ * - and 30 more, which synod generate --cluster --json lists.
  *
  * Not covered, messages:
  *
@@ -84,6 +85,10 @@
  * - server InstallSnapshotReply in raft.preCandidate: No InstallSnapshotReply comes to a server in what was explored.
  * - server InstallSnapshotReply in raft.candidate: No InstallSnapshotReply comes to a server in what was explored.
  * - server InstallSnapshotReply in raft.leader.idle: No InstallSnapshotReply comes to a server in what was explored.
+ * - server LeaseGranted in raft.follower: No LeaseGranted comes to a server in what was explored.
+ * - server LeaseGranted in raft.preCandidate: No LeaseGranted comes to a server in what was explored.
+ * - server LeaseGranted in raft.candidate: No LeaseGranted comes to a server in what was explored.
+ * - server LeaseGranted in raft.leader.idle: No LeaseGranted comes to a server in what was explored.
  * - server ReadRequest in raft.follower: No ReadRequest comes to a server in what was explored.
  * - server ReadRequest in raft.preCandidate: No ReadRequest comes to a server in what was explored.
  * - server ReadRequest in raft.candidate: No ReadRequest comes to a server in what was explored.
@@ -94,11 +99,7 @@
  * - server ReadIndex in raft.leader.idle: No ReadIndex comes to a server in what was explored.
  * - server ReadIndexReply in raft.follower: No ReadIndexReply comes to a server in what was explored.
  * - server ReadIndexReply in raft.preCandidate: No ReadIndexReply comes to a server in what was explored.
- * - server ReadIndexReply in raft.candidate: No ReadIndexReply comes to a server in what was explored.
- * - server ReadIndexReply in raft.leader.idle: No ReadIndexReply comes to a server in what was explored.
- * - server IdentityRefused in raft.follower: No IdentityRefused comes to a server in what was explored.
- * - server IdentityRefused in raft.preCandidate: No IdentityRefused comes to a server in what was explored.
- * - and 18 more, which synod generate --cluster --json lists.
+ * - and 22 more, which synod generate --cluster --json lists.
  *
  * Not covered, restarts:
  *
@@ -109,6 +110,7 @@
  * - server starts again with snapshot: No server starts again in what was explored.
  * - server starts again with configurations: No server starts again in what was explored.
  * - server starts again with identity: No server starts again in what was explored.
+ * - server starts again with promisedMs: No server starts again in what was explored.
  */
 import { specification } from '@synod/machines/raft';
 import { type ClusterStart, clusterOf, instance, playCluster } from '@synod/testgen';
@@ -204,8 +206,8 @@ describe('Raft, election of 2', () => {
                 term: 2,
                 success: false,
                 prevLogIndex: 0,
-                conflictTerm: 0,
-                conflictIndex: 1,
+                conflictTerm: null,
+                conflictIndex: 0,
               },
             },
           ],
@@ -216,7 +218,7 @@ describe('Raft, election of 2', () => {
     });
   });
 
-  // Covers transitions: server raft.candidate#xstate.after.electionTimeout.raft.candidate[1].
+  // Covers transitions: server raft.candidate#xstate.after.electionTimeout.raft.candidate[2].
   // Covers messages: server RequestVote in raft.candidate, server RequestVoteReply in raft.follower.
   it('n1 becomes candidate, candidate on n1 takes electionTimeout, n2 becomes candidate, … (2 more), follower on n2 takes RequestVoteReply', async () => {
     await playCluster(cluster, {
@@ -491,8 +493,8 @@ describe('Raft, election of 2', () => {
                 term: 2,
                 success: false,
                 prevLogIndex: 0,
-                conflictTerm: 0,
-                conflictIndex: 1,
+                conflictTerm: null,
+                conflictIndex: 0,
               },
             },
           ],
