@@ -46,16 +46,11 @@ export const disregard = {
 
 const followLeader = { guard: 'isCurrent', target: 'follower', actions: 'handleAgain' } as const;
 
-const stayFollower = {
-  guard: 'mayNotStand',
-  target: 'follower',
-  actions: 'abdicate',
-  description: 'It may not stand for election (§6)',
-} as const;
+const stayFollower = { guard: 'mayNotStand', target: 'follower', actions: 'abdicate' } as const;
 
 export const follower = {
   electionTimeout: [
-    { ...stayFollower, reenter: true },
+    { ...stayFollower, reenter: true, description: 'It may not stand for election (§6)' },
     { guard: 'asksFirst', target: 'preCandidate', description: 'Ask first who would vote (dissertation §9.6)' },
   ],
   on: {

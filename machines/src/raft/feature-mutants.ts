@@ -24,7 +24,7 @@ const mutant = (
   rest: Pick<Mutant, 'mutate' | 'violates' | 'check'>,
 ): Mutant => ({
   ...{ name, mistake, source, role: 'server', ...rest },
-  ...(!rest.check && { simulate: { simulation: 'swarm', faults: ['all'], seeds: 300, seconds: 5 } }),
+  ...(!rest.check && { simulate: { simulation: 'swarm', faults: ['all'], seeds: 500, seconds: 5 } }),
 });
 
 const knowsCluster = (server: RaftContext): boolean => Object.keys(configurationOf(server).voters).length > 0;
@@ -139,6 +139,18 @@ export const featureMutants: readonly Mutant[] = [
         })),
       }),
       violates: LIVENESS,
+    },
+  ),
+  mutant(
+    'spoils-transfer',
+    'A leader appends a configuration after it has asked its successor to take over, whose log is then behind.',
+    'dissertation §3.10: the leader stops accepting requests',
+    {
+      mutate: replacing({
+        mayReconfigure: ({ context, event }: { context: RaftContext; event: never }) =>
+          membershipGuards().mayReconfigure({ context: { ...context, successor: null }, event }),
+      }),
+      violates: ['A Transfer Freezes The Log'],
     },
   ),
   mutant(

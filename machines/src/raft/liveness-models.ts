@@ -141,7 +141,7 @@ export const livenessModels: readonly Model[] = [
         [{ type: 'leadership.transfer' }, changeMembers([address('raft', 'n4')], [])],
         { crashes: 1, restarts: false },
       ),
-    expected: [{ nodes: 3, distinct: 520_757, depth: 64 }],
+    expected: [{ nodes: 3, distinct: 423_295, depth: 59 }],
   },
   {
     name: 'needed-learner',

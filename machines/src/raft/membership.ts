@@ -21,6 +21,9 @@ const isEmpty = (record: object): boolean => {
 /** Whether the next configuration may follow: the present one is committed. */
 const isSettled = (server: RaftContext): boolean => configurationOf(server).index <= server.commitIndex;
 
+/** During a transfer, a new entry could cost the successor its election (dissertation §3.10). */
+const mayAppend = (server: RaftContext): boolean => isSettled(server) && server.successor === null;
+
 /** Dissertation §4.2.1: whether a learner has the latest configuration, and all that the log had when the leader last checked for its majority. */
 const hasCaughtUp = (server: RaftContext, learner: Address): boolean =>
   (server.matchIndex[learner] ?? 0) >= Math.max(configurationOf(server).index, server.checkpoint);
@@ -88,7 +91,7 @@ export const membershipGuards = (isReady = hasCaughtUp) => ({
       !isEmpty(server.shown) ||
       unrecordedIdentity(server) ||
       addressesIn(learners).some((each) => isReady(server, each));
-    return !!isDue && isSettled(server);
+    return !!isDue && mayAppend(server);
   }),
   /** §6: a leader that is not in C_new steps down once C_new is committed. One that was elected without a vote of its own first passes its log on. */
   isRemoved: guard(
@@ -152,7 +155,7 @@ export const membershipActions = (stateMachine: StateMachine, isReady = hasCaugh
       const next = changed(present, add, remove);
       if (isEmpty(next.voters) || add.some((each) => remove.includes(each))) return { reply: reply('INVALID') };
       const isChange = sizeOf(next) !== sizeOf(present);
-      const isFree = isSettled(server) && !present.oldVoters;
+      const isFree = mayAppend(server) && !present.oldVoters;
       if (!isChange) {
         const isDone = isFree && add.every((each) => each in present.voters);
         return { reply: reply(isDone ? 'OK' : 'PENDING') };

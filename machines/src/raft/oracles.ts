@@ -140,6 +140,17 @@ const lostDisksDoNotVote: Property = {
   },
 };
 
+/** The log of a leader does not grow while it lets another server take over. */
+const transferFreezesLog: Property = {
+  name: 'A Transfer Freezes The Log',
+  source: 'dissertation §3.10',
+  kind: 'step',
+  holds: (before, after) => {
+    const [old, now] = [before.context as RaftContext, after.context as RaftContext];
+    return !old.successor || !now.successor || now.log.length === old.log.length;
+  },
+};
+
 /** The properties that hold beside those of figure 3, where there are other actors beside the servers. */
 export const extensionProperties: readonly Property[] = [
   {
@@ -149,4 +160,5 @@ export const extensionProperties: readonly Property[] = [
     holds: (nodes) => sameStateAtSameIndex(inRole<RaftContext>(nodes, 'server')),
   },
   lostDisksDoNotVote,
+  transferFreezesLog,
 ];

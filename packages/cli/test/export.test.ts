@@ -22,7 +22,20 @@ let text: string;
 beforeAll(async () => {
   home = await mkdtemp(join(tmpdir(), 'synod-'));
   trace = join(home, 'trace.jsonl');
-  execFileSync(process.execPath, [MAIN, 'sim', 'raft', '--simulation', 'store', '--seed', '7', '--seconds', '2', '--trace', trace, '--no-save']);
+  execFileSync(process.execPath, [
+    MAIN,
+    'sim',
+    'raft',
+    '--simulation',
+    'store',
+    '--seed',
+    '7',
+    '--seconds',
+    '2',
+    '--trace',
+    trace,
+    '--no-save',
+  ]);
   text = await readFile(trace, 'utf8');
 });
 

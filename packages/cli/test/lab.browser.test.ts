@@ -41,7 +41,19 @@ const slider = (page: Page) => page.getByRole('slider', { name: 'Position in the
 const choices = (page: Page) => page.locator('.choice button');
 
 it('a Raft mutant of the simulator: the broken property, its first bad step, and what the clients saw', async (context) => {
-  const file = await saved('sim', 'raft', '--simulation', 'store', '--mutant', 'truncates-always', '--seed', '1', '--nodes', '3', '--no-shrink');
+  const file = await saved(
+    'sim',
+    'raft',
+    '--simulation',
+    'store',
+    '--mutant',
+    'truncates-always',
+    '--seed',
+    '1',
+    '--nodes',
+    '3',
+    '--no-shrink',
+  );
   const { page, complaints } = await inspected(context, file);
   await tab(page, 'Verdicts');
   await showView(page, 'Events');
@@ -122,7 +134,19 @@ it("3PC's counterexample under a partition, step by step, and another choice in 
 });
 
 it('a fork: another delivery, and from there on another run', async (context) => {
-  const file = await saved('sim', 'raft', '--simulation', 'store', '--mutant', 'truncates-always', '--seed', '1', '--nodes', '3', '--no-shrink');
+  const file = await saved(
+    'sim',
+    'raft',
+    '--simulation',
+    'store',
+    '--mutant',
+    'truncates-always',
+    '--seed',
+    '1',
+    '--nodes',
+    '3',
+    '--no-shrink',
+  );
   const { trace } = JSON.parse(await readFile(file, 'utf8')) as { readonly trace: readonly TraceRecord[] };
   const next = trace.findIndex(({ type }, index) => index > 400 && type === 'deliver');
   const { page, complaints } = await inspected(context, file);

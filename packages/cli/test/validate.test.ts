@@ -104,7 +104,9 @@ describe('synod validate, of a file', () => {
 
   it('takes a simulation as valid, and one altered record not, with the step that does not fit', async () => {
     const path = join(await emptyDirectory(), 'trace.jsonl');
-    expect((await synod('sim', 'two-phase-commit', '--seconds', '1', '--trace', path, '--no-save')).code).toBe(0);
+    expect(
+      (await synod('sim', 'two-phase-commit', '--seconds', '1', '--faults', 'none', '--trace', path, '--no-save')).code,
+    ).toBe(0);
     expect(await synod('validate', path)).toMatchObject({ code: 0, out: expect.stringMatching(/^valid: /) });
     const text = await readFile(path, 'utf8');
     const altered = await file('altered.jsonl', text.replace(/"state":"\w+"/, '"state":"elsewhere"'));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { append, preVoteReply, register, request, requestVote, success, vote } from './builders.ts';
-import { client, follower, leader, n1, n2, n3, only, type Server, sent } from './support.ts';
+import { append, changeMembers, preVoteReply, register, request, requestVote, success, vote } from './builders.ts';
+import { client, follower, leader, n1, n2, n3, n4, only, type Server, sent } from './support.ts';
 
 const transfer = (server: Server, to?: typeof n2) => server.tell({ type: 'leadership.transfer', ...(to && { to }) });
 
@@ -68,4 +68,15 @@ describe('D3.10: a leader lets another server take over', () => {
     server.deliver(n2, { type: 'TimeoutNow', term: 2 });
     expect(server.role).toBe('follower');
   });
+});
+
+it('a leader appends no configuration while it hands over, which would cost the successor its election', () => {
+  const server = leader();
+  for (const peer of [n2, n3]) server.deliver(peer, success(1, 1));
+  server.tell({ type: 'leadership.transfer' });
+  server.deliver(client, changeMembers([n4], []));
+  server.deliver(n3, { ...success(1, 1), identity: { id: 1, starts: 1, nonce: 1 } });
+  expect(server.context.log.length).toBe(1);
+  server.fire('transfer');
+  expect(server.context.log.length).toBe(2);
 });
