@@ -7,7 +7,7 @@ import { LOCK, LOCK_WRONG } from './support/lock.ts';
 import { refused } from './support/refused.ts';
 import { begin, emptyDirectory, synod } from './support/synod.ts';
 
-const QUIET = ['--seconds', '5', '--faults', 'delay'];
+const QUIET = ['--seconds', '5', '--faults', 'delay:high'];
 
 async function sim(...args: string[]) {
   const { code, out, err } = await synod('sim', ...args, '--json');
@@ -19,13 +19,48 @@ describe('synod sim', () => {
     const { code, json } = await sim(LOCK, '--seed', '42', '--nodes', '4', ...QUIET);
     expect(json).toMatchObject({
       ...{ protocol: 'lock', simulation: 'cluster', seed: 42, nodes: 4, violations: [], complete: true, replay: null },
-      ...{ steps: expect.any(Number), simulatedSeconds: expect.any(Number), faults: { delay: 'medium' } },
+      ...{
+        steps: expect.any(Number),
+        simulatedSeconds: expect.any(Number),
+        faults: { delay: 'high' },
+        verdict: 'passed',
+      },
     });
     expect(json.simulatedSeconds).toBeGreaterThanOrEqual(5);
     expect(code).toBe(0);
     const { wallSeconds: _, ...first } = json;
     const { wallSeconds: __, ...again } = (await sim(LOCK, '--seed', '42', '--nodes', '4', ...QUIET)).json;
     expect(again).toEqual(first);
+  });
+
+  it('says what it covered, and that a run proves nothing if no fault was injected: status 3', async () => {
+    const { out } = await synod('sim', LOCK, '--seed', '1', ...QUIET);
+    expect(out).toMatch(/^faults injected: delay \d+\nchecked: safety in 1 run, progress after healing in \d$/m);
+    for (const seeds of [
+      ['--seed', '1'],
+      ['--seeds', '1..2', '--workers', '1'],
+    ]) {
+      const { code, json } = await sim('two-generals', ...seeds, '--seconds', '5');
+      expect([code, json.verdict, json.reason]).toEqual([
+        3,
+        'unknown',
+        expect.stringMatching(/^no faults were injected/),
+      ]);
+    }
+  });
+
+  it('runs the swarm of a protocol, unless a schedule is given', async () => {
+    const { json } = await sim('raft', '--seed', '1', '--seconds', '2');
+    expect(json).toMatchObject({
+      simulation: 'swarm',
+      drawn: expect.arrayContaining([expect.stringMatching(/^features: /)]),
+    });
+    const schedule = join(await emptyDirectory(), 'schedule.json');
+    await writeFile(schedule, JSON.stringify([{ kind: 'crash', atMs: 100, forMs: 100, nodes: ['n5'] }]));
+    expect((await sim('raft', '--seconds', '1', '--schedule', schedule)).json).toMatchObject({
+      simulation: 'store',
+      nodes: 5,
+    });
   });
 
   it('draws a seed where none is given, and prints it', async () => {

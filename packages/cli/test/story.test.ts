@@ -13,7 +13,7 @@ import { emptyDirectory, synod, synodJson } from './support/synod.ts';
 
 it('synod sim --story tells why there was no leader, and synod replay tells the same', async () => {
   const file = join(await emptyDirectory(), 'run.json');
-  const run = ['raft', '--seed', '1', '--seconds', '12', '--faults', 'crash,partition'];
+  const run = ['raft', '--simulation', 'store', '--seed', '1', '--seconds', '12', '--faults', 'crash,partition'];
   const { code, out } = await synod('sim', ...run, '--story', '--save', file);
   expect(out).toMatch(
     /^0:\d\d\.\d {2}n\d has a majority of votes and leads term \d\. No leader for .* Because at 0:\d\d\.\d /m,

@@ -37,7 +37,7 @@ export interface Checks {
 export function uncheckedIn({ faults, checks }: Coverage): string | undefined {
   const asked = Object.keys(faults);
   if (asked.length > 0 && Object.values(faults).every((count) => count === 0))
-    return `no faults were injected (asked for: ${asked.join(', ')})`;
+    return `no faults were injected (asked for: ${asked.join(', ')}); simulate for longer, raise the intensity, or ask for none`;
   if (checks.unjudgedHistories > 0 && checks.histories === 0) return 'no history of the clients could be judged';
   if (checks.safety + checks.progress + checks.histories === 0) return 'no property was evaluated after any step';
   return undefined;

@@ -13,7 +13,7 @@ export interface Observer {
   failed(actor: Address, error: unknown): void;
   fault(happening: Happening): void;
   stepped?: ((step: ObservedStep) => void) | undefined;
-  /** Called after a write has become durable, a message was taken, or a fault has let a node restart. */
+  /** Called after a write has become durable, or a message was taken. */
   occurred?: ((occasion: Occasion, kind: string) => void) | undefined;
 }
 

@@ -1,6 +1,6 @@
-import type { Address, Envelope, Message } from '@synod/protocol';
+import { type Address, type Envelope, type Message, SynodError } from '@synod/protocol';
 import TinyQueue from 'tinyqueue';
-import type { Micros } from './time.ts';
+import { type Micros, millis } from './time.ts';
 
 /** What is to happen at a moment. */
 export type HappeningKind =
@@ -78,3 +78,10 @@ export class EventQueue {
     return [...this.#heap.data].sort((a, b) => a.order - b.order);
   }
 }
+
+/** The error for a run whose time no longer advances. */
+export const stuck = (now: Micros, { kind, target, id }: Happening, most: number): SynodError =>
+  new SynodError(
+    'SIMULATION_STUCK',
+    `The simulation is stuck at ${millis(now)} ms: more than ${most} events at the same time (last: ${kind} of ${id ?? target}). Look for a timer with a delay of 0.`,
+  );

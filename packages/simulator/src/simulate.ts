@@ -8,7 +8,7 @@ import { History } from './history.ts';
 import { Injector, movableNodes } from './injector.ts';
 import { Judge, oraclesOf } from './judge.ts';
 import { MajorityForks } from './majority.ts';
-import type { Observer } from './observer.ts';
+import type { Observer, Occasion } from './observer.ts';
 import { type Plan, planOf, type SimulateOptions } from './options.ts';
 import { micros, millis } from './time.ts';
 import { assertionViolation, type Violation } from './violation.ts';
@@ -225,6 +225,10 @@ class Run {
     };
   }
 
+  #forkAfter(occasion: Occasion, kind: string): void {
+    if (!this.#isHealed && this.#forks?.isDue(occasion, kind)) this.#fork();
+  }
+
   #fork(): void {
     const { recorder, guards } = this.#world;
     const failure = this.#goesOn ? this.#forks?.check(this.#world, { recorder, guards }) : undefined;
@@ -248,12 +252,13 @@ class Run {
       },
       failed: (part, error) => this.#violated(assertionViolation(part, error)),
       stepped: oraclesOf(this.#plan.configuration.oracles ?? [], (violation) => this.#violated(violation)),
-      occurred:
-        this.#forks &&
-        ((occasion, kind) => {
-          if (!this.#isHealed && this.#forks?.isDue(occasion, kind)) this.#fork();
-        }),
-      fault: (happening) => this.#injector.happen(happening),
+      occurred: this.#forks && ((occasion, kind) => this.#forkAfter(occasion, kind)),
+      fault: (happening) => {
+        const down = this.#forks && this.#world.nodes.filter(({ up }) => !up);
+        this.#injector.happen(happening);
+        const restarted = down?.find(({ up }) => up);
+        if (restarted) this.#forkAfter('restart', `disk ${restarted.disk.replacements}`);
+      },
     };
   }
 

@@ -22,7 +22,7 @@ import type { Covered, Host } from './host.ts';
 import { Network, type NetworkOptions } from './network.ts';
 import { SimNode } from './node.ts';
 import { type Observer, observing } from './observer.ts';
-import { EventQueue, Happening } from './queue.ts';
+import { EventQueue, Happening, stuck } from './queue.ts';
 import { type Micros, micros, millis } from './time.ts';
 
 /** More than this in one instant, and time will never go on. */
@@ -144,7 +144,7 @@ export class World implements Host {
       if (this.#mayGoOn?.(this) === false) continue;
       this.queue.pop();
       if (next.at === this.now) {
-        if (++atOnce > MOST_AT_ONCE) throw stuck(this.now, next);
+        if (++atOnce > MOST_AT_ONCE) throw stuck(this.now, next, MOST_AT_ONCE);
       } else atOnce = 0;
       this.now = next.at;
       this.happen(next);
@@ -181,7 +181,7 @@ export class World implements Host {
       case 'request':
         return this.#request(happening);
       default:
-        return this.#fault(happening);
+        return this.#observer.fault(happening);
     }
   }
 
@@ -278,13 +278,6 @@ export class World implements Host {
     this.#observer.occurred?.('message', taken.type);
   }
 
-  #fault(happening: Happening): void {
-    const down = this.#observer.occurred && this.nodes.filter(({ up }) => !up);
-    this.#observer.fault(happening);
-    const restarted = down?.find(({ up }) => up);
-    if (restarted) this.#observer.occurred?.('restart', `disk ${restarted.disk.replacements}`);
-  }
-
   #request(happening: Happening): void {
     const request = this.#requests[happening.target] as NonNullable<SimulationConfiguration['requests']>[number];
     const actor = this.#byAddress.get(request.to) as SimActor;
@@ -305,9 +298,3 @@ export class World implements Host {
     if (envelope) this.recorder?.drop(millis(this.now), envelope, reason);
   }
 }
-
-const stuck = (now: Micros, { kind, target, id }: Happening): SynodError =>
-  new SynodError(
-    'SIMULATION_STUCK',
-    `The simulation is stuck at ${millis(now)} ms: more than ${MOST_AT_ONCE} events at the same time (last: ${kind} of ${id ?? target}). Look for a timer with a delay of 0.`,
-  );
