@@ -10,9 +10,12 @@ import { isUpToDate } from './log.ts';
 import { membershipActions, membershipGuards } from './membership.ts';
 import { act, actions, grantsVote, guard, isCurrent, leaderUnknown } from './rules.ts';
 import { PROGRESS } from './simulation.ts';
+import { compacted } from './snapshots.ts';
 import { MAJORITY_PROGRESS } from './swarm.ts';
 
 // Mistakes that show only where features meet. The swarm simulation finds those that name no model for the checker.
+
+const store = keyValue as unknown as StateMachine;
 
 const READS = ['Reads Are Confirmed', 'Linearizability'];
 const LIVENESS = [MAJORITY_PROGRESS, PROGRESS, NEXT_LEADER];
@@ -61,6 +64,15 @@ export const featureMutants: readonly Mutant[] = [
         }),
       }),
       violates: ['Same Index, Same State', 'Linearizability', ...LIVENESS],
+    },
+  ),
+  mutant(
+    'snapshots-old-configuration',
+    'A snapshot that a restarted server takes while it applies its log again has a configuration that is too old.',
+    '§7: the snapshot includes the latest configuration as of its last included index',
+    {
+      mutate: replacing({ takeSnapshot: act((server) => ({ change: compacted(store, server) })) }),
+      violates: ['Snapshots Have Their Configuration'],
     },
   ),
   mutant(
@@ -160,7 +172,7 @@ export const featureMutants: readonly Mutant[] = [
     {
       mutate: replacing({
         mayReconfigure: membershipGuards(isAtCheckpoint).mayReconfigure,
-        reconfigure: membershipActions(keyValue as unknown as StateMachine, isAtCheckpoint).reconfigure,
+        reconfigure: membershipActions(store, isAtCheckpoint).reconfigure,
         grantsVote: guard('RequestVote', (server, vote) => knowsCluster(server) && grantsVote(server, vote)),
         replyPreVote: act('PreVote', (server, question) =>
           knowsCluster(server) ? preVoteReplyTo(server, question) : {},

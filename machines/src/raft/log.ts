@@ -82,6 +82,25 @@ export function configurationsAfter(
   return all.filter((each, at) => isNeeded(each, all[at + 1]));
 }
 
+/**
+ * The configurations, including the one at `lastApplied`. After a restart that one may be missing: the server applies entries again that it had
+ * applied before, and whose configurations it has therefore dropped.
+ */
+export function configurationsForSnapshot(
+  server: Configurations & Applied & { readonly log: Log },
+): readonly Configured[] {
+  const { configurations, log, lastApplied, lastIncludedIndex } = server;
+  const known = configurations.findLastIndex(({ index }) => index <= lastApplied);
+  const oldest = Math.max(lastIncludedIndex, configurations[known]?.index ?? 0);
+  for (let index = lastApplied; index > oldest; index--) {
+    const entry = log.at(index - 1);
+    if (entry?.kind !== 'configuration') continue;
+    const { kind: _, term: __, ...configuration } = entry;
+    return configurations.toSpliced(known + 1, 0, { index, ...configuration });
+  }
+  return configurations;
+}
+
 interface Applied {
   readonly lastApplied: number;
   readonly lastIncludedIndex: number;

@@ -125,7 +125,26 @@ const copiesAreRefused: Oracle = {
   },
 };
 
-export const raftOracles: readonly Oracle[] = [readsAreConfirmed, copiesAreRefused];
+/** A snapshot goes with the last configuration among the entries that it replaces. */
+const snapshotsHaveConfiguration: Oracle = {
+  name: 'Snapshots Have Their Configuration',
+  source: '§7',
+  observe: () => {
+    const committed = new Set<number>();
+    return ({ before, after }) => {
+      if (after.role !== 'server') return true;
+      const { configurations, commitIndex, lastIncludedIndex } = after.context as RaftContext;
+      // A leader that is its own majority may commit what is not durable yet.
+      if (!isLeader(after as Server))
+        for (const { index } of configurations) if (index <= commitIndex) committed.add(index);
+      if ((before as Server | undefined)?.context.lastIncludedIndex === lastIncludedIndex) return true;
+      const own = configurations.findLast(({ index }) => index <= lastIncludedIndex)?.index ?? 0;
+      return [...committed].every((index) => index <= own || index > lastIncludedIndex);
+    };
+  },
+};
+
+export const raftOracles: readonly Oracle[] = [readsAreConfirmed, copiesAreRefused, snapshotsHaveConfiguration];
 
 /** A candidate counts its own vote only if it has the disk that its configuration names. */
 const lostDisksDoNotVote: Property = {

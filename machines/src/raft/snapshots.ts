@@ -3,7 +3,7 @@ import { restore, type SnapshotPart, type StateMachine, save } from '../replicat
 import { type Configured, configurationOf, othersIn } from './configuration.ts';
 import type { Installation, RaftContext, Snapshot } from './context.ts';
 import { fitsSnapshot, hasFullDisk } from './disk.ts';
-import { included, type Log, termAt } from './log.ts';
+import { configurationsForSnapshot, included, type Log, termAt } from './log.ts';
 import type { Entry, InstallSnapshot, InstallSnapshotReply } from './messages.ts';
 import { proceed } from './progress.ts';
 import { act, guard, isCurrent, isRecognised, shownBy } from './rules.ts';
@@ -78,6 +78,19 @@ const keptFrom = (stateMachine: StateMachine, server: RaftContext): number => {
   return start;
 };
 
+/** Replaces the applied entries with a snapshot. */
+export function compacted(stateMachine: StateMachine, server: RaftContext) {
+  const parts = save(stateMachine, server.replicated, server.settings.maxBytes);
+  assert(parts !== undefined, 'the state machine has snapshots');
+  return {
+    snapshot: Sequence.from(parts),
+    lastIncludedIndex: server.lastApplied,
+    log: server.log.drop(keptFrom(stateMachine, server)),
+    sinceSnapshot: 0,
+    garbage: 0,
+  };
+}
+
 /** Figure 13, receiver, rules 6 to 8: entries that follow the snapshot stay, all others go. */
 const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snapshot) => {
   const { lastIncludedIndex, lastIncludedTerm, lastConfig, parts } = snapshot;
@@ -102,19 +115,9 @@ const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snap
 };
 
 export const snapshotActions = (stateMachine: StateMachine) => ({
-  takeSnapshot: act((server) => {
-    const parts = save(stateMachine, server.replicated, server.settings.maxBytes);
-    assert(parts !== undefined, 'the state machine has snapshots');
-    return {
-      change: {
-        snapshot: Sequence.from(parts),
-        lastIncludedIndex: server.lastApplied,
-        log: server.log.drop(keptFrom(stateMachine, server)),
-        sinceSnapshot: 0,
-        garbage: 0,
-      },
-    };
-  }),
+  takeSnapshot: act((server) => ({
+    change: { ...compacted(stateMachine, server), configurations: configurationsForSnapshot(server) },
+  })),
 
   /** InstallSnapshot RPC, receiver (figure 13). The reply names the part that it needs next, so a transfer goes on where it was interrupted. */
   installSnapshot: act('InstallSnapshot', (server, event) => {

@@ -79,5 +79,5 @@ export function restore(machine: StateMachine, parts: Iterable<SnapshotPart>): R
       }
   }
   const state = isSaved ? machine.snapshots?.restore(states) : undefined;
-  return { state: state ?? machine.initial, sessions: OrderedMap(sessions) };
+  return { state: state === undefined ? machine.initial : state, sessions: OrderedMap(sessions) };
 }

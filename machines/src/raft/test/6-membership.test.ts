@@ -1,7 +1,8 @@
-import type { Address } from '@synod/protocol';
+import { type Address, Sequence } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { configurationOf } from '../configuration.ts';
+import { configurationOf, foundedBy } from '../configuration.ts';
 import { configurationsAfter } from '../log.ts';
+import type { Entry } from '../messages.ts';
 import { append, changeMembers, requestVote, success, vote } from './builders.ts';
 import { Cluster, type ClusterOptions, Historian, type Letter } from './cluster.ts';
 import { at, client, follower, inRole, leader, n2, n3, only, sent } from './support.ts';
@@ -152,6 +153,18 @@ describe('§6: cluster membership changes', () => {
     expect(all.server('n4').role).toBe('follower');
     const outcome = all.server('n4').deliver(n2, requestVote(5, 9, 4));
     expect(sent(outcome, 'RequestVoteReply')).toMatchObject([{ voteGranted: true }]);
+  });
+
+  it('a snapshot gets its configuration from the log, if that one was dropped before a restart', () => {
+    const withLearner = (learner: Address) => ({ voters: { [n2]: null }, learners: { [learner]: null } });
+    const log = Sequence.from(
+      [n4, n5].map((each): Entry => ({ kind: 'configuration', term: 1, ...withLearner(each) })),
+    );
+    const configurations = [foundedBy([n2]), { index: 2, ...withLearner(n5) }];
+    const server = follower({ snapshotBytes: 1, recovered: { currentTerm: 1, log, configurations } });
+    server.deliver(n2, append(1, [2, 1], [], 1));
+    expect(server.context.lastIncludedIndex).toBe(1);
+    expect(server.context.configurations[1]).toEqual({ index: 1, ...withLearner(n4) });
   });
 
   it('a configuration is kept as long as the next snapshot may end before the one that follows it', () => {
