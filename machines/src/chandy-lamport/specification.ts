@@ -24,7 +24,7 @@ const processes = (nodes: readonly NodeView[]) => inRole<RecorderContext<Account
 /** Safety is checked in so many of the latest snapshots after each step, so that a step of a long run stays cheap. */
 const RECENT = 20;
 
-/** What has been recorded so far, by snapshot. `most` limits it to the latest snapshots. */
+/** The recorded states so far, by snapshot. `most` limits it to the latest snapshots. */
 function cuts(nodes: readonly NodeView[], most = Number.POSITIVE_INFINITY): readonly Cut[] {
   const now = processes(nodes);
   const snapshots = new Set(now.flatMap(({ context }) => Object.keys(context.recordings)));

@@ -17,7 +17,7 @@ import {
   readHistory,
   type TortureHistory,
 } from '../src/torture/history.ts';
-import { judgeRun } from '../src/torture/judge.ts';
+import { judgeRun, requireFaults } from '../src/torture/judge.ts';
 import { longestOutage } from '../src/torture/outage.ts';
 import { planFaults } from '../src/torture/plan.ts';
 import { differenceOf } from '../src/torture/replicas.ts';
@@ -69,6 +69,13 @@ const STALE = historyOf(
 );
 
 describe('the judge of a tortured key-value store', () => {
+  it('decides nothing without an answer, or without the faults that were asked for', async () => {
+    expect(await judgeRun(historyOf(did('a', 0, 0, put('x'))))).toMatchObject({ verdict: 'unknown' });
+    expect(requireFaults(await judgeRun(RIGHT), RIGHT).verdict).toBe('unknown');
+    const faulty = historyOf(...RIGHT.records, { type: 'fault', kind: 'kill', what: 'kill n1', at: 1 });
+    expect(requireFaults(await judgeRun(faulty), faulty).verdict).toBe('linearizable');
+  });
+
   it('accepts a linearizable history, with a write of unknown outcome that takes effect late', async () => {
     expect(await judgeRun(RIGHT)).toEqual({ verdict: 'linearizable', violations: [], undecided: [], keys: 1 });
   });

@@ -16,7 +16,7 @@ export interface Implementation {
   fail?(actor: ActorPath, error: unknown): void | Promise<void>;
   relay?(actor: ActorPath, event: EventObject): void | Promise<void>;
   next?(actor: ActorPath, value: unknown): void | Promise<void>;
-  /** What there is to see since the last look. Expectations about fields that it leaves out are not judged, but a test that compares nothing fails. */
+  /** Returns the observations since the last call. Expectations about fields that it leaves out are not judged, but a test that compares nothing fails. */
   observe(): Expectation | Promise<Expectation>;
   stop?(): void | Promise<void>;
 }

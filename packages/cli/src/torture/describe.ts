@@ -81,7 +81,7 @@ const bankLines = ({ transfers, audits, moves, isConserved }: ReturnType<typeof 
 function verdictLine({ verdict, keys, violations }: Judgement, operations: number, isComplete: boolean): string {
   const what = `${several(operations, 'operation')} on ${several(keys, 'key')}`;
   if (verdict === 'linearizable') return good(`Linearizable${isComplete ? '' : ' so far'}: ${what}`);
-  if (verdict === 'unknown') return `Undecided: ${what}; no violation was found, but not all keys could be checked`;
+  if (verdict === 'unknown') return `Undecided: ${what}; no violation was found, but not everything was checked`;
   return bad(`${several(violations.length, 'violation')} in ${what}`);
 }
 

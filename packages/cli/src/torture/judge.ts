@@ -20,10 +20,10 @@ export interface Violation {
 }
 
 export interface Judgement {
-  /** `unknown`: a bound was reached for some key, and no violation was found. */
+  /** `unknown`: no violation was found, but a bound was reached for some key, or the run shows nothing. */
   readonly verdict: 'linearizable' | 'violation' | 'unknown';
   readonly violations: readonly Violation[];
-  /** Why keys remained undecided. */
+  /** The reasons for `unknown`. */
   readonly undecided: readonly string[];
   readonly keys: number;
 }
@@ -112,6 +112,19 @@ export async function judgeRun(
   // Each shard counts its own revisions.
   const wrong = violations.length === 0 && !history.header.options.shards && revisionProblem(writes);
   if (wrong) violations.push(wrong);
+  const answers =
+    operations.filter(({ outcome }) => outcome === 'returned').length + recordsOf(history, 'audit').length;
+  if (answers === 0) undecided.push('No operation has returned, so there is nothing to check.');
   const decided = undecided.length > 0 ? 'unknown' : 'linearizable';
   return { verdict: violations.length > 0 ? 'violation' : decided, violations, undecided, keys: keys.size };
 }
+
+/** A complete run that was asked for faults and has injected none proves nothing about them. */
+export function requireFaults(judgement: Judgement, history: TortureHistory): Judgement {
+  const { isComplete, options } = history.header;
+  const isUntested = isComplete && options.faults.length > 0 && recordsOf(history, 'fault').length === 0;
+  if (!isUntested || judgement.verdict === 'violation') return judgement;
+  return { ...judgement, verdict: 'unknown', undecided: [...judgement.undecided, NO_FAULTS] };
+}
+
+export const NO_FAULTS = 'No fault was injected; give the run more time.';

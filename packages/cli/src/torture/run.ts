@@ -16,7 +16,7 @@ import { emptyDirectory } from './directory.ts';
 import { endOf } from './end.ts';
 import { disagreement, readAll } from './healed.ts';
 import { encodeHistory, type HistoryRecord, readHistory, type TortureHistory } from './history.ts';
-import { type Judgement, judgeRun } from './judge.ts';
+import { type Judgement, judgeRun, requireFaults } from './judge.ts';
 import { moveShard } from './moves.ts';
 import { runFaults, sleep, watchMajority } from './nemesis.ts';
 import { commandOf, type Plan, planOf, type TortureOptions } from './options.ts';
@@ -43,7 +43,7 @@ export async function runTorture(options: TortureOptions, output: Output): Promi
   output.remark(`${commandOf(plan)}\nData in ${directory}. Ctrl-C ends the faults and checks what was done so far.`);
   const history = await new Run(plan, directory, options, output).finished();
   writeText(resolve(file), encodeHistory(history));
-  const judgement = await judged(history, output);
+  const judgement = requireFaults(await judged(history, output), history);
   const isKept = options.data !== undefined || judgement.verdict !== 'linearizable';
   if (!isKept) await rm(directory, { recursive: true, force: true });
   const places = { ...((options.out ?? isKept) && { file }), ...(isKept && { data: directory }) };

@@ -119,7 +119,7 @@ function describe(verdict: LogVerdict, rules: readonly RuleUse[], complete: bool
   return text.join('\n');
 }
 
-/** What was compared, and the parts of the mapping that had no effect. */
+/** The counts of comparisons, and the parts of the mapping that had no effect. */
 function coverageOf({ compared, guessed }: LogVerdict, rules: readonly RuleUse[]): readonly string[] {
   const { events, states, fields, times } = compared;
   const formats = [...new Set(rules.flatMap(({ timeFormat }) => timeFormat ?? []))];

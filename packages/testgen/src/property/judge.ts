@@ -111,7 +111,7 @@ const missedBy = ({ property, sinceStep }: Obligation): string => {
   return `It must hold within ${bound} after step ${sinceStep}, but it did not.`;
 };
 
-/** What a property says. @throws SynodError `PROPERTY_THREW`, or `PROPERTY_INVALID` for a promise, which would count as true. */
+/** Evaluates a property. @throws SynodError `PROPERTY_THREW`, or `PROPERTY_INVALID` for a promise, which would count as true. */
 function asked(name: string, ask: () => boolean): boolean {
   let answer: unknown;
   try {

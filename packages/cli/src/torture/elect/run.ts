@@ -12,6 +12,7 @@ import { Recorder } from '../clients.ts';
 import { emptyDirectory } from '../directory.ts';
 import { endOf } from '../end.ts';
 import { parseKinds } from '../faults.ts';
+import { NO_FAULTS } from '../judge.ts';
 import { runFaults } from '../nemesis.ts';
 import type { TortureOptions } from '../options.ts';
 import { planFaults } from '../plan.ts';
@@ -43,11 +44,13 @@ export async function runElectTorture(options: ElectTortureOptions, output: Outp
   if (!isKept) await rm(directory, { recursive: true, force: true });
   const pause = longestPause(turns);
   const data = isKept ? directory : null;
+  const isUntested = kinds.length > 0 && faults === 0;
   const text = [
     problems.length === 0
       ? good(`Never two at a time${isComplete ? '' : ' so far'}: ${count(turns.length)} turns of ${names.length} nodes`)
       : bad(`${count(problems.length)} problems in ${count(turns.length)} turns of ${names.length} nodes`),
     ...problems.slice(0, MOST_PROBLEMS).map((problem) => `${problem}.`),
+    ...(isUntested ? [NO_FAULTS] : []),
     '',
     `faults      ${count(faults)}`,
     `pause       ${pause.toFixed(1)} s was the longest time in which no node did the job`,
@@ -56,7 +59,7 @@ export async function runElectTorture(options: ElectTortureOptions, output: Outp
   ];
   output.result(text.join('\n'), { problems, turns: turns.length, faults, pauseSeconds: pause, seed, data, repeat });
   if (problems.length > 0) return EXIT.failed;
-  return isComplete ? EXIT.ok : EXIT.unknown;
+  return isComplete && !isUntested ? EXIT.ok : EXIT.unknown;
 }
 
 const MOST_PROBLEMS = 10;
