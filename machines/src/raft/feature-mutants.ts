@@ -3,9 +3,9 @@ import { keyValue, type StateMachine } from '../replicated/index.ts';
 import { configurationOf, knownIn, votesIn } from './configuration.ts';
 import { preVoteReplyTo, preVoteRequest } from './connection.ts';
 import type { RaftContext } from './context.ts';
+import { NEXT_LEADER } from './feature-models.ts';
 import { isOutdated } from './identity.ts';
 import { isConflict } from './leader.ts';
-import { NEXT_LEADER } from './liveness-models.ts';
 import { isUpToDate } from './log.ts';
 import { membershipActions, membershipGuards } from './membership.ts';
 import { act, actions, grantsVote, guard, isCurrent, leaderUnknown } from './rules.ts';
@@ -81,7 +81,8 @@ export const featureMutants: readonly Mutant[] = [
     'dissertation §3.10, and figure 2: persistent state on all servers',
     {
       mutate: replacing({ mayTakeOver: guard(isCurrent) }),
-      violates: ['Lost Disks Do Not Vote', 'Leader Completeness', ...LIVENESS],
+      violates: ['Lost Disks Do Not Vote'],
+      check: { model: 'lost-successor' },
     },
   ),
   mutant(
@@ -151,6 +152,7 @@ export const featureMutants: readonly Mutant[] = [
         })),
       }),
       violates: LIVENESS,
+      check: { model: 'failed-transfer' },
     },
   ),
   mutant(

@@ -2,8 +2,8 @@ import { defineSpecification, type Protocol } from '@synod/protocol';
 import { client, keyValue, register } from '../replicated/index.ts';
 import { administrator } from './administrator.ts';
 import { serverCases } from './cases.ts';
+import { featureModels } from './feature-models.ts';
 import { featureMutants } from './feature-mutants.ts';
-import { livenessModels } from './liveness-models.ts';
 import { raftModels } from './model.ts';
 import { raftMutants } from './mutants.ts';
 import { progressMachine } from './progress.ts';
@@ -25,7 +25,7 @@ export const specification = defineSpecification({
     administrator: administrator as unknown as Protocol,
     reader: reader as unknown as Protocol,
   },
-  models: [...raftModels, ...livenessModels],
+  models: [...raftModels, ...featureModels],
   simulations: [...raftSimulations, swarm],
   mutants: [...raftMutants, ...featureMutants],
   cases: { server: serverCases },

@@ -91,6 +91,7 @@ export const MAJORITY_PROGRESS = 'a connected majority elects a leader and commi
 const majority: MajorityProgress = {
   about: MAJORITY_PROGRESS,
   withinMs: 30_000,
+  forksAfter: ['InstallSnapshot', 'TimeoutNow'],
   isMajority: (members) => isMajorityOf(new Map(serversIn(members).map(({ actor, context }) => [actor, context]))),
   holds: (now, before, operations) =>
     operations > 0 && highest(now, ({ commitIndex }) => commitIndex) > highest(before, ({ log }) => lastIndex(log)),

@@ -56,6 +56,8 @@ export interface MajorityProgress {
   /** One sentence for a report, for example `a connected majority elects a leader and commits`. */
   readonly about: string;
   readonly withinMs: number;
+  /** Types of messages after which to fork more often, because their receiver is in the middle of something. */
+  readonly forksAfter?: readonly string[];
   /** Whether these members are enough to make progress. */
   isMajority(members: readonly NodeView[]): boolean;
   /** Whether the members have made progress since `before`. `operations` is the number of operations that returned since. */

@@ -20,7 +20,7 @@ export interface Host {
   /** Shows a step or a start to the oracles; undefined if there are none. */
   readonly observe: ((actor: number, step: HostStep, cause: StepCause) => void) | undefined;
   /** A write has become durable. */
-  synced(changes: readonly DurableChange[]): void;
+  synced(node: number, changes: readonly DurableChange[]): void;
   send(actor: number, to: Address, message: Message): void;
   emitted(actor: number, event: EventObject): void;
   /** The machine threw. */

@@ -39,18 +39,19 @@ export class MajorityForks {
   isDue(occasion: Occasion, kind: string): boolean {
     const count = (this.#countByKind.get(kind) ?? 0) + 1;
     this.#countByKind.set(kind, count);
+    if (this.#progress.forksAfter?.includes(kind)) return this.#stream.chance(1 / Math.sqrt(count));
     const isRare = count <= RARE_SHARE * ++this.#events + (occasion === 'write' ? 6 : 0);
     return isRare && this.#stream.chance(FORKS[occasion] / Math.sqrt(count));
   }
 
-  /** Runs one fork. If it fails, the run's trace continues with the fork, and the run's time moves to the fork's end. */
-  check(world: World, tracing: Pick<WorldOptions, 'recorder' | 'guards'>): Failure | undefined {
+  /** Runs one fork, whose majority includes the node `focus`. If it fails, the run's trace continues with the fork, and the run's time moves to the fork's end. */
+  check(world: World, tracing: Pick<WorldOptions, 'recorder' | 'guards'>, focus?: number): Failure | undefined {
     const seed = seedOf(this.#plan.seed, 'fork', String(world.events), String(this.count));
     const fork = new Fork(this.#plan, this.#progress, world, { seed });
-    const outcome = fork.run();
+    const outcome = fork.run(focus);
     if (outcome !== 'no majority') this.count++;
     if (typeof outcome === 'string') return undefined;
-    if (tracing.recorder) new Fork(this.#plan, this.#progress, world, { seed, ...tracing }).run();
+    if (tracing.recorder) new Fork(this.#plan, this.#progress, world, { seed, ...tracing }).run(focus);
     world.now = fork.world.now;
     return outcome;
   }
@@ -85,14 +86,14 @@ class Fork {
     this.#majority = this.world.movable;
   }
 
-  run(): Failure | 'progress' | 'no majority' {
+  run(focus: number | undefined): Failure | 'progress' | 'no majority' {
     const { world } = this;
     const { progress: healed } = this.#plan.configuration;
     const { disturbed } = this.#progress;
     if (!this.#progress.isMajority(this.#views(this.#majority))) return 'no majority';
     // Some forks keep all nodes, and must then make the progress of a healed cluster.
     const keepsAll = healed !== undefined && !healed.whileDeaf && this.#stream.chance(0.2);
-    if (!keepsAll) this.#reduceMajority();
+    if (!keepsAll) this.#reduceMajority(focus);
     const { about, withinMs, holds } = keepsAll ? healed : this.#progress;
     const judged = keepsAll ? world.nodes : this.#majority;
     const others = world.movable.filter((node) => !this.#majority.includes(node));
@@ -118,10 +119,11 @@ class Fork {
   }
 
   /** Leaves out nodes in a random order, as long as the rest is a majority. */
-  #reduceMajority(): void {
+  #reduceMajority(focus: number | undefined): void {
     for (const node of this.#stream.shuffle(this.#majority)) {
       const rest = this.#majority.filter((each) => each !== node);
-      if (rest.length > 0 && this.#progress.isMajority(this.#views(rest))) this.#majority = rest;
+      if (node.index !== focus && rest.length > 0 && this.#progress.isMajority(this.#views(rest)))
+        this.#majority = rest;
     }
   }
 

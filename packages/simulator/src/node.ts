@@ -64,7 +64,7 @@ export class SimNode implements Premises {
     }
     if (this.disk.hasWaiting) this.#beginSync();
     for (const actor of this.actors) actor.release();
-    for (const { changes } of records) this.#host.synced(changes);
+    for (const { changes } of records) this.#host.synced(this.index, changes);
   }
 
   /** One more reason to be down. */

@@ -14,7 +14,7 @@ export interface Observer {
   fault(happening: Happening): void;
   stepped?: ((step: ObservedStep) => void) | undefined;
   /** Called after a write has become durable, or a message was taken. */
-  occurred?: ((occasion: Occasion, kind: string) => void) | undefined;
+  occurred?: ((occasion: Occasion, kind: string, node: number) => void) | undefined;
 }
 
 interface ObservedWorld {

@@ -225,13 +225,13 @@ class Run {
     };
   }
 
-  #forkAfter(occasion: Occasion, kind: string): void {
-    if (!this.#isHealed && this.#forks?.isDue(occasion, kind)) this.#fork();
+  #forkAfter(occasion: Occasion, kind: string, node: number): void {
+    if (!this.#isHealed && this.#forks?.isDue(occasion, kind)) this.#fork(node);
   }
 
-  #fork(): void {
+  #fork(focus?: number): void {
     const { recorder, guards } = this.#world;
-    const failure = this.#goesOn ? this.#forks?.check(this.#world, { recorder, guards }) : undefined;
+    const failure = this.#goesOn ? this.#forks?.check(this.#world, { recorder, guards }, focus) : undefined;
     if (failure) this.#violated(failure);
   }
 
@@ -252,12 +252,12 @@ class Run {
       },
       failed: (part, error) => this.#violated(assertionViolation(part, error)),
       stepped: oraclesOf(this.#plan.configuration.oracles ?? [], (violation) => this.#violated(violation)),
-      occurred: this.#forks && ((occasion, kind) => this.#forkAfter(occasion, kind)),
+      occurred: this.#forks && ((occasion, kind, node) => this.#forkAfter(occasion, kind, node)),
       fault: (happening) => {
         const down = this.#forks && this.#world.nodes.filter(({ up }) => !up);
         this.#injector.happen(happening);
         const restarted = down?.find(({ up }) => up);
-        if (restarted) this.#forkAfter('restart', `disk ${restarted.disk.replacements}`);
+        if (restarted) this.#forkAfter('restart', `disk ${restarted.disk.replacements}`, restarted.index);
       },
     };
   }

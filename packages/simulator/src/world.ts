@@ -204,8 +204,8 @@ export class World implements Host {
     if (this.#started) this.#observer.changed(index, this.view(index), before !== undefined);
   }
 
-  synced(changes: readonly DurableChange[]): void {
-    this.#observer.occurred?.('write', changes.at(-1)?.field ?? '');
+  synced(node: number, changes: readonly DurableChange[]): void {
+    this.#observer.occurred?.('write', changes.at(-1)?.field ?? '', node);
   }
 
   send(index: number, to: Address, message: Message): void {
@@ -275,7 +275,7 @@ export class World implements Host {
     if (envelope) this.recorder?.deliver(millis(this.now), envelope);
     this.steps++;
     actor.take(received(taken, from as Address, node.clock.read(this.now)), happening);
-    this.#observer.occurred?.('message', taken.type);
+    this.#observer.occurred?.('message', taken.type, node.index);
   }
 
   #request(happening: Happening): void {

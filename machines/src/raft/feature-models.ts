@@ -20,7 +20,7 @@ import { isMajority } from './rules.ts';
 import type { RaftSettings } from './settings.ts';
 
 // Models in which features meet. The first server is elected and gets some requests. Whatever comes of them and of the
-// faults, its term ends, and a later leader must commit.
+// faults, its term ends, and a later leader must commit. The last model checks safety only.
 
 type Server = NodeView<RaftContext>;
 
@@ -45,7 +45,9 @@ const nextLeader: Property = { name: NEXT_LEADER, source: '§5.6', kind: 'eventu
  * others from asking, so only the one with the newest log asks again, after all other timers.
  */
 const timerMayFire: CheckConfiguration['timerMayFire'] = ({ actor, id }, nodes, { inFlight }) => {
-  if (inFlight.length > 0 || laterLeaderCommits(nodes)) return false;
+  if (laterLeaderCommits(nodes)) return false;
+  // A leader may give up a transfer while its TimeoutNow is still on its way.
+  if (inFlight.length > 0) return id === 'transfer';
   const servers = running(nodes);
   const own = servers.find((server) => server.actor === actor) as Server;
   const isRepetition = id.includes('heartbeatInterval');
@@ -108,7 +110,7 @@ function afterInterruptedPromotion(): readonly Member[] {
   ];
 }
 
-export const livenessModels: readonly Model[] = [
+export const featureModels: readonly Model[] = [
   {
     name: 'leader-leaves',
     about: 'The leader removes itself, while a message is lost. A later leader must commit.',
@@ -141,7 +143,7 @@ export const livenessModels: readonly Model[] = [
         [{ type: 'leadership.transfer' }, changeMembers([address('raft', 'n4')], [])],
         { crashes: 1, restarts: false },
       ),
-    expected: [{ nodes: 3, distinct: 423_295, depth: 59 }],
+    expected: [{ nodes: 3, distinct: 628_839, depth: 65 }],
   },
   {
     name: 'needed-learner',
@@ -150,5 +152,29 @@ export const livenessModels: readonly Model[] = [
     nodes: { default: 3, min: 3, max: 3 },
     configure: () => configuration(afterInterruptedPromotion(), [], { drops: 1 }),
     expected: [{ nodes: 3, distinct: 4_815, depth: 54 }],
+  },
+  {
+    name: 'lost-successor',
+    about: 'The leader hands over to a server that may lose its disk at any time. Messages are reordered or lost.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure: (count) => ({
+      members: founders(count, { preVote: false, maxEntries: 2 }).map((member) => ({
+        ...member,
+        stable: member.address === first,
+        inputOnNewDisk: { ...member.input, join: true },
+      })),
+      properties: [...serverProperties, ...extensionProperties],
+      requests: [{ to: first, event: { type: 'leadership.transfer' } }],
+      network: { order: 'unordered', lossy: true, capacity: 2 },
+      faults: { lostDisks: 1 },
+      // Only the first server leads: its election, its heartbeats, and the end of its transfer.
+      timerMayFire: ({ actor }, nodes) =>
+        running(nodes).some(
+          (own) => own.actor === actor && actor === first && (isLeader(own) || own.context.currentTerm === 0),
+        ),
+      within: (nodes) => running(nodes).every(({ context }) => context.currentTerm <= FIRST_TERM),
+      ignored: ['random', 'electionTimeoutMs'],
+    }),
+    expected: [{ nodes: 2, distinct: 895_594, depth: 47 }],
   },
 ];
