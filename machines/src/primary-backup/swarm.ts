@@ -38,11 +38,13 @@ const majority: MajorityProgress = {
   holds: (now, _, operations) => isServing(now) && (operations > 0 || inRole(now, 'client').length === 0),
 };
 
+/** Whether the latest view is active, and has no server but these members. */
 function isServing(members: readonly NodeView[]): boolean {
   const { number, backups } = latestView(members);
+  const servers = serversOf(members);
   return (
-    backups.length === 0 &&
-    serversOf(members).some(({ self, view }) => view.number === number && view.active && view.primary === self)
+    backups.every((backup) => servers.some(({ self }) => self === backup)) &&
+    servers.some(({ self, view }) => view.number === number && view.active && view.primary === self)
   );
 }
 

@@ -50,7 +50,7 @@ const TREATMENTS: readonly (readonly [RegExp, Treatment])[] = [
     { more: '--name traced --data traced --listen 127.0.0.1:0 --api 127.0.0.1:0', sign: /NODE_STARTED/ },
   ],
   [/^synod node/, { sign: /NODE_STARTED/ }],
-  [/^synod torture/, { more: '--seed 1 --seconds 1 --nodes 3 --faults kill', alone: true }],
+  [/^synod torture/, { more: '--seed 1 --seconds 2 --nodes 3 --faults kill', alone: true }],
   [/^synod validate/, { alone: true }],
   [/^synod watch/, { more: '--after 0', sign: /config\/color = red/, long: true }],
   [/^synod partition/, { undo: 'synod heal' }],
