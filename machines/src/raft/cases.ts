@@ -1,4 +1,45 @@
 import type { Cases } from '@synod/protocol';
 
-/** A cluster of one: it is its own majority (§5.2). */
-export const serverCases: Cases = { inputs: [{ self: 'raft@n1', seed: 1, peers: [] }] };
+/** A cluster of one. It is its own majority (§5.2), so it leads after one timeout and short tests reach the rules of leaders. */
+const alone = { self: 'raft@n1', seed: 1, peers: [] };
+
+const client = 'client@c1';
+
+const identity = { id: 1, starts: 1, nonce: 1 };
+const otherDisk = { id: 2, starts: 1, nonce: 2 };
+
+/** The disk of a single voter that restarts. Its configuration has a learner, and the identities of both. */
+const recovered = {
+  identity,
+  configurations: [{ index: 0, voters: { 'raft@n1': identity }, learners: { 'raft@n2': identity } }],
+};
+
+const fromOtherDisk = { from: 'raft@n2', term: 1, identity: otherDisk };
+
+export const serverCases: Cases = {
+  inputs: [
+    alone,
+    { ...alone, leases: { clockDriftBound: 1.1 }, snapshotBytes: 1 },
+    // This leader refuses every request.
+    { ...alone, maxUncommittedBytes: 0 },
+    // Entries stay uncommitted until this leader gets its own reply.
+    { ...alone, writesInParallel: true },
+    { ...alone, recovered },
+  ],
+  events: [
+    { type: 'ReadIndex', from: 'raft@n2', term: 1, client },
+    { type: 'ReadIndexReply', from: 'raft@n2', client, index: 0, indexTerm: 0 },
+    {
+      type: 'ClientRequest',
+      from: client,
+      clientId: 2,
+      sequenceNum: 1,
+      answeredBelow: 0,
+      command: { type: 'read', key: 'x' },
+    },
+    { type: 'AppendEntriesReply', from: 'raft@n1', term: 1, success: true, prevLogIndex: 1, matchIndex: 1 },
+    { type: 'AppendEntriesReply', ...fromOtherDisk, success: true, prevLogIndex: 0, matchIndex: 0 },
+    { type: 'InstallSnapshotReply', ...fromOtherDisk, lastIncludedIndex: 1, offset: 0, done: false },
+    { type: 'IdentityRefused', from: 'raft@n2', known: { ...identity, starts: 3 } },
+  ],
+};
