@@ -1,6 +1,7 @@
 import { setup } from 'xstate';
 import { participantContext } from './context.ts';
 import { actions, delays, guards, types } from './participant-rules.ts';
+import { adoptDecision, beforeVote } from './participant-transitions.ts';
 
 const participant = setup({ types, delays, guards, actions });
 
@@ -120,26 +121,9 @@ export const participantMachine = participant.createMachine({
         { guard: 'isPreCommitted', target: 'preCommit.recovering' },
         { guard: 'hasVoted', target: 'wait.recovering' },
       ],
-      after: {
-        voteRequestTimeout: { target: 'abort', description: 'The coordinator has failed before it asked: abort' },
-      },
+      after: beforeVote.after,
       on: {
-        'participant.abort': { actions: 'refuse' },
-        VoteRequest: [
-          {
-            guard: 'isWilling',
-            target: 'wait',
-            actions: 'voteYes',
-            description: 'Write a yes record, vote yes: from now on it is uncertain',
-          },
-          { target: 'abort', actions: 'voteNo', description: 'Vote no and abort' },
-        ],
-        Abort: { target: 'abort' },
-        StateRequest: {
-          target: 'abort',
-          actions: ['logAbort', 'replyState'],
-          description: 'It has not voted: it aborts, and says so',
-        },
+        ...beforeVote.on,
         UrElected: { target: 'abort', actions: 'replyAbort' },
         DecisionRequest: { target: 'abort', actions: 'replyAbort' },
       },
@@ -147,20 +131,14 @@ export const participantMachine = participant.createMachine({
 
     wait: {
       description: 'Has voted yes, and is uncertain',
-      on: {
-        Commit: { target: 'commit' },
-        Abort: { target: 'abort' },
-      },
+      on: adoptDecision,
       initial: 'following',
       states: { following, collecting, judging, recovering },
     },
 
     preCommit: {
       description: 'Knows that all have voted yes',
-      on: {
-        Commit: { target: 'commit' },
-        Abort: { target: 'abort' },
-      },
+      on: adoptDecision,
       initial: 'following',
       states: {
         following,

@@ -1,5 +1,6 @@
 import { setup } from 'xstate';
 import { participantContext } from './context.ts';
+import { adoptDecision, beforeVote } from './participant-transitions.ts';
 import { actions, delays, guards, types } from './quorum-rules.ts';
 
 const participant = setup({ types, delays, guards, actions });
@@ -61,22 +62,7 @@ export const quorumParticipantMachine = participant.createMachine({
         { guard: 'isPreAborted', target: 'preAbort' },
         { guard: 'hasVoted', target: 'wait' },
       ],
-      after: {
-        voteRequestTimeout: { target: 'abort', description: 'It has not voted: abort' },
-      },
-      on: {
-        'participant.abort': { actions: 'refuse' },
-        VoteRequest: [
-          { guard: 'isWilling', target: 'wait', actions: 'voteYes', description: 'Vote yes' },
-          { target: 'abort', actions: 'voteNo', description: 'Vote no and abort' },
-        ],
-        Abort: { target: 'abort' },
-        StateRequest: {
-          target: 'abort',
-          actions: ['logAbort', 'replyState'],
-          description: 'It has not voted: it aborts, and says so',
-        },
-      },
+      ...beforeVote,
     },
 
     wait: {
@@ -92,8 +78,7 @@ export const quorumParticipantMachine = participant.createMachine({
           description: 'An abort quorum may be had: prepare to abort',
         },
         StateRequest: { actions: 'replyState' },
-        Commit: { target: 'commit' },
-        Abort: { target: 'abort' },
+        ...adoptDecision,
       },
       initial: 'following',
       states: {
@@ -125,8 +110,7 @@ export const quorumParticipantMachine = participant.createMachine({
       on: {
         PreCommit: { actions: 'ackPreCommit' },
         StateRequest: { actions: 'replyState' },
-        Commit: { target: 'commit' },
-        Abort: { target: 'abort' },
+        ...adoptDecision,
       },
       initial: 'following',
       states: {
@@ -161,8 +145,7 @@ export const quorumParticipantMachine = participant.createMachine({
       on: {
         PreAbort: { actions: 'ackPreAbort' },
         StateRequest: { actions: 'replyState' },
-        Commit: { target: 'commit' },
-        Abort: { target: 'abort' },
+        ...adoptDecision,
       },
       initial: 'following',
       states: {
