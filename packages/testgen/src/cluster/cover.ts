@@ -1,3 +1,5 @@
+import { greedyCover } from '../greedy-cover.ts';
+
 /** A choice of candidates that covers all there is to cover. */
 export interface Cover {
   /** Places in the list of candidates, ascending. */
@@ -37,7 +39,7 @@ class Search {
     this.#coverers = targets
       .map((target) => [target, this.#covering(target)] as const)
       .sort(([a, by], [b, others]) => by.length - others.length || (a < b ? -1 : 1));
-    this.#best = this.#greedy(targets);
+    this.#best = greedyCover(candidates.map(({ covers }) => covers));
     this.#bestWeight = this.#weigh(this.#best);
   }
 
@@ -56,22 +58,6 @@ class Search {
 
   #weigh(chosen: readonly number[]): number {
     return chosen.reduce((sum, at) => sum + (this.#candidates[at]?.weight ?? 0), 0);
-  }
-
-  #greedy(targets: readonly string[]): number[] {
-    const open = new Set(targets);
-    const chosen: number[] = [];
-    while (open.size > 0) {
-      let best = -1;
-      let gained = 0;
-      for (const [at, { covers }] of this.#candidates.entries()) {
-        const gain = [...covers].filter((target) => open.has(target)).length;
-        if (gain > gained) [best, gained] = [at, gain];
-      }
-      chosen.push(best);
-      for (const target of this.#candidates[best]?.covers ?? []) open.delete(target);
-    }
-    return chosen;
   }
 
   /** How many targets there are at least of which no candidate covers two: each needs one of its own. */

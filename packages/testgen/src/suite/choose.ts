@@ -1,3 +1,4 @@
+import { greedyCover } from '../greedy-cover.ts';
 import type { Plan } from './plan.ts';
 
 /** A plan that was chosen, and the targets for the sake of which it was. */
@@ -11,44 +12,9 @@ export interface Chosen {
  * earlier; at the end those are left out that others have made superfluous. `order` tells the place of a target.
  */
 export function choose(plans: readonly Plan[], order: ReadonlyMap<string, number>): readonly Chosen[] {
-  const open = new Set(plans.flatMap(({ covers }) => [...covers]));
-  const chosen: Plan[] = [];
-  // A plan's gain never grows: it is counted anew only when it stands first.
-  const queue = plans.map((plan, at) => ({ plan, at, gain: plan.covers.size }));
-  const better = (a: (typeof queue)[number], b: (typeof queue)[number]) =>
-    b.gain - a.gain || a.plan.steps.length - b.plan.steps.length || a.at - b.at;
-  queue.sort(better);
-  while (open.size > 0) {
-    const best = queue.shift();
-    if (!best) break;
-    const gain = countIn(best.plan.covers, open);
-    if (gain === 0) continue;
-    const again = { ...best, gain };
-    const [next] = queue;
-    if (next && better(again, next) > 0) {
-      insert(queue, again, better);
-      continue;
-    }
-    chosen.push(best.plan);
-    for (const id of best.plan.covers) open.delete(id);
-  }
+  const shortestFirst = [...plans].sort((a, b) => a.steps.length - b.steps.length);
+  const chosen = greedyCover(shortestFirst.map(({ covers }) => covers)).map((index) => shortestFirst[index] as Plan);
   return credited(needed(chosen), order);
-}
-
-function countIn(ids: ReadonlySet<string>, open: ReadonlySet<string>): number {
-  let count = 0;
-  for (const id of ids) if (open.has(id)) count++;
-  return count;
-}
-
-function insert<T>(queue: T[], item: T, better: (a: T, b: T) => number): void {
-  let low = 0;
-  for (let high = queue.length; low < high; ) {
-    const middle = (low + high) >> 1;
-    if (better(queue[middle] as T, item) <= 0) low = middle + 1;
-    else high = middle;
-  }
-  queue.splice(low, 0, item);
 }
 
 /** Without the plans all of whose targets others cover; the longest go first. */

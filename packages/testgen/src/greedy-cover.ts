@@ -1,0 +1,22 @@
+/**
+ * Chooses few sets that contain all that `sets` contain together, and returns their indices in the order of choice. Each choice is the set
+ * that adds most; of several, the first.
+ */
+export function greedyCover(sets: readonly ReadonlySet<string>[]): number[] {
+  const open = new Set(sets.flatMap((set) => [...set]));
+  // The gain of a set never grows, so it is counted again only if its last count could win.
+  const candidates = sets.map((set, index) => ({ set, index, gain: set.size }));
+  const chosen: number[] = [];
+  while (open.size > 0) {
+    let best = { set: new Set() as ReadonlySet<string>, index: -1, gain: 0 };
+    for (const candidate of candidates) {
+      if (candidate.gain <= best.gain) continue;
+      candidate.gain = 0;
+      for (const item of candidate.set) if (open.has(item)) candidate.gain++;
+      if (candidate.gain > best.gain) best = candidate;
+    }
+    chosen.push(best.index);
+    for (const item of best.set) open.delete(item);
+  }
+  return chosen;
+}
