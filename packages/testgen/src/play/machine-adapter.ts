@@ -8,6 +8,7 @@ import {
   ParentStandIn,
   parentOf,
   pathOf,
+  VirtualTimers,
   within,
 } from '@synod/statechart';
 import {
@@ -23,7 +24,6 @@ import {
 import type { Adapter, Implementation } from '../implementation.ts';
 import { withAssigns } from '../in-place/as-assign.ts';
 import type { ActorPath, AnyEvent, Expectation } from '../test-case.ts';
-import { VirtualClock } from './clock.ts';
 import { withPaths } from './refs.ts';
 import { complete, ending, failing, proceeding, recording, standIn } from './stand-in.ts';
 
@@ -51,7 +51,7 @@ export class MachineRun implements Implementation {
   readonly #machine: AnyStateMachine;
   readonly #snapshot: unknown;
   readonly #options: MachineAdapterOptions;
-  readonly #clock = new VirtualClock();
+  readonly #clock = new VirtualTimers();
   #moment = new Moment(this.#clock, 0);
   readonly #keys = new Set<string>();
   /** How many actors without an id there were of each kind. */

@@ -1,0 +1,46 @@
+interface Timer {
+  readonly due: number;
+  readonly fire: () => void;
+}
+
+/** Timers in virtual time, usable as XState's clock. They fire ordered by due time, and then by when they were set. */
+export class VirtualTimers {
+  /** The time in milliseconds. While a timer fires, it is that timer's due time. */
+  now = 0;
+  /** Sorted. A run has few timers at a time, and most are inserted near the end. */
+  readonly #timers: Timer[] = [];
+
+  /** Number of timers that are set. */
+  get pending(): number {
+    return this.#timers.length;
+  }
+
+  readonly setTimeout = (fire: () => void, ms: number): Timer => {
+    // Like `setTimeout`, a negative delay and NaN count as 0.
+    const timer = { due: this.now + Math.max(0, ms || 0), fire };
+    this.#timers.splice(this.#timers.findLastIndex(({ due }) => due <= timer.due) + 1, 0, timer);
+    return timer;
+  };
+
+  readonly clearTimeout = (timer: Timer): void => {
+    const index = this.#timers.indexOf(timer);
+    if (index >= 0) this.#timers.splice(index, 1);
+  };
+
+  /** Fires the next timer if it is due by the time `end`. Returns whether it did. */
+  fireNext(end: number): boolean {
+    const [next] = this.#timers;
+    if (!next || next.due > end) return false;
+    this.#timers.shift();
+    this.now = next.due;
+    next.fire();
+    return true;
+  }
+
+  /** Lets `ms` milliseconds pass, and fires the timers that become due, including those that are set meanwhile. */
+  advance(ms: number): void {
+    const end = this.now + ms;
+    while (this.fireNext(end));
+    this.now = end;
+  }
+}
