@@ -1,10 +1,11 @@
 import { type Address, isSynodError, type Message } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
+import { Backoff, DEFAULT_BACKOFF } from '@synod/runtime/wire';
 import type { Observable } from 'rxjs';
 import type { FailedDisk } from './errors.ts';
 
 /** How long a node waits before it asks again, in milliseconds: twice as long each time. A new leader ends the wait. */
-const RETRY_MS = { shortest: 25, longest: 400 };
+const RETRY = { ...DEFAULT_BACKOFF, minMs: 25, maxMs: 400, jitter: 0 };
 
 /** What a leader answers; one that is no leader says who may be. */
 type LeaderReply = Message & { readonly status: string; readonly leaderHint?: Address | null };
@@ -77,7 +78,7 @@ export class Leader {
     const { clock, known, self, failedDisk, attemptTimeoutMs } = this.#parts;
     let [sent, cause]: [number, unknown] = [before, undefined];
     let hint: Address | null = null;
-    let pauseMs = RETRY_MS.shortest;
+    const backoff = new Backoff(RETRY, () => 0);
     for (;;) {
       const remaining = deadline - clock.now();
       if (remaining <= 0) return { reply: undefined, sent, cause };
@@ -107,8 +108,7 @@ export class Leader {
         }
       }
       if (hint) continue;
-      await this.#pause(Math.min(pauseMs, deadline - clock.now()));
-      pauseMs = Math.min(2 * pauseMs, RETRY_MS.longest);
+      await this.#pause(Math.min(backoff.next(), deadline - clock.now()));
     }
   }
 
