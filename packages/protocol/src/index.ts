@@ -12,6 +12,7 @@ export {
   type SimulationDefinition,
   type SpecificationDefinition,
 } from './define-specification.ts';
+export { type Difference, type Equality, firstDifference } from './difference.ts';
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
 export { type Envelope, type Received, received, timed, type VectorTimestamp } from './envelope.ts';
 export { checkPropertyKinds, evaluateProperty } from './evaluate.ts';
@@ -59,6 +60,7 @@ export { asName, isMadeUp, Names } from './observer/names.ts';
 export { type Logic, logicOf, ToldGuards } from './observer/observed.ts';
 export { isStatusChart, statusChart, statusTransitions } from './observer/status-chart.ts';
 export { peerAddresses } from './peers.ts';
+export { isObject, isPlain, isPlainObject } from './plain.ts';
 export { plainJson, type TraceLimits } from './plain-json.ts';
 export { inRole, type NodeView, type Property, type StateProperty, type StepProperty, viewOf } from './property.ts';
 export { defineProtocol, type HostInput, isProtocol, type Protocol, type ProtocolDefinition } from './protocol.ts';

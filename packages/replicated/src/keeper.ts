@@ -1,4 +1,4 @@
-import { assert } from '@synod/protocol';
+import { assert, isPlain } from '@synod/protocol';
 
 const MAX_DEPTH = 200;
 
@@ -35,9 +35,7 @@ export class Keeper {
       for (const item of value) this.keep(item, `an item of ${place}`, depth);
       return seal(value);
     }
-    const prototype: unknown = Object.getPrototypeOf(value);
-    const isPlain = Array.isArray(value) || prototype === Object.prototype || prototype === null;
-    if (!isPlain) refuse(place, `an instance of ${value.constructor?.name || 'a class'}`);
+    if (!isPlain(value)) refuse(place, `an instance of ${value.constructor?.name || 'a class'}`);
     for (const key of Object.keys(value)) {
       assert(key !== '__proto__' && key.isWellFormed(), `${place} has a field ${describeKey(key)}; use a Map`);
       this.keep(

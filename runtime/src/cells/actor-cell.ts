@@ -6,6 +6,7 @@ import {
   type DurableState,
   emitted,
   inspected,
+  isPlainObject,
   LiveActor,
   type Message,
   nodeOf,
@@ -33,9 +34,6 @@ const TIMER: EventObject = { type: 'timer' };
 
 /** What the trace keeps of a value that a machine logs. */
 const SAID = { depth: 5, items: 20, characters: 1_000, values: 200 };
-
-const isPlainObject = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
 /** Runs any machine as XState's own actor, with the actors that it invokes and spawns. */
 export class ActorCell extends Cell {

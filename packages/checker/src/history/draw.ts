@@ -1,3 +1,4 @@
+import { cut } from '@synod/protocol';
 import { describeOperation, groupBy, type Operation } from './operations.ts';
 
 export interface DrawOptions {
@@ -28,8 +29,6 @@ export function drawHistory(operations: readonly Operation[], { width = 100 }: D
   );
   return [...picture.lines(margin, room), '', ...legend].join('\n');
 }
-
-const cut = (text: string, most: number): string => (text.length <= most ? text : `${text.slice(0, most - 1)}…`);
 
 /** A moment at which something begins or ends. What takes no time ends just after. */
 interface Moment {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { SynodError } from '@synod/protocol';
+import { isObject, SynodError } from '@synod/protocol';
 import * as v from 'valibot';
 import { TOKEN } from '../client/token.ts';
 
@@ -55,15 +55,14 @@ const hashOf = (text: string): string => createHash('sha256').update(text).diges
 const storedHash = (text: string): string =>
   text.startsWith(HASHED) ? text.slice(HASHED.length).toLowerCase() : hashOf(text);
 
-const isObject = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+const isRecord = (value: unknown): value is object => isObject(value) && !Array.isArray(value);
 
 /** @throws SynodError `KV_USERS_INVALID`, without any token. */
 export function checkKvUsers(users: unknown): KvUsers {
-  if (!isObject(users)) throw usersInvalid('they are no object');
+  if (!isRecord(users)) throw usersInvalid('they are no object');
   const owners = new Map<string, string>();
   for (const [at, [name, user]] of Object.entries(users).entries()) {
-    if (!isObject(user)) throw usersInvalid(`user number ${at + 1} is no object`);
+    if (!isRecord(user)) throw usersInvalid(`user number ${at + 1} is no object`);
     const { success, issues, output } = v.safeParse(schema, user);
     if (!success) {
       const [{ type, message }] = issues;

@@ -10,7 +10,7 @@ import {
   type Tracer,
   trace,
 } from '@opentelemetry/api';
-import { type Address, actorOf, type Message, nodeOf } from '@synod/protocol';
+import { type Address, actorOf, isObject, type Message, nodeOf } from '@synod/protocol';
 import type { SpanOfStep, Spans } from '@synod/runtime';
 
 /** The tracer of the SDK that is registered; undefined without one. Only an SDK gives a span ids. This one never ends, so it is not exported. */
@@ -28,8 +28,6 @@ const MOST_LINKS = 128;
 const traceparentOf = ({ traceId, spanId }: SpanContext): string => `00-${traceId}-${spanId}-01`;
 
 const below = (parent: SpanContext) => trace.setSpanContext(ROOT_CONTEXT, parent);
-
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /** The commands that a message of Raft carries. */
 function commandsIn(message: Message): object[] {

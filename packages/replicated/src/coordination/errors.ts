@@ -1,4 +1,4 @@
-import { SynodError } from '@synod/protocol';
+import { cut, SynodError } from '@synod/protocol';
 
 export const leaseLost = (name: string) =>
   new SynodError(
@@ -23,4 +23,4 @@ export const lockTimeout = (name: string, timeoutMs: number, holder: string | un
 export const stopped = () =>
   new SynodError('SYSTEM_STOPPED', 'The node has stopped; its locks and elections are for other nodes.');
 
-const brief = (name: string): string => (name.length > 100 ? `${name.slice(0, 100)}…` : name);
+const brief = (name: string): string => cut(name, 100);

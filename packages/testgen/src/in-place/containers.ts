@@ -1,3 +1,4 @@
+import { isPlainObject } from '@synod/protocol';
 import { ActorStandIn } from '@synod/statechart';
 import { isActorRef } from '../play/refs.ts';
 import { remembering } from '../remembering.ts';
@@ -76,20 +77,18 @@ export const containerOf = (value: object): Container | undefined =>
   BY_PROTOTYPE.get(Object.getPrototypeOf(value)) ?? (isRecord(value) ? RECORD : undefined);
 
 const isRecord = remembering((value: object): boolean => {
-  const prototype: object | null = Object.getPrototypeOf(value);
   if (isActorRef(value) || value instanceof ActorStandIn) return false;
   const fields = Object.values(Object.getOwnPropertyDescriptors(value));
   if (fields.some(({ get, enumerable }) => get || !enumerable)) return false;
-  return isPlain(prototype) || (isOpen(prototype as object) && !fields.some((field) => isBound(field.value)));
+  return (
+    isPlainObject(value) || (isOpen(Object.getPrototypeOf(value)) && !fields.some((field) => isBound(field.value)))
+  );
 });
-
-const isPlain = (prototype: object | null): boolean => prototype === null || prototype === Object.prototype;
 
 /** Whether a class and those that it extends are written in JavaScript, without private members: also not compiled ones. */
 const isOpen = remembering((prototype: object): boolean => {
-  const above: object | null = Object.getPrototypeOf(prototype);
   const hides = /\.#\w|\[native code\]|_private[A-Z]|_classPrivate/.test(String(prototype.constructor));
-  return !hides && (isPlain(above) || isOpen(above as object));
+  return !hides && (isPlainObject(prototype) || isOpen(Object.getPrototypeOf(prototype)));
 });
 
 /** In a copy, such a function would go on working on the original. */

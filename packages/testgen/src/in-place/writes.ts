@@ -1,3 +1,4 @@
+import { isObject, isPlain } from '@synod/protocol';
 import type { AnyNode, CallExpression } from 'acorn';
 import { closureOf } from '../payloads/infer/closure.ts';
 import { childrenOf, type FunctionNode, isFunction, keyText, syntaxOf } from '../payloads/infer/source.ts';
@@ -102,7 +103,7 @@ function isHarmless(fn: Callable, depth: number): boolean {
   return free.every((name) => {
     const value = around.get(name);
     if (typeof value === 'function') return value === fn || isHarmless(value as Callable, depth - 1);
-    return around.has(name) && (typeof value !== 'object' || value === null || isPlain(value));
+    return around.has(name) && (!isObject(value) || isPlain(value));
   });
 }
 
@@ -152,6 +153,3 @@ function declare(pattern: AnyNode, declared: Set<string>): void {
   else if (pattern.type === 'AssignmentPattern') declare(pattern.left, declared);
   else for (const child of childrenOf(pattern)) declare(child, declared);
 }
-
-const isPlain = (value: object): boolean =>
-  Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value) as null);

@@ -1,3 +1,4 @@
+import { isPlain } from '@synod/protocol';
 import { keyOf, pathOf } from './infer/term.ts';
 import { another } from './names.ts';
 
@@ -5,10 +6,6 @@ import { another } from './names.ts';
 export type Assignment = ReadonlyMap<string, unknown>;
 
 type Container = Record<string, unknown> | unknown[];
-const isContainer = (value: unknown): value is Container =>
-  typeof value === 'object' &&
-  value !== null &&
-  (Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype);
 
 /**
  * A value whose fields are what `plain` says, but for those that `chosen` has. What is chosen for a field decides about the fields within it:
@@ -78,7 +75,7 @@ function set(
     return;
   }
   const inside = owner[key];
-  if (!isContainer(inside)) {
+  if (!isPlain(inside)) {
     // What was chosen in the place of an object is to stay, but for the filling of lists.
     if (within && inside !== FILLING && (key in owner || inside !== undefined)) return;
     if (value === undefined) return;
@@ -93,6 +90,6 @@ export const FILLING = 'a';
 /** Lists and plain objects are made anew for each event; all else, dates and instances of classes, is a value and stays. */
 function copy(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(copy);
-  if (!isContainer(value)) return value;
+  if (!isPlain(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, copy(part)]));
 }

@@ -1,4 +1,4 @@
-import { contextFactoryOf, Moment, within } from '@synod/protocol';
+import { contextFactoryOf, isObject, Moment, within } from '@synod/protocol';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { copied } from '../copied.ts';
 import type { ActorView, Payloads, Variants, World } from '../subject.ts';
@@ -266,7 +266,6 @@ function withType(place: Place, type: Shape | undefined): Place {
 }
 
 const same = (value: unknown): unknown => value;
-const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
 
 function firstContext(machine: AnyStateMachine, input: unknown): unknown {
   try {

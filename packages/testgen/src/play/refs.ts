@@ -1,3 +1,4 @@
+import { isObject, isPlainObject } from '@synod/protocol';
 import { ActorStandIn, pathOf } from '@synod/statechart';
 import type { AnyActorRef } from 'xstate';
 import { isStub } from '../write/returns.ts';
@@ -35,8 +36,7 @@ export function withPaths(value: unknown): unknown {
       ? value
       : new Map(pairs);
   }
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null) return withFunctionsAlike(value);
+  if (!isPlainObject(value)) return withFunctionsAlike(value);
   const entries = Object.entries(value);
   const mapped = entries.map(([key, item]) => [key, withPaths(item)] as const);
   return entries.every(([, item], at) => item === mapped[at]?.[1]) ? value : Object.fromEntries(mapped);
@@ -50,8 +50,7 @@ export function withFunctionsAlike(value: object, done = new Map<object, object>
   if ((!isList && Symbol.iterator in value) || 'toJSON' in value || value instanceof Error) return value;
   done.set(value, value);
   const changed = Object.entries(value).flatMap(([key, part]) => {
-    const isObject = typeof part === 'object' && part !== null;
-    const same = typeof part === 'function' ? alike(part) : isObject ? withFunctionsAlike(part, done) : part;
+    const same = typeof part === 'function' ? alike(part) : isObject(part) ? withFunctionsAlike(part, done) : part;
     return Object.is(same, part) ? [] : [[key, same]];
   });
   if (changed.length === 0) return value;

@@ -4,7 +4,7 @@ import { MachineRun } from '../play/machine-adapter.ts';
 import { stimulate } from '../play/play.ts';
 import type { Subject, World } from '../subject.ts';
 import type { Expectation, Stimulus } from '../test-case.ts';
-import { differencesOf } from './difference.ts';
+import { differenceOf } from './difference.ts';
 import type { Broken } from './property.ts';
 
 export interface CompanionOptions {
@@ -75,7 +75,7 @@ export class Companion {
       return lossOf(`it cannot be restored: ${describeError(error)}`);
     }
     const broken = compare(seen, twin.observe(), ['state', 'status', 'output', 'context', 'actors']);
-    const [history] = differencesOf(historyOf(stored.snapshot), historyOf(persisted(twin)));
+    const history = differenceOf(historyOf(stored.snapshot), historyOf(persisted(twin)));
     if (broken ?? history) return broken ?? lossOf(`the history ${history?.path} is not restored`);
     this.#twin = twin;
     return undefined;
@@ -122,7 +122,7 @@ function historyOf(stored: unknown): unknown {
 function compare(was: Expectation, is: Expectation, fields: readonly (keyof Expectation)[]): Broken | undefined {
   for (const field of fields) {
     const [before, after] = field === 'actors' ? [pathsOf(was), pathsOf(is)] : [was[field], is[field]];
-    const [first] = differencesOf(before, after);
+    const first = differenceOf(before, after);
     if (!first) continue;
     const where = [field, ...first.path].join('.');
     return lossOf(`${where} has changed from ${first.before} to ${first.after}`);

@@ -1,4 +1,4 @@
-import { SynodError } from '@synod/protocol';
+import { isPlainObject, SynodError } from '@synod/protocol';
 import { ActorStandIn } from '@synod/statechart';
 import { isStub, returns, type Stub } from '../write/returns.ts';
 
@@ -46,9 +46,7 @@ export function encodeValue(value: unknown): unknown {
   if (value instanceof Uint8Array) return tagged('Uint8Array', [...value]);
   if (value instanceof Error)
     return tagged('Error', encodeValue({ ...value, name: value.name, message: value.message }));
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null)
-    throw unwritable(`an instance of ${value.constructor?.name ?? 'a class'}`);
+  if (!isPlainObject(value)) throw unwritable(`an instance of ${value.constructor?.name ?? 'a class'}`);
   const fields = Object.fromEntries(Object.entries(value).map(([key, part]) => [key, encodeValue(part)]));
   return TAG in value ? tagged('object', fields) : fields;
 }

@@ -1,4 +1,4 @@
-import { type Address, canonical, nodeOf } from '@synod/protocol';
+import { type Address, canonical, isPlainObject, nodeOf } from '@synod/protocol';
 import type { EventObject } from 'xstate';
 import { distinct } from '../payloads/plainness.ts';
 import { type Harvest, type Harvested, MOST_EVENTS } from './harvest.ts';
@@ -50,9 +50,8 @@ export function poolOf({ events }: Harvest, self: Address | undefined, type: str
 /** A value in which names have changed places. */
 function exchanged(value: unknown, names: ReadonlyMap<string, string>): unknown {
   if (typeof value === 'string') return names.get(value) ?? value;
-  if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((item) => exchanged(item, names));
-  if (Object.getPrototypeOf(value) !== Object.prototype) return value;
+  if (!isPlainObject(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, exchanged(item, names)]));
 }
 
@@ -84,7 +83,7 @@ export function nearest(
 /** A value with the numbers that stand in the same places of another. */
 function withNumbers(value: unknown, numbers: unknown): unknown {
   if (typeof value === 'number') return typeof numbers === 'number' ? numbers : value;
-  if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  if (!isPlainObject(value)) return value;
   const others = (typeof numbers === 'object' ? numbers : null) as Fields | null;
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, withNumbers(part, others?.[key])]));
 }

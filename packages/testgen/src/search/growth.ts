@@ -1,3 +1,4 @@
+import { isPlain } from '@synod/protocol';
 import type { World } from '../subject.ts';
 import type { InnerWorld } from '../world/world.ts';
 
@@ -26,6 +27,7 @@ function newValues(before: unknown, after: unknown): number {
   let count = 0;
   // A set goes on to what is added on the way, and to nothing twice.
   for (const value of seen) {
+    // An actor in a context, for example, is no part of it.
     if (!isPlain(value)) continue;
     const parts: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
     count += parts.length;
@@ -33,11 +35,4 @@ function newValues(before: unknown, after: unknown): number {
     for (const part of parts) if (typeof part === 'object') seen.add(part);
   }
   return count;
-}
-
-/** An actor in a context, for example, is no part of it. */
-function isPlain(value: unknown): value is object {
-  if (typeof value !== 'object' || value === null) return false;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return Array.isArray(value) || prototype === Object.prototype || prototype === null;
 }

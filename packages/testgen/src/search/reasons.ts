@@ -1,4 +1,4 @@
-import { describeError, type SynodError } from '@synod/protocol';
+import { cut, describeError, type SynodError } from '@synod/protocol';
 import { describeStimulus } from '../play/play.ts';
 import { beneath, type ChartIndex, type IndexedTransition, nameOf } from '../targets/chart-index.ts';
 import type { Target } from '../targets/target.ts';
@@ -258,4 +258,4 @@ const isNamed = (place: string, message: string): boolean =>
 const causeOf = ({ code, cause, message }: SynodError): string =>
   shorten(/^(GUARD|ACTION|CONTEXT)_THREW$/.test(code) ? describeError(cause) : (message.split('; ')[0] ?? message));
 
-const shorten = (text: string): string => (text.length > 120 ? `${text.slice(0, 117)}…` : text).replaceAll(/\s+/g, ' ');
+const shorten = (text: string): string => cut(text, 120).replaceAll(/\s+/g, ' ');

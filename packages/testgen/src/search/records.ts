@@ -1,3 +1,5 @@
+import { isPlainObject } from '@synod/protocol';
+
 /** Objects within objects are looked into so deep. */
 const DEEP = 3;
 
@@ -48,7 +50,7 @@ function* numbersIn(value: unknown, name: string, depth: number): Generator<read
   else if (typeof value === 'string') yield [name, value.length];
   else if (Array.isArray(value)) yield [name, filled(value, depth)];
   else if (value instanceof Map || value instanceof Set) yield [name, value.size];
-  else if (isPlain(value) && depth > 0) {
+  else if (isPlainObject(value) && depth > 0) {
     const parts = Object.entries(value);
     yield [`${name}.`, parts.length];
     for (const [key, part] of parts) yield* numbersIn(part, `${name}.${key}`, depth - 1);
@@ -64,6 +66,3 @@ function filled(list: readonly unknown[], depth: number): number {
   }
   return count;
 }
-
-const isPlain = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;

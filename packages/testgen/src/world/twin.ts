@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical, isPlain } from '@synod/protocol';
 import { anything } from '../write/instance.ts';
 import { settled } from './settled.ts';
 import type { Values } from './values.ts';
@@ -49,8 +49,3 @@ function commonOf(a: unknown, b: unknown, values: Values): unknown {
   if (parts.some(([, part]) => part === DIFFERENT)) return DIFFERENT;
   return Array.isArray(a) ? parts.map(([, part]) => part) : Object.fromEntries(parts);
 }
-
-const isPlain = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' &&
-  value !== null &&
-  (Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype);

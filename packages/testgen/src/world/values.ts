@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical, isPlainObject } from '@synod/protocol';
 import { alike, withFunctionsAlike } from '../play/refs.ts';
 
 /** Deeper than this a value is taken to contain itself, which `canonical` finds out. */
@@ -78,11 +78,10 @@ export class Values {
       for (let at = 0; at < value.length; at++) text += `${this.#of(value[at], depth + 1, isAnew)},`;
       return text;
     }
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype !== Object.prototype && prototype !== null) return `=${canonical(withFunctionsAlike(value))}`;
+    if (!isPlainObject(value)) return `=${canonical(withFunctionsAlike(value))}`;
     let text = '{';
     for (const { name, mark } of this.#fieldsOf(value)) {
-      const item = (value as Record<string, unknown>)[name];
+      const item = value[name];
       if (item !== undefined) text += `${mark}${this.#of(item, depth + 1, isAnew)},`;
     }
     return text;

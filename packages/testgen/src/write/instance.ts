@@ -1,3 +1,4 @@
+import { isObject, isPlain, isPlainObject } from '@synod/protocol';
 import { ActorStandIn } from '@synod/statechart';
 
 /**
@@ -24,11 +25,10 @@ export function overlooked(expected: unknown, actual: unknown): unknown {
   if (expected === anything) return anything;
   if (isInstance(expected) && isInstance(actual) && hasAnything(expected))
     return instance(actual.constructor.name, overlooked({ ...expected }, { ...actual }) as object);
-  if (!isPlain(expected) || !isPlain(actual)) return actual;
   if (Array.isArray(expected) && Array.isArray(actual)) return actual.map((item, at) => overlooked(expected[at], item));
   if (expected instanceof Map && actual instanceof Map)
     return new Map([...actual].map(([key, item]) => [key, overlooked(expected.get(key), item)]));
-  if (isCollection(expected) || isCollection(actual)) return actual;
+  if (!isPlainObject(expected) || !isPlainObject(actual)) return actual;
   return Object.fromEntries(
     Object.keys({ ...actual, ...expected })
       .filter((key) => key in actual || expected[key] === anything)
@@ -43,13 +43,4 @@ function hasAnything(value: unknown, seen = new Set<object>()): boolean {
   return Object.values(value).some((part) => hasAnything(part, seen));
 }
 
-const isInstance = (value: unknown): value is object => typeof value === 'object' && value !== null && !isPlain(value);
-const isCollection = (value: object): boolean => Array.isArray(value) || value instanceof Map;
-
-type Plain = Readonly<Record<string, unknown>>;
-
-function isPlain(value: unknown): value is Plain {
-  if (typeof value !== 'object' || value === null) return false;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return Array.isArray(value) || value instanceof Map || prototype === Object.prototype || prototype === null;
-}
+const isInstance = (value: unknown): value is object => isObject(value) && !(value instanceof Map) && !isPlain(value);

@@ -301,6 +301,11 @@ describe('what every machine promises', () => {
   it.each([
     ['a bigint', 5n, /nothing is left, because persisting failed/],
     ['a date', new Date(0), /context\.value has changed from a Date to "1970/],
+    [
+      'a date in an object without a prototype',
+      Object.assign(Object.create(null), { at: new Date(0) }),
+      /context\.value\.at has changed from a Date/,
+    ],
   ])('and %s', async (_, value, says) => {
     const { failure } = await explore(createMachine({ context: { value }, on: { A: {} } }), { runs: 3, length: 3 });
     expect(failure?.message).toMatch(says);

@@ -36,6 +36,13 @@ describe('a context that begins with ids from outside the machine', () => {
     expect(source).toMatch(/Not looked at.*hand\.0\.id \(another in each run\)/s);
   });
 
+  it('is accepted if the id is in an object without a prototype', () => {
+    let last = 0;
+    const context = () => ({ card: Object.assign(Object.create(null), { id: `card-${++last}` }) });
+    const subject = createSubject(createMachine({ context }));
+    expect(subject.start(undefined).world.key).toBe(subject.start(undefined).world.key);
+  });
+
   it('makes no worlds of its own', () => {
     const subject = createSubject(cards());
     const { world } = subject.start(undefined);

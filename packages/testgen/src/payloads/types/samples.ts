@@ -1,3 +1,4 @@
+import { isPlainObject } from '@synod/protocol';
 import { ActorStandIn } from '@synod/statechart';
 import { returns } from '../../write/returns.ts';
 import { nameOf } from '../names.ts';
@@ -155,16 +156,13 @@ function objectSamples(
   );
 }
 
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
-
 /** Puts what functions read in the places that the type leaves open. */
 export function fill(value: unknown, read?: unknown): unknown {
   if (value === OPEN) return read;
   if (Array.isArray(value)) return value.map((item) => fill(item, Array.isArray(read) ? read[0] : undefined));
   if (value instanceof Map) return new Map(fill([...value]) as [unknown, unknown][]);
   if (value instanceof Set) return new Set(fill([...value]) as unknown[]);
-  if (!isRecord(value)) return value;
+  if (!isPlainObject(value)) return value;
   const parts = Object.entries(value).map(([key, part]) => [
     key,
     fill(part, (read as typeof value | undefined)?.[key as never]),

@@ -1,3 +1,4 @@
+import { isPlainObject } from '@synod/protocol';
 import { compose } from '../compose.ts';
 import type { Lookup } from '../infer/lens.ts';
 import type { Model } from '../infer/model.ts';
@@ -6,7 +7,7 @@ import { propose } from '../propose.ts';
 import { alike } from './alike.ts';
 import { fits } from './fits.ts';
 import { mend } from './mend.ts';
-import { fill, isRecord, samplesOf } from './samples.ts';
+import { fill, samplesOf } from './samples.ts';
 import type { Shape } from './shape.ts';
 
 /** Values of a type whose fields are set to what conditions ask for. */
@@ -62,10 +63,10 @@ export function ofType(
 
 /** What two values change, both at once: `{ mine: false, seen: false }`, where each was `true` beside the other. */
 function pairsOf(plain: unknown, values: readonly unknown[]): readonly unknown[] {
-  if (!isRecord(plain)) return [];
+  if (!isPlainObject(plain)) return [];
   const changes = values
     .slice(0, PAIRED)
-    .map((value) => (isRecord(value) ? Object.entries(value).filter(([key, part]) => part !== plain[key]) : []));
+    .map((value) => (isPlainObject(value) ? Object.entries(value).filter(([key, part]) => part !== plain[key]) : []));
   return changes.flatMap((one, index) =>
     changes.slice(index + 1).map((other) => ({ ...plain, ...Object.fromEntries([...other, ...one]) })),
   );

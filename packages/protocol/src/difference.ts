@@ -1,0 +1,34 @@
+type Fields = Readonly<Record<string, unknown>>;
+
+/** A place in which two values differ, and what each has there. */
+export interface Difference {
+  /** The keys that lead to the place; empty for the values as a whole. */
+  readonly path: readonly string[];
+  readonly a: unknown;
+  readonly b: unknown;
+}
+
+/** How `firstDifference` compares values. */
+export interface Equality {
+  /** Whether a value is compared field by field. */
+  readonly hasFields: (value: unknown) => value is Fields;
+  /** Compares all other values. */
+  readonly isSame: (a: unknown, b: unknown) => boolean;
+}
+
+/** Finds the first place in which two values differ, in the order of the fields of `a`. Undefined fields count as absent. */
+export function firstDifference(a: unknown, b: unknown, equality: Equality): Difference | undefined {
+  if (Object.is(a, b)) return undefined;
+  if (!equality.hasFields(a) || !equality.hasFields(b) || Array.isArray(a) !== Array.isArray(b))
+    return equality.isSame(a, b) ? undefined : { path: [], a, b };
+  for (const key of Object.keys(a)) {
+    const found = firstDifference(a[key], own(b, key), equality);
+    if (found) return { ...found, path: [key, ...found.path] };
+  }
+  for (const key of Object.keys(b))
+    if (!Object.hasOwn(a, key) && b[key] !== undefined) return { path: [key], a: undefined, b: b[key] };
+  return Array.isArray(a) && a.length !== b.length ? { path: [], a, b } : undefined;
+}
+
+/** A field may be called `constructor`, which every object inherits. */
+const own = (fields: Fields, key: string): unknown => (Object.hasOwn(fields, key) ? fields[key] : undefined);
