@@ -446,6 +446,9 @@ importers:
       '@synod/checker':
         specifier: workspace:^
         version: link:../checker
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
       '@synod/inspector':
         specifier: workspace:^
         version: link:../../inspector
@@ -700,6 +703,27 @@ importers:
         specifier: workspace:^
         version: link:../testgen
 
+  packages/files:
+    dependencies:
+      '@synod/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      fflate:
+        specifier: 'catalog:'
+        version: 0.8.4
+      get-tsconfig:
+        specifier: 'catalog:'
+        version: 4.14.8
+      jiti:
+        specifier: 'catalog:'
+        version: 2.7.0
+      jsonc-parser:
+        specifier: 'catalog:'
+        version: 3.3.1
+      magic-bytes.js:
+        specifier: 'catalog:'
+        version: 1.13.1
+
   packages/kv:
     dependencies:
       '@hono/node-server':
@@ -890,18 +914,15 @@ importers:
       '@synod/clocks':
         specifier: workspace:^
         version: link:../clocks
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
       '@synod/protocol':
         specifier: workspace:^
         version: link:../protocol
       '@synod/trace':
         specifier: workspace:^
         version: link:../trace
-      get-tsconfig:
-        specifier: 'catalog:'
-        version: 4.14.8
-      jiti:
-        specifier: 'catalog:'
-        version: 2.7.0
       tinypool:
         specifier: 'catalog:'
         version: 2.2.0
@@ -933,6 +954,9 @@ importers:
       '@synod/checker':
         specifier: workspace:^
         version: link:../checker
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
       '@synod/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -985,18 +1009,12 @@ importers:
       '@synod/clocks':
         specifier: workspace:^
         version: link:../clocks
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
       '@synod/protocol':
         specifier: workspace:^
         version: link:../protocol
-      fflate:
-        specifier: 'catalog:'
-        version: 0.8.4
-      jsonc-parser:
-        specifier: 'catalog:'
-        version: 3.3.1
-      magic-bytes.js:
-        specifier: 'catalog:'
-        version: 1.13.1
     devDependencies:
       xstate:
         specifier: 'catalog:'

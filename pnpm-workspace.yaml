@@ -4,6 +4,10 @@ packages:
   - runtime
   - inspector
 
+# Tests import any package by its name. What a package's source may import stands in its package.json.
+publicHoistPattern:
+  - "@synod/*"
+
 # Prebuilt binaries come as optional packages; no dependency's install script runs.
 allowBuilds:
   "@swc/core": false

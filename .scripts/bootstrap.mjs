@@ -11,7 +11,7 @@ const SITE = 'packages/docs';
 const PAGE_SOURCES = [
   'inspector/page',
   'inspector/src',
-  ...['protocol', 'statechart', 'trace'].map((name) => `packages/${name}/src`),
+  ...['protocol', 'statechart', 'files', 'trace'].map((name) => `packages/${name}/src`),
 ];
 const STAMPS = join(root, 'node_modules/.synod');
 

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
+import { linesOf } from '@synod/files';
 import { type JudgedProperty, type Recording, Storyteller, type ToldStory, type Verdicts } from '@synod/inspector';
 import { isSynodError, type TraceRecord } from '@synod/protocol';
 import type { Violation } from '@synod/simulator';
-import { linesOf } from './files/lines.ts';
 import { checkedTrace, type RunFile, readRunFile } from './files/run-file.ts';
 import { openTrace } from './files/trace-file.ts';
 import { clientHistory } from './inspect/history.ts';

@@ -3,8 +3,8 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { writeWhole } from '@synod/files';
 import { describe, expect, it } from 'vitest';
-import { writeWhole } from '../src/files/whole-file.ts';
 import { refused } from './support/refused.ts';
 import { begin, emptyDirectory, PATIENTLY, runCluster, synod, synodJson, WITHIN } from './support/synod.ts';
 import { lost, Writer } from './support/writer.ts';

@@ -1,11 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { readJson } from '@synod/files';
 import { parseSchedule } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
 import { loadCases } from '../src/files/cases.ts';
 import { readAnyRun } from '../src/files/run-file.ts';
-import { readJson } from '../src/files/text.ts';
 import { readHistory } from '../src/torture/history.ts';
 import { released } from './support/released.ts';
 import { emptyDirectory } from './support/synod.ts';

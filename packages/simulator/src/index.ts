@@ -1,4 +1,14 @@
 export type { HistoryEvent } from '@synod/checker/history';
+export {
+  type Bundled,
+  bundled,
+  type Exports,
+  exportOf,
+  loadExport,
+  loadModule,
+  type Reference,
+  referenceOf,
+} from '@synod/files/modules';
 export { type AsTestOptions, asTest } from './as-test.ts';
 export type { Coverage, RoleCoverage } from './coverage.ts';
 export { mergeCoverage, uncheckedIn } from './coverage.ts';
@@ -18,10 +28,7 @@ export { type Held, simulateUntil, turnAt } from './fork/hold.ts';
 export type { Deviation, Halt } from './fork/pilot.ts';
 export { type Faults, INTENSITIES, type Intensity, parseFaults } from './intensities.ts';
 export type { Latency, LinkOptions } from './link.ts';
-export { type Bundled, bundled } from './load/compiler.ts';
 export { fingerprintOf } from './load/fingerprint.ts';
-export { type Exports, exportOf, loadExport, loadModule } from './load/module.ts';
-export { type Reference, referenceOf } from './load/reference.ts';
 export { loadSpecification, type SpecificationReference } from './load/specification.ts';
 export { drawSchedule, type NemesisOptions } from './nemesis.ts';
 export type { NetworkOptions } from './network.ts';

@@ -1,11 +1,17 @@
+export {
+  type FileFormat,
+  formatOf,
+  type JsonFault,
+  jsonFault,
+  LineReader,
+  linesOf,
+  parseJson,
+  plainChunks,
+} from '@synod/files/text';
 export type { Seen } from '@synod/protocol';
 export type { Paint } from './diagram/canvas.ts';
 export type { Tone } from './diagram/rows.ts';
 export { type SpaceTimeOptions, spaceTime } from './diagram/space-time.ts';
 export { behaviourOf, type Difference, firstDifference } from './difference.ts';
 export { Recorder, type Taken } from './recorder.ts';
-export { type FileFormat, formatOf } from './text/formats.ts';
-export { type JsonFault, jsonFault, parseJson } from './text/json.ts';
-export { LineReader, linesOf } from './text/line-reader.ts';
-export { plainChunks } from './text/plain-bytes.ts';
-export { decodeTraceLine } from './text/trace-line.ts';
+export { decodeTraceLine } from './trace-line.ts';

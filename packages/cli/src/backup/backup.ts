@@ -1,6 +1,6 @@
 import { pipeline } from 'node:stream/promises';
+import { writeWhole } from '@synod/files';
 import { type ClusterOptions, kvClient } from '../connect.ts';
-import { writeWhole } from '../files/whole-file.ts';
 import type { Output } from '../output.ts';
 import { withProgress } from './progress.ts';
 

@@ -1,8 +1,8 @@
 import { relative } from 'node:path';
 import type { CheckProgress, CheckResult, PropertyResult } from '@synod/checker';
+import { writeText } from '@synod/files';
 import type { Model, Specification } from '@synod/protocol';
 import { type About, counterexampleFile, encodeCounterexample } from '../files/counterexample-file.ts';
-import { writeText } from '../files/files.ts';
 import { interruptible } from '../interrupt.ts';
 import { usage } from '../options.ts';
 import { counted, EXIT, type Output, paint } from '../output.ts';

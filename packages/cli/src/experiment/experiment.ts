@@ -1,4 +1,4 @@
-import { writeText } from '../files/files.ts';
+import { writeText } from '@synod/files';
 import { Output } from '../output.ts';
 
 /** An experiment. The same options give the same report, and text and picture show only what the report holds. */

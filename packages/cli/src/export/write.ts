@@ -2,7 +2,7 @@ import { closeSync, createWriteStream, mkdirSync, openSync, rmSync, statSync } f
 import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { isSystemError, unwritable } from '../files/files.ts';
+import { isSystemError, unwritable } from '@synod/files';
 import { outStream } from '../stdout.ts';
 
 /** Minimum characters per write. */

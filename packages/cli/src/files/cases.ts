@@ -1,7 +1,7 @@
+import { readJson } from '@synod/files';
 import { describeIssues, SynodError } from '@synod/protocol';
 import { loadExport } from '@synod/testgen';
 import * as v from 'valibot';
-import { readJson } from './text.ts';
 
 const values = v.array(v.unknown());
 const schema = v.strictObject({

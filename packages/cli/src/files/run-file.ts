@@ -1,8 +1,8 @@
+import { inFile, readText } from '@synod/files';
+import { type FileFormat, formatOf, parseJson } from '@synod/files/text';
 import { decodeTrace, encodeTrace, SynodError, type TraceHeader, type TraceRecord } from '@synod/protocol';
 import { parseReplay, type ReplayFile } from '@synod/simulator';
-import { type FileFormat, formatOf, parseJson } from '@synod/trace';
 import { type CounterexampleFile, parseCounterexample } from './counterexample-file.ts';
-import { inFile, readText } from './text.ts';
 import { openTrace, traceRecords } from './trace-file.ts';
 
 /** A replay file of `synod property`. It has no trace and is parsed by @synod/testgen. */

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
+import { linesOf } from '@synod/files';
 import { faultsOfNotes, type TraceHeader, type TraceRecord } from '@synod/protocol';
 import { decodeTraceLine } from '@synod/trace';
-import { linesOf } from './lines.ts';
 
 /** A trace file, which may be larger than memory. */
 export interface TraceFile {

@@ -1,7 +1,7 @@
 import type { Access } from '@synod/checker/history';
+import { inFile, readText } from '@synod/files';
+import { formatOf, linesOf } from '@synod/files/text';
 import { SynodError } from '@synod/protocol';
-import { formatOf, linesOf } from '@synod/trace';
-import { inFile, readText } from '../files/text.ts';
 import { usage } from '../options.ts';
 import { parseHistory, type Recorded, recordsOf, type TortureHistory } from '../torture/history.ts';
 import { kvObject, type Plain, plain } from '../torture/judge.ts';

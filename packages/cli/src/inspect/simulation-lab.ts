@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { writeText } from '@synod/files';
 import type { GoOn, Lab, LabMoment, LabRun } from '@synod/inspector';
 import { type Specification, SynodError, type TraceRecord } from '@synod/protocol';
 import {
@@ -16,7 +17,6 @@ import {
   simulateUntil,
   turnAt,
 } from '@synod/simulator';
-import { writeText } from '../files/files.ts';
 import { subjectOf } from './choice-words.ts';
 import { verdictsOfSimulation } from './simulated-run.ts';
 

@@ -21,8 +21,8 @@ Example:
 const CODE = 'KV_REQUEST_INVALID';
 
 async function read(file: string): Promise<unknown> {
-  if (file !== '-') return (await import('../files/text.ts')).readJson(file, 'transaction', CODE, (value) => value);
-  const { parseJson, plainChunks } = await import('@synod/trace');
+  if (file !== '-') return (await import('@synod/files')).readJson(file, 'transaction', CODE, (value) => value);
+  const { parseJson, plainChunks } = await import('@synod/files/text');
   const text = await readInput(plainChunks('standard input', process.stdin) as AsyncIterable<Buffer>);
   return parseJson(text.replace(/^\uFEFF/, ''), 'The transaction', CODE);
 }

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
+import { writeText } from '@synod/files';
 import { SynodError } from '@synod/protocol';
 import Tinypool from 'tinypool';
-import { writeText } from '../files/files.ts';
 import { aborted } from '../interrupt.ts';
 import type { Output } from '../output.ts';
 import type { Finding, Job, JobResult } from './jobs.ts';

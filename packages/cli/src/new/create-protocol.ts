@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join, relative, resolve } from 'node:path';
+import { isSystemError, unwritable } from '@synod/files';
 import { SynodError } from '@synod/protocol';
-import { isSystemError, unwritable } from '../files/files.ts';
 import { usage } from '../options.ts';
 import type { Output } from '../output.ts';
 

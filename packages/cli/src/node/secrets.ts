@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { inFile, readText } from '@synod/files';
+import { jsonFault, parseJson } from '@synod/files/text';
 import { checkKvUsers, type KvCertificates, type KvUsers } from '@synod/kv';
 import { describeError, SynodError } from '@synod/protocol';
 import type { Trust } from '@synod/runtime';
-import { jsonFault, parseJson } from '@synod/trace';
-import { inFile, readText } from '../files/text.ts';
 import type { SecretSources } from '../launcher/messages.ts';
 
 /** How often a node reads the files, in milliseconds. Watching them would miss a folder that is replaced. */

@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { unwritable } from '@synod/files';
 import { encodeRecording, recordingHeader, type TraceRecord } from '@synod/protocol';
-import { unwritable } from '../files/files.ts';
 
 /**
  * Appends the trace of a node to a file, across restarts. It writes each record to the operating system before the recorded effect

@@ -1,6 +1,6 @@
+import { inFile } from '@synod/files';
 import { parsePropertyReplay, replayProperty } from '@synod/testgen';
 import type { PropertyFile } from '../files/run-file.ts';
-import { inFile } from '../files/text.ts';
 import { usage } from '../options.ts';
 import { EXIT, type Output } from '../output.ts';
 import { describePropertyReplay } from './describe.ts';

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { join, parse, relative, resolve } from 'node:path';
+import { writeText } from '@synod/files';
 import {
   type Explored,
   type ExploreProgress,
@@ -8,7 +9,6 @@ import {
   recordPropertyReplay,
   whyUnknown,
 } from '@synod/testgen';
-import { writeText } from '../files/files.ts';
 import { interruptible } from '../interrupt.ts';
 import { count, EXIT, type Output, shell } from '../output.ts';
 import { progressOf } from '../progress.ts';

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
+import { writeText } from '@synod/files';
 import type { ToldStory } from '@synod/inspector';
 import { isSynodError } from '@synod/protocol';
 import { asTest, loadSpecification, type ReplayFile, replay } from '@synod/simulator';
 import { describeCounterexample } from '../check/counterexample.ts';
 import { diagram } from '../diagram.ts';
 import type { CounterexampleFile } from '../files/counterexample-file.ts';
-import { writeText } from '../files/files.ts';
 import { type RunFile, readAnyRun } from '../files/run-file.ts';
 import { labOfCounterexample } from '../inspect/labs.ts';
 import { inspectFile, storyOf } from '../inspect.ts';

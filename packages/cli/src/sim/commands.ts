@@ -1,4 +1,5 @@
 import { relative } from 'node:path';
+import { writeText } from '@synod/files';
 import type { Specification } from '@synod/protocol';
 import {
   type Coverage,
@@ -11,7 +12,6 @@ import {
   swarmBy,
   uncheckedIn,
 } from '@synod/simulator';
-import { writeText } from '../files/files.ts';
 import { interruptible } from '../interrupt.ts';
 import { counted, EXIT, type Output, paint } from '../output.ts';
 import { progressOf, statusOf } from '../progress.ts';

@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
+import { readJson } from '@synod/files';
 import type { Simulation, Specification } from '@synod/protocol';
 import { parseFaults, parseSchedule, parseSeeds, simulationOf } from '@synod/simulator';
-import { readJson } from '../files/text.ts';
 import { usage } from '../options.ts';
 import { type Output, paint } from '../output.ts';
 import { listSpecifications, loadSpecification, mutantOf, referenceOf } from '../specifications.ts';

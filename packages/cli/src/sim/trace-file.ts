@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { unwritable } from '../files/files.ts';
+import { unwritable } from '@synod/files';
 
 /** Minimum characters per write. */
 const CHUNK = 256 * 1024;

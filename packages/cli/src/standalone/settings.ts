@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
+import { readJson } from '@synod/files';
 import { InvalidArgumentError } from 'commander';
-import { readJson } from '../files/text.ts';
 import { isLoopback, isWildcard } from '../node/hosts.ts';
 import { usage } from '../options.ts';
 import { type GivenOptions, NODE_OPTIONS, type NodeOption, VARIABLE_PREFIX, variableOf } from './options.ts';

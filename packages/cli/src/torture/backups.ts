@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { writeWhole } from '@synod/files';
 import { readKvBackup } from '@synod/kv';
 import { restore } from '../backup/restore.ts';
-import { writeWhole } from '../files/whole-file.ts';
 import { type Cluster, kvKind } from '../launcher/cluster.ts';
 import { Launcher } from '../launcher/launcher.ts';
 import type { Output } from '../output.ts';

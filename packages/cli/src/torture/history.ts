@@ -1,8 +1,8 @@
 import type { Operation } from '@synod/checker/history';
+import { linesOf } from '@synod/files';
+import { formatOf } from '@synod/files/text';
 import { describeIssues, SynodError } from '@synod/protocol';
-import { formatOf } from '@synod/trace';
 import * as v from 'valibot';
-import { linesOf } from '../files/lines.ts';
 
 // The file of a run, as packages/cli/README.md describes it: a header, then a record per line. All times are milliseconds after the start.
 

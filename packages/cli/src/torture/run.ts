@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { writeText } from '../files/files.ts';
+import { writeText } from '@synod/files';
 import { aborted, interruptible } from '../interrupt.ts';
 import { type Cluster, kvKind } from '../launcher/cluster.ts';
 import { Launcher } from '../launcher/launcher.ts';

@@ -1,3 +1,4 @@
+import { readJson } from '@synod/files';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { loadExport, loadModule, referenceOf } from '@synod/testgen';
 import {
@@ -9,7 +10,6 @@ import {
   type RuleUse,
   refuseUnfilled,
 } from '@synod/validator/log';
-import { readJson } from '../files/text.ts';
 import { sourceOf } from '../generate/source.ts';
 import { interruptible } from '../interrupt.ts';
 import { usage } from '../options.ts';

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
-import { linesOf } from '@synod/trace';
+import { isSystemError, unreadable } from '@synod/files';
+import { linesOf } from '@synod/files/text';
 import { judgeTraces, type OpenTrace, openTrace } from '@synod/validator';
-import { isSystemError, unreadable } from '../files/files.ts';
 import { interruptible } from '../interrupt.ts';
 import { count, EXIT, type Output } from '../output.ts';
 import { statusOf } from '../progress.ts';

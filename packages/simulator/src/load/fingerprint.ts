@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
-import { importedFile } from './compiler.ts';
+import { importedFile } from '@synod/files/modules';
 import { fileOf, type SpecificationReference } from './specification.ts';
 
 /** No parser: this reads TypeScript and CommonJS alike, and an import that it finds in a comment only adds a file. */

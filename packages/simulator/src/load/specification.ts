@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { loadModule } from '@synod/files/modules';
 import { describeError, isSynodError, type Specification, SynodError } from '@synod/protocol';
-import { loadModule } from './module.ts';
 
 /** The location of a specification. Each worker thread loads it again, because functions cannot be passed between threads. */
 export interface SpecificationReference {

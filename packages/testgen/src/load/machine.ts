@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
+import { type Exports, exportOf, loadModule, referenceOf } from '@synod/files/modules';
 import { isMachine, loaded, SynodError } from '@synod/protocol';
-import { type Exports, exportOf, loadModule, referenceOf } from '@synod/simulator';
 import type { AnyStateMachine } from 'xstate';
 
 /** A machine of a user's module. */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { linesOf } from '@synod/files';
 import * as v from 'valibot';
-import { linesOf } from '../../files/lines.ts';
 
 const moment = v.strictObject({ token: v.number(), at: v.number() });
 

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { LineReader } from '@synod/trace';
 import { unreadable } from './files.ts';
+import { LineReader } from './text/line-reader.ts';
 
 const CHUNK = 1024 * 1024;
 

@@ -1,5 +1,5 @@
+import { jsonFault } from '@synod/files/text';
 import { decodeTrace, isSynodError, type RecordedLine, SynodError, type TraceHeader } from '@synod/protocol';
-import { jsonFault } from './json.ts';
 
 /**
  * Decodes a line of a trace file. Errors name the file, the line and the column.

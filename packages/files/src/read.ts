@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { formatOf, parseJson } from '@synod/trace';
 import { linesOf } from './lines.ts';
+import { formatOf, parseJson } from './text/index.ts';
 
 /** Larger texts are refused, because V8 has no string for 512 MiB. In characters. */
 const MAX_TEXT = 500 * 1024 * 1024;

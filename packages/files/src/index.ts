@@ -1,0 +1,5 @@
+// Reads and writes files, with coded errors.
+export { isSystemError, unreadable, unwritable, writeText } from './files.ts';
+export { linesOf } from './lines.ts';
+export { inFile, readJson, readText } from './read.ts';
+export { writeWhole } from './whole-file.ts';
