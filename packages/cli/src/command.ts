@@ -1,19 +1,7 @@
-import { EXIT } from './output.ts';
 import { runCommandLine, runsModules } from './program.ts';
-import { leave } from './stdout.ts';
+import { endOnClosedPipe, leave } from './stdout.ts';
 
-let isClosed = false;
-for (const stream of [process.stdout, process.stderr]) {
-  stream.on('error', (error: NodeJS.ErrnoException) => {
-    // The terminal was closed. That also sends SIGHUP, which ends a command unless it should go on without a terminal.
-    if (error.code === 'EIO' || isClosed) return;
-    if (error.code !== 'EPIPE') throw error;
-    // A closed pipe, as in `synod watch … | head`, is not an error. Commands that have to clean up heed SIGHUP.
-    isClosed = true;
-    if (!process.emit('SIGHUP', 'SIGHUP')) leave(EXIT.ok);
-  });
-}
-
+endOnClosedPipe();
 const args = process.argv.slice(2);
 await runCommandLine(args);
 if (runsModules(args)) {

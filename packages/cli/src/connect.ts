@@ -4,10 +4,10 @@ import { SynodError } from '@synod/protocol';
 import * as v from 'valibot';
 import { type AccessOptions, accessOf, clientOptionsOf } from './api-access.ts';
 import { askControl } from './launcher/control-client.ts';
+import { DEFAULT_DATA } from './launcher/defaults.ts';
 import { type NodeInfo, nodeInfo } from './launcher/managed-cluster.ts';
 import { findRunning } from './launcher/running.ts';
 import type { ClusterState } from './launcher/state-file.ts';
-import { DEFAULT_DATA } from './options.ts';
 
 /** How a command finds its cluster. */
 export interface ClusterOptions extends AccessOptions {

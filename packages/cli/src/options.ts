@@ -1,12 +1,5 @@
-import { resolve } from 'node:path';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { type Command, InvalidArgumentError, Option } from 'commander';
-
-/** Default data directory of each kind of cluster, relative to the current directory. All but `kv` store only how to reach the cluster. */
-export const DEFAULT_DATA = { kv: '.synod/kv', swim: '.synod/swim', mutex: '.synod/mutex' } as const;
-
-/** Number of nodes of a new key-value store. */
-export const DEFAULT_NODES = 5;
+import { InvalidArgumentError } from 'commander';
 
 /** Parses an integer within bounds, for commander. */
 export const wholeNumber =
@@ -16,9 +9,6 @@ export const wholeNumber =
     if (/^\d+$/.test(text) && value >= from && value <= to) return value;
     throw new InvalidArgumentError(`Expected an integer from ${from} to ${to}.`);
   };
-
-/** Parses the number of shards of a store, for commander. */
-export const shardCount = wholeNumber(1, 256);
 
 const UNITS: Readonly<Record<string, number>> = {
   '': 1,
@@ -71,28 +61,6 @@ export function file(text: string): string {
   if (text !== '') return text;
   throw new InvalidArgumentError('Expected the path of a file.');
 }
-
-/** `--cases`: where the values for inputs and events come from. */
-export const casesOption = new Option(
-  '--cases <module>',
-  'MODULE#EXPORT with cases, schemas or arbitraries for inputs, events and actors, or a JSON file with cases; default: the export "cases", if the module has one machine',
-).argParser(file);
-export const childrenOption = new Option('--no-send-to-children', 'send no events straight to child machines');
-export const valuesOption = new Option(
-  '--values <count>',
-  'values to try per event in each world, if no cases are given; default: 8, for a protocol 12',
-).argParser(wholeNumber(1, 10_000));
-
-/** Adds `--setup`: a module that is loaded before the command begins, and so before the machine's. */
-export const withSetup = (command: Command): Command =>
-  command
-    .option('--setup <module>', 'module to load first; it defines what browsers have and Node has not', file)
-    .hook('preAction', async () => {
-      const { setup } = command.opts<{ readonly setup?: string }>();
-      if (setup === undefined) return;
-      const { loadModule } = await import('@synod/simulator');
-      await loadModule(resolve(setup));
-    });
 
 /** Collects an option that may be given more than once. */
 export const collect = (value: string, before: readonly string[] = []): string[] => [...before, value];

@@ -46,10 +46,6 @@ export function createProgram(): Command {
   addShardCommands(program);
   addInspectCommand(program);
   addFaultCommands(program);
-  program.command('members', { hidden: true }).action(async () => {
-    const { runMembersProcess } = await import('./node/members-process.ts');
-    await runMembersProcess();
-  });
   for (const command of program.commands) command.addHelpText('after', EXIT_HELP);
   // The commands below document exit statuses of their own.
   addNodeCommands(program);

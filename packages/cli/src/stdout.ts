@@ -23,6 +23,21 @@ export function leave(status = process.exitCode): never {
   process.exit(status);
 }
 
+/** Ends the process quietly when the reader of its output has gone. */
+export function endOnClosedPipe(): void {
+  let isClosed = false;
+  for (const stream of [process.stdout, process.stderr]) {
+    stream.on('error', (error: NodeJS.ErrnoException) => {
+      // The terminal was closed. That also sends SIGHUP, which ends a command unless it should go on without a terminal.
+      if (error.code === 'EIO' || isClosed) return;
+      if (error.code !== 'EPIPE') throw error;
+      // A closed pipe, as in `synod watch … | head`, is not an error. Commands that have to clean up heed SIGHUP.
+      isClosed = true;
+      if (!process.emit('SIGHUP', 'SIGHUP')) leave(0);
+    });
+  }
+}
+
 /** Writes to the standard output. All of the command's output goes through here, and none of that of people's modules. */
 export function writeOut(text: string | Uint8Array, done: Done = () => {}): void {
   const write: (text: string | Uint8Array, done: Done) => boolean = real ?? process.stdout.write;

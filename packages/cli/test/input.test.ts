@@ -261,14 +261,9 @@ describe('help', () => {
     expect(code).toBe(0);
   });
 
-  it.each(
-    few([
-      { command: 'node', by: 'kv' },
-      { command: 'members', by: 'swim' },
-    ]),
-  )('a process of "synod $command" that is started by hand waits for nobody', async ({ command, by }) => {
-    const { code, err } = await begin([command]).ended;
-    expect(err).toMatch(new RegExp(`error USAGE: .*synod run ${by}`));
+  it('a process of "synod node" that is started without options waits for nobody', async () => {
+    const { code, err } = await begin(['node']).ended;
+    expect(err).toMatch(/error USAGE: .*synod run kv/);
     expect(code).toBe(2);
   });
 });

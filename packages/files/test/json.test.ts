@@ -1,5 +1,5 @@
-import { parseJson } from '@synod/trace';
 import { describe, expect, it } from 'vitest';
+import { parseJson } from '../src/text/index.ts';
 
 const parsed = (text: string) => parseJson(text, 'The schedule a.json', 'SCHEDULE_INVALID');
 

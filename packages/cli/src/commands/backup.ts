@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { interruptible } from '../interrupt.ts';
-import { DEFAULT_DATA, DEFAULT_NODES, directory, file, name, shardCount, wholeNumber } from '../options.ts';
+import { DEFAULT_DATA, DEFAULT_NODES, shardCount } from '../launcher/defaults.ts';
+import { directory, file, name, wholeNumber } from '../options.ts';
 import { count, EXIT, Output, shell } from '../output.ts';
 import { type KeyOptions, withCluster } from './keys.ts';
 

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { type Experiment, type ExperimentOptions, runExperiment } from '../experiment/experiment.ts';
 import { file, wholeNumber } from '../options.ts';
+import type { Output } from '../output.ts';
 
 const EXIT_HELP = `
 Exit status:
@@ -26,13 +27,26 @@ export function addExperimentCommand(program: Command): void {
     .description('for each number of messengers, find the run in which one general attacks alone')
     .option('--messengers <count>', 'try each number of messengers up to this one', wholeNumber(1, 30), 6);
 
-  add(experiments, 'flp', () => import('../experiment/flp/index.ts'))
+  add(experiments, 'flp', loadFlp)
     .description(
       "find a fair run in which a deterministic consensus never decides, and measure how Ben-Or's coin ends it",
     )
     .option('--runs <count>', 'simulated runs of each kind', wholeNumber(1, 100_000), 500)
     .option('--seed <number>', 'seed of the first run', wholeNumber(0, 2 ** 32 - 1), 1)
     .option('--save <file>', 'save the run that never decides, for synod replay', file);
+}
+
+/** The experiment on FLP, with `--save`. */
+async function loadFlp() {
+  const { experiment } = await import('../experiment/flp/index.ts');
+  const { saveRun } = await import('../check/run.ts');
+  type Options = Parameters<typeof experiment.measure>[0] & { readonly save?: string };
+  const measure = ({ save, ...options }: Options, output: Output) =>
+    experiment.measure(
+      save === undefined ? options : { ...options, onLasso: (...run) => saveRun(save, ...run, output) },
+      output,
+    );
+  return { experiment: { ...experiment, measure } };
 }
 
 const onStores = (command: Command): Command =>

@@ -2,18 +2,9 @@ import { COVERAGE_KINDS, type CoverageKind, DEFAULT_COVERAGE } from '@synod/test
 import { type Command, InvalidArgumentError } from 'commander';
 import type { ClusterCommandOptions } from '../generate/cluster.ts';
 import type { GenerateCommandOptions } from '../generate/options.ts';
-import {
-  casesOption,
-  childrenOption,
-  collect,
-  file,
-  name,
-  usage,
-  valuesOption,
-  wholeNumber,
-  withSetup,
-} from '../options.ts';
+import { collect, file, name, usage, wholeNumber } from '../options.ts';
 import { Output } from '../output.ts';
+import { casesOption, childrenOption, valuesOption, withSetup } from './machine-options.ts';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
 

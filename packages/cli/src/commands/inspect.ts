@@ -6,10 +6,11 @@ import { date, type ExportOptions, place } from '../export/options.ts';
 import type { ModelChoice } from '../inspect/labs.ts';
 import type { InspectOptions } from '../inspect.ts';
 import { askControl } from '../launcher/control-client.ts';
-import { collect, file, name, usage, wholeNumber, withSetup } from '../options.ts';
+import { collect, file, name, usage, wholeNumber } from '../options.ts';
 import { Output } from '../output.ts';
 import { isSpecification } from '../specifications.ts';
 import { withCluster } from './cluster.ts';
+import { withSetup } from './machine-options.ts';
 
 interface InspectCommandOptions extends ClusterOptions, InspectOptions, ModelChoice, Partial<ExportOptions> {
   readonly look?: boolean;

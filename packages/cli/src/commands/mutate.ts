@@ -1,9 +1,10 @@
 import { COVERAGE_KINDS } from '@synod/testgen/coverage';
 import type { Command } from 'commander';
 import type { MutateCommandOptions } from '../mutate/options.ts';
-import { casesOption, childrenOption, name, valuesOption, wholeNumber, withSetup } from '../options.ts';
+import { name, wholeNumber } from '../options.ts';
 import { Output } from '../output.ts';
 import { kinds } from './generate.ts';
+import { casesOption, childrenOption, valuesOption, withSetup } from './machine-options.ts';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
 

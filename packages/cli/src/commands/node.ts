@@ -43,12 +43,9 @@ export function addNodeCommands(program: Command): void {
     .description('run one node of a key-value store that spans several machines')
     .allowExcessArguments()
     .addHelpText('after', NODE_HELP)
-    .action(async (_, command: Command) => {
-      if (command.args.length === 0) return runInForeground(command);
-      // A launcher names the directory, which tells whose process it is: see launcher/left-over.ts.
-      if (!process.send) throw usage('"synod node" takes only options; give its directory with --data.');
-      const { runNodeProcess } = await import('../node/node-process.ts');
-      await runNodeProcess();
+    .action((_, command: Command) => {
+      if (command.args.length > 0) throw usage('"synod node" takes only options; give its directory with --data.');
+      return runInForeground(command);
     });
 
   withNodeOptions(program.command('init'))

@@ -1,7 +1,8 @@
 import type { Command } from 'commander';
-import { casesOption, file, name, wholeNumber, withSetup } from '../options.ts';
+import { file, name, wholeNumber } from '../options.ts';
 import { Output, verdictHelp } from '../output.ts';
 import type { PropertyCommandOptions } from '../property/options.ts';
+import { casesOption, withSetup } from './machine-options.ts';
 
 const HELP = `
 Every run checks that:

@@ -1,7 +1,8 @@
 import type { Command } from 'commander';
-import { file, wholeNumber, withSetup } from '../options.ts';
+import { file, wholeNumber } from '../options.ts';
 import { Output, verdictHelp } from '../output.ts';
 import type { ReplayOptions } from '../replay/run.ts';
+import { withSetup } from './machine-options.ts';
 
 const EXAMPLES = `
 Examples:

@@ -1,22 +1,13 @@
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { aborted, interruptible } from '../interrupt.ts';
+import { DEFAULT_DATA, DEFAULT_NODES, shardCount } from '../launcher/defaults.ts';
 import type { Launcher } from '../launcher/launcher.ts';
 import type { ClusterKind, ManagedCluster } from '../launcher/managed-cluster.ts';
 import type { MutexSummary } from '../launcher/mutex-visits.ts';
 import type { Security, SecurityOptions } from '../launcher/security.ts';
 import { MUTEX_ALGORITHMS, type MutexAlgorithm } from '../mutex-algorithms.ts';
-import {
-  DEFAULT_DATA,
-  DEFAULT_NODES,
-  directory,
-  file,
-  name,
-  shardCount,
-  size,
-  usage,
-  wholeNumber,
-} from '../options.ts';
+import { directory, file, name, size, usage, wholeNumber } from '../options.ts';
 import { bad, count, EXIT_HELP, good, Output, paint, shell } from '../output.ts';
 
 interface RunOptions {
@@ -199,10 +190,12 @@ async function runCluster<T extends ManagedCluster>(
   const begun = performance.now();
   const since = () => `${((performance.now() - begun) / 1_000).toFixed(1)} s`;
   const { Launcher } = await import('../launcher/launcher.ts');
+  const { TOURS } = await import('../tours/tours.ts');
   const controller = new AbortController();
   const launcher: Launcher<T> = new Launcher<T>({
     ...options,
     kind,
+    tours: TOURS,
     directory: resolve(options.data),
     traces: options.trace === undefined ? undefined : resolve(options.trace),
     quotaBytes: options.quota,

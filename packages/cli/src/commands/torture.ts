@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import { directory, file, positive, shardCount, usage, wholeNumber } from '../options.ts';
+import { shardCount } from '../launcher/defaults.ts';
+import { directory, file, positive, usage, wholeNumber } from '../options.ts';
 import { Output, verdictHelp } from '../output.ts';
 import { ELECT_FAULTS } from '../torture/elect/faults.ts';
 import type { ElectTortureOptions } from '../torture/elect/run.ts';

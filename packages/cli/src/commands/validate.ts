@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
-import { collect, file, usage, wholeNumber, withSetup } from '../options.ts';
+import { collect, file, usage, wholeNumber } from '../options.ts';
 import { Output, verdictHelp } from '../output.ts';
+import { withSetup } from './machine-options.ts';
 
 interface ValidateOptions {
   readonly machine?: readonly string[];

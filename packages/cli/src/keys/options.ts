@@ -1,7 +1,8 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { withAccess } from '../api-access.ts';
 import type { ClusterOptions } from '../connect.ts';
-import { collect, DEFAULT_DATA, directory, wholeNumber } from '../options.ts';
+import { DEFAULT_DATA } from '../launcher/defaults.ts';
+import { collect, directory, wholeNumber } from '../options.ts';
 
 export interface KeyOptions extends ClusterOptions {
   readonly timeout: number;

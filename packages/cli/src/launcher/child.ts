@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { ToWorker } from './member-messages.ts';
 import type { ToNode } from './messages.ts';
 
-const MAIN = fileURLToPath(new URL('../main.js', import.meta.url));
+const MAIN = fileURLToPath(new URL('../node/main.js', import.meta.url));
 
 /** Time for a graceful stop before the process is killed, in milliseconds. */
 const GRACE_MS = 5_000;
@@ -11,7 +11,7 @@ const GRACE_MS = 5_000;
 /** V8 drops the code of functions that rest for some seconds, and after a quiet minute a node would take twice as long for its first requests. */
 const KEEP_CODE = '--no-flush-bytecode';
 
-/** Starts a child process of this program. It inherits stdout and stderr, and leaves Ctrl-C to the launcher. */
+/** Starts the process of a node, or one that hosts members. It inherits stdout and stderr, and leaves Ctrl-C to the launcher. */
 export function startChild(...command: ['node', directory: string] | ['members']): ChildProcess {
   const child = fork(MAIN, command, {
     execArgv: [...process.execArgv, KEEP_CODE],

@@ -1,7 +1,6 @@
-import { type Controls, type InspectorServer, NODE_GONE, startInspector } from '@synod/inspector';
+import { type Controls, type InspectorServer, NODE_GONE, startInspector, type Tour } from '@synod/inspector';
 import { describeError, type LinkFault, SynodError } from '@synod/protocol';
 import { refusePort } from '../options.ts';
-import { TOURS } from '../tours/tours.ts';
 import { type ClusterConfig, openDirectory, writeConfig } from './config-file.ts';
 import { type ControlServer, serveControl } from './control.ts';
 import type { ClusterContext, ClusterKind, ManagedCluster } from './managed-cluster.ts';
@@ -18,6 +17,8 @@ interface LauncherOptions<T extends ManagedCluster>
   /** The port of the inspector. The nodes use the following ports. 0: all ports are chosen by the system. */
   readonly port: number;
   readonly inspector: boolean;
+  /** The guided tours that the inspector offers. */
+  readonly tours?: readonly Tour[];
   /** Called when a command asks the cluster to stop. */
   readonly ended: () => void;
 }
@@ -122,13 +123,13 @@ export class Launcher<T extends ManagedCluster> {
     };
     const offered = this.#options.kind.controls;
     const fit = Object.entries(controls).filter(([name]) => offered?.includes(name as keyof Controls) ?? true);
-    return startInspector({ host, port, controls: Object.fromEntries(fit), tours: TOURS }).catch(
+    return startInspector({ host, port, controls: Object.fromEntries(fit), tours: this.#options.tours ?? [] }).catch(
       refusePort(port, 'the inspector'),
     );
   }
 
   #newCluster(config: ClusterConfig): T {
-    const { kind, port, ...options } = this.#options;
+    const { kind, port, tours: _, ...options } = this.#options;
     const inspector = this.#inspector;
     const cluster = kind.create({
       ...options,

@@ -1,12 +1,10 @@
 import { describeError, isSynodError, type NetworkFaults, noNetworkFaults } from '@synod/protocol';
 import type { FromWorker, ToWorker, WorkerAct, WorkerConfig } from '../launcher/member-messages.ts';
-import { usage } from '../options.ts';
 import { Member } from './member.ts';
 import type { MutexUserEvents } from './mutex-user.ts';
 
 /** Runs a process that hosts many members. It executes the commands of its launcher until the launcher stops it or exits. */
 export async function runMembersProcess(): Promise<void> {
-  if (!process.send) throw usage('This is an internal command; start members with "synod run swim".');
   const members = new Map<string, Member>();
   let config: WorkerConfig | undefined;
   let faults: NetworkFaults = noNetworkFaults;

@@ -1,5 +1,6 @@
 import { InvalidArgumentError } from 'commander';
-import { directory, file, name, shardCount, size } from '../options.ts';
+import { shardCount } from '../launcher/defaults.ts';
+import { directory, file, name, size } from '../options.ts';
 import { hostName, hostPort } from './address.ts';
 
 /** The ports for other nodes, and for clients. */

@@ -1,9 +1,6 @@
-import { type Counterexample, check } from '@synod/checker';
+import { type Counterexample, check, type PropertyResult } from '@synod/checker';
 import { specification, type Vote } from '@synod/machines/ben-or';
 import { assert, nodeOf } from '@synod/protocol';
-import { saveRun } from '../../check/run.ts';
-import type { Output } from '../../output.ts';
-import { modelOf } from '../../specifications.ts';
 
 /** What a process sent in one step of a round. */
 export type Cast = Vote & {
@@ -26,12 +23,17 @@ export interface Lasso {
 
 const ABOUT = { protocol: 'ben-or', model: 'flp', nodes: 3, command: 'synod check ben-or --model flp' };
 
-/** Lets the checker find the lasso, and saves it to the file `save`. */
-export function findLasso(save: string | undefined, output: Output): Lasso {
-  const { properties } = check(modelOf(specification, ABOUT.model).configure(ABOUT.nodes), specification.roles);
+/** Receives the run that never decides, with the results of all properties. */
+export type OnLasso = (about: typeof ABOUT, termination: PropertyResult, all: readonly PropertyResult[]) => void;
+
+/** Lets the checker find the lasso. */
+export function findLasso(onLasso: OnLasso | undefined): Lasso {
+  const model = specification.models.find(({ name }) => name === ABOUT.model);
+  assert(model !== undefined, 'Ben-Or has no model of FLP');
+  const { properties } = check(model.configure(ABOUT.nodes), specification.roles);
   const termination = properties.find(({ name }) => name === 'Termination');
   assert(termination?.trace !== undefined, 'the checker finds no run without a decision');
-  if (save !== undefined) saveRun(save, ABOUT, termination, properties, output);
+  onLasso?.(ABOUT, termination, properties);
   return lassoOf(termination.trace);
 }
 

@@ -1,0 +1,25 @@
+import { resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import { file, wholeNumber } from '../options.ts';
+
+/** `--cases`: where the values for inputs and events come from. */
+export const casesOption = new Option(
+  '--cases <module>',
+  'MODULE#EXPORT with cases, schemas or arbitraries for inputs, events and actors, or a JSON file with cases; default: the export "cases", if the module has one machine',
+).argParser(file);
+export const childrenOption = new Option('--no-send-to-children', 'send no events straight to child machines');
+export const valuesOption = new Option(
+  '--values <count>',
+  'values to try per event in each world, if no cases are given; default: 8, for a protocol 12',
+).argParser(wholeNumber(1, 10_000));
+
+/** Adds `--setup`: a module that is loaded before the command begins, and so before the machine's. */
+export const withSetup = (command: Command): Command =>
+  command
+    .option('--setup <module>', 'module to load first; it defines what browsers have and Node has not', file)
+    .hook('preAction', async () => {
+      const { setup } = command.opts<{ readonly setup?: string }>();
+      if (setup === undefined) return;
+      const { loadModule } = await import('@synod/files/modules');
+      await loadModule(resolve(setup));
+    });
