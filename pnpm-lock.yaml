@@ -440,12 +440,15 @@ importers:
 
   packages/cli:
     dependencies:
-      '@hono/node-server':
-        specifier: 'catalog:'
-        version: 2.1.8(hono@4.13.19)
       '@synod/checker':
         specifier: workspace:^
         version: link:../checker
+      '@synod/cluster':
+        specifier: workspace:^
+        version: link:../cluster
+      '@synod/experiments':
+        specifier: workspace:^
+        version: link:../experiments
       '@synod/files':
         specifier: workspace:^
         version: link:../files
@@ -473,33 +476,30 @@ importers:
       '@synod/simulator':
         specifier: workspace:^
         version: link:../simulator
+      '@synod/terminal':
+        specifier: workspace:^
+        version: link:../terminal
       '@synod/testgen':
         specifier: workspace:^
         version: link:../testgen
+      '@synod/torture':
+        specifier: workspace:^
+        version: link:../torture
       '@synod/trace':
         specifier: workspace:^
         version: link:../trace
       '@synod/validator':
         specifier: workspace:^
         version: link:../validator
-      cli-progress:
-        specifier: 'catalog:'
-        version: 3.12.0
       commander:
         specifier: 'catalog:'
         version: 14.0.3
-      hono:
-        specifier: 'catalog:'
-        version: 4.13.19
       rxjs:
         specifier: 'catalog:'
         version: 7.8.2
       tinypool:
         specifier: 'catalog:'
         version: 2.2.0
-      undici:
-        specifier: 'catalog:'
-        version: 7.30.5
       valibot:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
@@ -528,9 +528,6 @@ importers:
       '@trpc/server':
         specifier: 'catalog:'
         version: 11.25.2(@types/ws@8.18.2)(typescript@7.1.2)
-      '@types/cli-progress':
-        specifier: 'catalog:'
-        version: 3.11.6
       '@types/hashring':
         specifier: 'catalog:'
         version: 3.2.5
@@ -566,6 +563,54 @@ importers:
         version: 5.33.3
 
   packages/clocks: {}
+
+  packages/cluster:
+    dependencies:
+      '@hono/node-server':
+        specifier: 'catalog:'
+        version: 2.1.8(hono@4.13.19)
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
+      '@synod/inspector':
+        specifier: workspace:^
+        version: link:../../inspector
+      '@synod/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@synod/machines':
+        specifier: workspace:^
+        version: link:../../machines
+      '@synod/nats':
+        specifier: workspace:^
+        version: link:../nats
+      '@synod/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@synod/replicated':
+        specifier: workspace:^
+        version: link:../replicated
+      '@synod/runtime':
+        specifier: workspace:^
+        version: link:../../runtime
+      '@synod/terminal':
+        specifier: workspace:^
+        version: link:../terminal
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      hono:
+        specifier: 'catalog:'
+        version: 4.13.19
+      rxjs:
+        specifier: 'catalog:'
+        version: 7.8.2
+      undici:
+        specifier: 'catalog:'
+        version: 7.30.5
+      valibot:
+        specifier: 'catalog:'
+        version: 1.5.0(typescript@7.1.2)
 
   packages/compiler:
     dependencies:
@@ -702,6 +747,31 @@ importers:
       '@synod/testgen':
         specifier: workspace:^
         version: link:../testgen
+
+  packages/experiments:
+    dependencies:
+      '@synod/checker':
+        specifier: workspace:^
+        version: link:../checker
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
+      '@synod/machines':
+        specifier: workspace:^
+        version: link:../../machines
+      '@synod/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@synod/simulator':
+        specifier: workspace:^
+        version: link:../simulator
+      '@synod/terminal':
+        specifier: workspace:^
+        version: link:../terminal
+    devDependencies:
+      echarts:
+        specifier: 'catalog:'
+        version: 6.1.0
 
   packages/files:
     dependencies:
@@ -946,6 +1016,22 @@ importers:
         specifier: 'catalog:'
         version: 5.33.3
 
+  packages/terminal:
+    dependencies:
+      '@synod/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      cli-progress:
+        specifier: 'catalog:'
+        version: 3.12.0
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+    devDependencies:
+      '@types/cli-progress':
+        specifier: 'catalog:'
+        version: 3.11.6
+
   packages/testgen:
     dependencies:
       '@standard-schema/spec':
@@ -1003,6 +1089,36 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+
+  packages/torture:
+    dependencies:
+      '@synod/checker':
+        specifier: workspace:^
+        version: link:../checker
+      '@synod/cluster':
+        specifier: workspace:^
+        version: link:../cluster
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
+      '@synod/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@synod/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@synod/runtime':
+        specifier: workspace:^
+        version: link:../../runtime
+      '@synod/terminal':
+        specifier: workspace:^
+        version: link:../terminal
+      rxjs:
+        specifier: 'catalog:'
+        version: 7.8.2
+      valibot:
+        specifier: 'catalog:'
+        version: 1.5.0(typescript@7.1.2)
 
   packages/trace:
     dependencies:

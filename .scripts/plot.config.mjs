@@ -14,17 +14,17 @@ export default {
           this.emitFile({
             type: 'asset',
             fileName,
-            source: readFileSync(`packages/cli/node_modules/echarts/${fileName}`),
+            source: readFileSync(`packages/experiments/node_modules/echarts/${fileName}`),
           });
       },
     },
   ],
   build: {
-    outDir: '.package/cli/dist/plot',
+    outDir: '.package/experiments/dist/plot',
     emptyOutDir: false,
     target: 'es2022',
     license: { fileName: 'LICENSES.md' },
-    lib: { entry: 'packages/cli/dist/plot/chart.js', formats: ['es'], fileName: 'chart' },
+    lib: { entry: 'packages/experiments/dist/plot/chart.js', formats: ['es'], fileName: 'chart' },
     rolldownOptions: { output: { minify: true } },
   },
 };

@@ -26,7 +26,7 @@ if (!notes?.trim())
   refuse('CHANGELOG.md has nothing under "## Unreleased"; write what this release changes for users.');
 
 replaceIn(['package.json', '*/package.json', ':!**/fixtures/**'], `"version": "${old}"`, `"version": "${version}"`);
-replaceIn(['packages/cli/src/version.ts'], `'${old}'`, `'${version}'`);
+replaceIn(['packages/terminal/src/version.ts'], `'${old}'`, `'${version}'`);
 replaceIn(['*.md'], `synod-${old}.tgz`, `synod-${version}.tgz`);
 replaceIn(['CHANGELOG.md'], '## Unreleased\n', `## Unreleased\n\n## ${version}\n`);
 git('commit', '--all', '--message', `Release ${version}`);

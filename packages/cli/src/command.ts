@@ -1,5 +1,5 @@
+import { endOnClosedPipe, leave } from '@synod/terminal/stdout';
 import { runCommandLine, runsModules } from './program.ts';
-import { endOnClosedPipe, leave } from './stdout.ts';
 
 endOnClosedPipe();
 const args = process.argv.slice(2);

@@ -1,4 +1,8 @@
 import type { SynodError } from '@synod/protocol';
+import { usage } from '@synod/terminal/options';
+import { EXIT_HELP, exitCode, Output } from '@synod/terminal/output';
+import { besideModules, writeOut } from '@synod/terminal/stdout';
+import { VERSION } from '@synod/terminal/version';
 import { Command, CommanderError } from 'commander';
 import { addBackupCommands } from './commands/backup.ts';
 import { addCheckCommand } from './commands/check.ts';
@@ -24,10 +28,6 @@ import { addSimCommand } from './commands/sim.ts';
 import { addTortureCommand } from './commands/torture.ts';
 import { addValidateCommand } from './commands/validate.ts';
 import { addWorkerCommand } from './commands/worker.ts';
-import { usage } from './options.ts';
-import { EXIT_HELP, exitCode, Output } from './output.ts';
-import { besideModules, writeOut } from './stdout.ts';
-import { VERSION } from './version.ts';
 
 /** The `synod` command with all its subcommands. It throws on invalid arguments and prints nothing itself. */
 export function createProgram(): Command {

@@ -3,8 +3,8 @@ import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { isSynodError, type Model, type Mutant, type Specification } from '@synod/protocol';
 import type { SpecificationReference } from '@synod/simulator';
-import { usage } from './options.ts';
-import { type Output, paint } from './output.ts';
+import { usage } from '@synod/terminal/options';
+import { type Output, paint } from '@synod/terminal/output';
 
 const FOLDERS = join(dirname(createRequire(import.meta.url).resolve('@synod/machines/raft')), '../../src');
 

@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { openDirectory, writeConfig } from '@synod/cluster/launcher/config-file';
+import { Roster } from '@synod/cluster/launcher/roster';
+import { setAside } from '@synod/cluster/launcher/set-aside';
 import { expect, it } from 'vitest';
-import { openDirectory, writeConfig } from '../src/launcher/config-file.ts';
-import { Roster } from '../src/launcher/roster.ts';
-import { setAside } from '../src/launcher/set-aside.ts';
 import { emptyDirectory } from './support/synod.ts';
 
 /** A data directory with directories of these nodes. `nodes`: how many there are by the file that 8c61be3 wrote. */

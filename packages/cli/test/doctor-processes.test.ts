@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import type { Finding } from '@synod/cluster/doctor/finding';
 import { describe, expect, it, vi } from 'vitest';
-import type { Finding } from '../src/doctor/finding.ts';
 import { begin, type Ended, emptyDirectory, MAIN, runCluster, synod, WITHIN } from './support/synod.ts';
 import { patientClient } from './support/writer.ts';
 

@@ -1,8 +1,8 @@
+import { describeFindings } from '@synod/cluster/doctor/describe';
+import { diagnose } from '@synod/cluster/doctor/diagnose';
+import type { Answering, Examination } from '@synod/cluster/doctor/finding';
 import type { KvComparison, KvStatus } from '@synod/kv';
 import { describe, expect, it } from 'vitest';
-import { describeFindings } from '../src/doctor/describe.ts';
-import { diagnose } from '../src/doctor/diagnose.ts';
-import type { Answering, Examination } from '../src/doctor/finding.ts';
 
 type Shard = NonNullable<KvStatus['shards']>[number];
 type Change = Partial<KvStatus> & Partial<NonNullable<Answering['diagnostics']>> & Partial<Answering>;

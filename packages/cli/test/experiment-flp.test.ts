@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import type { FlpReport } from '@synod/experiments/flp/report';
 import { expect, it } from 'vitest';
-import type { FlpReport } from '../src/experiment/flp/report.ts';
 import { emptyDirectory, synodJson } from './support/synod.ts';
 
 it('flp: saves the lasso for replay, and a random coin needs the rounds that theory expects', {

@@ -1,10 +1,10 @@
 import type { Operation } from '@synod/checker/history';
+import type { CapReport } from '@synod/experiments/stores/cap';
+import { stalePercent } from '@synod/experiments/stores/figures';
+import type { PacelcReport } from '@synod/experiments/stores/pacelc';
 import { STORES } from '@synod/machines/store-comparison';
 import { describe, expect, it } from 'vitest';
 import { stores as bench } from '../bench/placement/stores.ts';
-import type { CapReport } from '../src/experiment/stores/cap.ts';
-import { stalePercent } from '../src/experiment/stores/figures.ts';
-import type { PacelcReport } from '../src/experiment/stores/pacelc.ts';
 import { synodJson } from './support/synod.ts';
 
 /** An operation that takes from `at` until just after the next one begins. */

@@ -1,5 +1,5 @@
+import type { GeneralsReport } from '@synod/experiments/two-generals/measure';
 import { expect, it } from 'vitest';
-import type { GeneralsReport } from '../src/experiment/two-generals/measure.ts';
 import { synodJson } from './support/synod.ts';
 
 it('two generals: the sender of the last messenger attacks alone if it is captured, and no other rule helps', async () => {

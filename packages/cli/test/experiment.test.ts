@@ -9,7 +9,7 @@ import { emptyDirectory, synod } from './support/synod.ts';
 
 const command = createProgram().commands.find((each) => each.name() === 'experiment');
 const names = command?.commands.map((each) => each.name()) ?? [];
-const read = (file: string) => readFile(join(ROOT, 'machines/experiments', file), 'utf8');
+const read = (file: string) => readFile(join(ROOT, 'packages/experiments', file), 'utf8');
 
 describe('synod experiment', () => {
   it.each(names)('%s has a page, which shows its picture', async (name) => {
@@ -27,7 +27,7 @@ describe('the page of an experiment', { timeout: 900_000 }, () => {
     const picture = join(await emptyDirectory(), 'picture.svg');
     const { code, out } = await synod('experiment', name, '--svg', picture);
     expect(code).toBe(0);
-    const remedy = `run: npm run synod -- experiment ${name} --svg machines/experiments/${name}.svg`;
+    const remedy = `run: npm run synod -- experiment ${name} --svg packages/experiments/${name}.svg`;
     expect(await read(`${name}.svg`), remedy).toBe(await readFile(picture, 'utf8'));
     for (const [, block] of (await read(`${name}.md`)).matchAll(/^```text\n(.*?)^```/gms)) expect(out).toContain(block);
   });

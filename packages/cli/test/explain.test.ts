@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
+import { Output } from '@synod/terminal/output';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Output } from '../src/output.ts';
 import { synod, synodJson } from './support/synod.ts';
 
 it('explains a code in any case, with its remedy and its address', async () => {

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { readJson } from '@synod/files';
 import { parseSchedule } from '@synod/simulator';
+import { readHistory } from '@synod/torture/history';
 import { describe, expect, it } from 'vitest';
-import { loadCases } from '../src/files/cases.ts';
-import { readAnyRun } from '../src/files/run-file.ts';
-import { readHistory } from '../src/torture/history.ts';
+import { loadCases } from '../src/generate/cases.ts';
+import { readAnyRun } from '../src/saved-runs/run-file.ts';
 import { released } from './support/released.ts';
 import { emptyDirectory } from './support/synod.ts';
 

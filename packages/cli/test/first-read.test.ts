@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { firstRead } from '@synod/cluster/launcher/first-read';
 import { expect, it, onTestFinished } from 'vitest';
-import { firstRead } from '../src/launcher/first-read.ts';
 
 const info = { node: 'n1', up: true, paused: false, group: null, pid: 1, ended: null, sees: null, membership: null };
 const status = { node: 'n1', role: 'leader', term: 2, leader: 'n1', commitIndex: 0, peers: [] };

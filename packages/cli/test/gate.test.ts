@@ -1,7 +1,7 @@
+import { Gate } from '@synod/cluster/node/gate';
 import type { Envelope } from '@synod/protocol';
 import { createVirtualClock, type Transport, type TransportEvents } from '@synod/runtime';
 import { describe, expect, it } from 'vitest';
-import { Gate } from '../src/node/gate.ts';
 
 const envelope = (from: string, to: string, id: string): Envelope => ({
   id,

@@ -1,5 +1,5 @@
+import { completeGroups, readGroups } from '@synod/cluster/launcher/groups';
 import { expect, it } from 'vitest';
-import { completeGroups, readGroups } from '../src/launcher/groups.ts';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

@@ -67,7 +67,7 @@ describe('an empty folder', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     expect(JSON.parse(await run(folder, 'npx', 'synod', 'check', '2pc', '--json'))).toMatchObject({ distinct: 288 });
     await run(folder, 'npx', 'synod', 'experiment', 'two-generals', '--svg', 'picture.svg');
     expect(await readFile(join(folder, 'picture.svg'), 'utf8')).toBe(
-      await readFile(join(ROOT, 'machines/experiments/two-generals.svg'), 'utf8'),
+      await readFile(join(ROOT, 'packages/experiments/two-generals.svg'), 'utf8'),
     );
     expect(await run(folder, 'npx', 'synod', 'inspect', 'raft', '--role', 'server', '--export', 'svg')).toContain(
       'follower',

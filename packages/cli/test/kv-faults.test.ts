@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { askControl } from '@synod/cluster/launcher/control-client';
+import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
 import type { KvStatus } from '@synod/kv';
 import { decodeTrace, describeFault, type TraceRecord } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { askControl } from '../src/launcher/control-client.ts';
-import { type ClusterState, readState } from '../src/launcher/state-file.ts';
 import { emptyDirectory, runCluster, WITHIN } from './support/synod.ts';
 
 const NODES = ['n1', 'n2', 'n3'];

@@ -5,9 +5,13 @@ import { encodeTrace, type Specification, type TraceRecord } from '@synod/protoc
 import { encodeReplay, parseReplay, type ReplayFile, recordReplay } from '@synod/simulator';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { withFaults } from '../src/check/faults.ts';
-import { counterexampleFile, encodeCounterexample, parseCounterexample } from '../src/files/counterexample-file.ts';
 import { clientHistory } from '../src/inspect/history.ts';
 import { labOfCounterexample, labOfModel, labOfReplay } from '../src/inspect/labs.ts';
+import {
+  counterexampleFile,
+  encodeCounterexample,
+  parseCounterexample,
+} from '../src/saved-runs/counterexample-file.ts';
 import { loadSpecification } from '../src/specifications.ts';
 
 const lines = (records: readonly TraceRecord[]) => records.map((record) => encodeTrace(record));

@@ -5,10 +5,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { KvMember } from '@synod/kv';
+import { VERSION } from '@synod/terminal/version';
+import type { Recorded } from '@synod/torture/history';
+import { judgeRun } from '@synod/torture/judge';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Recorded } from '../src/torture/history.ts';
-import { judgeRun } from '../src/torture/judge.ts';
-import { VERSION } from '../src/version.ts';
 import { ADMIN, networkLacks } from './support/network.ts';
 import { block, createSite, type Site } from './support/site.ts';
 

@@ -1,13 +1,13 @@
 import { access, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { firstNames } from '@synod/cluster/launcher/config-file';
+import type { NodeInfo } from '@synod/cluster/launcher/managed-cluster';
+import { KvMemberChanges } from '@synod/cluster/launcher/member-changes';
+import { Reports } from '@synod/cluster/launcher/reports';
+import { Roster } from '@synod/cluster/launcher/roster';
 import type { KvMemberChange } from '@synod/kv';
 import { SynodError } from '@synod/protocol';
 import { expect, it } from 'vitest';
-import { firstNames } from '../src/launcher/config-file.ts';
-import type { NodeInfo } from '../src/launcher/managed-cluster.ts';
-import { KvMemberChanges } from '../src/launcher/member-changes.ts';
-import { Reports } from '../src/launcher/reports.ts';
-import { Roster } from '../src/launcher/roster.ts';
 import { emptyDirectory } from './support/synod.ts';
 
 const info = { paused: false, group: null, pid: null, api: null, ended: null, sees: null, membership: null };

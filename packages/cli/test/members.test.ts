@@ -2,9 +2,9 @@
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { askControl } from '@synod/cluster/launcher/control-client';
+import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
 import { describe, expect, it, vi } from 'vitest';
-import { askControl } from '../src/launcher/control-client.ts';
-import { type ClusterState, readState } from '../src/launcher/state-file.ts';
 import { childrenOf, isAlive } from './support/processes.ts';
 import { begin, emptyDirectory, synod, synodJson, WITHIN } from './support/synod.ts';
 

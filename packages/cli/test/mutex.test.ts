@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import { askControl } from '@synod/cluster/launcher/control-client';
+import type { NodeInfo } from '@synod/cluster/launcher/managed-cluster';
+import { MutexVisits } from '@synod/cluster/launcher/mutex-visits';
+import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
 import { describe, expect, it } from 'vitest';
-import { askControl } from '../src/launcher/control-client.ts';
-import type { NodeInfo } from '../src/launcher/managed-cluster.ts';
-import { MutexVisits } from '../src/launcher/mutex-visits.ts';
-import { type ClusterState, readState } from '../src/launcher/state-file.ts';
 import { begin, emptyDirectory, synod, WITHIN } from './support/synod.ts';
 
 /** Members that share a resource, and have it for 10 ms each. */

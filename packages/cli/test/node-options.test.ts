@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { apiOf } from '@synod/cluster/client/nodes';
+import { namesOf } from '@synod/cluster/node/hosts';
+import { readSettings } from '@synod/cluster/standalone/settings';
 import { describe, expect, it } from 'vitest';
-import { apiOf } from '../src/api-nodes.ts';
-import { namesOf } from '../src/node/hosts.ts';
-import { readSettings } from '../src/standalone/settings.ts';
 import { block } from './support/site.ts';
 import { emptyDirectory } from './support/synod.ts';
 

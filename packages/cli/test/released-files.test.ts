@@ -5,7 +5,7 @@ import { decodeTrace } from '@synod/protocol';
 import { createLmdbStorage, createMemoryNetwork, createSystem } from '@synod/runtime';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { unpacked } from '../../../inspector/src/standalone/compose.ts';
-import { recordingIn } from '../src/inspect.ts';
+import { recordingIn } from '../src/inspect/run.ts';
 import { released } from './support/released.ts';
 import { synod, synodJson } from './support/synod.ts';
 

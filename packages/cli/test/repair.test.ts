@@ -1,10 +1,10 @@
 import { readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import { storageOf } from '@synod/cluster/standalone/node-file';
 import { shardsOfKeys } from '@synod/kv';
 import { createLmdbStorage } from '@synod/runtime';
 import { describe, expect, it } from 'vitest';
 import { falsify } from '../../kv/test/compare/falsify.ts';
-import { storageOf } from '../src/standalone/node-file.ts';
 import { begin, emptyDirectory, patient, runCluster, synod, WITHIN } from './support/synod.ts';
 
 const DIFFER = /3 of 3 replicas were compared at index \d+ and differ: one state is on n1, n2; another on n3/;

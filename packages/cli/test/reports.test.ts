@@ -1,5 +1,5 @@
+import { Reports } from '@synod/cluster/launcher/reports';
 import { expect, it } from 'vitest';
-import { Reports } from '../src/launcher/reports.ts';
 
 const three = { voters: ['n1', 'n2', 'n3'], learners: [] };
 const two = { voters: ['n2', 'n3'], learners: [] };

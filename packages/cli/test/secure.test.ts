@@ -1,11 +1,11 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { clientOptionsOf } from '@synod/cluster/client/access';
+import { readSecrets } from '@synod/cluster/node/secrets';
 import { describe, expect, it, vi } from 'vitest';
 import { createAuthority } from '../../../runtime/test/transport/authority.ts';
 import { rawClient } from '../../../runtime/test/transport/support.ts';
 import { sendBytes, wiretap } from '../../../runtime/test/transport/wiretap.ts';
-import { clientOptionsOf } from '../src/api-access.ts';
-import { readSecrets } from '../src/node/secrets.ts';
 import { emptyDirectory, PATIENTLY, runCluster, synod, WITHIN } from './support/synod.ts';
 import { lost, Writer } from './support/writer.ts';
 

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { VERSION } from '@synod/terminal/version';
 import { describe, expect, it, vi } from 'vitest';
-import { VERSION } from '../src/version.ts';
 import { boot, type Machine, machineLacks } from './support/machine.ts';
 import { packed, run } from './support/packed.ts';
 import { block, configOf, createSite } from './support/site.ts';

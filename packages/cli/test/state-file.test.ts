@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type ControlServer, serveControl } from '@synod/cluster/launcher/control';
+import { askControl } from '@synod/cluster/launcher/control-client';
+import { findRunning } from '@synod/cluster/launcher/running';
+import { type ClusterState, createState, readState, removeState, writeState } from '@synod/cluster/launcher/state-file';
 import { describeFault, describeLinkFault } from '@synod/protocol';
 import { expect, it, onTestFinished } from 'vitest';
-import { type ControlServer, serveControl } from '../src/launcher/control.ts';
-import { askControl } from '../src/launcher/control-client.ts';
-import { findRunning } from '../src/launcher/running.ts';
-import { type ClusterState, createState, readState, removeState, writeState } from '../src/launcher/state-file.ts';
 import { emptyDirectory } from './support/synod.ts';
 
 const asked: string[] = [];

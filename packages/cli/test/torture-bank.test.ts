@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ACCOUNTS, OPENING_BALANCE } from '@synod/torture/bank-judge';
+import { kindsFor, SHARD_FAULTS } from '@synod/torture/faults';
+import { type HistoryRecord, type RecordOf, readHistory, type TortureHistory } from '@synod/torture/history';
+import { judgeRun } from '@synod/torture/judge';
 import { describe, expect, it } from 'vitest';
-import { ACCOUNTS, OPENING_BALANCE } from '../src/torture/bank-judge.ts';
-import { kindsFor, SHARD_FAULTS } from '../src/torture/faults.ts';
-import { type HistoryRecord, type RecordOf, readHistory, type TortureHistory } from '../src/torture/history.ts';
-import { judgeRun } from '../src/torture/judge.ts';
 import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 const historyOf = (...records: HistoryRecord[]): TortureHistory => ({

@@ -1,7 +1,7 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { problemsIn, readTurns } from '@synod/torture/elect/turns';
 import { describe, expect, it } from 'vitest';
-import { problemsIn, readTurns } from '../src/torture/elect/turns.ts';
 import { refused } from './support/refused.ts';
 import { begin, emptyDirectory } from './support/synod.ts';
 

@@ -1,13 +1,12 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Cluster } from '@synod/cluster/launcher/cluster';
 import { type NetworkFaults, SynodError } from '@synod/protocol';
-import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../src/launcher/cluster.ts';
-import { Output } from '../src/output.ts';
-import { Backups, missingIn } from '../src/torture/backups.ts';
-import { Changes } from '../src/torture/changes.ts';
-import { Recorder } from '../src/torture/clients.ts';
-import { FAULTS, parseKinds } from '../src/torture/faults.ts';
+import { Output } from '@synod/terminal/output';
+import { Backups, missingIn } from '@synod/torture/backups';
+import { Changes } from '@synod/torture/changes';
+import { Recorder } from '@synod/torture/clients';
+import { FAULTS, parseKinds } from '@synod/torture/faults';
 import {
   type Answer,
   type Asked,
@@ -16,12 +15,13 @@ import {
   type Recorded,
   readHistory,
   type TortureHistory,
-} from '../src/torture/history.ts';
-import { judgeRun, requireFaults } from '../src/torture/judge.ts';
-import { longestOutage } from '../src/torture/outage.ts';
-import { planFaults } from '../src/torture/plan.ts';
-import { differenceOf } from '../src/torture/replicas.ts';
-import { Target } from '../src/torture/target.ts';
+} from '@synod/torture/history';
+import { judgeRun, requireFaults } from '@synod/torture/judge';
+import { longestOutage } from '@synod/torture/outage';
+import { planFaults } from '@synod/torture/plan';
+import { differenceOf } from '@synod/torture/replicas';
+import { Target } from '@synod/torture/target';
+import { describe, expect, it } from 'vitest';
 import { refused } from './support/refused.ts';
 import { begin, emptyDirectory, synod } from './support/synod.ts';
 

@@ -1,5 +1,5 @@
+import { catalogOf } from '@synod/terminal/catalog';
 import { expect, it } from 'vitest';
-import { catalogOf } from '../../cli/src/catalog.ts';
 import { read } from '../src/pages.ts';
 import { ERRORS } from '../src/paths.ts';
 import { codesInSource } from '../src/reference/codes.ts';

@@ -7,7 +7,7 @@ import { ROOT } from '../src/paths.ts';
 
 it('a release sets the version everywhere, closes the changelog, and is tagged', { tags: 'exhaustive' }, async () => {
   const cwd = await emptyDirectory();
-  const versioned = ['package.json', 'runtime/package.json', 'packages/cli/src/version.ts', 'README.md'];
+  const versioned = ['package.json', 'runtime/package.json', 'packages/terminal/src/version.ts', 'README.md'];
   for (const file of versioned) await cp(join(ROOT, file), join(cwd, file));
   await writeFile(join(cwd, 'CHANGELOG.md'), '## Unreleased\n\n### Added\n\n- Locks.\n\n## 0.0.1\n');
   const env = {

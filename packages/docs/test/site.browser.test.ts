@@ -2,9 +2,9 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { catalogOf } from '@synod/terminal/catalog';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { useBrowser } from '../../../inspector/test/support/browser.ts';
-import { catalogOf } from '../../cli/src/catalog.ts';
 import { ROOT, run } from '../../cli/test/support/packed.ts';
 import { brokenLinks } from '../src/links.ts';
 import { read } from '../src/pages.ts';

@@ -1,5 +1,5 @@
+import { AXIS, drawSvg, INK, legendOf, titleAt } from '@synod/experiments/plot/chart';
 import type { LineSeriesOption } from 'echarts/charts';
-import { AXIS, drawSvg, INK, legendOf, titleAt } from '#plot';
 import type { Quality } from './detectors.ts';
 
 /** The curves for one set of network conditions. */

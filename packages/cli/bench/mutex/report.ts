@@ -1,5 +1,5 @@
+import { AXIS, COLOURS, drawSvg, legendOf, titleAt } from '@synod/experiments/plot/chart';
 import type { LineSeriesOption } from 'echarts/charts';
-import { AXIS, COLOURS, drawSvg, legendOf, titleAt } from '#plot';
 import { figure, table } from '../membership/table.ts';
 import { ALGORITHMS, type Algorithm } from './algorithms.ts';
 import type { MutexReport, Row } from './measure.ts';

@@ -1,6 +1,6 @@
 import type { Counterexample } from '@synod/checker';
-import { diagram } from '../diagram.ts';
-import { paint } from '../output.ts';
+import { paint } from '@synod/terminal/output';
+import { diagram } from './diagram.ts';
 
 /** Renders the run behind a verdict as a diagram whose times are step numbers. `last` limits it to that many final rows. */
 export function describeCounterexample(

@@ -1,5 +1,5 @@
 import type { CheckProgress, CheckResult, PropertyResult } from '@synod/checker';
-import { count, counted, paint } from '../output.ts';
+import { count, counted, paint } from '@synod/terminal/output';
 
 const out = process.stdout;
 

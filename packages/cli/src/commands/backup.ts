@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
+import { DEFAULT_DATA, DEFAULT_NODES, shardCount } from '@synod/cluster/launcher/defaults';
+import { interruptible } from '@synod/terminal/interrupt';
+import { directory, file, name, wholeNumber } from '@synod/terminal/options';
+import { count, EXIT, Output, shell } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { interruptible } from '../interrupt.ts';
-import { DEFAULT_DATA, DEFAULT_NODES, shardCount } from '../launcher/defaults.ts';
-import { directory, file, name, wholeNumber } from '../options.ts';
-import { count, EXIT, Output, shell } from '../output.ts';
 import { type KeyOptions, withCluster } from './keys.ts';
 
 interface BackupOptions extends KeyOptions {
@@ -28,7 +28,7 @@ export function addBackupCommands(program: Command): void {
     .addHelpText('after', '\nExamples:\n  synod backup kv.jsonl\n  synod backup - | gzip > kv.jsonl.gz')
     .action((path: string, options: BackupOptions) =>
       untilInterrupted(new Output(options.json === true), async (output, signal) => {
-        const { backup } = await import('../backup/backup.ts');
+        const { backup } = await import('@synod/cluster/backup/backup');
         const keys = await backup(path, options, output, signal);
         if (path === '-') return output.remark(`saved ${keysOf(keys)}`);
         output.result(`saved ${keysOf(keys)} in ${path}`, { file: path, keys });
@@ -50,7 +50,7 @@ export function addBackupCommands(program: Command): void {
     )
     .action((path: string, { data, nodes, shards, cluster, json }: RestoreOptions) =>
       untilInterrupted(new Output(json === true), async (output, signal) => {
-        const { restore } = await import('../backup/restore.ts');
+        const { restore } = await import('@synod/cluster/backup/restore');
         const keys = await restore(path, { directory: resolve(data), nodes, shards, cluster }, output, signal);
         const command = ['synod run kv --data', shell(data), ...(cluster === 'kv' ? [] : ['--cluster', cluster])];
         output.result(`restored ${keysOf(keys)}; start the cluster with: ${command.join(' ')}`, {

@@ -1,7 +1,7 @@
+import { file, usage, wholeNumber } from '@synod/terminal/options';
+import { Output, verdictHelp } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
 import type { CheckCommandOptions } from '../check/run.ts';
-import { file, usage, wholeNumber } from '../options.ts';
-import { Output, verdictHelp } from '../output.ts';
 import { listSpecifications } from '../specifications.ts';
 import { NATS_STATUS } from './worker.ts';
 

@@ -1,14 +1,14 @@
 import { setTimeout } from 'node:timers/promises';
+import { accessOf, withAccess } from '@synod/cluster/client/access';
+import { type ClusterOptions, nodesOf, runningCluster } from '@synod/cluster/client/connect';
+import { nodesAt } from '@synod/cluster/client/nodes';
+import { type KvNodeStatus, kvTable, memberTable, mutexTable, statusOf } from '@synod/cluster/client/status';
+import { askControl } from '@synod/cluster/launcher/control-client';
+import { findRunning } from '@synod/cluster/launcher/running';
 import { SynodError } from '@synod/protocol';
+import { collect, directory, wholeNumber } from '@synod/terminal/options';
+import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { accessOf, withAccess } from '../api-access.ts';
-import { nodesAt } from '../api-nodes.ts';
-import { type ClusterOptions, nodesOf, runningCluster } from '../connect.ts';
-import { askControl } from '../launcher/control-client.ts';
-import { findRunning } from '../launcher/running.ts';
-import { type KvNodeStatus, kvTable, memberTable, mutexTable, statusOf } from '../node-status.ts';
-import { collect, directory, wholeNumber } from '../options.ts';
-import { Output } from '../output.ts';
 
 /** Timeout for stopping a cluster, in milliseconds. Its launcher kills a node that has not stopped after five seconds. */
 const STOP_MS = 15_000;

@@ -1,6 +1,6 @@
+import type { ClusterOptions } from '@synod/cluster/client/connect';
+import { EXIT, Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import type { ClusterOptions } from '../connect.ts';
-import { EXIT, Output } from '../output.ts';
 import { withApi } from './cluster.ts';
 
 const HELP = `
@@ -22,10 +22,10 @@ export function addDoctorCommand(program: Command): void {
     .addHelpText('after', HELP)
     .action(async (options: ClusterOptions & { readonly strict?: boolean }) => {
       const [{ examine }, { diagnose }, { describeFindings }, { comparisonsOf }] = await Promise.all([
-        import('../doctor/examine.ts'),
-        import('../doctor/diagnose.ts'),
-        import('../doctor/describe.ts'),
-        import('../doctor/replicas.ts'),
+        import('@synod/cluster/doctor/examine'),
+        import('@synod/cluster/doctor/diagnose'),
+        import('@synod/cluster/doctor/describe'),
+        import('@synod/cluster/doctor/replicas'),
       ]);
       const examination = await examine(options);
       const findings = diagnose(examination);

@@ -1,7 +1,7 @@
+import { type Experiment, type ExperimentOptions, runExperiment } from '@synod/experiments/experiment';
+import { file, wholeNumber } from '@synod/terminal/options';
+import type { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { type Experiment, type ExperimentOptions, runExperiment } from '../experiment/experiment.ts';
-import { file, wholeNumber } from '../options.ts';
-import type { Output } from '../output.ts';
 
 const EXIT_HELP = `
 Exit status:
@@ -15,15 +15,15 @@ export function addExperimentCommand(program: Command): void {
     .description('show a limit of distributed systems on running machines, as text and as a picture')
     .addHelpText('afterAll', EXIT_HELP);
 
-  onStores(add(experiments, 'cap', () => import('../experiment/stores/cap.ts'))).description(
+  onStores(add(experiments, 'cap', () => import('@synod/experiments/stores/cap'))).description(
     'take all stores through one partition: who answers, and which consistency holds',
   );
 
-  onStores(add(experiments, 'pacelc', () => import('../experiment/stores/pacelc.ts'))).description(
+  onStores(add(experiments, 'pacelc', () => import('@synod/experiments/stores/pacelc'))).description(
     'run all stores without faults: how much latency each level of consistency costs',
   );
 
-  add(experiments, 'two-generals', () => import('../experiment/two-generals/index.ts'))
+  add(experiments, 'two-generals', () => import('@synod/experiments/two-generals/index'))
     .description('for each number of messengers, find the run in which one general attacks alone')
     .option('--messengers <count>', 'try each number of messengers up to this one', wholeNumber(1, 30), 6);
 
@@ -38,7 +38,7 @@ export function addExperimentCommand(program: Command): void {
 
 /** The experiment on FLP, with `--save`. */
 async function loadFlp() {
-  const { experiment } = await import('../experiment/flp/index.ts');
+  const { experiment } = await import('@synod/experiments/flp/index');
   const { saveRun } = await import('../check/run.ts');
   type Options = Parameters<typeof experiment.measure>[0] & { readonly save?: string };
   const measure = ({ save, ...options }: Options, output: Output) =>
@@ -55,7 +55,7 @@ const onStores = (command: Command): Command =>
     .option('--seed <number>', 'seed of the first run', wholeNumber(0, 2 ** 31), 1)
     .option('--reads <percent>', 'share of reads among the operations', wholeNumber(0, 100), 60);
 
-/** Adds an experiment with the options that all have. Its page is machines/experiments/NAME.md. */
+/** Adds an experiment with the options that all have. Its page is packages/experiments/NAME.md. */
 const add = <TOptions, TReport>(
   experiments: Command,
   name: string,

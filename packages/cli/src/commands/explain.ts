@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
+import { catalogOf } from '@synod/terminal/catalog';
+import { usage } from '@synod/terminal/options';
+import { Output, table } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { catalogOf } from '../catalog.ts';
-import { usage } from '../options.ts';
-import { Output, table } from '../output.ts';
 
 /** `synod explain`: the catalog of error codes, without a network. */
 export function addExplainCommand(program: Command): void {

@@ -1,10 +1,10 @@
+import { type ClusterOptions, nodesOf, type Running, runningCluster } from '@synod/cluster/client/connect';
+import { statusOf } from '@synod/cluster/client/status';
+import { askControl } from '@synod/cluster/launcher/control-client';
+import { readGroups } from '@synod/cluster/launcher/groups';
 import { SynodError } from '@synod/protocol';
+import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { type ClusterOptions, nodesOf, type Running, runningCluster } from '../connect.ts';
-import { askControl } from '../launcher/control-client.ts';
-import { readGroups } from '../launcher/groups.ts';
-import { statusOf } from '../node-status.ts';
-import { Output } from '../output.ts';
 import { withCluster } from './cluster.ts';
 import { addLinkCommands } from './link-faults.ts';
 

@@ -1,9 +1,9 @@
+import { collect, file, name, usage, wholeNumber } from '@synod/terminal/options';
+import { Output } from '@synod/terminal/output';
 import { COVERAGE_KINDS, type CoverageKind, DEFAULT_COVERAGE } from '@synod/testgen/coverage';
 import { type Command, InvalidArgumentError } from 'commander';
 import type { ClusterCommandOptions } from '../generate/cluster.ts';
 import type { GenerateCommandOptions } from '../generate/options.ts';
-import { collect, file, name, usage, wholeNumber } from '../options.ts';
-import { Output } from '../output.ts';
 import { casesOption, childrenOption, valuesOption, withSetup } from './machine-options.ts';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;

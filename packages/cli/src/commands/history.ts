@@ -1,8 +1,8 @@
 import { LEVELS } from '@synod/checker/history';
+import { file, positive, wholeNumber } from '@synod/terminal/options';
+import { Output, verdictHelp } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
 import type { HistoryOptions } from '../history/run.ts';
-import { file, positive, wholeNumber } from '../options.ts';
-import { Output, verdictHelp } from '../output.ts';
 
 const HELP = `
 Levels:

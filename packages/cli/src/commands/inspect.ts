@@ -1,13 +1,13 @@
+import { type ClusterOptions, type Running, runningCluster } from '@synod/cluster/client/connect';
+import { askControl } from '@synod/cluster/launcher/control-client';
 import { isSynodError, SynodError } from '@synod/protocol';
+import { collect, file, name, usage, wholeNumber } from '@synod/terminal/options';
+import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { type ClusterOptions, type Running, runningCluster } from '../connect.ts';
 import { FORMATS } from '../export/formats.ts';
 import { date, type ExportOptions, place } from '../export/options.ts';
 import type { ModelChoice } from '../inspect/labs.ts';
-import type { InspectOptions } from '../inspect.ts';
-import { askControl } from '../launcher/control-client.ts';
-import { collect, file, name, usage, wholeNumber } from '../options.ts';
-import { Output } from '../output.ts';
+import type { InspectOptions } from '../inspect/run.ts';
 import { isSpecification } from '../specifications.ts';
 import { withCluster } from './cluster.ts';
 import { withSetup } from './machine-options.ts';
@@ -145,7 +145,7 @@ function refuseWithoutExport(options: InspectCommandOptions): void {
 
 /** Opens a model if a protocol or its module is named, or `--model` is given; anything else is the file of a run. */
 async function inspectRun(named: string, options: InspectCommandOptions, output: Output): Promise<void> {
-  const { inspectModel, inspectPath } = await import('../inspect.ts');
+  const { inspectModel, inspectPath } = await import('../inspect/run.ts');
   if (isSpecification(named) || options.model !== undefined) return inspectModel(named, options, options.port, output);
   await inspectPath(named, options, output);
 }
@@ -155,7 +155,7 @@ async function inspectCluster(options: InspectCommandOptions, output: Output): P
   const content = { faults: options.look !== true };
   const cluster = await inspectedCluster(options);
   if (!cluster) {
-    const { inspectApps } = await import('../inspect-live.ts');
+    const { inspectApps } = await import('../inspect/live.ts');
     return inspectApps(options.port, output);
   }
   const { control } = cluster;

@@ -1,13 +1,13 @@
+import { kvClient } from '@synod/cluster/client/connect';
 import { SynodError } from '@synod/protocol';
+import { usage, wholeNumber } from '@synod/terminal/options';
+import { counted, Output } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
-import { kvClient } from '../connect.ts';
 import { addLeaseCommands } from '../keys/leases.ts';
 import { addListCommand } from '../keys/list.ts';
 import { duration, type KeyOptions, leaseId, stalenessOf, withCluster, withStaleness } from '../keys/options.ts';
+import { readInput } from '../keys/read-input.ts';
 import { addTransactionCommand } from '../keys/transaction.ts';
-import { usage, wholeNumber } from '../options.ts';
-import { counted, Output } from '../output.ts';
-import { readInput } from '../read-input.ts';
 
 export { type KeyOptions, withCluster };
 

@@ -1,10 +1,10 @@
+import { type ClusterOptions, type Running, runningCluster } from '@synod/cluster/client/connect';
+import { askControl } from '@synod/cluster/launcher/control-client';
+import { readGroups } from '@synod/cluster/launcher/groups';
 import { describeLinkFault, type LinkFault } from '@synod/protocol';
+import { decimal } from '@synod/terminal/options';
+import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { type ClusterOptions, type Running, runningCluster } from '../connect.ts';
-import { askControl } from '../launcher/control-client.ts';
-import { readGroups } from '../launcher/groups.ts';
-import { decimal } from '../options.ts';
-import { Output } from '../output.ts';
 import { withCluster } from './cluster.ts';
 
 /** Maximum delay of a link and maximum jump of a clock, in milliseconds. */

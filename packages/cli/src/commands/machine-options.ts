@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
+import { file, wholeNumber } from '@synod/terminal/options';
 import { type Command, Option } from 'commander';
-import { file, wholeNumber } from '../options.ts';
 
 /** `--cases`: where the values for inputs and events come from. */
 export const casesOption = new Option(

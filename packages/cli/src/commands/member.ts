@@ -1,15 +1,15 @@
 import { relative } from 'node:path';
+import { type ApiOptions, type ClusterOptions, nodesOf, runningCluster } from '@synod/cluster/client/connect';
+import { NODE_NAME } from '@synod/cluster/launcher/config-file';
+import { controlLost, followControl } from '@synod/cluster/launcher/control-client';
+import { changeLine, type MemberChanged, type NodeInfo } from '@synod/cluster/launcher/managed-cluster';
+import { changeMembers, listMembers } from '@synod/cluster/standalone/members';
 import { SynodError } from '@synod/protocol';
+import { name, usage } from '@synod/terminal/options';
+import { EXIT_HELP, Output, table } from '@synod/terminal/output';
+import { statusOf } from '@synod/terminal/progress';
 import type { Command } from 'commander';
 import * as v from 'valibot';
-import { type ApiOptions, type ClusterOptions, nodesOf, runningCluster } from '../connect.ts';
-import { NODE_NAME } from '../launcher/config-file.ts';
-import { controlLost, followControl } from '../launcher/control-client.ts';
-import { changeLine, type MemberChanged, type NodeInfo } from '../launcher/managed-cluster.ts';
-import { name, usage } from '../options.ts';
-import { EXIT_HELP, Output, table } from '../output.ts';
-import { statusOf } from '../progress.ts';
-import { changeMembers, listMembers } from '../standalone/members.ts';
 import { withApi, withPatience } from './cluster.ts';
 
 /** member list, add, remove, replace. */

@@ -1,7 +1,7 @@
+import { collect, directory } from '@synod/terminal/options';
+import { Output, verdictHelp } from '@synod/terminal/output';
 import type { Command } from 'commander';
 import type { MutantsOptions } from '../mutants/run.ts';
-import { collect, directory } from '../options.ts';
-import { Output, verdictHelp } from '../output.ts';
 import { NATS_STATUS, threadsOrUrl } from './worker.ts';
 
 /** Default directory for counterexamples and replay files. */

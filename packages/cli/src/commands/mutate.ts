@@ -1,8 +1,8 @@
+import { name, wholeNumber } from '@synod/terminal/options';
+import { Output } from '@synod/terminal/output';
 import { COVERAGE_KINDS } from '@synod/testgen/coverage';
 import type { Command } from 'commander';
 import type { MutateCommandOptions } from '../mutate/options.ts';
-import { name, wholeNumber } from '../options.ts';
-import { Output } from '../output.ts';
 import { kinds } from './generate.ts';
 import { casesOption, childrenOption, valuesOption, withSetup } from './machine-options.ts';
 

@@ -1,6 +1,6 @@
+import { directory } from '@synod/terminal/options';
+import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { directory } from '../options.ts';
-import { Output } from '../output.ts';
 
 const EXAMPLES = `
 Examples:

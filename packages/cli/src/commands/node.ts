@@ -1,9 +1,9 @@
+import { NODE_OPTIONS, type NodeOption } from '@synod/cluster/standalone/options';
 import { describeError, isSynodError } from '@synod/protocol';
+import { interruptible } from '@synod/terminal/interrupt';
+import { file, usage } from '@synod/terminal/options';
+import { counted, EXIT, exitCode, Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { interruptible } from '../interrupt.ts';
-import { file, usage } from '../options.ts';
-import { counted, EXIT, exitCode, Output } from '../output.ts';
-import { NODE_OPTIONS, type NodeOption } from '../standalone/options.ts';
 
 const SOURCES = `
 Each option can also stand in the JSON file of --config, as "cluster-key", or in the environment, as SYNOD_NODE_CLUSTER_KEY. A flag
@@ -55,7 +55,7 @@ export function addNodeCommands(program: Command): void {
     .addHelpText('after', INIT_HELP)
     .action(async ({ restore, json }: { readonly restore?: string; readonly json?: boolean }, command: Command) => {
       const settings = await settingsOf(command);
-      const { init } = await import('../standalone/init.ts');
+      const { init } = await import('@synod/cluster/standalone/init');
       const output = new Output(json === true);
       const done = await interruptible((signal) => init(settings, restore, output, signal));
       const content = `${counted(done.shards, 'shard')}${restore ? ` and ${counted(done.keys, 'key')}` : ''}`;
@@ -75,7 +75,7 @@ function withNodeOptions(command: Command): Command {
 }
 
 async function settingsOf(command: Command) {
-  const { readSettings } = await import('../standalone/settings.ts');
+  const { readSettings } = await import('@synod/cluster/standalone/settings');
   const flags = command.options.map((option) => [option.name(), command.getOptionValue(option.attributeName())]);
   return readSettings(Object.fromEntries(flags), process.env);
 }
@@ -83,7 +83,10 @@ async function settingsOf(command: Command) {
 async function runInForeground(command: Command): Promise<void> {
   const settings = await settingsOf(command);
   const run = async (signal: AbortSignal) => {
-    const [{ createKvLog }, { runNode }] = await Promise.all([import('@synod/kv'), import('../standalone/run.ts')]);
+    const [{ createKvLog }, { runNode }] = await Promise.all([
+      import('@synod/kv'),
+      import('@synod/cluster/standalone/run'),
+    ]);
     const log = createKvLog({ node: settings.name, format: settings['log-format'], level: settings['log-level'] });
     try {
       await runNode(settings, log, signal).catch((error: unknown) => {

@@ -1,6 +1,6 @@
+import { file, name, wholeNumber } from '@synod/terminal/options';
+import { Output, verdictHelp } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { file, name, wholeNumber } from '../options.ts';
-import { Output, verdictHelp } from '../output.ts';
 import type { PropertyCommandOptions } from '../property/options.ts';
 import { casesOption, withSetup } from './machine-options.ts';
 

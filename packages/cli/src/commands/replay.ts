@@ -1,6 +1,6 @@
+import { file, wholeNumber } from '@synod/terminal/options';
+import { Output, verdictHelp } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { file, wholeNumber } from '../options.ts';
-import { Output, verdictHelp } from '../output.ts';
 import type { ReplayOptions } from '../replay/run.ts';
 import { withSetup } from './machine-options.ts';
 

@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
+import { DEFAULT_DATA, DEFAULT_NODES, shardCount } from '@synod/cluster/launcher/defaults';
+import type { Launcher } from '@synod/cluster/launcher/launcher';
+import type { ClusterKind, ManagedCluster } from '@synod/cluster/launcher/managed-cluster';
+import { MUTEX_ALGORITHMS, type MutexAlgorithm } from '@synod/cluster/launcher/mutex-algorithms';
+import type { MutexSummary } from '@synod/cluster/launcher/mutex-visits';
+import type { Security, SecurityOptions } from '@synod/cluster/launcher/security';
+import { aborted, interruptible } from '@synod/terminal/interrupt';
+import { directory, file, name, size, usage, wholeNumber } from '@synod/terminal/options';
+import { bad, count, EXIT_HELP, good, Output, paint, shell } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
-import { aborted, interruptible } from '../interrupt.ts';
-import { DEFAULT_DATA, DEFAULT_NODES, shardCount } from '../launcher/defaults.ts';
-import type { Launcher } from '../launcher/launcher.ts';
-import type { ClusterKind, ManagedCluster } from '../launcher/managed-cluster.ts';
-import type { MutexSummary } from '../launcher/mutex-visits.ts';
-import type { Security, SecurityOptions } from '../launcher/security.ts';
-import { MUTEX_ALGORITHMS, type MutexAlgorithm } from '../mutex-algorithms.ts';
-import { directory, file, name, size, usage, wholeNumber } from '../options.ts';
-import { bad, count, EXIT_HELP, good, Output, paint, shell } from '../output.ts';
 
 interface RunOptions {
   readonly nodes: number;
@@ -97,10 +97,10 @@ function addKv(run: Command): void {
     .option('--users <file>', 'JSON with the tokens and rights of those who may use the API', file)
     .addHelpText('after', `${KV_HELP}\n${EXIT_HELP}`)
     .action(async (options: KvOptions) => {
-      const { kvKind } = await import('../launcher/cluster.ts');
-      const { readConfig } = await import('../launcher/config-file.ts');
+      const { kvKind } = await import('@synod/cluster/launcher/cluster');
+      const { readConfig } = await import('@synod/cluster/launcher/config-file');
       const nodes = options.nodes ?? (await readConfig(resolve(options.data)))?.nodes.length ?? DEFAULT_NODES;
-      const { securityOf } = await import('../launcher/security.ts');
+      const { securityOf } = await import('@synod/cluster/launcher/security');
       const security = securityOf(options);
       await runCluster({ ...options, nodes, security }, kvKind, async (cluster, output, url, ended) => {
         const leader = await Promise.race([cluster.serves(), ended]);
@@ -120,7 +120,7 @@ function addSwim(run: Command): void {
       `\nExamples:\n  synod run swim\n  synod run swim --nodes 5 --period 200 --port 0\n${EXIT_HELP}`,
     )
     .action(async (options: SwimOptions) => {
-      const { swimKind } = await import('../launcher/members.ts');
+      const { swimKind } = await import('@synod/cluster/launcher/members');
       const kind = swimKind({ processes: options.processes, periodMs: options.period });
       await runCluster(options, kind, async (cluster, output, url, ended) => {
         announceSwim(output, cluster.names, url());
@@ -142,7 +142,7 @@ function addMutex(run: Command): void {
       `\nExamples:\n  synod run mutex\n  synod run mutex --algorithm token-ring --nodes 5\n  synod run mutex --algorithm maekawa --nodes 13 --hold 100\n${EXIT_HELP}`,
     )
     .action(async (options: MutexRunOptions) => {
-      const { mutexKind } = await import('../launcher/mutex.ts');
+      const { mutexKind } = await import('@synod/cluster/launcher/mutex');
       const { algorithm, processes, hold: holdMs, nodes } = options;
       // The resource is in use for about half of the time.
       const kind = await mutexKind({ algorithm, processes, holdMs, restMs: 2 * nodes * holdMs });
@@ -189,7 +189,7 @@ async function runCluster<T extends ManagedCluster>(
   const output = new Output(options.json === true);
   const begun = performance.now();
   const since = () => `${((performance.now() - begun) / 1_000).toFixed(1)} s`;
-  const { Launcher } = await import('../launcher/launcher.ts');
+  const { Launcher } = await import('@synod/cluster/launcher/launcher');
   const { TOURS } = await import('../tours/tours.ts');
   const controller = new AbortController();
   const launcher: Launcher<T> = new Launcher<T>({

@@ -1,9 +1,9 @@
+import { type ApiOptions, type ClusterOptions, kvClient } from '@synod/cluster/client/connect';
+import { kvAdmin } from '@synod/cluster/client/nodes';
+import { name, usage, wholeNumber } from '@synod/terminal/options';
+import { count, EXIT_HELP, Output, table } from '@synod/terminal/output';
+import { whileWaiting } from '@synod/terminal/waiting';
 import type { Command } from 'commander';
-import { kvAdmin } from '../api-nodes.ts';
-import { type ApiOptions, type ClusterOptions, kvClient } from '../connect.ts';
-import { name, usage, wholeNumber } from '../options.ts';
-import { count, EXIT_HELP, Output, table } from '../output.ts';
-import { whileWaiting } from '../waiting.ts';
 import { withApi, withPatience } from './cluster.ts';
 
 /** Timeout for the list, in milliseconds. */

@@ -1,6 +1,6 @@
+import { file, positive, wholeNumber } from '@synod/terminal/options';
+import { Output, verdictHelp } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { file, positive, wholeNumber } from '../options.ts';
-import { Output, verdictHelp } from '../output.ts';
 import type { SimCommandOptions } from '../sim/plan.ts';
 import { NATS_STATUS, threadsOrUrl } from './worker.ts';
 

@@ -1,11 +1,11 @@
+import { shardCount } from '@synod/cluster/launcher/defaults';
+import { directory, file, positive, usage, wholeNumber } from '@synod/terminal/options';
+import { Output, verdictHelp } from '@synod/terminal/output';
+import { ELECT_FAULTS } from '@synod/torture/elect/faults';
+import type { ElectTortureOptions } from '@synod/torture/elect/run';
+import { FAULTS, SHARD_FAULTS } from '@synod/torture/faults';
+import type { TortureOptions } from '@synod/torture/options';
 import type { Command } from 'commander';
-import { shardCount } from '../launcher/defaults.ts';
-import { directory, file, positive, usage, wholeNumber } from '../options.ts';
-import { Output, verdictHelp } from '../output.ts';
-import { ELECT_FAULTS } from '../torture/elect/faults.ts';
-import type { ElectTortureOptions } from '../torture/elect/run.ts';
-import { FAULTS, SHARD_FAULTS } from '../torture/faults.ts';
-import type { TortureOptions } from '../torture/options.ts';
 
 const listed = (names: readonly string[]): string =>
   names.map((name) => `  ${name.padEnd(11)} ${(FAULTS[name] ?? SHARD_FAULTS[name])?.about}`).join('\n');
@@ -69,7 +69,7 @@ export function addTortureCommand(program: Command): void {
     .addHelpText('after', HELP)
     .addHelpText('after', verdictHelp('the store broke a promise'))
     .action(async (options: TortureOptions) => {
-      const { runTorture } = await import('../torture/run.ts');
+      const { runTorture } = await import('@synod/torture/run');
       process.exitCode = await runTorture(options, new Output(options.json === true));
     });
 
@@ -90,7 +90,7 @@ export function addTortureCommand(program: Command): void {
     .addHelpText('after', ELECT_HELP)
     .addHelpText('after', verdictHelp('two nodes did the job at the same time'))
     .action(async (options: ElectTortureOptions) => {
-      const { runElectTorture } = await import('../torture/elect/run.ts');
+      const { runElectTorture } = await import('@synod/torture/elect/run');
       process.exitCode = await runElectTorture(options, new Output(options.json === true));
     });
 }

@@ -1,6 +1,6 @@
+import { collect, file, usage, wholeNumber } from '@synod/terminal/options';
+import { Output, verdictHelp } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { collect, file, usage, wholeNumber } from '../options.ts';
-import { Output, verdictHelp } from '../output.ts';
 import { withSetup } from './machine-options.ts';
 
 interface ValidateOptions {

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
+import { wholeNumber } from '@synod/terminal/options';
+import { Output } from '@synod/terminal/output';
 import { type Command, InvalidArgumentError } from 'commander';
-import { wholeNumber } from '../options.ts';
-import { Output } from '../output.ts';
 import type { WorkerOptions } from '../worker/serve.ts';
 
 const MAX_THREADS = 64;

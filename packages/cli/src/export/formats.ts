@@ -1,6 +1,6 @@
 import type { ChartInTrace, Records } from '@synod/inspector/export';
 import type { TraceRecord } from '@synod/protocol';
-import type { SavedRun } from '../files/records.ts';
+import type { SavedRun } from '../saved-runs/records.ts';
 import type { ExportOptions } from './options.ts';
 
 /** The export functions. Loaded on demand. */

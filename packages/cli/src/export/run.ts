@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { type Chart, chartOf } from '@synod/protocol';
+import { usage } from '@synod/terminal/options';
+import { count, type Output } from '@synod/terminal/output';
+import { statusOf } from '@synod/terminal/progress';
 import { loadMachine } from '@synod/testgen';
-import { runOf } from '../files/records.ts';
 import { onlyRole } from '../generate/source.ts';
-import { usage } from '../options.ts';
-import { count, type Output } from '../output.ts';
-import { statusOf } from '../progress.ts';
+import { runOf } from '../saved-runs/records.ts';
 import { isSpecificationName, loadSpecification } from '../specifications.ts';
 import { type ChartFormat, counted, FORMATS, type Format, type TraceFormat } from './formats.ts';
 import type { ExportOptions } from './options.ts';
@@ -67,7 +67,7 @@ const OPTIONS_OF: Readonly<Record<'by' | 'axis' | 'theme' | 'epoch', readonly st
 async function pageText(source: string, module: string | undefined): Promise<string> {
   const [{ standalonePage }, { recordingIn }] = await Promise.all([
     import('@synod/inspector'),
-    import('../inspect.ts'),
+    import('../inspect/run.ts'),
   ]);
   return standalonePage(await recordingIn(source, module));
 }

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { isSystemError, unwritable } from '@synod/files';
-import { outStream } from '../stdout.ts';
+import { outStream } from '@synod/terminal/stdout';
 
 /** Minimum characters per write. */
 const CHUNK = 64 * 1024;

@@ -1,3 +1,7 @@
+import { interruptible } from '@synod/terminal/interrupt';
+import { usage } from '@synod/terminal/options';
+import { count, EXIT, type Output, table } from '@synod/terminal/output';
+import { statusOf } from '@synod/terminal/progress';
 import {
   type ClusterOptions,
   type ExploredModel,
@@ -7,10 +11,6 @@ import {
   type WrittenCluster,
   writeClusterTests,
 } from '@synod/testgen';
-import { interruptible } from '../interrupt.ts';
-import { usage } from '../options.ts';
-import { count, EXIT, type Output, table } from '../output.ts';
-import { statusOf } from '../progress.ts';
 import { isSpecificationName, loadSpecification, referenceOf } from '../specifications.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { fateOf, notCovered } from './report.ts';

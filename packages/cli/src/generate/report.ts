@@ -1,5 +1,5 @@
+import { count, counted, paint, table } from '@synod/terminal/output';
 import { DEFAULT_BOUNDS, type FailingTest, type Generated, type Unreached, type WrittenFile } from '@synod/testgen';
-import { count, counted, paint, table } from '../output.ts';
 import type { GenerateCommandOptions } from './options.ts';
 
 /** Maximum number of uncovered targets in a summary. The generated file and --json list all of them. */

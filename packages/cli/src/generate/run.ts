@@ -1,6 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { SynodError } from '@synod/protocol';
+import { interruptible } from '@synod/terminal/interrupt';
+import { count, EXIT, type Output, shell } from '@synod/terminal/output';
+import { statusOf } from '@synod/terminal/progress';
+import { writeOut } from '@synod/terminal/stdout';
 import {
   bundled,
   DEFAULT_BOUNDS,
@@ -11,10 +15,6 @@ import {
   type WrittenFile,
   writeTests,
 } from '@synod/testgen';
-import { interruptible } from '../interrupt.ts';
-import { count, EXIT, type Output, shell } from '../output.ts';
-import { statusOf } from '../progress.ts';
-import { writeOut } from '../stdout.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { jsonOf, summaryOf } from './report.ts';
 import { type Source, sourceOf } from './source.ts';

@@ -1,4 +1,5 @@
 import type { Specification } from '@synod/protocol';
+import { usage } from '@synod/terminal/options';
 import {
   casesOf,
   createPayloads,
@@ -12,9 +13,8 @@ import {
   type Subject,
   type Subjects,
 } from '@synod/testgen';
-import { loadCases } from '../files/cases.ts';
-import { usage } from '../options.ts';
 import { isSpecificationName, loadSpecification, referenceOf } from '../specifications.ts';
+import { loadCases } from './cases.ts';
 
 /** A machine to generate tests for, with the values for its events. */
 export interface Source {

@@ -1,5 +1,5 @@
 import { type Consistency, describeOperation, drawHistory, LEVELS, type Verdict } from '@synod/checker/history';
-import { bad, count, counted, good } from '../output.ts';
+import { bad, count, counted, good } from '@synod/terminal/output';
 import type { FileOperation, Subject } from './subject.ts';
 
 /** More operations than that make no picture that can be read. */

@@ -1,7 +1,7 @@
 import { judgeConsistency, type Level } from '@synod/checker/history';
-import { usage } from '../options.ts';
-import { EXIT, type Output } from '../output.ts';
-import { statusOf } from '../progress.ts';
+import { usage } from '@synod/terminal/options';
+import { EXIT, type Output } from '@synod/terminal/output';
+import { statusOf } from '@synod/terminal/progress';
 import { EdnReader } from './edn.ts';
 import { readSubject } from './read.ts';
 import { reportOf, summaryOf } from './report.ts';

@@ -3,7 +3,7 @@ import { type Model, type Specification, SynodError, type TraceRecord, withMutan
 import type { ReplayFile } from '@synod/simulator';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import { type FaultOptions, faultArguments, withFaults } from '../check/faults.ts';
-import type { CounterexampleFile } from '../files/counterexample-file.ts';
+import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
 import { modelOf, mutantOf, sizeOf } from '../specifications.ts';
 import { ModelLab } from './model-lab.ts';
 import { SimulationLab } from './simulation-lab.ts';

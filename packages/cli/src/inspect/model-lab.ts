@@ -1,7 +1,7 @@
 import { ModelBrowser, type ModelRun } from '@synod/checker';
 import type { GoOn, Lab, LabGraph, LabMoment, LabRun } from '@synod/inspector';
 import { type CheckConfiguration, type Roles, SynodError } from '@synod/protocol';
-import type { PropertyVerdict } from '../files/counterexample-file.ts';
+import type { PropertyVerdict } from '../saved-runs/counterexample-file.ts';
 import { withBlame } from './blame.ts';
 import { subjectOf } from './choice-words.ts';
 import { endsOf, stepSpans } from './spans.ts';

@@ -1,7 +1,7 @@
 import type { Counterexample } from '@synod/checker';
 import { ASSERTIONS } from '@synod/checker';
 import type { JudgedProperty, Span, Verdicts } from '@synod/inspector';
-import type { PropertyVerdict } from '../files/counterexample-file.ts';
+import type { PropertyVerdict } from '../saved-runs/counterexample-file.ts';
 import { endsOf, stepSpans } from './spans.ts';
 
 /** A run of the checker. Old files have no `tracks`. */

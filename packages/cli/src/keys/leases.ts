@@ -1,8 +1,8 @@
+import { kvClient } from '@synod/cluster/client/connect';
 import type { KvClient } from '@synod/kv/client';
 import { SynodError } from '@synod/protocol';
+import { counted, Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { kvClient } from '../connect.ts';
-import { counted, Output } from '../output.ts';
 import { duration, type KeyOptions, leaseId, withCluster } from './options.ts';
 
 const EXAMPLE = `

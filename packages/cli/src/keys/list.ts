@@ -1,7 +1,7 @@
+import { kvClient } from '@synod/cluster/client/connect';
+import { wholeNumber } from '@synod/terminal/options';
+import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { kvClient } from '../connect.ts';
-import { wholeNumber } from '../options.ts';
-import { Output } from '../output.ts';
 import { type KeyOptions, stalenessOf, withCluster, withStaleness } from './options.ts';
 
 interface ListOptions extends KeyOptions {

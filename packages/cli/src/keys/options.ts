@@ -1,8 +1,8 @@
+import { withAccess } from '@synod/cluster/client/access';
+import type { ClusterOptions } from '@synod/cluster/client/connect';
+import { DEFAULT_DATA } from '@synod/cluster/launcher/defaults';
+import { collect, directory, wholeNumber } from '@synod/terminal/options';
 import { type Command, InvalidArgumentError } from 'commander';
-import { withAccess } from '../api-access.ts';
-import type { ClusterOptions } from '../connect.ts';
-import { DEFAULT_DATA } from '../launcher/defaults.ts';
-import { collect, directory, wholeNumber } from '../options.ts';
 
 export interface KeyOptions extends ClusterOptions {
   readonly timeout: number;

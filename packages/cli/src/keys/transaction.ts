@@ -1,10 +1,10 @@
+import { kvClient } from '@synod/cluster/client/connect';
 import type { KvResult, KvTransaction } from '@synod/kv/client';
+import { usage } from '@synod/terminal/options';
+import { EXIT, Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { kvClient } from '../connect.ts';
-import { usage } from '../options.ts';
-import { EXIT, Output } from '../output.ts';
-import { readInput } from '../read-input.ts';
 import { type KeyOptions, withCluster } from './options.ts';
+import { readInput } from './read-input.ts';
 
 const HELP = `
 If all compares hold, the operations of "success" are done, otherwise those of "failure", and the exit status is 1.

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { writeText } from '@synod/files';
 import { SynodError } from '@synod/protocol';
+import { aborted } from '@synod/terminal/interrupt';
+import type { Output } from '@synod/terminal/output';
 import Tinypool from 'tinypool';
-import { aborted } from '../interrupt.ts';
-import type { Output } from '../output.ts';
 import type { Finding, Job, JobResult } from './jobs.ts';
 import type { Answer } from './worker.ts';
 

@@ -1,6 +1,6 @@
 import { ASSERTIONS } from '@synod/checker';
 import type { Specification } from '@synod/protocol';
-import { count, paint, table } from '../output.ts';
+import { count, paint, table } from '@synod/terminal/output';
 import { type Job, type JobResult, placeOf } from './jobs.ts';
 import type { Done } from './pool.ts';
 

@@ -1,9 +1,9 @@
 import { type Specification, SynodError } from '@synod/protocol';
 import { loadSpecification, type SpecificationReference } from '@synod/simulator';
-import { interruptible } from '../interrupt.ts';
-import { usage } from '../options.ts';
-import { EXIT, type Output } from '../output.ts';
-import { progressOf } from '../progress.ts';
+import { interruptible } from '@synod/terminal/interrupt';
+import { usage } from '@synod/terminal/options';
+import { EXIT, type Output } from '@synod/terminal/output';
+import { progressOf } from '@synod/terminal/progress';
 import { referenceOf, specificationNames } from '../specifications.ts';
 import { jobsOf } from './jobs.ts';
 import { type Done, doJobs } from './pool.ts';

@@ -16,7 +16,7 @@ import {
   simulate,
   type Violation,
 } from '@synod/simulator';
-import { counterexampleFile, encodeCounterexample } from '../files/counterexample-file.ts';
+import { counterexampleFile, encodeCounterexample } from '../saved-runs/counterexample-file.ts';
 import type { Finding, Job, Search } from './jobs.ts';
 
 type CheckJob = Extract<Search, { readonly tool: 'check' }>;

@@ -1,5 +1,5 @@
+import { count, paint, table } from '@synod/terminal/output';
 import { describeSteps, describeStimulus, type MutationReport, type Survivor } from '@synod/testgen';
-import { count, paint, table } from '../output.ts';
 
 /** Whether some kind of coverage has tests and mutants to score. */
 export const isScored = ({ scores }: MutationReport): boolean => scores.some(({ total }) => total > 0);

@@ -1,9 +1,9 @@
+import { interruptible } from '@synod/terminal/interrupt';
+import { EXIT, type Output } from '@synod/terminal/output';
+import { progressOf, statusOf } from '@synod/terminal/progress';
 import { DEFAULT_BOUNDS, type MutationReport, mutationScore } from '@synod/testgen';
 import { PROTOCOL_VALUES } from '../generate/run.ts';
 import { type Source, sourceOf } from '../generate/source.ts';
-import { interruptible } from '../interrupt.ts';
-import { EXIT, type Output } from '../output.ts';
-import { progressOf, statusOf } from '../progress.ts';
 import type { MutateCommandOptions } from './options.ts';
 import { isScored, jsonOf, summaryOf } from './report.ts';
 

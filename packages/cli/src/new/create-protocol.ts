@@ -4,8 +4,8 @@ import { createRequire } from 'node:module';
 import { basename, join, relative, resolve } from 'node:path';
 import { isSystemError, unwritable } from '@synod/files';
 import { SynodError } from '@synod/protocol';
-import { usage } from '../options.ts';
-import type { Output } from '../output.ts';
+import { usage } from '@synod/terminal/options';
+import type { Output } from '@synod/terminal/output';
 
 const TEMPLATE = new URL('../../template/', import.meta.url);
 

@@ -1,3 +1,4 @@
+import { bad, count, good, paint } from '@synod/terminal/output';
 import {
   describeFailure,
   describeSteps,
@@ -7,7 +8,6 @@ import {
   type PropertyReplayed,
   whyUnknown,
 } from '@synod/testgen';
-import { bad, count, good, paint } from '../output.ts';
 
 const out = process.stdout;
 

@@ -1,8 +1,8 @@
 import { inFile } from '@synod/files';
+import { usage } from '@synod/terminal/options';
+import { EXIT, type Output } from '@synod/terminal/output';
 import { parsePropertyReplay, replayProperty } from '@synod/testgen';
-import type { PropertyFile } from '../files/run-file.ts';
-import { usage } from '../options.ts';
-import { EXIT, type Output } from '../output.ts';
+import type { PropertyFile } from '../saved-runs/run-file.ts';
 import { describePropertyReplay } from './describe.ts';
 import { sourceOf } from './source.ts';
 

@@ -1,6 +1,9 @@
 import { randomInt } from 'node:crypto';
 import { join, parse, relative, resolve } from 'node:path';
 import { writeText } from '@synod/files';
+import { interruptible } from '@synod/terminal/interrupt';
+import { count, EXIT, type Output, shell } from '@synod/terminal/output';
+import { progressOf } from '@synod/terminal/progress';
 import {
   type Explored,
   type ExploreProgress,
@@ -9,9 +12,6 @@ import {
   recordPropertyReplay,
   whyUnknown,
 } from '@synod/testgen';
-import { interruptible } from '../interrupt.ts';
-import { count, EXIT, type Output, shell } from '../output.ts';
-import { progressOf } from '../progress.ts';
 import { describeExplored } from './describe.ts';
 import type { PropertyCommandOptions } from './options.ts';
 import { type Source, sourceOf } from './source.ts';

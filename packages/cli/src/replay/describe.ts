@@ -1,6 +1,6 @@
 import type { Replayed, ReplayFile } from '@synod/simulator';
-import type { CounterexampleFile } from '../files/counterexample-file.ts';
-import { bad, count, good } from '../output.ts';
+import { bad, count, good } from '@synod/terminal/output';
+import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
 
 /** The run of a replay file, in one line. */
 export function describeReplay(file: ReplayFile): string {

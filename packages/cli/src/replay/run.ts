@@ -3,16 +3,16 @@ import { writeText } from '@synod/files';
 import type { ToldStory } from '@synod/inspector';
 import { isSynodError } from '@synod/protocol';
 import { asTest, loadSpecification, type ReplayFile, replay } from '@synod/simulator';
+import { usage } from '@synod/terminal/options';
+import { bad, EXIT, good, type Output, paint } from '@synod/terminal/output';
 import { describeCounterexample } from '../check/counterexample.ts';
-import { diagram } from '../diagram.ts';
-import type { CounterexampleFile } from '../files/counterexample-file.ts';
-import { type RunFile, readAnyRun } from '../files/run-file.ts';
+import { diagram } from '../check/diagram.ts';
 import { labOfCounterexample } from '../inspect/labs.ts';
-import { inspectFile, storyOf } from '../inspect.ts';
-import { usage } from '../options.ts';
-import { bad, EXIT, good, type Output, paint } from '../output.ts';
+import { inspectFile, storyOf } from '../inspect/run.ts';
+import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
+import { type RunFile, readAnyRun } from '../saved-runs/run-file.ts';
+import { describeStory } from '../sim/story.ts';
 import { referenceOf } from '../specifications.ts';
-import { describeStory } from '../story.ts';
 import { CANNOT_RUN, describeFile, describeReplay, describeReplayed } from './describe.ts';
 
 export interface ReplayOptions {

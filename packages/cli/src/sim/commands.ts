@@ -12,12 +12,12 @@ import {
   swarmBy,
   uncheckedIn,
 } from '@synod/simulator';
-import { interruptible } from '../interrupt.ts';
-import { counted, EXIT, type Output, paint } from '../output.ts';
-import { progressOf, statusOf } from '../progress.ts';
-import { describeStory } from '../story.ts';
+import { interruptible } from '@synod/terminal/interrupt';
+import { counted, EXIT, type Output, paint } from '@synod/terminal/output';
+import { progressOf, statusOf } from '@synod/terminal/progress';
 import { describeProgress, describeRun, describeSize, describeSwarm } from './describe.ts';
 import { runSimulation, type SimOutcome } from './run.ts';
+import { describeStory } from './story.ts';
 import type { SimTask } from './task.ts';
 
 /** The checked options of the command line. */

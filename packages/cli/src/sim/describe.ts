@@ -6,7 +6,7 @@ import {
   uncheckedIn,
   type Violation,
 } from '@synod/simulator';
-import { bad, count, counted, good, paint } from '../output.ts';
+import { bad, count, counted, good, paint } from '@synod/terminal/output';
 
 /** A violation, in one line. */
 const describeViolation = ({ property, kind, atMs, part, message }: Violation): string =>

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { readJson } from '@synod/files';
 import type { Simulation, Specification } from '@synod/protocol';
 import { parseFaults, parseSchedule, parseSeeds, simulationOf } from '@synod/simulator';
-import { usage } from '../options.ts';
-import { type Output, paint } from '../output.ts';
+import { usage } from '@synod/terminal/options';
+import { type Output, paint } from '@synod/terminal/output';
 import { listSpecifications, loadSpecification, mutantOf, referenceOf } from '../specifications.ts';
 import { runOne, runSwarm, type SimPlan } from './commands.ts';
 

@@ -1,5 +1,5 @@
+import { count, paint } from '@synod/terminal/output';
 import { type Allowed, describeAllowed, type Misfit, type Verdict } from '@synod/validator';
-import { count, paint } from '../output.ts';
 
 const several = (number: number, one: string): string => `${count(number)} ${one}${number === 1 ? '' : 's'}`;
 

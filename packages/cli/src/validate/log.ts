@@ -1,5 +1,9 @@
 import { readJson } from '@synod/files';
 import { isSynodError, SynodError } from '@synod/protocol';
+import { interruptible } from '@synod/terminal/interrupt';
+import { usage } from '@synod/terminal/options';
+import { count, counted, EXIT, type Output, paint } from '@synod/terminal/output';
+import { statusOf } from '@synod/terminal/progress';
 import { loadExport, loadModule, referenceOf } from '@synod/testgen';
 import {
   type DataMapping,
@@ -11,10 +15,6 @@ import {
   refuseUnfilled,
 } from '@synod/validator/log';
 import { sourceOf } from '../generate/source.ts';
-import { interruptible } from '../interrupt.ts';
-import { usage } from '../options.ts';
-import { count, counted, EXIT, type Output, paint } from '../output.ts';
-import { statusOf } from '../progress.ts';
 import { allowedLines, headOf } from './describe.ts';
 import { readLines } from './traces.ts';
 

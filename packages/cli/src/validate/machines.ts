@@ -1,8 +1,8 @@
 import { isMachine, isProtocol, type Protocol, type Specification } from '@synod/protocol';
+import { usage } from '@synod/terminal/options';
 import { loadExport, loadMachine, loadModule, referenceOf } from '@synod/testgen';
 import type { Judged } from '@synod/validator';
 import type { AnyStateMachine } from 'xstate';
-import { usage } from '../options.ts';
 import { isSpecificationName, loadSpecification, specificationNames } from '../specifications.ts';
 
 /** The name of the key-value store of `synod run kv`: Raft with its own state machine. */

@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs';
 import { isSystemError, unreadable } from '@synod/files';
 import { linesOf } from '@synod/files/text';
+import { interruptible } from '@synod/terminal/interrupt';
+import { count, EXIT, type Output } from '@synod/terminal/output';
+import { statusOf } from '@synod/terminal/progress';
 import { judgeTraces, type OpenTrace, openTrace } from '@synod/validator';
-import { interruptible } from '../interrupt.ts';
-import { count, EXIT, type Output } from '../output.ts';
-import { statusOf } from '../progress.ts';
 import { describeVerdict } from './describe.ts';
 import { machinesOf } from './machines.ts';
 

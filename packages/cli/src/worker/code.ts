@@ -1,5 +1,5 @@
 import { fingerprintOf, type SpecificationReference } from '@synod/simulator';
-import { VERSION } from '../version.ts';
+import { VERSION } from '@synod/terminal/version';
 import type { Needs, Protocol } from './tasks.ts';
 
 /** The module that runs tasks. */

@@ -1,4 +1,4 @@
-import { type Output, paint } from '../output.ts';
+import { type Output, paint } from '@synod/terminal/output';
 
 /** Tells why a command may wait. Unlike a remark, it also shows with `--json`: a script would otherwise hang without a word. */
 export function warn(output: Output, { code, message }: { readonly code: string; readonly message: string }): void {

@@ -2,11 +2,11 @@ import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { createKvAdmin, type KvStatus } from '@synod/kv';
 import { isSynodError } from '@synod/protocol';
+import { Keys, patient, Recorder, runClients } from '@synod/torture/clients';
+import { disagreement, groupsOf, readAll } from '@synod/torture/healed';
+import { judgeRun } from '@synod/torture/judge';
 import { firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, vi } from 'vitest';
-import { Keys, patient, Recorder, runClients } from '../../src/torture/clients.ts';
-import { disagreement, groupsOf, readAll } from '../../src/torture/healed.ts';
-import { judgeRun } from '../../src/torture/judge.ts';
 import { oldBuild } from './old-build.ts';
 import { type Begun, begin, emptyDirectory, MAIN, WITHIN } from './synod.ts';
 

@@ -1,7 +1,7 @@
 import { chmod, cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { VERSION } from '@synod/terminal/version';
 import { expect } from 'vitest';
-import { VERSION } from '../../src/version.ts';
 import { ADMIN, createNetwork } from './network.ts';
 import { type Begun, beginWith, emptyDirectory, MAIN } from './synod.ts';
 import { blocksOf } from './walkthrough.ts';

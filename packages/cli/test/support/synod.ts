@@ -4,10 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { nodesOf } from '@synod/cluster/client/connect';
+import { statusOf } from '@synod/cluster/client/status';
+import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
 import { expect, onTestFinished, vi } from 'vitest';
-import { nodesOf } from '../../src/connect.ts';
-import { type ClusterState, readState } from '../../src/launcher/state-file.ts';
-import { statusOf } from '../../src/node-status.ts';
 
 /** The built command line. */
 export const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));

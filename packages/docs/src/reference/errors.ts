@@ -1,4 +1,4 @@
-import { catalogOf } from '../../../cli/src/catalog.ts';
+import { catalogOf } from '@synod/terminal/catalog';
 import { escaped, sectionOf } from '../markdown.ts';
 import { read } from '../pages.ts';
 import { ERRORS } from '../paths.ts';

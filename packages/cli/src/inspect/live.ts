@@ -1,0 +1,54 @@
+import type { InspectorOptions, InspectorServer } from '@synod/inspector';
+import { aborted, interruptible } from '@synod/terminal/interrupt';
+import { refusePort, usage } from '@synod/terminal/options';
+import { type Output, paint } from '@synod/terminal/output';
+import { TOURS } from '../tours/tours.ts';
+
+/** Minimum length of a token. Shorter ones can be guessed. */
+const MIN_TOKEN = 20;
+
+/** Runs an inspector until Ctrl-C. Calls `tell` when it has started. */
+export async function runInspector(
+  options: InspectorOptions & { readonly port: number },
+  tell: (inspector: InspectorServer) => void,
+): Promise<void> {
+  const { startInspector } = await import('@synod/inspector');
+  const inspector = await startInspector({ ...options, tours: TOURS }).catch(refusePort(options.port, 'the inspector'));
+  try {
+    tell(inspector);
+    await interruptible(aborted);
+  } finally {
+    await inspector.stop();
+  }
+}
+
+/**
+ * Runs an inspector for apps until Ctrl-C. Its tokens are random unless the environment sets them. With fixed tokens and a fixed port, the
+ * URLs that apps use stay the same.
+ */
+export async function inspectApps(port: number, output: Output): Promise<void> {
+  const [appToken, receiverToken] = [given('SYNOD_APP_TOKEN'), given('SYNOD_RECEIVER_TOKEN')];
+  const tokens = { ...(appToken !== undefined && { appToken }), ...(receiverToken !== undefined && { receiverToken }) };
+  await runInspector({ port, ...tokens }, (inspector) => {
+    const { appUrl, statelyUrl, receiverServer } = inspector;
+    const url = inspector.newUrl({ faults: true });
+    const lines = [
+      ['Page', url],
+      ['XState v5', `createActor(machine, { inspect: createSynodInspector({ url: '${appUrl}' }) })`],
+      ['@statelyai/inspect', `createWebSocketInspector({ url: '${statelyUrl}' })`],
+      ['@xstate/inspect', `createWebSocketReceiver({ server: '${receiverServer}' })`],
+    ].map(([label = '', text]) => `${paint('bold', label.padEnd(20), process.stdout)}${text}`);
+    output.result(lines.join('\n'), { url, appUrl, statelyUrl, receiverServer });
+    output.remark(
+      'No cluster is running here, so this inspector waits for apps to connect, and its page offers guided tours. Import createSynodInspector from @synod/inspector/xstate. The URL of the page works once. Press Ctrl-C to stop.',
+    );
+  });
+}
+
+/** Reads a token from the environment. It cannot be a flag, because every process can read command lines. */
+function given(variable: string): string | undefined {
+  const token = process.env[variable];
+  if (token === undefined || token === '') return undefined;
+  if (/^[A-Za-z0-9_-]+$/.test(token) && token.length >= MIN_TOKEN) return token;
+  throw usage(`Invalid ${variable}; use at least ${MIN_TOKEN} letters, digits, "-" or "_".`);
+}

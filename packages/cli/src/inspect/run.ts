@@ -1,0 +1,151 @@
+import { basename } from 'node:path';
+import { linesOf } from '@synod/files';
+import { type JudgedProperty, type Recording, Storyteller, type ToldStory, type Verdicts } from '@synod/inspector';
+import { isSynodError, type TraceRecord } from '@synod/protocol';
+import type { Violation } from '@synod/simulator';
+import type { Output } from '@synod/terminal/output';
+import { checkedTrace, type RunFile, readRunFile } from '../saved-runs/run-file.ts';
+import { openTrace } from '../saved-runs/trace-file.ts';
+import { loadSpecification } from '../specifications.ts';
+import { clientHistory } from './history.ts';
+import { labOfCounterexample, labOfModel, labOfReplay, type ModelChoice, type Shown } from './labs.ts';
+import { runInspector } from './live.ts';
+import { verdictsOfRun } from './told-run.ts';
+
+export interface InspectOptions {
+  readonly port: number;
+  /** The module of the run's protocol, if the protocol is not built in. */
+  readonly module?: string;
+}
+
+/** Larger traces are read on demand, without a verdict on the operations of their clients. In bytes. */
+const MAX_JUDGED = 32 * 1024 * 1024;
+
+/** Opens the file of a run in the inspector until Ctrl-C. A large trace is read on demand. */
+export async function inspectPath(path: string, options: InspectOptions, output: Output): Promise<void> {
+  const recording = longTrace(path);
+  if (recording) await openInspector({ recording }, options.port, output);
+  else await inspectFile(path, readRunFile(path), options, output);
+}
+
+/** Reads the file of a run as a recording, with its verdicts. `module`: that of its protocol, if it is not built in. */
+export async function recordingIn(path: string, module?: string): Promise<Recording> {
+  const long = longTrace(path);
+  if (long) return long;
+  const run = readRunFile(path);
+  const again = await violationAgain(run, module);
+  const records = again?.records ?? checkedTrace(run);
+  const verdicts = again?.verdicts ?? verdictsIn(run, records);
+  return { ...headOf(path, run), records, ...(verdicts && { verdicts }) };
+}
+
+function longTrace(path: string): Recording | undefined {
+  const trace = openTrace(path);
+  if (!trace || trace.bytes <= MAX_JUDGED) return undefined;
+  return { records: () => linesOf(path), about: { file: basename(path), ...trace.header.about } };
+}
+
+/** Opens a run in the inspector until Ctrl-C. */
+export async function inspectFile(path: string, run: RunFile, options: InspectOptions, output: Output): Promise<void> {
+  const lab = await labOf(run, options.module, (why) => output.remark(why));
+  // Running it again yields more details than the file contains.
+  const records = lab?.first.records ?? checkedTrace(run);
+  const verdicts = lab?.first.verdicts ?? verdictsIn(run, records);
+  const recording = { ...headOf(path, run), records, ...(verdicts && { verdicts }) };
+  await openInspector({ recording, ...(lab && { lab }) }, options.port, output);
+}
+
+/** The story of a run, with the explanation of its violation. */
+export async function storyOf(run: RunFile, module: string | undefined): Promise<ToldStory> {
+  const again = await violationAgain(run, module);
+  const records = again?.records ?? run.trace;
+  const teller = new Storyteller(run.kind === 'counterexample' ? 'step' : 'ms');
+  for (const record of records) teller.add(record);
+  return teller.tell(again?.verdicts ?? (isViolation(run) ? verdictsIn(run, records) : undefined));
+}
+
+const isViolation = (run: RunFile): boolean =>
+  run.kind === 'counterexample' || (run.kind === 'replay' && Boolean(run.file.violation));
+
+/** Runs a violation again, if that is possible: only the protocol's property can tell which steps contradict each other. */
+const violationAgain = async (run: RunFile, module: string | undefined) =>
+  isViolation(run) ? (await labOf(run, module, () => {}))?.first : undefined;
+
+/** Opens a model in the inspector, to step through it, until Ctrl-C. */
+export async function inspectModel(protocol: string, choice: ModelChoice, port: number, output: Output): Promise<void> {
+  await openInspector(labOfModel(await loadSpecification(protocol), choice), port, output);
+}
+
+async function openInspector({ recording, lab }: Shown, port: number, output: Output): Promise<void> {
+  await runInspector({ port, recording, ...(lab && { lab }) }, (inspector) => {
+    const url = inspector.newUrl();
+    output.result(url, { url });
+    output.remark('Open this URL in a browser; it works once. Press Ctrl-C to stop.');
+  });
+}
+
+function headOf(path: string, run: RunFile): Omit<Recording, 'records'> {
+  const name = basename(path);
+  if (run.kind === 'trace') return { about: { file: name, ...run.file.about } };
+  if (run.kind === 'replay') {
+    const { protocol, simulation, mutant, nodes, seed, violation } = run.file;
+    return {
+      about: { file: name, protocol, simulation, ...(mutant !== undefined && { mutant }), nodes, seed },
+      ...(violation && { verdict: violation.message }),
+    };
+  }
+  const { protocol, model, mutant, nodes, property, verdict, message, command, cycleFrom, steps } = run.file;
+  // A run that comes to a halt has a cycle without steps.
+  const repeats = cycleFrom !== undefined && cycleFrom < steps.length;
+  const circle = repeats ? ` The steps from ${cycleFrom + 1} to ${steps.length} repeat forever.` : '';
+  return {
+    unit: 'step',
+    about: { file: name, protocol, model, ...(mutant !== undefined && { mutant }), nodes, command },
+    verdict: `${property} ${verdict}${message ? `, ${message}` : ''}.${circle}`,
+  };
+}
+
+/** The verdicts that the file contains. */
+function verdictsIn(run: RunFile, records: readonly TraceRecord[]): Verdicts | undefined {
+  if (run.kind === 'counterexample') {
+    const { verdicts, property: name, kind, verdict, message } = run.file;
+    const said = verdicts ?? [{ name, kind, verdict, ...(message !== undefined && { message }) }];
+    return verdictsOfRun({ ...run.file, trace: records }, said, name);
+  }
+  const history = historyIn(records);
+  const properties = run.kind === 'replay' && run.file.violation ? [violated(run.file.violation, records.length)] : [];
+  return properties.length > 0 || history ? { properties, ...(history && { history }) } : undefined;
+}
+
+/** Undefined if the events do not form a valid history: the nodes of a real cluster have separate clocks. */
+function historyIn(records: readonly TraceRecord[]): Verdicts['history'] {
+  try {
+    return clientHistory(records, undefined);
+  } catch (error) {
+    if (isSynodError(error, 'HISTORY_INVALID')) return undefined;
+    throw error;
+  }
+}
+
+const violated = ({ property: name, kind, message }: Violation, records: number): JudgedProperty => ({
+  name,
+  kind: kind === 'history' ? 'linearizable' : kind,
+  verdict: 'violated',
+  message,
+  at: [Math.max(0, records - 1), records],
+});
+
+/** Creates the lab of a run that repeats. Otherwise says why the run can be viewed but not continued. */
+async function labOf(run: RunFile, module: string | undefined, say: (why: string) => void): Promise<Shown['lab']> {
+  if (run.kind === 'trace') return undefined;
+  try {
+    const specification = await loadSpecification(module ?? run.file.protocol);
+    return run.kind === 'replay' ? labOfReplay(specification, run.file) : labOfCounterexample(specification, run.file);
+  } catch (error) {
+    if (!isSynodError(error)) throw error;
+    const isFound = isSynodError(error, 'RUN_NOT_REPEATABLE') || module !== undefined;
+    const hint = isFound ? '' : ' If the protocol is not built in, give its module with --module.';
+    say(`You can view this run but not continue it. ${error.message}${hint}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,23 @@
+import type { StoryLine, ToldStory } from '@synod/inspector';
+import { bad, count, paint } from '@synod/terminal/output';
+
+/** The story of a run for the terminal. `last` limits it to that many final lines. */
+export function describeStory({ lines, isThinned, why }: ToldStory, last = lines.length): string {
+  const shown = lines.slice(-last);
+  const omitted = lines.length - shown.length;
+  const width = Math.max(0, ...shown.map(({ when }) => when.split(' … ')[0]?.length ?? 0));
+  return [
+    ...(isThinned ? [dim('The run is long: of its earlier part, lesser lines are left out.')] : []),
+    ...(omitted > 0 ? [dim(`${count(omitted)} earlier lines are left out; --all shows them.`)] : []),
+    ...shown.map((line) => describeLine(line, width)),
+    ...(why === undefined ? [] : ['', bad(why)]),
+  ].join('\n');
+}
+
+const dim = (text: string): string => paint('dim', text, process.stdout);
+const bold = (text: string): string => paint('bold', text, process.stdout);
+
+function describeLine({ when, tone, text, alarm, detail }: StoryLine, width: number): string {
+  const sentence = tone === 'routine' ? dim(text) : tone === 'plain' ? text : bold(text);
+  return `${dim(when.padEnd(width))}  ${[sentence, alarm && paint('red', alarm, process.stdout), detail && dim(detail)].filter(Boolean).join(' ')}`;
+}

@@ -1,0 +1,32 @@
+import { pipeline } from 'node:stream/promises';
+import { writeWhole } from '@synod/files';
+import type { Output } from '@synod/terminal/output';
+import { type ClusterOptions, kvClient } from '../client/connect.ts';
+import { withProgress } from './progress.ts';
+
+interface BackupOptions extends ClusterOptions {
+  readonly timeout: number;
+  readonly overwrite?: boolean;
+  readonly prefix?: string;
+}
+
+/**
+ * Saves a backup of the running store in `file`; `-` is standard output.
+ * @returns the number of its keys.
+ * @throws SynodError the errors of `kvClient`, of `KvClient.backup` and of `writeWhole`.
+ */
+export async function backup(
+  file: string,
+  options: BackupOptions,
+  output: Output,
+  signal: AbortSignal,
+): Promise<number> {
+  const client = await kvClient(options, options.timeout);
+  let keys = 0;
+  const chunks = withProgress(client.backup(options), output, (all) => {
+    keys = all;
+  });
+  if (file === '-') await pipeline(chunks, process.stdout, { end: false, signal });
+  else await writeWhole(file, chunks, { overwrite: options.overwrite === true, signal });
+  return keys;
+}

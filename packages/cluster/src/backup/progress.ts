@@ -1,0 +1,31 @@
+import { count, type Output } from '@synod/terminal/output';
+import { type Progress, progressOf } from '@synod/terminal/progress';
+
+const LF = 10;
+
+/** Passes the file of a backup on, and shows how many of its keys have come. `onEnd` gets their number. */
+export async function* withProgress(
+  chunks: AsyncIterable<Uint8Array>,
+  output: Output,
+  onEnd: (keys: number) => void = () => {},
+): AsyncGenerator<Uint8Array, void> {
+  // The first and the last line are no keys.
+  let [lines, bytes] = [0, 0];
+  let progress: Progress | undefined;
+  try {
+    for await (const chunk of chunks) {
+      progress ??= progressOf(output, totalIn(chunk), 'keys');
+      for (let at = chunk.indexOf(LF); at >= 0; at = chunk.indexOf(LF, at + 1)) lines++;
+      bytes += chunk.length;
+      progress.update(Math.max(0, lines - 1), `${count(bytes / 1_000_000)} MB`);
+      yield chunk;
+    }
+  } finally {
+    progress?.stop();
+  }
+  onEnd(lines - 2);
+}
+
+/** What the header says; 0 for another file. */
+const totalIn = (chunk: Uint8Array): number =>
+  Number(/^.*"keys":(\d+)/.exec(new TextDecoder().decode(chunk.subarray(0, 200)))?.[1] ?? 0);

@@ -1,0 +1,83 @@
+import { randomBytes } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { addAbortSignal } from 'node:stream';
+import { isSystemError, unreadable } from '@synod/files';
+import { plainChunks } from '@synod/files/text';
+import { type KvBackup, readKvBackup, restoreKvNodes, restoreShardedKvNodes } from '@synod/kv';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { createLmdbStorage, type Storage } from '@synod/runtime';
+import type { Output } from '@synod/terminal/output';
+import { progressOf } from '@synod/terminal/progress';
+import { firstNames, openDirectory, readConfig, writeConfig } from '../launcher/config-file.ts';
+import { withProgress } from './progress.ts';
+
+/** The cluster that is founded. */
+interface Founded {
+  readonly directory: string;
+  readonly cluster: string;
+  readonly nodes: number;
+  /** Default 1. */
+  readonly shards?: number | undefined;
+}
+
+/**
+ * Founds a cluster with the backup in `file`; `-` is standard input.
+ * @returns the number of its keys.
+ * @throws SynodError `DATA_DIRECTORY_NOT_EMPTY`, `FILE_UNREADABLE`, and the errors of `openDirectory`, `readKvBackup` and the storages.
+ */
+export async function restore(file: string, founded: Founded, output: Output, signal: AbortSignal): Promise<number> {
+  const { directory, cluster, nodes } = founded;
+  if (await readConfig(directory)) throw notEmpty(directory);
+  await openDirectory(directory, { cluster, nodes });
+  const backup = await readBackup(file, output, signal);
+  await write(backup, founded, output, signal);
+  return backup.state.size;
+}
+
+/** @throws SynodError `FILE_UNREADABLE`, and the errors of `readKvBackup`. */
+export async function readBackup(file: string, output: Output, signal: AbortSignal): Promise<KvBackup> {
+  const chunks = addAbortSignal(signal, file === '-' ? process.stdin : createReadStream(file));
+  try {
+    return await readKvBackup(withProgress(plainChunks(file, chunks), output));
+  } catch (cause) {
+    if (isSystemError(cause)) throw unreadable(file, cause);
+    // Others name the file already, or are no fault of it.
+    if (!isSynodError(cause, 'KV_BACKUP_INVALID') && !isSynodError(cause, 'KV_BACKUP_VERSION')) throw cause;
+    throw new SynodError(cause.code, `${file}: ${cause.message}`, { cause });
+  }
+}
+
+/** Writes a backup to the empty storages of the nodes that found a cluster. */
+export const restoreNodes = (backup: KvBackup, storages: Iterable<readonly [string, Storage]>, shards: number) =>
+  shards === 1 ? restoreKvNodes(backup, storages) : restoreShardedKvNodes(backup, [...storages], { shards });
+
+async function write(backup: KvBackup, founded: Founded, output: Output, signal: AbortSignal): Promise<void> {
+  const { directory, cluster, nodes, shards = 1 } = founded;
+  const names = firstNames(nodes);
+  const draft = join(directory, `restoring-${randomBytes(4).toString('hex')}`);
+  const progress = progressOf(output, nodes, 'nodes');
+  function* storages() {
+    for (const [at, node] of names.entries()) {
+      signal.throwIfAborted();
+      progress.update(at, `writing ${node}`);
+      yield [node, createLmdbStorage({ directory: join(draft, node), cluster })] as const;
+    }
+  }
+  try {
+    await restoreNodes(backup, storages(), shards);
+    // Should this be interrupted, there is a whole cluster of fewer nodes: never one with empty nodes, which could outvote the others.
+    for (const node of names) await rename(join(draft, node), join(directory, node));
+    await writeConfig(directory, { cluster, nodes: names, founders: [], ...(shards > 1 && { shards }) });
+  } finally {
+    progress.stop();
+    await rm(draft, { recursive: true, force: true });
+  }
+}
+
+const notEmpty = (directory: string) =>
+  new SynodError(
+    'DATA_DIRECTORY_NOT_EMPTY',
+    `${directory} has the data of a cluster; choose another directory with --data, or move it away.`,
+  );

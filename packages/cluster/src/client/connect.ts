@@ -1,0 +1,86 @@
+import { relative, resolve } from 'node:path';
+import type { KvClient } from '@synod/kv/client';
+import { SynodError } from '@synod/protocol';
+import * as v from 'valibot';
+import { askControl } from '../launcher/control-client.ts';
+import { DEFAULT_DATA } from '../launcher/defaults.ts';
+import { type NodeInfo, nodeInfo } from '../launcher/managed-cluster.ts';
+import { findRunning } from '../launcher/running.ts';
+import type { ClusterState } from '../launcher/state-file.ts';
+import { type AccessOptions, accessOf, clientOptionsOf } from './access.ts';
+
+/** How a command finds its cluster. */
+export interface ClusterOptions extends AccessOptions {
+  /** Default: the cluster that runs in one of the default directories. */
+  readonly data?: string;
+  readonly endpoint?: readonly string[];
+  readonly json?: boolean;
+}
+
+/** Of a command that may wait long. */
+export interface ApiOptions extends ClusterOptions {
+  readonly timeout: number;
+}
+
+/** A running cluster and its data directory. */
+export interface Running extends ClusterState {
+  readonly directory: string;
+}
+
+/** @throws SynodError `CLUSTER_NOT_RUNNING`, `CLUSTER_AMBIGUOUS`. */
+export async function runningCluster({ data }: ClusterOptions): Promise<Running> {
+  const directories = (data === undefined ? Object.values(DEFAULT_DATA) : [data]).map((path) => resolve(path));
+  const found = await Promise.all(
+    directories.map(async (directory) => {
+      const state = await findRunning(directory);
+      return state ? [{ ...state, directory }] : [];
+    }),
+  );
+  const [first, second] = found.flat();
+  if (first && !second) return first;
+  if (first && second) {
+    const places = [first, second].map(({ directory }) => relative(process.cwd(), directory));
+    throw new SynodError(
+      'CLUSTER_AMBIGUOUS',
+      `Several clusters are running, in ${places.join(' and ')}; choose one with --data.`,
+    );
+  }
+  throw new SynodError(
+    'CLUSTER_NOT_RUNNING',
+    `No cluster is running in ${directories.join(' or ')}; start one with "synod run kv", or give its data directory with --data, or a node's API with --endpoint.`,
+  );
+}
+
+/**
+ * How a client reaches the given endpoints, or those in the state file of the cluster.
+ * @throws SynodError `CLUSTER_NOT_RUNNING`, `CLUSTER_STARTING`, `CLUSTER_KIND`.
+ */
+export async function clientOf(options: ClusterOptions) {
+  const { data = DEFAULT_DATA.kv, endpoint } = options;
+  const { endpoints, access } = endpoint ? { endpoints: endpoint, access: undefined } : await apiOn(data);
+  return { endpoints, ...(await clientOptionsOf(accessOf(options, access))) };
+}
+
+/** @throws SynodError those of `clientOf`, `KV_ENDPOINT_INVALID`. */
+export async function kvClient(options: ClusterOptions, timeoutMs: number): Promise<KvClient> {
+  const way = await clientOf(options);
+  const { createKvClient } = await import('@synod/kv/client');
+  return createKvClient({ ...way, timeoutMs });
+}
+
+async function apiOn(data: string) {
+  const { kind, apis, access, directory } = await runningCluster({ data });
+  if (kind !== 'kv')
+    throw new SynodError(
+      'CLUSTER_KIND',
+      `The cluster in ${directory} is a ${kind} cluster and stores no keys; start a key-value store with "synod run kv".`,
+    );
+  const endpoints = Object.values(apis);
+  if (endpoints.length === 0)
+    throw new SynodError('CLUSTER_STARTING', 'The cluster is still starting; try again in a few seconds.');
+  return { endpoints, access };
+}
+
+/** Asks the launcher for its nodes. @throws SynodError `CLUSTER_NOT_RUNNING`. */
+export const nodesOf = async ({ control }: Running): Promise<NodeInfo[]> =>
+  v.parse(v.array(nodeInfo), await askControl(control, 'GET', '/nodes'));

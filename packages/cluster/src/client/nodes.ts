@@ -1,0 +1,60 @@
+import type { KvAdmin, KvMember } from '@synod/kv';
+import { SynodError } from '@synod/protocol';
+import { isLoopback } from '../node/hosts.ts';
+import { accessOf, clientOptionsOf } from './access.ts';
+import { type ClusterOptions, clientOf } from './connect.ts';
+import { type KvNodeStatus, statusOf, strangers } from './status.ts';
+
+// The nodes of a store as its API tells them, for commands that have no launcher to ask.
+
+/** Timeout for the list of members, in milliseconds. */
+const MEMBERS_MS = 10_000;
+
+/** @throws SynodError those of `clientOf`. */
+export async function kvAdmin(options: ClusterOptions, timeoutMs = MEMBERS_MS): Promise<KvAdmin> {
+  const { createKvAdmin } = await import('@synod/kv');
+  return createKvAdmin({ ...(await clientOf(options)), timeoutMs });
+}
+
+const isLocal = (url: URL): boolean => isLoopback(url.hostname.replace(/^\[|]$/g, ''));
+
+/** The API of a member, if whoever reaches `endpoint` may ask there too: a token never leaves the machine in the clear. */
+export function apiOf({ api }: KvMember, endpoint: string): string | null {
+  if (api === null || !URL.canParse(api)) return null;
+  const [told, given] = [new URL(api), new URL(endpoint)];
+  return (isLocal(told) ? isLocal(given) : told.protocol === 'https:') ? api : null;
+}
+
+/**
+ * The nodes at the endpoints, and the other members that they know, each with its status.
+ * @throws SynodError `KV_UNREACHABLE`, `KV_UNAUTHENTICATED`.
+ */
+export async function nodesAt(options: ClusterOptions): Promise<KvNodeStatus[]> {
+  const { endpoint: endpoints = [] } = options;
+  const access = accessOf(options);
+  const given = await statusOf(strangers(endpoints), access);
+  const first = given.find(({ status }) => status !== null)?.api;
+  if (!first)
+    throw new SynodError(
+      'KV_UNREACHABLE',
+      `None of the endpoints ${endpoints.join(', ')} responds; check that the nodes are running.`,
+    );
+  const { createKvAdmin } = await import('@synod/kv');
+  const admin = createKvAdmin({ ...(await clientOptionsOf(access)), endpoints: [first], timeoutMs: MEMBERS_MS });
+  // Earlier versions have no such list, and the nodes of a launcher know no addresses.
+  const members = await admin.members().catch(() => []);
+  if (members.every(({ address }) => address === null)) return given;
+  const withStatus = async (member: KvMember): Promise<KvNodeStatus> => {
+    const { node, state, version, membership } = member;
+    const api = apiOf(member, first);
+    const [stranger] = strangers([api ?? '']) as [KvNodeStatus];
+    const asked = async () => (await statusOf([{ ...stranger, node, api }], access))[0];
+    const found = given.find((each) => each.node === node) ?? (await asked());
+    // On loopback, another node may have the same address.
+    const status = found?.status?.node === node ? found.status : null;
+    const up = status !== null || state === 'alive' || state === 'suspect';
+    const about = { node, up, status, version, membership: membership === 'none' ? null : membership };
+    return { ...stranger, ...about, api: status ? (found?.api ?? null) : member.api, ended: up ? null : member.api };
+  };
+  return Promise.all(members.map(withStatus));
+}

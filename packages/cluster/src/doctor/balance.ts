@@ -1,0 +1,32 @@
+import { count } from '@synod/terminal/output';
+import { type Finding, warning } from './finding.ts';
+import type { Group } from './groups.ts';
+
+/** Below this size, a large shard is no burden. */
+const LARGE_BYTES = 16e6;
+
+/** Whether the shards are spread evenly over `nodes`, and the data over the shards. */
+export function* ofBalance(groups: readonly Group[], nodes: readonly string[]): Iterable<Finding> {
+  const shards = groups.map(({ best }) => best);
+  if (shards.length < 2) return;
+  const loads = nodes
+    .map((node) => ({ node, held: shards.filter((each) => (each.target ?? each.nodes).includes(node)) }))
+    .sort((a, b) => a.held.length - b.held.length);
+  const [least, most] = [loads[0], loads.at(-1)];
+  if (least && most && most.held.length - least.held.length > 1) {
+    const { shard } = most.held.find((each) => !least.held.includes(each)) ?? {};
+    yield warning(
+      'SHARDS_UNEVEN',
+      [most.node, least.node],
+      `${most.node} holds ${most.held.length} shards, but ${least.node} holds ${least.held.length}.`,
+      `Move one: "synod shard move ${shard} --from ${most.node} --to ${least.node}".`,
+    );
+  }
+  const total = shards.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
+  for (const { shard, storedBytes } of shards) {
+    const others = (total - storedBytes) / (shards.length - 1);
+    if (storedBytes < LARGE_BYTES || storedBytes <= 3 * others) continue;
+    const problem = `The shard holds ${count(storedBytes / 1e6)} MB, the others ${count(others / 1e6)} MB on average.`;
+    yield { ...warning('SHARD_LARGE', [], problem, 'Spread large values over more keys.'), shards: [shard] };
+  }
+}

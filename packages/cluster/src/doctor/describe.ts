@@ -1,0 +1,25 @@
+import { printable } from '@synod/runtime/wire/node';
+import { bad, counted, good, paint } from '@synod/terminal/output';
+import type { Examination, Finding } from './finding.ts';
+import { describeReplicas } from './replicas.ts';
+
+/** Names and reasons come from other machines. */
+const line = (text: string): string => printable(text, 1_000);
+
+function paragraph({ severity, code, shards, problem, advice }: Finding): string {
+  const where = shards.length === 0 ? '' : ` (${shards.length > 1 ? 'shards' : 'shard'} ${shards.join(', ')})`;
+  const text = line(`${code}${where}: ${problem}`);
+  const first = severity === 'error' ? bad(text) : `${paint('yellow', '!', process.stdout)} ${text}`;
+  return `${first}\n  ${line(advice)}`;
+}
+
+/** The findings for people. */
+export function describeFindings(findings: readonly Finding[], examination: Examination): string {
+  const { answering, silent } = examination;
+  const replicas = describeReplicas(examination).map((text) => printable(text, 10_000));
+  const nodes = `${answering.length} of ${counted(answering.length + silent.length, 'node')} answered`;
+  if (findings.length === 0) return [good(`${nodes}, and nothing is wrong.`), ...replicas].join('\n');
+  const errors = findings.filter(({ severity }) => severity === 'error').length;
+  const sum = `${nodes}: ${counted(errors, 'error')}, ${counted(findings.length - errors, 'warning')}.`;
+  return [...findings.map(paragraph), '', sum, ...replicas].join('\n');
+}

@@ -1,0 +1,105 @@
+import { createKvAdmin, type KvComparison } from '@synod/kv';
+import { isSynodError, SynodError } from '@synod/protocol';
+import * as v from 'valibot';
+import { type ApiAccess, accessOf, clientOptionsOf } from '../client/access.ts';
+import { type ClusterOptions, nodesOf, runningCluster } from '../client/connect.ts';
+import { nodesAt } from '../client/nodes.ts';
+import { type KvNodeStatus, statusOf } from '../client/status.ts';
+import type { Answering, Examination, Silent } from './finding.ts';
+import { membersOf } from './groups.ts';
+
+const ANSWER_MS = 5_000;
+/** A large store takes longer. The doctor then reports the last comparison that the nodes know. */
+const COMPARE_MS = 10_000;
+
+const number = v.number();
+const diagnostics = v.object({
+  version: v.nullable(v.string()),
+  time: number,
+  histories: v.array(
+    v.object({
+      shard: number,
+      elections: number,
+      leaderChanges: number,
+      recentLeaderChanges: number,
+      changingMs: number,
+    }),
+  ),
+  diskWriteMs: number,
+  diskSpace: v.nullable(v.object({ freeBytes: number, sizeBytes: number })),
+  certificates: v.array(v.object({ subject: v.string(), expires: number })),
+});
+
+/** Asks all nodes of a store. @throws SynodError `CLUSTER_NOT_RUNNING`, `CLUSTER_KIND`, `KV_UNREACHABLE`, `KV_UNAUTHENTICATED`. */
+export async function examine(options: ClusterOptions): Promise<Examination> {
+  const running = options.endpoint ? undefined : await runningCluster(options);
+  if (running && running.kind !== 'kv')
+    throw new SynodError(
+      'CLUSTER_KIND',
+      `The cluster in ${running.directory} is a ${running.kind} cluster, and the doctor knows only key-value stores; use "synod status".`,
+    );
+  const access = accessOf(options, running?.access);
+  const nodes = running ? await statusOf(await nodesOf(running), access) : await nodesAt(options);
+  const answers = await Promise.all(nodes.map((node) => ask(node, access)));
+  const answering = [...new Map(answers.flatMap((each) => (each ? [[each.node, each] as const] : []))).values()];
+  const others = nodes.filter((_, at) => !answers[at]);
+  const isLaunched = running !== undefined;
+  const comparisons = await compare(
+    nodes.filter((_, at) => answers[at]),
+    access,
+  );
+  return { answering, silent: silentOf(others, answering, isLaunched), comparisons, isLaunched };
+}
+
+/** Asks one node to compare the replicas, if possible a node that is in touch with a leader. */
+async function compare(nodes: readonly KvNodeStatus[], access: ApiAccess): Promise<readonly KvComparison[]> {
+  const able = nodes.filter(({ status }) => status?.comparisons !== undefined);
+  const api = (able.find(({ status }) => status?.leader) ?? able[0])?.api;
+  if (!api) return [];
+  const admin = createKvAdmin({ ...(await clientOptionsOf(access)), endpoints: [api], timeoutMs: COMPARE_MS });
+  return admin.compareReplicas().catch((error: unknown) => {
+    if (isSynodError(error)) return [];
+    throw error;
+  });
+}
+
+async function ask({ node, api, status }: KvNodeStatus, access: ApiAccess): Promise<Answering | undefined> {
+  if (!status || !api) return undefined;
+  const { token, fetch = globalThis.fetch } = await clientOptionsOf(access);
+  const asked = Date.now();
+  try {
+    const response = await fetch(`${api.replace(/\/+$/, '')}/v1/diagnostics`, {
+      headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
+      redirect: 'error',
+      signal: AbortSignal.timeout(ANSWER_MS),
+    });
+    const body: unknown = await response.json();
+    const told = response.status === 404 ? null : v.parse(diagnostics, body);
+    return { node, status, diagnostics: told, between: [asked, Date.now()] };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Of the nodes that did not answer, those that are missed. */
+function silentOf(nodes: readonly KvNodeStatus[], answering: readonly Answering[], isLaunched: boolean): Silent[] {
+  const missing = membersOf(answering.map(({ status }) => status)).filter((member) =>
+    answering.every(({ node }) => node !== member),
+  );
+  const urls = nodes.filter(({ node }) => node === '?').map(({ api }) => String(api));
+  // Endpoints that do not answer have no names. If they are as many as the missing members, they are those.
+  if (urls.length > 0)
+    return urls.length === missing.length
+      ? missing.map((node) => ({ node, why: `nothing comes from ${urls.join(' and ')}` }))
+      : urls.map((node) => ({ node, why: 'nothing comes from there' }));
+  return nodes
+    .filter(({ node }) => answering.length === 0 || missing.includes(node))
+    .filter(({ up }) => isLaunched || !up)
+    .map((node) => ({ node: node.node, why: whySilent(node, isLaunched) }));
+}
+
+function whySilent({ up, paused, api, ended }: KvNodeStatus, isLaunched: boolean): string {
+  if (!isLaunched) return 'the other nodes do not hear it either';
+  if (!up) return `its process has ended${ended ? ` (${ended})` : ''}`;
+  return paused ? 'it is paused' : `nothing comes from ${api ?? 'its API'}`;
+}

@@ -1,0 +1,144 @@
+import { type KvStatus, shardsOf } from '@synod/kv';
+import { count, counted } from '@synod/terminal/output';
+import { type Examination, error, type Finding, warning } from './finding.ts';
+
+type ShardStatus = ReturnType<typeof shardsOf>[number];
+
+const LAG_ENTRIES = 5_000;
+const STUCK_MS = 300_000;
+/** Within ten minutes. A rolling upgrade of three nodes needs up to three. */
+const FREQUENT_CHANGES = 5;
+const OLD_LOCK_MS = 30_000;
+
+/** The Raft group of one shard, put together from what all nodes say. */
+export interface Group {
+  /** As the node knows it that knows best. */
+  readonly best: ShardStatus;
+  /** By node, what the nodes say that have a replica. */
+  readonly replicas: ReadonlyMap<string, NonNullable<ShardStatus['replica']>>;
+}
+
+const rank = ({ leader, replica }: ShardStatus): number =>
+  replica?.role === 'leader' ? 3 : replica ? (leader === null ? 1 : 2) : 0;
+
+export function groupsOf(statuses: readonly KvStatus[]): Group[] {
+  const all = statuses.flatMap((status) => shardsOf(status));
+  return [...new Set(all.map(({ shard }) => shard))].map((number) => {
+    const views = all.filter(({ shard }) => shard === number);
+    const [best] = views.toSorted((a, b) => rank(b) - rank(a) || b.term - a.term);
+    const replicas = new Map(views.flatMap(({ replica }) => (replica ? [[replica.node, replica] as const] : [])));
+    return { best: best as ShardStatus, replicas };
+  });
+}
+
+/** The nodes that belong to the store, sorted. With several shards, one may hold none of them. */
+export function membersOf(statuses: readonly KvStatus[]): string[] {
+  const [best] = statuses.toSorted(
+    (a, b) => Number(b.leader !== null) - Number(a.leader !== null) || b.commitIndex - a.commitIndex,
+  );
+  const placed = groupsOf(statuses).flatMap(({ best: { nodes, learners, target } }) => [nodes, learners, target ?? []]);
+  return [...new Set([best?.members.voters ?? [], best?.members.learners ?? [], ...placed].flat())].sort();
+}
+
+/** What is wrong with one group. */
+export function ofGroup(group: Group, examination: Examination): Finding[] {
+  const silent = examination.silent.map(({ node }) => node);
+  return [...ofMajority(group, silent), ...ofLag(group, silent), ...ofChanges(group, examination), ...ofLocks(group)];
+}
+
+/** The status of a node with several shards is that of their directory, a Raft group of its own. */
+export function ofDirectory(statuses: readonly KvStatus[]): Finding[] {
+  const isLeaderless = statuses.every(({ shards, leader }) => shards !== undefined && leader === null);
+  if (statuses.length === 0 || !isLeaderless) return [];
+  const problem = 'The directory of the shards has no leader. Shards cannot move, and members cannot change.';
+  return [
+    error('NO_DIRECTORY', [], problem, 'Bring back a majority of all members, and check the network between them.'),
+  ];
+}
+
+function* ofMajority({ best, replicas }: Group, silent: readonly string[]): Iterable<Finding> {
+  const { nodes: voters, learners, leader } = best;
+  if (voters.length === 0) {
+    const advice = 'Found the cluster, or add these nodes to one (OPERATE.md).';
+    return yield error('NO_MEMBERS', [], 'The nodes that answer know no voters.', advice);
+  }
+  const majority = Math.floor(voters.length / 2) + 1;
+  const down = voters.filter((node) => silent.includes(node) || replicas.get(node)?.disk.state === 'failed');
+  // A leader steps down when it hears no majority, so one in office knows better than the doctor, who may only lack a way to the others.
+  if (voters.length - down.length < majority && best.replica?.role !== 'leader') {
+    const problem = `Only ${voters.length - down.length} of ${voters.length} voters work, and ${majority} are needed. Reads and writes fail.`;
+    const advice = `Bring back ${down.join(', ')}. If their data is lost, found a new store from a backup with "synod restore".`;
+    return yield error('NO_MAJORITY', down, problem, advice);
+  }
+  const network = 'Check the network between the nodes, and their logs for refused connections.';
+  if (leader === null) {
+    const advice = `An election takes about a second, so look again. If it stays so, the voters do not reach each other. ${network}`;
+    return yield error('NO_LEADER', voters, 'There is no leader. Reads and writes fail.', advice);
+  }
+  const cutOff = [...voters, ...learners].filter((node) => replicas.get(node)?.leader === null && !down.includes(node));
+  for (const node of cutOff)
+    yield error('NODE_CUT_OFF', [node], `${node} runs, but does not hear the leader.`, network);
+  const missing = voters.filter((node) => down.includes(node) || cutOff.includes(node));
+  if (voters.length - missing.length <= majority) {
+    const advice =
+      missing.length > 0
+        ? `Bring back ${missing.join(', ')} before you stop or upgrade another node.`
+        : 'Add nodes until there are three voters.';
+    yield warning('MAJORITY_AT_RISK', missing, 'If one more voter fails, the majority is lost.', advice);
+  }
+}
+
+function* ofLag({ best, replicas }: Group, silent: readonly string[]): Iterable<Finding> {
+  const leader = best.replica;
+  if (leader?.role !== 'leader') return;
+  for (const node of best.nodes.filter((each) => !silent.includes(each))) {
+    const own = replicas.get(node);
+    // The follower answered at another moment than the leader; a new leader, or one of an earlier release, does not know.
+    const known = [leader.matchIndex?.[node], own?.lastLogIndex].filter((index) => index !== undefined);
+    const has = known.length > 0 ? Math.max(...known) : leader.lastLogIndex;
+    const lag = leader.lastLogIndex - has + (own ? own.commitIndex - own.lastApplied : 0);
+    if (lag <= LAG_ENTRIES) continue;
+    const advice = 'After a start, it catches up by itself. Otherwise check its disk, its CPU and its network.';
+    yield warning('FOLLOWER_LAGS', [node], `${node} is ${count(lag)} log entries behind.`, advice);
+  }
+}
+
+function* ofChanges({ best }: Group, { answering, silent }: Examination): Iterable<Finding> {
+  const { nodes: voters, learners, target } = best;
+  const histories = answering.flatMap(({ diagnostics, status }) => {
+    const isInTouch = shardsOf(status).some(({ shard, leader }) => shard === best.shard && leader !== null);
+    const history = diagnostics?.histories.find(({ shard }) => shard === best.shard);
+    return history ? [{ ...history, changingMs: isInTouch ? history.changingMs : 0 }] : [];
+  });
+  const most = (field: 'recentLeaderChanges' | 'changingMs') => Math.max(0, ...histories.map((each) => each[field]));
+  if (most('recentLeaderChanges') >= FREQUENT_CHANGES) {
+    const problem = `The leader has changed ${most('recentLeaderChanges')} times within ten minutes.`;
+    const advice = 'Look for nodes that restart or lack CPU time, for slow disks, and for lost packets.';
+    yield warning('ELECTIONS_FREQUENT', [], problem, advice);
+  }
+  const coming = [...new Set([...learners, ...(target ?? [])])].filter((node) => !voters.includes(node));
+  const absent = coming.filter((node) => silent.some((each) => each.node === node));
+  if (target === null && learners.length === 0) {
+    if (voters.length === 0 || voters.length % 2 === 1) return;
+    const problem = `${voters.length} voters survive no more failures than ${voters.length - 1}.`;
+    yield warning('VOTERS_EVEN', [], problem, 'Add or remove a node.');
+  } else if (absent.length > 0 || most('changingMs') > STUCK_MS) {
+    const what = target ? `The move to ${target.join(', ')}` : `Making ${learners.join(', ')} a voter`;
+    const why =
+      absent.length > 0
+        ? `waits for ${absent.join(', ')}`
+        : `has taken ${counted(Math.floor(most('changingMs') / 60_000), 'minute')} so far`;
+    const advice = 'Check that the new node runs, has room on its disk and hears the leader, or remove it again.';
+    yield warning(target ? 'MOVE_STUCK' : 'LEARNER_STUCK', coming, `${what} ${why}.`, advice);
+  }
+}
+
+function* ofLocks({ best: { transactions } }: Group): Iterable<Finding> {
+  if (!transactions || transactions.oldestMs <= OLD_LOCK_MS) return;
+  yield warning(
+    'LOCKS_OLD',
+    [],
+    `A transaction has been undecided for ${count(transactions.oldestMs / 1_000)} s; transactions lock ${counted(transactions.lockedKeys, 'key')}.`,
+    'It ends by itself once each of its shards has a leader and room on its disks, so mend those.',
+  );
+}

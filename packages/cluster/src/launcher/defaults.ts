@@ -1,0 +1,10 @@
+import { wholeNumber } from '@synod/terminal/options';
+
+/** Default data directory of each kind of cluster, relative to the current directory. All but `kv` store only how to reach the cluster. */
+export const DEFAULT_DATA = { kv: '.synod/kv', swim: '.synod/swim', mutex: '.synod/mutex' } as const;
+
+/** Number of nodes of a new key-value store. */
+export const DEFAULT_NODES = 5;
+
+/** Parses the number of shards of a store, for commander. */
+export const shardCount = wholeNumber(1, 256);

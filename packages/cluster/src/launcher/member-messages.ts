@@ -1,0 +1,88 @@
+import type { FaultEvent, NetworkFaults } from '@synod/protocol';
+import type { Sees } from './managed-cluster.ts';
+import type { MutexAlgorithm } from './mutex-algorithms.ts';
+
+// Messages between a launcher and its worker processes, over the IPC channel of `fork`. Each worker process hosts many members.
+
+/** The configuration that all members of a worker share. */
+export interface WorkerConfig {
+  readonly cluster: string;
+  readonly host: string;
+  readonly run: MemberRun;
+  readonly inspector: { readonly url: string; readonly token: string } | undefined;
+}
+
+/** What the members do. */
+export type MemberRun = SwimRun | MutexRun;
+
+export interface SwimRun {
+  readonly kind: 'swim';
+  /** The protocol period, in milliseconds. */
+  readonly periodMs: number;
+}
+
+/** They share a resource. */
+export interface MutexRun {
+  readonly kind: 'mutex';
+  readonly algorithm: MutexAlgorithm;
+  /** How long a member keeps the resource, in milliseconds. */
+  readonly holdMs: number;
+  /** How long a member does without the resource on average, in milliseconds. */
+  readonly restMs: number;
+}
+
+/** What a member does with the shared resource from a moment on. The clock is that of the computer, in milliseconds. */
+export interface MutexUse {
+  readonly state: 'idle' | 'waiting' | 'holding';
+  readonly at: number;
+}
+
+/** A running member and its address. */
+export interface Seed {
+  readonly node: string;
+  readonly url: string;
+}
+
+/** A command for a worker. */
+export type WorkerAct =
+  /** `port`: the port that the member used before, or 0 to let the system choose. */
+  | {
+      readonly act: 'start';
+      readonly node: string;
+      readonly seeds: readonly Seed[];
+      readonly port: number;
+      /** The rate of its clock; 1 is normal. */
+      readonly rate: number;
+    }
+  | { readonly act: 'stop' | 'kill' | 'pause' | 'resume'; readonly node: string }
+  /** Shares the resource with the members that have these addresses. */
+  | { readonly act: 'share'; readonly node: string; readonly urls: Readonly<Record<string, string>> }
+  /** Begins to want the resource now and then. */
+  | { readonly act: 'begin'; readonly node: string }
+  /** Hears that another member is down for good. */
+  | { readonly act: 'down'; readonly node: string; readonly peer: string }
+  | {
+      readonly act: 'skew';
+      readonly node: string;
+      readonly rate: number;
+      readonly jumpMs: number;
+      readonly told: FaultEvent;
+    }
+  /** Replaces the network faults. `told`: the event for the trace; absent for faults that began before the process started. */
+  | { readonly act: 'network'; readonly faults: NetworkFaults; readonly told?: FaultEvent };
+
+export type ToWorker =
+  | { readonly type: 'begin'; readonly config: WorkerConfig }
+  | { readonly type: 'ask'; readonly id: number; readonly ask: WorkerAct }
+  | { readonly type: 'stop' };
+
+export type FromWorker =
+  /** `url`: the address of a member that was started. */
+  | { readonly type: 'done'; readonly id: number; readonly url: string | null }
+  | { readonly type: 'refused'; readonly id: number; readonly code: string; readonly message: string }
+  | { readonly type: 'sees'; readonly node: string; readonly sees: Sees }
+  | { readonly type: 'used'; readonly node: string; readonly use: MutexUse }
+  /** Its members have sent so many more messages to others. */
+  | { readonly type: 'sent'; readonly count: number }
+  /** A member ended unexpectedly. */
+  | { readonly type: 'ended'; readonly node: string; readonly why: string };

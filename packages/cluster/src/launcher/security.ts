@@ -1,0 +1,43 @@
+import { randomBytes } from 'node:crypto';
+import { join, resolve } from 'node:path';
+import { usage } from '@synod/terminal/options';
+import type { ApiAccess } from '../client/access.ts';
+import { isLoopback } from '../node/hosts.ts';
+import type { SecretSources } from './messages.ts';
+
+/** The options of `synod run kv` that say how nodes reach and admit each other, and their clients. */
+export interface SecurityOptions {
+  readonly host: string;
+  readonly certificates?: string;
+  readonly clusterKey?: string;
+  readonly users?: string;
+  readonly nats?: string;
+}
+
+export interface Security {
+  readonly secrets: SecretSources;
+  /** With what the launcher, and commands that can read its directory, reach the API. */
+  readonly access: ApiAccess | undefined;
+}
+
+const random = (): string => randomBytes(32).toString('base64url');
+
+/** @throws SynodError `USAGE`. */
+export function securityOf({ host, certificates, clusterKey, users, nats }: SecurityOptions): Security {
+  if (clusterKey !== undefined && (certificates ?? nats) !== undefined)
+    throw usage(`Give either --cluster-key or --${certificates === undefined ? 'nats' : 'certificates'}.`);
+  if (users !== undefined && certificates === undefined && !isLoopback(host))
+    throw usage('Beyond loopback, --users needs --certificates; otherwise tokens would travel in the clear.');
+  const token = users && random();
+  const secrets: SecretSources = {
+    certificates: certificates && resolve(certificates),
+    clusterKeyFile: clusterKey && resolve(clusterKey),
+    // Whoever reaches the port of a node could otherwise write without asking the API.
+    clusterKey: users !== undefined || !isLoopback(host) ? random() : undefined,
+    usersFile: users && resolve(users),
+    // Its name is random too, or a client certificate could have it.
+    launcher: token ? { [`launcher-${random()}`]: { tokens: [token], admin: [''] } } : undefined,
+  };
+  const ca = certificates && join(resolve(certificates), 'ca.pem');
+  return { secrets, access: token || ca ? { ...(token && { token }), ...(ca && { ca, anyHost: true }) } : undefined };
+}

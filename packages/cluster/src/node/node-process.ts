@@ -1,0 +1,171 @@
+import { publishTrace } from '@synod/inspector/publisher';
+import type { KvLogEntry, KvNode } from '@synod/kv';
+import { describeError, isSynodError } from '@synod/protocol';
+import { createLmdbStorage, createSystem, type System, systemClock } from '@synod/runtime';
+import { refusePort } from '@synod/terminal/options';
+import type { Failure, FromNode, NodeConfig, ToNode } from '../launcher/messages.ts';
+import { Addresses } from './addresses.ts';
+import { damaged } from './damaged.ts';
+import { OwnFaults } from './node-faults.ts';
+import { tellOfRoom } from './room.ts';
+import { readSecrets, type Secrets } from './secrets.ts';
+import { RAFT, startStore } from './store.ts';
+import { TraceRecorder } from './trace-recorder.ts';
+import { type NodeTransport, transportOf } from './transport.ts';
+
+/** `alone`: the other nodes go on, so one of them takes over. */
+type Ending = 'alone' | 'all';
+
+/** Runs the process of one node. Its launcher configures it; it runs until the launcher stops it or exits. */
+export async function runNodeProcess(): Promise<void> {
+  const addresses = new Addresses();
+  const faults = new OwnFaults();
+  const begun = new Promise<NodeConfig>((resolve) => {
+    process.on('message', (message: ToNode) => {
+      if (message.type === 'start') {
+        faults.put(message.config.faults);
+        resolve(message.config);
+      } else if (message.type === 'faults') faults.put(message.faults, message.told);
+      else if (message.type === 'peers') addresses.put(message.urls);
+    });
+  });
+  const ending = new Promise<Ending>((resolve) => {
+    process.on('disconnect', () => resolve('all'));
+    process.on('SIGTERM', () => resolve('alone'));
+    process.on('message', ({ type }: ToNode) => {
+      if (type === 'stop') resolve('alone');
+      else if (type === 'stopAll') resolve('all');
+    });
+  });
+  // Ctrl-C and a closed terminal reach every process of the terminal; only the launcher handles them.
+  process.on('SIGINT', () => {});
+  process.on('SIGHUP', () => {});
+  try {
+    await live(await begun, addresses, faults, ending);
+  } catch (error) {
+    await say({ type: 'failed', ...failureOf(error) });
+    process.exitCode = 1;
+  }
+  if (process.connected) process.disconnect();
+}
+
+async function live(
+  config: NodeConfig,
+  addresses: Addresses,
+  faults: OwnFaults,
+  ending: Promise<Ending>,
+): Promise<void> {
+  const { node, nodes, join, cluster, host, apiPort, inspector, shards, quotaBytes } = config;
+  addresses.put(config.peers);
+  const read = () => readSecrets(node, config.secrets);
+  const secrets = read();
+  const { system, transport } = await openSystem(config, secrets, addresses, faults);
+  faults.tellIn(system);
+  // Start recording before any actor exists, so that the trace is complete.
+  const recorder = record(config, system);
+  const undo: (() => Promise<void>)[] = [async () => recorder?.close()];
+  undo.unshift(() => system.shutdown());
+  try {
+    if (inspector) {
+      const publisher = publishTrace({
+        ...inspector,
+        node,
+        about: { pid: process.pid, cluster },
+        trace$: system.trace$,
+      });
+      undo.unshift(() => publisher.stop());
+    }
+    const { kv, api, stopServing } = await startStore({
+      ...{ system, transport, secrets, log, tell, join, shards, quotaBytes },
+      peers: nodes.filter((name) => name !== node),
+      clock: faults.clock,
+      directory: config.directory,
+      readSecrets: read,
+      api: { host, port: apiPort },
+    }).catch(refusePort(apiPort, `the API of ${node}`));
+    undo.unshift(stopServing);
+    tellOfRoom(system, kv, tell);
+    kv.leader$.subscribe(({ leader, term }) => void say({ type: 'leader', leader, term }));
+    tellMembers(kv);
+    if (config.jobFile !== undefined) {
+      const { contend } = await import('./contender.ts');
+      await contend({ system, nodes, clock: faults.clock, raft: RAFT, file: config.jobFile });
+    }
+    await say({ type: 'ready', transportUrl: transport.url, apiUrl: api.url });
+    const end = await Promise.race([ending, system.closed]);
+    if (end === 'alone') await stopServing().then(() => kv.close());
+    else if (end && end !== 'all') throw end;
+  } finally {
+    for (const step of undo) await step();
+  }
+}
+
+/** Tells the launcher who the members are, and changes them for it. */
+function tellMembers(kv: KvNode): void {
+  kv.members$.subscribe((members) => void say({ type: 'members', members }));
+  kv.identityRefused$.subscribe(() => void say({ type: 'identityRefused' }));
+  process.on('message', (message: ToNode) => {
+    if (message.type !== 'changeMembers') return;
+    const { id, change, timeoutMs } = message;
+    kv.changeMembers(change, { timeoutMs }).then(
+      () => say({ type: 'membersChanged', id }),
+      (error: unknown) => say({ type: 'membersChanged', id, error: failureOf(error) }),
+    );
+  });
+}
+
+function failureOf(error: unknown): Failure {
+  const isCoded = isSynodError(error);
+  return { code: isCoded ? error.code : 'NODE_FAILED', message: isCoded ? error.message : describeError(error) };
+}
+
+/** Records the trace if a file is configured. */
+function record({ node, cluster, traceFile }: NodeConfig, system: System): TraceRecorder | undefined {
+  if (traceFile === undefined) return undefined;
+  const recorder = new TraceRecorder(traceFile, { machine: 'kv', cluster, node, pid: process.pid });
+  const failed = (error: unknown) => process.stderr.write(`${node}: ${describeError(error)}\n`);
+  system.trace$.subscribe((each) => recorder.add(each, failed));
+  return recorder;
+}
+
+/** Creates the actor system. Chooses another port if the previous one is in use by now. */
+async function openSystem(
+  config: NodeConfig,
+  secrets: Secrets,
+  addresses: Addresses,
+  faults: OwnFaults,
+): Promise<{ readonly system: System; readonly transport: NodeTransport }> {
+  const { node, cluster, directory, transportPort: port } = config;
+  const inner = await transportOf(config, secrets.trust, addresses);
+  const storage = faults.wrapStorage(createLmdbStorage({ directory, cluster }));
+  const times = { clock: faults.clock, traceClock: systemClock };
+  try {
+    const system = await createSystem({ node, transport: faults.wrap(inner), storage, log, ...times });
+    addresses.tellTo(inner);
+    return { system, transport: inner };
+  } catch (error) {
+    if (isSynodError(error, 'STORAGE_CORRUPT')) throw damaged(error, remedy(config));
+    if (port === 0 || !isSynodError(error, 'PORT_IN_USE')) throw error;
+    return openSystem({ ...config, transportPort: 0 }, secrets, addresses, faults);
+  }
+}
+
+const remedy = ({ node, nodes }: NodeConfig): string =>
+  nodes.length > 1
+    ? `Get the data from the other nodes with "synod member replace ${node}".`
+    : 'Found a new store from a backup with "synod restore".';
+
+const tell = (text: string): void => void say({ type: 'tell', text });
+
+/** Only refusals and replicas that differ are news: where nodes are killed for show, messages get lost all the time. */
+function log({ code, text, shard, count = 1 }: KvLogEntry): void {
+  if (/^(HANDSHAKE_|FRAME_|PEER_TOO_|NATS_|KV_|REPLICAS_)/.test(code))
+    tell(`${code}${shard === undefined ? '' : ` (shard ${shard})`}: ${text}${count > 1 ? ` (${count} times)` : ''}`);
+}
+
+function say(message: FromNode): Promise<void> {
+  return new Promise((resolve) => {
+    if (process.send && process.connected) process.send(message, undefined, undefined, () => resolve());
+    else resolve();
+  });
+}

@@ -1,0 +1,103 @@
+import {
+  createKvNode,
+  createKvServer,
+  createShardedKvNode,
+  type KvCertificates,
+  type KvCluster,
+  type KvLog,
+  type KvNode,
+  type KvNodeOptions,
+  type KvServer,
+  type KvUsers,
+} from '@synod/kv';
+import type { Trust } from '@synod/runtime';
+import { VERSION } from '@synod/terminal/version';
+import { namesOf } from './hosts.ts';
+import { followSecrets, type Secrets, type Tell } from './secrets.ts';
+import type { NodeTransport } from './transport.ts';
+
+/** Nodes may share cores, and their disks sync, so the timeouts are well above the 150–300 ms of the paper. */
+export const RAFT = { electionTimeoutMs: [500, 1_000], heartbeatIntervalMs: 100 } as const;
+
+const COMPARE_INTERVAL_MS = 60_000;
+
+interface KvConfig extends Pick<KvNodeOptions, 'system' | 'peers' | 'join' | 'clock'> {
+  readonly shards: number;
+  readonly quotaBytes?: number | undefined;
+}
+
+export interface StoreConfig extends KvConfig {
+  readonly transport: NodeTransport;
+  readonly directory: string;
+  /** Those with which the transport was made, and how to read them again. */
+  readonly secrets: Secrets;
+  readonly readSecrets: () => Secrets;
+  readonly api: { readonly host: string; readonly port: number; readonly allowedHosts?: readonly string[] };
+  /** Undefined where a launcher knows the nodes and changes the members. */
+  readonly cluster?: KvCluster;
+  readonly log: KvLog;
+  /** Gets what became of changed secrets. */
+  readonly tell: Tell;
+}
+
+/** A node of the store with its API. The system is not its own. */
+export interface Store {
+  readonly kv: KvNode;
+  readonly api: KvServer;
+  /** Ends the API. `kv.close()` then hands leadership over. */
+  stopServing(): Promise<void>;
+}
+
+export function startKv({ system, peers, join = false, clock, shards, quotaBytes }: KvConfig): Promise<KvNode> {
+  const options = {
+    system,
+    peers,
+    join,
+    ...(clock && { clock }),
+    compareIntervalMs: COMPARE_INTERVAL_MS,
+    raft: { ...RAFT, maxStateBytes: quotaBytes ?? null },
+  };
+  return shards === 1 ? createKvNode(options) : createShardedKvNode({ ...options, shards });
+}
+
+/** Starts a node of the store, for `synod node` and for `synod run kv`. After a failure, shut the system down. */
+export async function startStore(config: StoreConfig): Promise<Store> {
+  const { system, transport, directory, clock, secrets, cluster, log, tell } = config;
+  const { host, port, allowedHosts = [] } = config.api;
+  const kv = await startKv(config);
+  const inUse = { ...secrets };
+  const certificates = () =>
+    [inUse.trust, inUse.tls].flatMap((each) => (each && 'cert' in each ? [each.cert, each.ca] : []));
+  const api = createKvServer({
+    node: kv,
+    host,
+    port,
+    allowedHosts: [...namesOf(host), ...allowedHosts],
+    tls: secrets.tls,
+    users: secrets.users,
+    cluster,
+    log,
+    observe: { system, transport, directory, log, certificates, version: VERSION, ...(clock && { clock }) },
+  });
+  await api.start();
+  const use = {
+    trust(trust: Trust) {
+      transport.rotate?.(trust);
+      inUse.trust = trust;
+    },
+    tls(tls: KvCertificates) {
+      api.rotate({ tls });
+      inUse.tls = tls;
+    },
+    users: (users: KvUsers) => api.rotate({ users }),
+  };
+  const unfollow = followSecrets(secrets, { read: config.readSecrets, use, tell });
+  return {
+    kv,
+    api,
+    stopServing() {
+      unfollow();
+      return api.stop();
+    },
+  };
+}

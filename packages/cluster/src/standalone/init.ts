@@ -1,0 +1,77 @@
+import { randomBytes } from 'node:crypto';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { KvBackup } from '@synod/kv';
+import { SynodError } from '@synod/protocol';
+import { createSystem } from '@synod/runtime';
+import type { Output } from '@synod/terminal/output';
+import { readBackup, restoreNodes } from '../backup/restore.ts';
+import { startKv } from '../node/store.ts';
+import { answersOf, askAround } from './contact.ts';
+import { type NodeFile, storageOf, writeNodeFile } from './node-file.ts';
+import { secretsOf } from './secrets.ts';
+import type { NodeSettings } from './settings.ts';
+
+/** Time for the first election, which includes loading a backup, in milliseconds. */
+const FOUNDING_MS = 600_000;
+
+/** A disk that is mounted as the data directory has this. */
+const HARMLESS = 'lost+found';
+
+/**
+ * Founds a cluster of one node in its data directory. `synod node` never does, so that no command line founds a second one after a lost disk.
+ * @param backupFile has the keys with which the cluster begins.
+ * @throws SynodError `DATA_DIRECTORY_NOT_EMPTY`, `CLUSTER_EXISTS`, and the errors of secrets, backups and storages.
+ */
+export async function init(
+  settings: NodeSettings,
+  backupFile: string | undefined,
+  output: Output,
+  signal: AbortSignal,
+) {
+  const { name, cluster, data, shards = 1 } = settings;
+  const entries = async () => (await readdir(data).catch(() => [])).filter((entry) => entry !== HARMLESS);
+  if ((await entries()).length > 0) throw notEmpty(data);
+  const [member] = (await answersOf(askAround(settings, secretsOf(settings).trust))).contacts;
+  if (member) throw clusterExists(cluster, member.url);
+  const backup = backupFile === undefined ? undefined : await readBackup(backupFile, output, signal);
+  const clusterId = randomBytes(8).toString('hex');
+  const founded = { node: name, cluster, clusterId, shards, isJoining: false, addresses: {} };
+  try {
+    await found(data, founded, backup);
+    signal.throwIfAborted();
+    await writeNodeFile(data, founded);
+  } catch (error) {
+    // Unless another process was faster, all that is there is this one's.
+    if (!/^STORAGE_(LOCKED|FOREIGN)$/.test((error as SynodError).code))
+      for (const entry of await entries()) await rm(join(data, entry), { recursive: true, force: true });
+    throw error;
+  }
+  return { node: name, cluster, clusterId, shards, keys: backup?.state.size ?? 0, directory: data };
+}
+
+async function found(data: string, founded: NodeFile, backup: KvBackup | undefined): Promise<void> {
+  const { node, shards } = founded;
+  if (backup) await restoreNodes(backup, [[node, storageOf(data, founded)]], shards);
+  const system = await createSystem({ node, storage: storageOf(data, founded), log: false });
+  try {
+    const kv = await startKv({ system, peers: [], shards });
+    // Once each shard has answered, each is on the disk.
+    await kv.list({ prefix: '', limit: 1 }, { timeoutMs: FOUNDING_MS });
+    await kv.close();
+  } finally {
+    await system.shutdown();
+  }
+}
+
+const notEmpty = (data: string) =>
+  new SynodError(
+    'DATA_DIRECTORY_NOT_EMPTY',
+    `${data} is not empty. If it has the data of this node, start it with "synod node"; otherwise choose another directory with --data.`,
+  );
+
+const clusterExists = (cluster: string, url: string) =>
+  new SynodError(
+    'CLUSTER_EXISTS',
+    `The cluster ${cluster} is running at ${url}; start this node with "synod node", and it will join.`,
+  );

@@ -1,0 +1,121 @@
+import { setTimeout } from 'node:timers/promises';
+import type { KvLog } from '@synod/kv';
+import { swim } from '@synod/machines/swim';
+import { isSynodError } from '@synod/protocol';
+import { type ClusterSystem, createSystem, createWebSocketTransport, type Trust } from '@synod/runtime';
+import { aborted } from '@synod/terminal/interrupt';
+import { VERSION } from '@synod/terminal/version';
+import { checkShards } from '../launcher/config-file.ts';
+import { damaged } from '../node/damaged.ts';
+import { isWildcard } from '../node/hosts.ts';
+import { startStore } from '../node/store.ts';
+import { urlOf } from './address.ts';
+import { answersOf, askAround, findMembers, nodeUrl } from './contact.ts';
+import { type NodeFile, readNodeFile, storageOf, writeNodeFile } from './node-file.ts';
+import { Peers } from './peers.ts';
+import { secretsOf } from './secrets.ts';
+import type { NodeSettings } from './settings.ts';
+
+/** A node that is back is to hear from its leaders soon, also where another one had its address meanwhile. */
+const backoff = { maxMs: 1_000, refusedMs: 5_000 };
+
+/** There are few nodes, so they can compare their lists often. That is how they find each other after a partition. */
+const pushPullMs = 3_000;
+
+/** How long a member that has answered may take to let a node in, in milliseconds. */
+const JOIN_MS = 60_000;
+
+/** What a node knows of its cluster before it connects. A node that joins learns the number of shards from the members. */
+type Known = Omit<NodeFile, 'shards'> & { readonly shards?: number };
+
+/** Runs one node until the signal is aborted. Rejects if the node cannot start, or fails. */
+export async function runNode(settings: NodeSettings, log: KvLog, signal: AbortSignal): Promise<void> {
+  const { name, data, cluster, listen, quota } = settings;
+  const secrets = secretsOf(settings);
+  const { trust } = secrets;
+  const known: Known = (await readNodeFile(settings)) ?? (await askToJoin(settings, trust, log, signal));
+  const transport = createWebSocketTransport({ cluster, clusterId: known.clusterId, listen, trust, backoff });
+  const system = await createSystem({
+    node: name,
+    cluster,
+    transport,
+    storage: storageOf(data, known),
+    membership: swim({ seeds: Object.entries(known.addresses).map(([node, url]) => ({ node, url })), pushPullMs }),
+    metadata: factsOf(settings, known, trust),
+    log,
+  }).catch((error: unknown) => {
+    throw isSynodError(error, 'STORAGE_CORRUPT') ? damaged(error, REJOIN) : error;
+  });
+  try {
+    const file = { ...known, shards: known.shards ?? (await shardsOf(system, signal)) };
+    checkShards(settings.shards, file.shards);
+    const save = (content: NodeFile) => writeNodeFile(data, content);
+    if (known.shards === undefined) await save(file);
+    const search = async () => (await answersOf(askAround(settings, secretsOf(settings).trust))).contacts;
+    const peers = new Peers({ cluster: system.cluster, transport, file, save, search, log });
+    const { kv, api, stopServing } = await startStore({
+      ...{ system, transport, secrets, log, peers: [], join: true, shards: file.shards, quotaBytes: quota },
+      directory: data,
+      readSecrets: () => secretsOf(settings),
+      api: { ...settings.api, allowedHosts: hostsOf(settings) },
+      cluster: peers,
+      tell: (text, level) => log({ level, code: 'SECRETS_CHANGED', text: `This node ${text}` }),
+    });
+    const apiUrl = advertisedApi(settings, api.url);
+    // Only now, so that a node that cannot start does not become a member.
+    peers.describe({ api: apiUrl, shards: `${file.shards}`, joining: file.isJoining ? 'true' : undefined });
+    const ended = new AbortController();
+    void peers.follow(kv, ended.signal);
+    const text = `Synod ${VERSION} listens for nodes at ${transport.url} and for clients at ${apiUrl}; data in ${data}.`;
+    log({ level: 'info', code: 'NODE_STARTED', text });
+    const failure = await Promise.race([aborted(signal), system.closed]);
+    ended.abort();
+    await stopServing();
+    if (failure) throw failure;
+    await kv.close();
+  } finally {
+    await system.shutdown();
+  }
+}
+
+const REJOIN =
+  'Move the data directory away, and start the node with --join: it gets the data from the others. Without others, use "synod init --restore".';
+
+async function askToJoin(settings: NodeSettings, trust: Trust | undefined, log: KvLog, signal: AbortSignal) {
+  const contacts = await findMembers(settings, trust, log, signal);
+  const addresses = Object.fromEntries(contacts.map(({ node, url }) => [node, url]));
+  const clusterId = contacts[0]?.clusterId as string;
+  return { node: settings.name, cluster: settings.cluster, clusterId, isJoining: true, addresses };
+}
+
+/** What a node tells the others from its start on. */
+function factsOf({ listen, advertise = listen }: NodeSettings, known: Known, trust: Trust | undefined) {
+  return {
+    version: VERSION,
+    // The transport tells a port that the system has chosen.
+    ...(advertise.port !== 0 && { url: nodeUrl(advertise, trust) }),
+    ...(known.shards !== undefined && { shards: `${known.shards}` }),
+  };
+}
+
+/** Waits until a member has let the node in, and has told the number of shards. */
+async function shardsOf({ cluster }: ClusterSystem, signal: AbortSignal): Promise<number> {
+  await Promise.race([cluster.joined({ timeoutMs: JOIN_MS }), aborted(signal)]);
+  for (;;) {
+    const told = cluster.members.find(({ metadata }) => metadata.shards !== undefined)?.metadata.shards;
+    if (told !== undefined) return Number(told);
+    await setTimeout(100, undefined, { signal });
+  }
+}
+
+const hostsOf = (settings: NodeSettings): readonly string[] => [
+  ...[settings['advertise-api'] ?? [], settings.advertise ?? settings.listen].flat().map(({ host }) => host),
+  ...settings['allowed-hosts'],
+];
+
+function advertisedApi(settings: NodeSettings, bound: string): string {
+  const { api, listen, advertise = listen } = settings;
+  const [, scheme = '', port] = /^(\w+).*:(\d+)$/.exec(bound) ?? [];
+  const host = isWildcard(api.host) ? advertise.host : api.host;
+  return urlOf(scheme, settings['advertise-api'] ?? { host, port: Number(port) });
+}

@@ -1,0 +1,49 @@
+import type { Operation } from '@synod/checker/history';
+import { table } from '@synod/terminal/output';
+import type { Experiment } from '../experiment.ts';
+import { type Comparison, type ComparisonOptions, compare, describeSetting } from './compare.ts';
+import { describeLevel, FOOTNOTE } from './consistency.ts';
+import { answeredPercent, meanLatencyMs, shown, stalePercent } from './figures.ts';
+import type { Scenario } from './run.ts';
+
+/** Operations follow each other faster than messages travel. At a slower pace, clients would seldom notice that replicas differ. */
+const connected: Scenario = { intervalMs: [2, 20], operations: 40, settledMs: 12_000, schedule: () => [] };
+
+const figuresOf = (histories: readonly (readonly Operation[])[]) => ({
+  answeredPercent: answeredPercent(histories.flat()),
+  meanLatencyMs: meanLatencyMs(histories.flat()),
+  stalePercent: stalePercent(histories),
+});
+
+export type PacelcReport = Comparison<ReturnType<typeof figuresOf>>;
+
+const HEAD = ['store', 'answered', 'read', 'write', 'stale reads', 'agree at last', 'consistency'];
+
+function describe(report: PacelcReport): string {
+  const rows = report.stores.map((row) => [
+    row.store,
+    shown(Math.min(row.answeredPercent.reads ?? 100, row.answeredPercent.writes ?? 100), '%'),
+    shown(row.meanLatencyMs.reads, 'ms'),
+    shown(row.meanLatencyMs.writes, 'ms'),
+    shown(row.stalePercent, '%'),
+    `${row.consistency.levels.eventual.held} of ${report.runs} runs`,
+    describeLevel(row.consistency),
+  ]);
+  return [
+    describeSetting(report),
+    'Nothing fails. Times are means; the consistency is the strongest level that held in all runs.',
+    '',
+    table([HEAD, ...rows], (row) => (row === HEAD ? 'bold' : undefined)),
+    FOOTNOTE,
+  ].join('\n');
+}
+
+export const experiment: Experiment<ComparisonOptions, PacelcReport> = {
+  measure: (options, output) => compare(connected, options, output, figuresOf),
+  describe,
+  draw: async ({ stores }) =>
+    (await import('./draw.ts')).drawStores(stores, [
+      { title: 'mean latency, ms', of: (row) => row.meanLatencyMs },
+      { title: 'stale reads, %', of: (row) => ({ reads: row.stalePercent }) },
+    ]),
+};

@@ -1,0 +1,124 @@
+import { createReadStream } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { restore } from '@synod/cluster/backup/restore';
+import { type Cluster, kvKind } from '@synod/cluster/launcher/cluster';
+import { Launcher } from '@synod/cluster/launcher/launcher';
+import { writeWhole } from '@synod/files';
+import { readKvBackup } from '@synod/kv';
+import type { Output } from '@synod/terminal/output';
+import { newClient, patient, Recorder } from './clients.ts';
+import type { Recorded } from './history.ts';
+
+/** Pause before a backup is tried again, and time for one after all faults have ended, in milliseconds. */
+const AGAIN_MS = 200;
+const PATIENCE_MS = 60_000;
+
+/** The cluster that a backup founds. */
+const CLUSTER = 'restored';
+const NODES = 3;
+
+/** The HTTP API of each node. */
+type Apis = () => Readonly<Record<string, string>>;
+
+/** A backup that was taken during a run. */
+interface Taken {
+  readonly file: string;
+  readonly begunAt: number;
+  readonly endedAt: number;
+}
+
+/** Takes backups of a cluster, and founds a new one with the latest. */
+export class Backups {
+  readonly #directory: string;
+  readonly #recorder: Recorder;
+  readonly #output: Output;
+  readonly #shards: number;
+  /** All whole backups, the latest last. */
+  readonly taken: Taken[] = [];
+  #count = 0;
+
+  constructor(directory: string, recorder: Recorder, output: Output, shards = 1) {
+    this.#shards = shards;
+    this.#output = output;
+    this.#directory = directory;
+    this.#recorder = recorder;
+  }
+
+  /** Tries until a node gives a whole backup, or the signal is aborted. */
+  async take(apis: Apis, signal: AbortSignal): Promise<void> {
+    const file = join(this.#directory, `backup-${++this.#count}.jsonl`);
+    while (!signal.aborted) {
+      const begunAt = this.#recorder.now;
+      try {
+        await writeWhole(file, newClient(Object.values(apis())).backup(), { overwrite: false, signal });
+        this.taken.push({ file, begunAt, endedAt: this.#recorder.now });
+        return;
+      } catch {
+        await setTimeout(AGAIN_MS);
+      }
+    }
+  }
+
+  /**
+   * Founds a new cluster with the latest backup, and reads all keys of it. The reads become operations of the history that took place while
+   * the backup was taken, so that they are judged with the others. Returns a problem that they do not show.
+   */
+  async check(keys: readonly string[], apis: Apis): Promise<string | undefined> {
+    // Other faults may have prevented all of them.
+    if (this.taken.length === 0) await this.take(apis, AbortSignal.timeout(PATIENCE_MS));
+    const latest = this.taken.at(-1);
+    if (!latest) return 'After all faults had ended, no node gave a backup';
+    const { file, begunAt, endedAt } = latest;
+    const directory = join(this.#directory, 'restored');
+    await restore(
+      file,
+      { directory, cluster: CLUSTER, nodes: NODES, shards: this.#shards },
+      this.#output,
+      new AbortController().signal,
+    );
+    const found = await readRestored(directory, keys);
+    const failed = found.find(({ outcome }) => outcome !== 'returned');
+    if (failed)
+      return `A new cluster that was founded with a backup does not show ${failed.input.key}: ${failed.error}`;
+    const reads = found.map((read) => ({ ...read, invokedAt: begunAt, returnedAt: endedAt }));
+    const { revision } = await readKvBackup(createReadStream(file));
+    // The revisions of several shards cannot be compared.
+    const missing = this.#shards > 1 ? undefined : missingIn(revision, reads, this.#recorder.operations);
+    this.#recorder.operations.push(...reads);
+    return missing;
+  }
+}
+
+/** Starts the new cluster, and reads the keys. */
+async function readRestored(directory: string, keys: readonly string[]): Promise<readonly Recorded[]> {
+  const launcher = new Launcher<Cluster>({
+    ...{ kind: kvKind, cluster: CLUSTER, directory, nodes: NODES },
+    ...{ host: '127.0.0.1', port: 0, inspector: false, tell: () => {}, ended: () => {} },
+  });
+  try {
+    const cluster = await launcher.start();
+    const kv = patient(Object.values(cluster.apis));
+    const reads = new Recorder();
+    for (const [at, key] of keys.entries()) await reads.record('backup', at + 1, kv, { type: 'get', key });
+    return reads.operations;
+  } finally {
+    await launcher.stop();
+  }
+}
+
+/** A backup has all writes up to its revision: returns the first one that is missing. */
+export function missingIn(
+  revision: number,
+  reads: readonly Recorded[],
+  operations: readonly Recorded[],
+): string | undefined {
+  const found = new Map(reads.map(({ input, output }) => [input.key, output]));
+  for (const { input, output } of operations) {
+    if (output?.type !== 'written' && output?.type !== 'deleted') continue;
+    const entry = found.get(input.key);
+    if (entry?.type === 'value' && entry.revision < output.revision && output.revision <= revision)
+      return `The backup at revision ${revision} has revision ${entry.revision} of ${input.key}, but not the later revision ${output.revision}`;
+  }
+  return undefined;
+}

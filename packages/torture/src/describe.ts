@@ -1,0 +1,106 @@
+import { drawHistory } from '@synod/checker/history';
+import { bad, count, EXIT, good } from '@synod/terminal/output';
+import { bankProblem } from './bank-judge.ts';
+import { comparisonLines } from './comparisons.ts';
+import { type Recorded, recordsOf, type TortureHistory } from './history.ts';
+import type { Judgement } from './judge.ts';
+import { commandOf } from './options.ts';
+import { longestOutage } from './outage.ts';
+
+interface Told {
+  readonly history: TortureHistory;
+  readonly judgement: Judgement;
+  /** The file with the history. */
+  readonly file?: string;
+  /** The data directory, if it was kept. */
+  readonly data?: string;
+}
+
+/** The summary of a run, as text and as JSON. */
+export function describeRun({ history, judgement, file, data }: Told): readonly [text: string, json: object] {
+  const { header } = history;
+  const operations = recordsOf(history, 'operation') as Recorded[];
+  const faults = tally(recordsOf(history, 'fault').map(({ kind }) => kind));
+  const outcomes = { returned: 0, mismatch: 0, failed: 0, unknown: 0, ...tally(operations.map(outcomeOf)) };
+  const outage = longestOutage(operations, recordsOf(history, 'majority'), header.lengthMs);
+  const during = recordsOf(history, 'fault').flatMap(({ what, at, until = header.lengthMs }) =>
+    at < outage.atMs + outage.seconds * 1_000 && until > outage.atMs ? [what] : [],
+  );
+  const bank = header.options.shards ? bankOf(history) : undefined;
+  const repeat = commandOf(header);
+  const lines = [
+    verdictLine(judgement, operations.length, header.isComplete),
+    ...judgement.violations.flatMap(({ message, part }) => [message, ...(part.length > 0 ? [drawHistory(part)] : [])]),
+    ...judgement.undecided,
+    '',
+    `operations  ${count(outcomes.returned)} succeeded, ${count(outcomes.mismatch)} had a condition that did not hold, ` +
+      `${count(outcomes.failed)} failed without effect, ${count(outcomes.unknown)} have an unknown outcome`,
+    ...(bank ? bankLines(bank) : []),
+    ...comparisonLines(history).map((text, at) => `${at === 0 ? 'replicas' : ''}`.padEnd(12) + text),
+    `faults      ${listed(faults)}`,
+    `outage      ${outage.seconds.toFixed(1)} s was the longest time without a successful write while a connected majority was up; ` +
+      `it began at ${(outage.atMs / 1_000).toFixed(1)} s${during.length > 0 ? `, during: ${during.join('; ')}` : ''}`,
+    ...(file === undefined ? [] : [`history     ${file}; to check it again, run: synod torture kv --judge ${file}`]),
+    ...(data === undefined ? [] : [`data        ${data}`]),
+    ...(judgement.verdict === 'violation' ? [`repeat      ${repeat}`] : []),
+  ];
+  const json = {
+    ...judgement,
+    ...{ seed: header.seed, options: header.options, seconds: header.lengthMs / 1_000 },
+    ...{
+      operations: outcomes,
+      ...bank,
+      comparisons: recordsOf(history, 'comparison').filter(({ isFinal }) => isFinal),
+      faults,
+      outage: { ...outage, during },
+      history: file ?? null,
+      data: data ?? null,
+      repeat,
+    },
+  };
+  return [lines.join('\n'), json];
+}
+
+function bankOf(history: TortureHistory) {
+  const outcomes = tally(recordsOf(history, 'transfer').map(({ outcome }) => outcome));
+  return {
+    transfers: { done: 0, mismatch: 0, failed: 0, unknown: 0, ...outcomes },
+    audits: recordsOf(history, 'audit').length,
+    moves: recordsOf(history, 'move').length,
+    isConserved: bankProblem(history) === undefined,
+  };
+}
+
+const bankLines = ({ transfers, audits, moves, isConserved }: ReturnType<typeof bankOf>): string[] => [
+  `transfers   ${count(transfers.done)} done, ${count(transfers.mismatch)} met a changed account, ` +
+    `${count(transfers.failed)} failed without effect, ${count(transfers.unknown)} have an unknown outcome`,
+  `money       ${isConserved ? 'conserved' : 'not right'} in ${several(audits, 'read')} of all accounts`,
+  `shards      ${several(moves, 'move')} seen to end`,
+];
+
+function verdictLine({ verdict, keys, violations }: Judgement, operations: number, isComplete: boolean): string {
+  const what = `${several(operations, 'operation')} on ${several(keys, 'key')}`;
+  if (verdict === 'linearizable') return good(`Linearizable${isComplete ? '' : ' so far'}: ${what}`);
+  if (verdict === 'unknown') return `Undecided: ${what}; no violation was found, but not everything was checked`;
+  return bad(`${several(violations.length, 'violation')} in ${what}`);
+}
+
+const several = (number: number, what: string): string => `${count(number)} ${what}${number === 1 ? '' : 's'}`;
+
+const outcomeOf = ({ outcome, output }: Recorded): string => (output?.type === 'mismatch' ? 'mismatch' : outcome);
+
+function tally(names: readonly string[]): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const name of names) counts[name] = (counts[name] ?? 0) + 1;
+  return counts;
+}
+
+const listed = (counts: Readonly<Record<string, number>>): string =>
+  Object.entries(counts)
+    .map(([name, number]) => `${number} ${name}`)
+    .join(', ') || 'none';
+
+export function statusCode({ verdict }: Judgement, { header }: TortureHistory): number {
+  if (verdict === 'violation') return EXIT.failed;
+  return verdict === 'linearizable' && header.isComplete ? EXIT.ok : EXIT.unknown;
+}

@@ -1,0 +1,109 @@
+import { randomInt } from 'node:crypto';
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type Cluster, kvKind } from '@synod/cluster/launcher/cluster';
+import { Launcher } from '@synod/cluster/launcher/launcher';
+import { aborted, interruptible } from '@synod/terminal/interrupt';
+import { usage } from '@synod/terminal/options';
+import { bad, count, EXIT, good, type Output, paint } from '@synod/terminal/output';
+import { Backups } from '../backups.ts';
+import { Changes } from '../changes.ts';
+import { Recorder } from '../clients.ts';
+import { emptyDirectory } from '../directory.ts';
+import { endOf } from '../end.ts';
+import { parseKinds } from '../faults.ts';
+import { NO_FAULTS } from '../judge.ts';
+import { runFaults } from '../nemesis.ts';
+import type { TortureOptions } from '../options.ts';
+import { planFaults } from '../plan.ts';
+import { Target } from '../target.ts';
+import { ELECT_FAULTS } from './faults.ts';
+import { longestPause, problemsIn, readTurns } from './turns.ts';
+
+export type ElectTortureOptions = Pick<
+  TortureOptions,
+  'minutes' | 'seconds' | 'faults' | 'nodes' | 'seed' | 'data' | 'json'
+>;
+
+const DEFAULT_SECONDS = 60;
+
+/** Has all nodes want the same job under faults, and checks that they never did it at the same time. Returns the exit code. */
+export async function runElectTorture(options: ElectTortureOptions, output: Output): Promise<number> {
+  const { minutes, seconds = DEFAULT_SECONDS, nodes, seed = randomInt(2 ** 31) } = options;
+  if (minutes !== undefined && options.seconds !== undefined) throw usage('Give --minutes or --seconds, not both.');
+  const lengthMs = (minutes === undefined ? seconds : minutes * 60) * 1_000;
+  const kinds = parseKinds(options.faults, ELECT_FAULTS);
+  const directory = await emptyDirectory(options.data);
+  const repeat = `synod torture elect --seconds ${lengthMs / 1_000} --faults ${kinds.join(',') || 'none'} --nodes ${nodes} --seed ${seed}`;
+  output.remark(`${repeat}\nData in ${directory}. Ctrl-C ends the faults and checks what was done so far.`);
+  const { isComplete, names, faults, problems } = await torture({ directory, nodes, kinds, seed, lengthMs, output });
+  const turns = readTurns(join(directory, 'jobs'), names);
+  problems.push(...problemsIn(turns));
+  if (turns.length < 2) problems.push('the job never moved; give the run more time');
+  const isKept = options.data !== undefined || problems.length > 0;
+  if (!isKept) await rm(directory, { recursive: true, force: true });
+  const pause = longestPause(turns);
+  const data = isKept ? directory : null;
+  const isUntested = kinds.length > 0 && faults === 0;
+  const text = [
+    problems.length === 0
+      ? good(`Never two at a time${isComplete ? '' : ' so far'}: ${count(turns.length)} turns of ${names.length} nodes`)
+      : bad(`${count(problems.length)} problems in ${count(turns.length)} turns of ${names.length} nodes`),
+    ...problems.slice(0, MOST_PROBLEMS).map((problem) => `${problem}.`),
+    ...(isUntested ? [NO_FAULTS] : []),
+    '',
+    `faults      ${count(faults)}`,
+    `pause       ${pause.toFixed(1)} s was the longest time in which no node did the job`,
+    ...(data ? [`data        ${data}`] : []),
+    ...(problems.length > 0 ? [`repeat      ${repeat}`] : []),
+  ];
+  output.result(text.join('\n'), { problems, turns: turns.length, faults, pauseSeconds: pause, seed, data, repeat });
+  if (problems.length > 0) return EXIT.failed;
+  return isComplete && !isUntested ? EXIT.ok : EXIT.unknown;
+}
+
+const MOST_PROBLEMS = 10;
+
+interface Run {
+  readonly directory: string;
+  readonly nodes: number;
+  readonly kinds: readonly string[];
+  readonly seed: number;
+  readonly lengthMs: number;
+  readonly output: Output;
+}
+
+/** Runs the cluster under faults. */
+async function torture({ directory, nodes, kinds, seed, lengthMs, output }: Run) {
+  const controller = new AbortController();
+  const jobs = join(directory, 'jobs');
+  await mkdir(jobs);
+  const launcher = new Launcher<Cluster>({
+    ...{ kind: kvKind, cluster: 'torture', directory: join(directory, 'nodes'), nodes, jobs },
+    ...{ host: '127.0.0.1', port: 0, inspector: false, tell: () => {}, ended: () => controller.abort() },
+  });
+  const problems: string[] = [];
+  const work = async (signal: AbortSignal) => {
+    const cluster = await launcher.start();
+    await Promise.race([cluster.leader(), aborted(signal)]);
+    const recorder = new Recorder();
+    const now = () => recorder.now;
+    const tell = (text: string) => output.remark(`${paint('dim', `[${(now() / 1_000).toFixed(1)} s]`)} ${text}`);
+    const over = endOf(signal, lengthMs);
+    const common = { signal: over, problem: (text: string) => void problems.push(text) };
+    const changes = new Changes({ cluster, directory, ...common });
+    const target = new Target(cluster, { ...common, changes, backups: new Backups(directory, recorder, output) });
+    const plan = planFaults({ seed, nodes: cluster.names, kinds, lengthMs });
+    const faults = runFaults({ target, plan, signal: over, now, tell });
+    faults.catch(() => controller.abort());
+    await aborted(over);
+    const isComplete = !signal.aborted;
+    const records = await faults;
+    await target.healAll();
+    return { isComplete, names: cluster.names, faults: records.length, problems };
+  };
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+  return interruptible((signal) => work(signal).finally(() => launcher.stop()), {
+    ...{ controller, signals: [...signals], force: () => launcher.kill() },
+  });
+}

@@ -1,0 +1,33 @@
+import type { Cluster } from '@synod/cluster/launcher/cluster';
+import { createKvAdmin } from '@synod/kv';
+import { isSynodError } from '@synod/protocol';
+import { newClient } from './clients.ts';
+import type { RecordOf } from './history.ts';
+
+/** How long a fault waits for its move, in milliseconds. The move goes on by itself. */
+const MOVE_MS = 10_000;
+
+/**
+ * Moves a replica of a shard to a node that has none. `chance`, from 0 to 1, chooses both nodes. Returns the move if it was seen to end: other
+ * faults may hinder it.
+ */
+export async function moveShard(
+  cluster: Cluster,
+  shard: number,
+  chance: number,
+  now: () => number,
+): Promise<RecordOf<'move'> | undefined> {
+  const endpoints = Object.values(cluster.apis);
+  const one = (nodes: readonly string[]) => nodes[Math.floor(chance * nodes.length)];
+  try {
+    const { shards, members } = await newClient(endpoints).status();
+    const nodes = shards?.[shard]?.target ?? shards?.[shard]?.nodes ?? [];
+    const [from, to] = [one(nodes), one(members.voters.filter((node) => !nodes.includes(node)))];
+    if (from === undefined || to === undefined) return undefined;
+    await createKvAdmin({ endpoints, timeoutMs: MOVE_MS }).moveShard(shard, { from, to });
+    return { type: 'move', shard, from, to, at: now() };
+  } catch (error) {
+    if (!isSynodError(error)) throw error;
+    return undefined;
+  }
+}

@@ -1,0 +1,57 @@
+import { randomInt } from 'node:crypto';
+import { usage } from '@synod/terminal/options';
+import { kindsFor } from './faults.ts';
+
+/** The options of `synod torture kv`; `synod torture elect` has some of them. */
+export interface TortureOptions {
+  readonly minutes?: number;
+  readonly seconds?: number;
+  readonly faults: string;
+  readonly nodes: number;
+  readonly shards?: number;
+  readonly clients?: number;
+  readonly seed?: number;
+  readonly data?: string;
+  readonly trace?: string;
+  readonly nats?: string;
+  readonly out?: string;
+  readonly judge?: string;
+  readonly json?: boolean;
+}
+
+const DEFAULT_SECONDS = 60;
+
+/** What decides a run, as the header of its history has it. */
+export interface Plan {
+  readonly seed: number;
+  readonly options: {
+    readonly nodes: number;
+    readonly clients: number;
+    readonly seconds: number;
+    readonly faults: string[];
+    /** Missing if there is one. */
+    readonly shards?: number;
+  };
+}
+
+/** @throws SynodError `USAGE`. */
+export function planOf({ minutes, seconds, faults, nodes, shards = 1, clients, seed }: TortureOptions): Plan {
+  if (minutes !== undefined && seconds !== undefined) throw usage('Give --minutes or --seconds, not both.');
+  const length = minutes === undefined ? (seconds ?? DEFAULT_SECONDS) : minutes * 60;
+  return {
+    seed: seed ?? randomInt(2 ** 31),
+    options: {
+      nodes,
+      clients: clients ?? 2 * nodes,
+      seconds: length,
+      faults: [...kindsFor(faults, nodes, shards)],
+      ...(shards > 1 && { shards }),
+    },
+  };
+}
+
+/** The command that repeats a run. */
+export function commandOf({ seed, options: { nodes, clients, seconds, faults, shards } }: Plan): string {
+  const kinds = faults.join(',') || 'none';
+  return `synod torture kv --seconds ${seconds} --faults ${kinds} --nodes ${nodes}${shards ? ` --shards ${shards}` : ''} --clients ${clients} --seed ${seed}`;
+}

@@ -1,0 +1,209 @@
+import { rm } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { type Cluster, kvKind } from '@synod/cluster/launcher/cluster';
+import { Launcher } from '@synod/cluster/launcher/launcher';
+import { writeText } from '@synod/files';
+import { aborted, interruptible } from '@synod/terminal/interrupt';
+import { count, type Output, paint } from '@synod/terminal/output';
+import { type Progress, progressOf, type Status, statusOf } from '@synod/terminal/progress';
+import { Backups } from './backups.ts';
+import { Bank } from './bank.ts';
+import { Changes } from './changes.ts';
+import { Keys, Place, Recorder, runClients } from './clients.ts';
+import { Comparisons } from './comparisons.ts';
+import { describeRun, statusCode } from './describe.ts';
+import { emptyDirectory } from './directory.ts';
+import { endOf } from './end.ts';
+import { disagreement, readAll } from './healed.ts';
+import { encodeHistory, type HistoryRecord, readHistory, type TortureHistory } from './history.ts';
+import { type Judgement, judgeRun, requireFaults } from './judge.ts';
+import { moveShard } from './moves.ts';
+import { runFaults, sleep, watchMajority } from './nemesis.ts';
+import { commandOf, type Plan, planOf, type TortureOptions } from './options.ts';
+import { planFaults } from './plan.ts';
+import { difference } from './replicas.ts';
+import { Target } from './target.ts';
+
+/** Time without news after which a log gets a line about the progress, in milliseconds. */
+const QUIET_MS = 10_000;
+
+/** Tortures a cluster, or judges the history of an earlier run. Returns the exit code. */
+export async function runTorture(options: TortureOptions, output: Output): Promise<number> {
+  if (options.judge !== undefined) {
+    const history = readHistory(resolve(options.judge));
+    const judgement = await judged(history, output);
+    output.result(...describeRun({ history, judgement }));
+    return statusCode(judgement, history);
+  }
+  const plan = planOf(options);
+  const directory = await emptyDirectory(options.data);
+  const file = options.out ?? join(directory, 'history.jsonl');
+  // Fails now rather than after the run if the file cannot be written.
+  writeText(resolve(file), '');
+  output.remark(`${commandOf(plan)}\nData in ${directory}. Ctrl-C ends the faults and checks what was done so far.`);
+  const history = await new Run(plan, directory, options, output).finished();
+  writeText(resolve(file), encodeHistory(history));
+  const judgement = requireFaults(await judged(history, output), history);
+  const isKept = options.data !== undefined || judgement.verdict !== 'linearizable';
+  if (!isKept) await rm(directory, { recursive: true, force: true });
+  const places = { ...((options.out ?? isKept) && { file }), ...(isKept && { data: directory }) };
+  output.result(...describeRun({ history, judgement, ...places }));
+  return statusCode(judgement, history);
+}
+
+async function judged(history: TortureHistory, output: Output): Promise<Judgement> {
+  let progress: Progress | undefined;
+  const judgement = await judgeRun(history, (done, of) => {
+    progress ??= progressOf(output, of, 'keys');
+    progress.update(done, 'checking the operations on each key');
+  });
+  progress?.stop();
+  return judgement;
+}
+
+/** One run on a cluster of its own. */
+class Run {
+  readonly #plan: Plan;
+  readonly #directory: string;
+  readonly #output: Output;
+  readonly #status: Status;
+  readonly #controller = new AbortController();
+  readonly #launcher: Launcher<Cluster>;
+  readonly #keys = new Keys();
+  /** Problems and moves. */
+  readonly #events: HistoryRecord[] = [];
+  #recorder = new Recorder();
+  #toldAt = 0;
+
+  constructor(plan: Plan, directory: string, { trace, nats }: TortureOptions, output: Output) {
+    this.#plan = plan;
+    this.#directory = directory;
+    this.#output = output;
+    this.#status = statusOf(output);
+    this.#launcher = new Launcher<Cluster>({
+      ...{ kind: kvKind, cluster: 'torture', directory, nodes: plan.options.nodes, shards: plan.options.shards },
+      ...{ host: '127.0.0.1', port: 0, inspector: false, traces: trace && resolve(trace), nats },
+      tell: () => {},
+      ended: () => this.#controller.abort(),
+    });
+  }
+
+  /** Runs, heals, and stops the cluster. */
+  async finished(): Promise<TortureHistory> {
+    const controller = this.#controller;
+    const force = () => this.#launcher.kill();
+    const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+    return interruptible(
+      async (signal) => {
+        try {
+          return await this.#torture(signal);
+        } finally {
+          this.#status.stop();
+          await this.#launcher.stop();
+        }
+      },
+      { controller, force, signals: [...signals] },
+    );
+  }
+
+  async #torture(signal: AbortSignal): Promise<TortureHistory> {
+    const cluster = await this.#launcher.start();
+    await Promise.race([cluster.leader(), aborted(signal)]);
+    const { seed, options } = this.#plan;
+    const { shards = 1 } = options;
+    if (shards > 1) await Promise.race([Bank.open(cluster.apis), aborted(signal)]);
+    this.#recorder = new Recorder();
+    const bank = shards > 1 ? new Bank(this.#recorder) : undefined;
+    const { names } = cluster;
+    const apis = () => cluster.apis;
+    const now = () => this.#recorder.now;
+    const over = endOf(signal, options.seconds * 1_000);
+    const problem = (text: string) => this.#problem(text);
+    const changes = new Changes({ cluster, shards, directory: this.#directory, signal: over, problem });
+    const backups = new Backups(this.#directory, this.#recorder, this.#output, shards);
+    const move = async (shard: number, chance: number) => {
+      const moved = await moveShard(cluster, shard, chance, now);
+      if (moved) this.#events.push(moved);
+    };
+    const target = new Target(cluster, { signal: over, problem, changes, backups, move });
+    const plan = planFaults({ seed, nodes: names, shards, kinds: options.faults, lengthMs: options.seconds * 1_000 });
+    const clients = { seed, clients: options.clients, apis, recorder: this.#recorder, keys: this.#keys, signal: over };
+    const tellers = Array.from({ length: options.clients }, (_, at) =>
+      bank?.run(new Place('b', at + 1, apis), clients),
+    );
+    const working = Promise.all([runClients(clients), ...tellers]);
+    const faults = runFaults({ target, plan, signal: over, now, tell: (text) => this.#tell(text) });
+    faults.catch(() => this.#controller.abort());
+    const majority = watchMajority(target, now, over);
+    const comparisons = new Comparisons(apis, now);
+    const comparing = comparisons.during(over);
+    await this.#untilOver(over);
+    const lengthMs = now();
+    this.#tell(signal.aborted ? 'interrupted: all faults end' : 'all faults end');
+    const records = [...(await faults), ...(await majority)];
+    await target.healAll();
+    await Promise.all([working, comparing]);
+    await this.#checkHealed(cluster.apis, comparisons);
+    await this.#checkBackup(backups, apis);
+    if (bank) await this.#checkBank(bank, backups, cluster.apis);
+    const all = [
+      ...this.#recorder.operations,
+      ...(bank?.records ?? []),
+      ...records,
+      ...comparisons.records,
+      ...this.#events,
+    ] as HistoryRecord[];
+    const header = { ...this.#plan, lengthMs, isComplete: !signal.aborted };
+    return { header: { format: 'synod-torture', version: 1, store: 'kv', ...header }, records: all };
+  }
+
+  async #untilOver(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      // In a log, the lines about faults show the progress.
+      const isQuiet = this.#recorder.now - this.#toldAt > QUIET_MS;
+      if (process.stderr.isTTY || isQuiet) this.#status.update(`${this.#time()} ${this.#done()}`);
+      await sleep(200, signal);
+    }
+  }
+
+  /** After all faults have ended, all nodes must agree, their replicas must be compared, and every key must be readable through each node. */
+  async #checkHealed(apis: Readonly<Record<string, string>>, comparisons: Comparisons): Promise<void> {
+    const apart = await disagreement(apis);
+    if (apart) return this.#problem(apart);
+    this.#tell('all nodes are up and agree; reading all keys');
+    const notCompared = await comparisons.atEnd();
+    if (notCompared) this.#problem(notCompared);
+    const unread = await readAll(apis, this.#keys, this.#recorder);
+    // The changes of several shards have no common order in which to compare them.
+    const wrong = unread ?? (this.#plan.options.shards ? undefined : await difference(apis, this.#recorder));
+    if (wrong) this.#problem(wrong);
+  }
+
+  /** A new cluster that is founded with the latest backup must have what the history allows at its revision. */
+  async #checkBackup(backups: Backups, apis: () => Readonly<Record<string, string>>): Promise<void> {
+    if (!this.#plan.options.faults.includes('restore')) return;
+    this.#tell('founding a new cluster with the latest backup');
+    const wrong = await backups.check(this.#keys.used, apis);
+    if (wrong) this.#problem(wrong);
+  }
+
+  async #checkBank(bank: Bank, backups: Backups, apis: Readonly<Record<string, string>>): Promise<void> {
+    for (const { file, begunAt, endedAt } of backups.taken) await bank.auditBackup(file, begunAt, endedAt);
+    const wrong = await bank.close(apis);
+    if (wrong) this.#problem(wrong);
+  }
+
+  #problem(text: string): void {
+    this.#events.push({ type: 'problem', at: this.#recorder.now, text });
+    this.#tell(paint('red', text));
+  }
+
+  #tell(text: string): void {
+    this.#toldAt = this.#recorder.now;
+    this.#status.stop();
+    this.#output.remark(`${paint('dim', this.#time())} ${text} ${paint('dim', `(${this.#done()})`)}`);
+  }
+
+  #time = (): string => `[${(this.#recorder.now / 1_000).toFixed(1)} s]`;
+  #done = (): string => `${count(this.#recorder.operations.length)} operations`;
+}

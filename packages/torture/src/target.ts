@@ -1,0 +1,161 @@
+import { setTimeout } from 'node:timers/promises';
+import type { Cluster } from '@synod/cluster/launcher/cluster';
+import { describeError, isNothing, isParted, isSynodError, type LinkFault, liesOn } from '@synod/protocol';
+import type { StorageFaults } from '@synod/runtime';
+import type { Backups } from './backups.ts';
+import type { Changes, MemberChange } from './changes.ts';
+
+const POLL_MS = 100;
+
+/** What faults need besides the cluster. */
+interface TargetOptions {
+  /** Aborted when no more faults come. */
+  readonly signal: AbortSignal;
+  /** Gets what no fault explains. */
+  readonly problem: (text: string) => void;
+  readonly changes: Changes;
+  readonly backups: Backups;
+  /** Missing if the store has one shard. */
+  readonly move?: (shard: number, chance: number) => Promise<void>;
+}
+
+/** A cluster as faults see it: what they do to a node that another fault has stopped already, or that is gone, is left out. */
+export class Target {
+  readonly #cluster: Cluster;
+  readonly #options: TargetOptions;
+  /** Nodes whose processes run but do not serve yet. */
+  readonly #starting = new Set<string>();
+  /** Nodes whose disks are full. */
+  readonly #full = new Set<string>();
+
+  constructor(cluster: Cluster, options: TargetOptions) {
+    this.#cluster = cluster;
+    this.#options = options;
+  }
+
+  /** Kills those of the nodes that are up, like `kill -9`. */
+  async kill(nodes: readonly string[]): Promise<void> {
+    await Promise.all(this.#up(nodes).map((node) => this.#cluster.kill(node)));
+  }
+
+  /** Starts all nodes that are down. */
+  async restart(): Promise<void> {
+    const { changes } = this.#options;
+    const down = this.#cluster.info.filter(({ node, up }) => !up && !changes.isChanging(node));
+    for (const { node, ended } of down)
+      if (ended !== KILLED) this.#options.problem(`${node} ended by itself: ${ended}`);
+    await Promise.all(down.map(({ node }) => this.#start(node)));
+  }
+
+  async pause(nodes: readonly string[]): Promise<void> {
+    const paused = this.#cluster.faults.paused;
+    await Promise.all(this.#up(nodes).map((node) => paused.includes(node) || this.#cluster.pause(node)));
+  }
+
+  async resume(): Promise<void> {
+    await Promise.all(this.#cluster.faults.paused.map((node) => this.#cluster.resume(node)));
+  }
+
+  async partition(nodes: readonly string[]): Promise<void> {
+    const { names } = this.#cluster;
+    const apart = nodes.filter((node) => names.includes(node));
+    if (apart.length > 0 && apart.length < names.length) await this.#cluster.partition([apart]);
+  }
+
+  async heal(): Promise<void> {
+    if (this.#cluster.faults.groups.length > 0) await this.#cluster.heal();
+  }
+
+  async disturb(fault: LinkFault): Promise<void> {
+    const named = [...(fault.from ?? []), ...(fault.to ?? [])];
+    if (isNothing(fault) || named.every((node) => this.#cluster.names.includes(node)))
+      await this.#cluster.disturb(fault);
+  }
+
+  /** Changes the clocks of nodes. Waits for those that are down, since a node starts with the clock that it had. */
+  async skew(nodes: readonly string[], rate: number, jumpMs = 0): Promise<void> {
+    for (const node of nodes) {
+      while (this.#cluster.names.includes(node) && this.#up([node]).length === 0) {
+        // All clocks are corrected at the end.
+        if (this.#options.signal.aborted) return;
+        await setTimeout(POLL_MS);
+      }
+      if (this.#cluster.names.includes(node)) await this.#cluster.skew(node, { rate, jumpMs });
+    }
+  }
+
+  /** Changes the disks of nodes. */
+  async spoil(nodes: readonly string[], change: StorageFaults): Promise<void> {
+    for (const node of nodes) {
+      if (change.isFull) this.#full.add(node);
+      else if (change.isFull === false) this.#full.delete(node);
+      await this.#cluster.spoil(node, change);
+    }
+  }
+
+  loseDisk(node: string): Promise<void> {
+    return this.#options.changes.loseDisk(node);
+  }
+
+  changeMember(change: MemberChange, node: string): Promise<void> {
+    return this.#options.changes.changeMember(change, node);
+  }
+
+  async upgrade(nodes: readonly string[]): Promise<void> {
+    for (const node of nodes) await this.#options.changes.restart(node);
+  }
+
+  async move(shard: number, chance: number): Promise<void> {
+    await this.#options.move?.(shard, chance);
+  }
+
+  backUp(): Promise<void> {
+    return this.#options.backups.take(() => this.#cluster.apis, this.#options.signal);
+  }
+
+  /** Ends all faults and starts all nodes. */
+  async healAll(): Promise<void> {
+    await this.#cluster.clear();
+    await this.resume();
+    await this.restart();
+    await this.#options.changes.settled();
+    // One that a change had stopped.
+    await this.restart();
+  }
+
+  /** Whether a voter that serves and has room on its disk exchanges messages with enough such others to be a majority with them. */
+  get hasMajority(): boolean {
+    const { faults, info } = this.#cluster;
+    const { changes } = this.#options;
+    const hinders = (node: string) => this.#starting.has(node) || this.#full.has(node) || changes.isIncomplete(node);
+    const voters = info.filter(({ membership }) => membership === 'voter' || membership === null);
+    const serving = voters.flatMap(({ node, up, paused }) => (up && !paused && !hinders(node) ? [node] : []));
+    const cuts = faults.links.filter((fault) => fault.kind === 'drop' && fault.chance === 1);
+    const reaches = (a: string, b: string) => !isParted(faults.groups, a, b) && !cuts.some((cut) => liesOn(cut, a, b));
+    const peers = (a: string) => serving.filter((b) => a === b || (reaches(a, b) && reaches(b, a)));
+    return serving.some((node) => peers(node).length > voters.length / 2);
+  }
+
+  #up(nodes: readonly string[]): readonly string[] {
+    const { changes } = this.#options;
+    const isMeant = (node: string) => nodes.includes(node) && !changes.isChanging(node);
+    return this.#cluster.info.flatMap(({ node, up }) => (up && isMeant(node) ? [node] : []));
+  }
+
+  async #start(node: string): Promise<void> {
+    this.#starting.add(node);
+    try {
+      await this.#cluster.restart(node);
+    } catch (error) {
+      // It may be killed again before it serves.
+      if (isSynodError(error, 'NODE_DIED') && error.message.includes(KILLED)) return;
+      if (!isSynodError(error, 'CLUSTER_STOPPING'))
+        this.#options.problem(`${node} did not start: ${describeError(error)}`);
+    } finally {
+      this.#starting.delete(node);
+    }
+  }
+}
+
+/** How the launcher describes the end of a process that was killed like `kill -9`. */
+const KILLED = 'killed by SIGKILL';
