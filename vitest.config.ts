@@ -30,7 +30,7 @@ export default defineConfig({
         timeout: 900_000,
       },
     ],
-    include: ['{packages/*,machines,runtime,inspector}/{test,src/*/test}/**/*.test.ts'],
+    include: ['{packages/*,machines,runtime,inspector}/{test,src/**/test}/**/*.test.ts'],
     pool: 'forks',
     // Test files share modules, a browser and a process for commands: to load them again for each file costs a minute.
     isolate: false,

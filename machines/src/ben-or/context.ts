@@ -1,5 +1,5 @@
 import { type Address, type HostInput, peerAddresses, type RandomState } from '@synod/protocol';
-import { checkChoice, checkCounts, invalidSetting } from '../store/settings.ts';
+import { checkChoice, checkCounts, invalidSetting } from '../_shared/store/settings.ts';
 import type { Bit, Vote } from './messages.ts';
 
 const COINS = ['random', 'zero', 'embedder'] as const;

@@ -1,10 +1,10 @@
 import type { VectorClock } from '@synod/clocks';
 import { type Address, type HostInput, rulesFor } from '@synod/protocol';
+import type { StoreReply } from '../_shared/store/messages.ts';
+import { checkChoice, checkCounts } from '../_shared/store/settings.ts';
+import { type Row, type Table, tableOf } from '../_shared/store/table.ts';
 import { type CausalContext, type CausalInput, initialContext } from '../causal-broadcast/context.ts';
 import type { CausalMessage } from '../causal-broadcast/messages.ts';
-import type { StoreReply } from '../store/messages.ts';
-import { checkChoice, checkCounts } from '../store/settings.ts';
-import { type Row, type Table, tableOf } from '../store/table.ts';
 import type { CausalStoreEvent } from './messages.ts';
 
 /** A write, with the writes that its replica had applied by then. */

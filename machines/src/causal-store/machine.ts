@@ -1,9 +1,9 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { read, write } from '../_shared/store/messages.ts';
+import { ifInvalid, isInvalid, reject } from '../_shared/store/validation.ts';
 import { known, probe } from '../causal-broadcast/messages.ts';
 import { delays, guards, stabilityActions } from '../causal-broadcast/rules.ts';
-import { read, write } from '../store/messages.ts';
-import { ifInvalid, isInvalid, reject } from '../store/validation.ts';
 import { storeContext, types } from './context.ts';
 import { broadcast } from './messages.ts';
 import { storeActions } from './rules.ts';

@@ -1,7 +1,7 @@
 import type { Received } from '@synod/protocol';
 import * as v from 'valibot';
+import { key, type StoreRequest, value } from '../_shared/store/messages.ts';
 import * as causal from '../causal-broadcast/messages.ts';
-import { key, type StoreRequest, value } from '../store/messages.ts';
 
 /** Broadcast: replica → all others (a write). It is the message of causal broadcast, with a write as its value. */
 export const broadcast = v.strictObject({

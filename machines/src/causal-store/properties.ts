@@ -1,6 +1,6 @@
 import { compareVectors, happensBefore, type VectorClock, vectorMerge } from '@synod/clocks';
 import { inRole, type NodeView, type Property } from '@synod/protocol';
-import { valueAt } from '../store/table.ts';
+import { valueAt } from '../_shared/store/table.ts';
 import type { CausalStoreContext } from './context.ts';
 
 export const replicasOf = (nodes: readonly NodeView[]) =>

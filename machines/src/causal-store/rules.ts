@@ -1,8 +1,8 @@
 import { compareLamport } from '@synod/clocks';
+import { success } from '../_shared/store/messages.ts';
+import { put, type Row, type Table, valueAt } from '../_shared/store/table.ts';
 import type { Entry } from '../causal-broadcast/context.ts';
 import { broadcastOf, isReady, receiptOf } from '../causal-broadcast/rules.ts';
-import { success } from '../store/messages.ts';
-import { put, type Row, type Table, valueAt } from '../store/table.ts';
 import { act, type CausalStoreContext, type Written } from './context.ts';
 
 /** The sum of a vector clock is a Lamport timestamp: that of a cause is smaller. */

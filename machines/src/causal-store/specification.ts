@@ -8,7 +8,7 @@ import {
   replacing,
   type Simulation,
 } from '@synod/protocol';
-import { client } from '../store/client.ts';
+import { client } from '../_shared/store/client.ts';
 import {
   clientsAt,
   invalidRequests,
@@ -19,7 +19,7 @@ import {
   SIZES,
   scripted,
   writing,
-} from '../store/world.ts';
+} from '../_shared/store/world.ts';
 import type { CausalStoreContext } from './context.ts';
 import { causalStore } from './machine.ts';
 import { appliedBy, causality, convergence, hasApplied, replicasOf } from './properties.ts';

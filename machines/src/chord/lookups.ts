@@ -1,6 +1,6 @@
 import type { Address } from '@synod/protocol';
 import * as v from 'valibot';
-import { KEYS_AND_VALUES } from '../store/messages.ts';
+import { KEYS_AND_VALUES } from '../_shared/store/messages.ts';
 import { act, type ChordContext, type ChordEffects, guard, type Hop, type KeyFailed, type Lookup } from './context.ts';
 import { BITS, fingerStart, type Identifier, identifierOf, lastFingerTo, type Peer } from './identifiers.ts';
 import { itemSchema, type KeyRequest } from './messages.ts';

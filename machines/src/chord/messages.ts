@@ -1,6 +1,6 @@
 import type { Received } from '@synod/protocol';
 import * as v from 'valibot';
-import { address, count, key, value } from '../store/messages.ts';
+import { address, count, key, value } from '../_shared/store/messages.ts';
 
 const identifier = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,40}$/));
 const peer = { address, id: identifier };

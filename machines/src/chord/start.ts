@@ -1,6 +1,6 @@
 import { type Address, isSynodError, nodeOf, peerAddresses } from '@synod/protocol';
 import * as v from 'valibot';
-import { checkCounts, invalidSetting } from '../store/settings.ts';
+import { checkCounts, invalidSetting } from '../_shared/store/settings.ts';
 import type { ChordContext, ChordInput, Settings } from './context.ts';
 import { clockwise, idealFingers, idealNeighbours } from './ideal.ts';
 import { BITS, identifier, identifierOf, type Peer } from './identifiers.ts';

@@ -1,7 +1,7 @@
 import type { LamportTimestamp } from '@synod/clocks';
 import { type Address, peerAddresses, rulesFor } from '@synod/protocol';
 import { requestSets } from '@synod/quorum';
-import type { Granted, MutexInput } from '../mutual-exclusion/embedder.ts';
+import type { Granted, MutexInput } from '../_shared/mutual-exclusion/embedder.ts';
 import type * as messages from './messages.ts';
 
 /** Requests are ordered by timestamp, then by name. */

@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import { applyEntries, entryOf, refusal, type StateMachine } from '../replicated/index.ts';
+import { applyEntries, entryOf, refusal, type StateMachine } from '../_shared/replicated/index.ts';
 import { notLeading } from './context.ts';
 import { acceptedIn } from './log.ts';
 import type { Entry, Proposal } from './messages.ts';

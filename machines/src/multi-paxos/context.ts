@@ -8,9 +8,9 @@ import {
   Sequence,
 } from '@synod/protocol';
 import { type Map as ImmutableMap, Map as immutableMap } from 'immutable';
+import type { StateMachine } from '../_shared/replicated/index.ts';
+import { emptySessions, type Replicated } from '../_shared/replicated/index.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import type { StateMachine } from '../replicated/index.ts';
-import { emptySessions, type Replicated } from '../replicated/index.ts';
 import type { Log } from './log.ts';
 import type { Entry, SlotProposal } from './messages.ts';
 

@@ -1,5 +1,5 @@
+export type { AppliedEntry } from '../_shared/replicated/index.ts';
 export type { Ballot } from '../paxos/ballot.ts';
-export type { AppliedEntry } from '../replicated/index.ts';
 export type { Durable, ReplicaContext, ReplicaInput, ReplicaSettings } from './context.ts';
 export type { Log } from './log.ts';
 export { replicaMachine } from './machine.ts';

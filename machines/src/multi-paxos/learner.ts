@@ -1,5 +1,5 @@
+import type { StateMachine } from '../_shared/replicated/index.ts';
 import { sameBallot } from '../paxos/ballot.ts';
-import type { StateMachine } from '../replicated/index.ts';
 import { acceptedIn, fitting, record } from './log.ts';
 import type { Proposal } from './messages.ts';
 import { act, guard } from './rules.ts';

@@ -1,5 +1,5 @@
 import { setup } from 'xstate';
-import type { StateMachine } from '../replicated/index.ts';
+import type { StateMachine } from '../_shared/replicated/index.ts';
 import * as acceptor from './acceptor.ts';
 import * as clients from './clients.ts';
 import * as connection from './connection.ts';

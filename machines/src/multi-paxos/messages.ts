@@ -1,6 +1,5 @@
 import type { Received } from '@synod/protocol';
 import * as v from 'valibot';
-import { ballot } from '../paxos/ballot.ts';
 import {
   type ClientReply,
   type ClientRequest,
@@ -8,7 +7,8 @@ import {
   entry,
   type RegisterClient,
   type RegisterClientReply,
-} from '../replicated/index.ts';
+} from '../_shared/replicated/index.ts';
+import { ballot } from '../paxos/ballot.ts';
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 /** The number of a slot in the log, from 1. */

@@ -1,6 +1,6 @@
 import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { applyEntries, type StateMachine } from '../_shared/replicated/index.ts';
 import { compareBallots } from '../paxos/ballot.ts';
-import { applyEntries, type StateMachine } from '../replicated/index.ts';
 import * as acceptor from './acceptor.ts';
 import { acceptedAbove, acceptedIn, lastSlot } from './log.ts';
 import type { Proposal } from './messages.ts';

@@ -1,7 +1,7 @@
 import { canonical, inRole, type NodeView, type Property, Sequence } from '@synod/protocol';
 import { isQuorum, majority, type QuorumSystem } from '@synod/quorum';
+import { sameStateAtSameIndex } from '../_shared/replicated/index.ts';
 import { compareBallots, isHigher, sameBallot } from '../paxos/ballot.ts';
-import { sameStateAtSameIndex } from '../replicated/index.ts';
 import type { ReplicaContext } from './context.ts';
 import { acceptedIn, lastSlot } from './log.ts';
 import type { Entry, Proposal } from './messages.ts';

@@ -1,5 +1,5 @@
 import { defineProtocol } from '@synod/protocol';
-import { clientRequest, registerClient, type StateMachine } from '../replicated/index.ts';
+import { clientRequest, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
 import { replicaMachine } from './machine.ts';
 import * as messages from './messages.ts';
 import { multiPaxosProperties } from './properties.ts';

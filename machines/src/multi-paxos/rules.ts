@@ -1,6 +1,6 @@
 import { type Address, rulesFor } from '@synod/protocol';
+import type { AppliedEntry } from '../_shared/replicated/index.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import type { AppliedEntry } from '../replicated/index.ts';
 import type { ReplicaContext, ReplicaInput } from './context.ts';
 import type { ReplicaEvent, ReplicaMessage } from './messages.ts';
 

@@ -1,5 +1,5 @@
 import { type Address, inRole, type Member, type NodeView, type Simulation, upTo } from '@synod/protocol';
-import { clientsOf, keyValueObject } from '../replicated/index.ts';
+import { clientsOf, keyValueObject } from '../_shared/replicated/index.ts';
 import type { ReplicaContext } from './context.ts';
 import { lastSlot } from './log.ts';
 import { multiPaxosProperties } from './properties.ts';

@@ -1,5 +1,5 @@
 import { defineSpecification, type Protocol } from '@synod/protocol';
-import { client, keyValue, register, type StateMachine } from '../replicated/index.ts';
+import { client, keyValue, register, type StateMachine } from '../_shared/replicated/index.ts';
 import { replicaCases } from './cases.ts';
 import { models } from './model.ts';
 import { mutantsOf } from './mutants.ts';

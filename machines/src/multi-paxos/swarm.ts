@@ -8,8 +8,8 @@ import {
   streamOf,
   upTo,
 } from '@synod/protocol';
-import { clientsOf, keyValueObject } from '../replicated/index.ts';
-import { drawMembers } from '../swarm/settings.ts';
+import { clientsOf, keyValueObject } from '../_shared/replicated/index.ts';
+import { drawMembers } from '../_shared/swarm/settings.ts';
 import type { ReplicaContext, ReplicaSettings } from './context.ts';
 import { lastSlot } from './log.ts';
 import { swarmProperties } from './properties.ts';

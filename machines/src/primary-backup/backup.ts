@@ -1,5 +1,5 @@
 import { Sequence } from '@synod/protocol';
-import { tableOf } from '../store/table.ts';
+import { tableOf } from '../_shared/store/table.ts';
 import { act, guard } from './context.ts';
 import { appended, endOf, viewAt } from './log.ts';
 

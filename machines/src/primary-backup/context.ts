@@ -1,7 +1,7 @@
 import { type Address, type HostInput, isAddress, type Received, rulesFor, Sequence } from '@synod/protocol';
-import type { StoreReply, StoreRequest } from '../store/messages.ts';
-import { checkAddresses, checkChoice, checkCounts, invalidSetting } from '../store/settings.ts';
-import { type Row, type Table, tableOf } from '../store/table.ts';
+import type { StoreReply, StoreRequest } from '../_shared/store/messages.ts';
+import { checkAddresses, checkChoice, checkCounts, invalidSetting } from '../_shared/store/settings.ts';
+import { type Row, type Table, tableOf } from '../_shared/store/table.ts';
 import { type Entry, firstView, type PeerMessage, type Ping, type View, type ViewMessage } from './messages.ts';
 
 const MODES = ['synchronous', 'asynchronous'] as const;

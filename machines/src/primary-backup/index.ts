@@ -1,4 +1,4 @@
-export type { StoreReply, StoreRequest, StoreValue } from '../store/messages.ts';
+export type { StoreReply, StoreRequest, StoreValue } from '../_shared/store/messages.ts';
 export type { ServerContext, ServerInput, ServerSettings } from './context.ts';
 export type { View } from './messages.ts';
 export { server } from './server.ts';

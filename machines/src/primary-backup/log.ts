@@ -1,4 +1,4 @@
-import { put } from '../store/table.ts';
+import { put } from '../_shared/store/table.ts';
 import type { ServerContext } from './context.ts';
 import type { Entry } from './messages.ts';
 

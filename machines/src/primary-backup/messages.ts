@@ -1,6 +1,6 @@
 import type { Address } from '@synod/protocol';
 import * as v from 'valibot';
-import { address, count, key, read, value, write } from '../store/messages.ts';
+import { address, count, key, read, value, write } from '../_shared/store/messages.ts';
 
 const row = v.strictObject({ key, value });
 

@@ -1,6 +1,6 @@
 import type { CheckFaults, Member, Model } from '@synod/protocol';
-import type { Step } from '../store/client.ts';
-import { isTimer, onNodes, reading, scripted, writing } from '../store/world.ts';
+import type { Step } from '../_shared/store/client.ts';
+import { isTimer, onNodes, reading, scripted, writing } from '../_shared/store/world.ts';
 import type { ServerSettings } from './context.ts';
 import { failsOver, freshReads, latestView, nothingLost, sameData } from './properties.ts';
 

@@ -1,6 +1,6 @@
 import type { Address } from '@synod/protocol';
-import { success } from '../store/messages.ts';
-import { valueAt } from '../store/table.ts';
+import { success } from '../_shared/store/messages.ts';
+import { valueAt } from '../_shared/store/table.ts';
 import { act, guard, type ServerContext } from './context.ts';
 import { appended, endOf, viewAt } from './log.ts';
 import type { PeerMessage } from './messages.ts';

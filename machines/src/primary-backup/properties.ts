@@ -1,6 +1,6 @@
 import { inRole, type NodeView, type Property } from '@synod/protocol';
-import { valueAt } from '../store/table.ts';
-import { resultsOf } from '../store/world.ts';
+import { valueAt } from '../_shared/store/table.ts';
+import { resultsOf } from '../_shared/store/world.ts';
 import type { ServerContext } from './context.ts';
 import { endOf } from './log.ts';
 import type { ViewServiceContext } from './view-service.ts';

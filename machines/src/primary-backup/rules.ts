@@ -1,5 +1,5 @@
 import { Sequence } from '@synod/protocol';
-import { failure, REQUESTS, requestIn } from '../store/messages.ts';
+import { failure, REQUESTS, requestIn } from '../_shared/store/messages.ts';
 import { act, guard } from './context.ts';
 import { isReplicated } from './primary.ts';
 

@@ -9,9 +9,9 @@ import {
   streamOf,
   upTo,
 } from '@synod/protocol';
-import { storeObject } from '../store/object.ts';
-import { onNodes } from '../store/world.ts';
-import { drawMembers } from '../swarm/settings.ts';
+import { storeObject } from '../_shared/store/object.ts';
+import { onNodes } from '../_shared/store/world.ts';
+import { drawMembers } from '../_shared/swarm/settings.ts';
 import type { ServerSettings } from './context.ts';
 import { primaryBackupMembers } from './model.ts';
 import { latestView, onceHealed, sameData, serversOf } from './properties.ts';

@@ -1,6 +1,6 @@
 import { type Address, defineProtocol, type HostInput, type Received, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
-import { checkAddresses, checkCounts } from '../store/settings.ts';
+import { checkAddresses, checkCounts } from '../_shared/store/settings.ts';
 import { firstView, membersOf, type Ping, ping, type View, type ViewMessage } from './messages.ts';
 import { viewServiceStory } from './story.ts';
 

@@ -1,6 +1,6 @@
 import { type Address, type HostInput, type Received, rulesFor } from '@synod/protocol';
-import type { StoreReply, StoreRequest } from '../store/messages.ts';
-import { checkAddresses, checkChoice, checkCounts, invalidSetting } from '../store/settings.ts';
+import type { StoreReply, StoreRequest } from '../_shared/store/messages.ts';
+import { checkAddresses, checkChoice, checkCounts, invalidSetting } from '../_shared/store/settings.ts';
 import { type ToCoordinator, type ToReplica, unwritten, type Versioned } from './messages.ts';
 
 const READS = ['writeBack', 'repair'] as const;

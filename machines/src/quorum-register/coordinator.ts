@@ -1,7 +1,7 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
-import { read, write } from '../store/messages.ts';
-import { ifInvalid, isInvalid, reject } from '../store/validation.ts';
+import { read, write } from '../_shared/store/messages.ts';
+import { ifInvalid, isInvalid, reject } from '../_shared/store/validation.ts';
 import { coordinatorContext, types } from './context.ts';
 import { propagateReply, queryReply } from './messages.ts';
 import { actions, delays, guards } from './rules.ts';

@@ -1,6 +1,6 @@
 import { compareLamport } from '@synod/clocks';
 import * as v from 'valibot';
-import { count, key, value } from '../store/messages.ts';
+import { count, key, value } from '../_shared/store/messages.ts';
 
 /** `version` orders the writes of a key: a number, and the coordinator that chose it. */
 const row = v.strictObject({ key, value, version: v.strictObject({ timestamp: count, process: v.string() }) });

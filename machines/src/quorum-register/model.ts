@@ -1,6 +1,6 @@
 import { type Address, type CheckConfiguration, type Member, type Model, nodeOf } from '@synod/protocol';
-import type { Step } from '../store/client.ts';
-import { isTimer, onNodes, reading, scripted, writing } from '../store/world.ts';
+import type { Step } from '../_shared/store/client.ts';
+import { isTimer, onNodes, reading, scripted, writing } from '../_shared/store/world.ts';
 import type { QuorumSettings } from './context.ts';
 import { neverOlder, versions } from './properties.ts';
 

@@ -1,5 +1,5 @@
 import { inRole, type Property } from '@synod/protocol';
-import { resultsOf } from '../store/world.ts';
+import { resultsOf } from '../_shared/store/world.ts';
 import { isLater } from './messages.ts';
 import { type ReplicaContext, rowAt } from './replica.ts';
 

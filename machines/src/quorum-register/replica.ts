@@ -1,6 +1,6 @@
 import { defineProtocol, type HostInput, type Received, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
-import { put, type Table, tableOf } from '../store/table.ts';
+import { put, type Table, tableOf } from '../_shared/store/table.ts';
 import {
   isLater,
   propagate,

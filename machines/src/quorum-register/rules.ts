@@ -1,5 +1,5 @@
 import { type Address, assert } from '@synod/protocol';
-import { failure, REQUESTS, requestIn, success } from '../store/messages.ts';
+import { failure, REQUESTS, requestIn, success } from '../_shared/store/messages.ts';
 import { act, type CoordinatorContext, delay, type Findings, guard, NO_OPERATION, type Queued } from './context.ts';
 import { isLater, unwritten, type Versioned } from './messages.ts';
 

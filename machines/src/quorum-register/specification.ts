@@ -1,7 +1,7 @@
 import { defineSpecification, replacing, type Simulation } from '@synod/protocol';
-import { client } from '../store/client.ts';
-import { storeObject } from '../store/object.ts';
-import { clientsAt, invalidRequests, onNodes, SIZES } from '../store/world.ts';
+import { client } from '../_shared/store/client.ts';
+import { storeObject } from '../_shared/store/object.ts';
+import { clientsAt, invalidRequests, onNodes, SIZES } from '../_shared/store/world.ts';
 import { act, guard, type QuorumSettings } from './context.ts';
 import { coordinator } from './coordinator.ts';
 import { models, quorumMembers } from './model.ts';

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import type { Applied, ClientReplies, StateMachine } from '../replicated/index.ts';
+import type { Applied, ClientReplies, StateMachine } from '../_shared/replicated/index.ts';
 import type { Batch } from './context.ts';
 import { lacksRoom } from './disk.ts';
 import { lastIndex } from './log.ts';

@@ -6,7 +6,7 @@ import {
   type Replicated,
   refusal,
   type StateMachine,
-} from '../replicated/index.ts';
+} from '../_shared/replicated/index.ts';
 import { answerBatches, redirected } from './batches.ts';
 import type { RaftContext } from './context.ts';
 import { lastIndex } from './log.ts';

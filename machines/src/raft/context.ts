@@ -6,7 +6,7 @@ import {
   restore,
   type SnapshotPart,
   type StateMachine,
-} from '../replicated/index.ts';
+} from '../_shared/replicated/index.ts';
 import { type Configured, foundedBy, othersIn } from './configuration.ts';
 import { drawIdentity, type Identity } from './identity.ts';
 import type { Log } from './log.ts';

@@ -1,5 +1,5 @@
 import { type Address, nodeOf } from '@synod/protocol';
-import { entryOf, refusal, type StateMachine } from '../replicated/index.ts';
+import { entryOf, refusal, type StateMachine } from '../_shared/replicated/index.ts';
 import type { FullDisks, RaftContext } from './context.ts';
 import { lastIndex } from './log.ts';
 import { proceed } from './progress.ts';

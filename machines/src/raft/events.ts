@@ -1,5 +1,5 @@
 import type { Address, Received } from '@synod/protocol';
-import type { ClientRequest, ClientRequests, RegisterClient } from '../replicated/index.ts';
+import type { ClientRequest, ClientRequests, RegisterClient } from '../_shared/replicated/index.ts';
 import type {
   AppendEntries,
   AppendEntriesReply,

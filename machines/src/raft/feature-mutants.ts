@@ -1,5 +1,5 @@
 import { forgetting, type Mutant, replacing } from '@synod/protocol';
-import { keyValue, type StateMachine } from '../replicated/index.ts';
+import { keyValue, type StateMachine } from '../_shared/replicated/index.ts';
 import { configurationOf, knownIn, votesIn } from './configuration.ts';
 import { preVoteReplyTo, preVoteRequest } from './connection.ts';
 import type { RaftContext } from './context.ts';

@@ -1,5 +1,5 @@
 import { assert, Sequence } from '@synod/protocol';
-import { emptySessions, type StateMachine, save } from '../replicated/index.ts';
+import { emptySessions, type StateMachine, save } from '../_shared/replicated/index.ts';
 import type { Durable } from './context.ts';
 import { included } from './log.ts';
 

@@ -1,6 +1,6 @@
 import { nextRandom, type RandomState } from '@synod/protocol';
 import * as v from 'valibot';
-import { count } from '../replicated/index.ts';
+import { count } from '../_shared/replicated/index.ts';
 
 // What Raft assumes of a server is that its disk forgets nothing. A disk can be replaced, or its directory restored from a copy; the other servers
 // would take what then starts for the server that they know, and count a second vote of it. So servers show which disk they have.

@@ -6,8 +6,8 @@ export type {
   RegisterClient,
   RegisterClientReply,
   StateMachine,
-} from '../replicated/index.ts';
-export { applyCommand, register, sizeOf } from '../replicated/index.ts';
+} from '../_shared/replicated/index.ts';
+export { applyCommand, register, sizeOf } from '../_shared/replicated/index.ts';
 export type { Durable, RaftContext, RaftInput } from './context.ts';
 export type { LeadershipTransfer, RaftEvent } from './events.ts';
 export { type FoundingState, foundingState } from './founding.ts';

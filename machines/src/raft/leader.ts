@@ -1,5 +1,5 @@
 import { type Address, assert, type Received } from '@synod/protocol';
-import type { StateMachine } from '../replicated/index.ts';
+import type { StateMachine } from '../_shared/replicated/index.ts';
 import { agreedIn, configurationOf } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import { entriesFrom, lastIndex, lastIndexOfTerm, termAt } from './log.ts';

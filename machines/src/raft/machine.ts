@@ -1,5 +1,5 @@
 import { setup } from 'xstate';
-import type { StateMachine } from '../replicated/index.ts';
+import type { StateMachine } from '../_shared/replicated/index.ts';
 import { batchActions, batchGuards } from './batches.ts';
 import { clientActions, clientGuards } from './clients.ts';
 import { connectionActions, connectionGuards } from './connection.ts';

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import type { StateMachine } from '../replicated/index.ts';
+import type { StateMachine } from '../_shared/replicated/index.ts';
 import { addressesIn, type Configuration, configurationOf, knownIn, othersIn, votesIn } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import { type Identity, isSameDisk } from './identity.ts';

@@ -8,7 +8,7 @@ import {
   type RegisterClientReply,
   session,
   snapshotPart,
-} from '../replicated/index.ts';
+} from '../_shared/replicated/index.ts';
 import { address, members } from './configuration.ts';
 import { identity } from './identity.ts';
 

@@ -7,7 +7,7 @@ import {
   type Replicated,
   type StateMachine,
   save,
-} from '../replicated/index.ts';
+} from '../_shared/replicated/index.ts';
 import { agreedIn, configurationOf } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import { endOfLease } from './lease.ts';

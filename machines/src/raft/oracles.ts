@@ -1,5 +1,5 @@
 import { type Address, inRole, type NodeView, type ObservedStep, type Oracle, type Property } from '@synod/protocol';
-import { type KeyValueCommand, sameStateAtSameIndex } from '../replicated/index.ts';
+import { type KeyValueCommand, sameStateAtSameIndex } from '../_shared/replicated/index.ts';
 import { configurationOf, knownIn, othersIn, votesIn } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import type { RaftEvent } from './events.ts';

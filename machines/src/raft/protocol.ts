@@ -1,6 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import * as v from 'valibot';
-import { clientRequest, clientRequests, registerClient, type StateMachine } from '../replicated/index.ts';
+import { clientRequest, clientRequests, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
 import { raftMachine } from './machine.ts';
 import * as messages from './messages.ts';
 import { raftProperties } from './properties.ts';

@@ -1,6 +1,11 @@
 import { type Address, defineProtocol, type HostInput, type Received, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
-import { type ClientReply, type ClientRequest, clientReply, type KeyValueCommand } from '../replicated/index.ts';
+import {
+  type ClientReply,
+  type ClientRequest,
+  clientReply,
+  type KeyValueCommand,
+} from '../_shared/replicated/index.ts';
 import { type ReadReply, type ReadRequest, readReply } from './messages.ts';
 
 // Who reads a key from one server, and once it is answered from another one, for models. Its answers tell whether a server answered from an old state:

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import { applyCommand, type StateMachine } from '../replicated/index.ts';
+import { applyCommand, type StateMachine } from '../_shared/replicated/index.ts';
 import { agreedIn, configurationOf } from './configuration.ts';
 import type { Asked, RaftContext, Read } from './context.ts';
 import type { RaftEvent } from './events.ts';

@@ -1,5 +1,5 @@
 import { type Address, assert, nodeOf, type Received, rulesFor } from '@synod/protocol';
-import type * as replicated from '../replicated/index.ts';
+import type * as replicated from '../_shared/replicated/index.ts';
 import { agreedIn, configurationOf, knownIn, othersIn, otherVotersIn, votesIn } from './configuration.ts';
 import { drawElectionTimeout, drawHaste, type RaftContext, type RaftInput } from './context.ts';
 import type { RaftEvent } from './events.ts';

@@ -8,7 +8,7 @@ import {
   type SimulationConfiguration,
   upTo,
 } from '@synod/protocol';
-import { clientsOf, keyValueObject } from '../replicated/index.ts';
+import { clientsOf, keyValueObject } from '../_shared/replicated/index.ts';
 import { configurationOf, knownIn } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import { serverProperties } from './properties.ts';

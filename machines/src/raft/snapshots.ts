@@ -1,5 +1,5 @@
 import { type Address, assert, type Received, Sequence } from '@synod/protocol';
-import { restore, type SnapshotPart, type StateMachine, save } from '../replicated/index.ts';
+import { restore, type SnapshotPart, type StateMachine, save } from '../_shared/replicated/index.ts';
 import { type Configured, configurationOf, othersIn } from './configuration.ts';
 import type { Installation, RaftContext, Snapshot } from './context.ts';
 import { fitsSnapshot, hasFullDisk } from './disk.ts';

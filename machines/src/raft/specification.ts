@@ -1,5 +1,5 @@
 import { defineSpecification, type Protocol } from '@synod/protocol';
-import { client, keyValue, register } from '../replicated/index.ts';
+import { client, keyValue, register } from '../_shared/replicated/index.ts';
 import { administrator } from './administrator.ts';
 import { serverCases } from './cases.ts';
 import { featureModels } from './feature-models.ts';

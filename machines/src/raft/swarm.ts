@@ -12,8 +12,8 @@ import {
   streamOf,
   upTo,
 } from '@synod/protocol';
-import { clientsOf, keyValueObject } from '../replicated/index.ts';
-import { drawMembers } from '../swarm/settings.ts';
+import { clientsOf, keyValueObject } from '../_shared/replicated/index.ts';
+import { drawMembers } from '../_shared/swarm/settings.ts';
 import type { RaftContext } from './context.ts';
 import { isMajorityOf, mayLoseDisk } from './fault-model.ts';
 import { lastIndex } from './log.ts';

@@ -1,7 +1,7 @@
 import { compareLamport } from '@synod/clocks';
 import { type Address, defineProtocol, peerAddresses, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
-import type { Granted, MutexInput } from '../mutual-exclusion/embedder.ts';
+import type { Granted, MutexInput } from '../_shared/mutual-exclusion/embedder.ts';
 import * as messages from './messages.ts';
 import { story } from './story.ts';
 

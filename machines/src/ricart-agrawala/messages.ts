@@ -1,6 +1,6 @@
 import type { Received } from '@synod/protocol';
 import * as v from 'valibot';
-import type { Down, MutexRequest } from '../mutual-exclusion/embedder.ts';
+import type { Down, MutexRequest } from '../_shared/mutual-exclusion/embedder.ts';
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 

@@ -1,6 +1,14 @@
 import { compareLamport } from '@synod/clocks';
 import { defineSpecification, inRole, type NodeView, type Property, type Request, replacing } from '@synod/protocol';
-import { addresses, detections, group, isAccurate, isInTurn, rounds, turns } from '../mutual-exclusion/turns.ts';
+import {
+  addresses,
+  detections,
+  group,
+  isAccurate,
+  isInTurn,
+  rounds,
+  turns,
+} from '../_shared/mutual-exclusion/turns.ts';
 import { act, guard, type MutexContext, mutex } from './machine.ts';
 
 const processesOf = (nodes: readonly NodeView[]) => inRole<MutexContext>(nodes, 'process').filter(({ up }) => up);

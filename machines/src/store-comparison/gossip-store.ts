@@ -1,7 +1,14 @@
 import { compareLamport } from '@synod/clocks';
 import { type GossipRequest, type Received, rulesFor } from '@synod/protocol';
+import {
+  read,
+  type StoreReply,
+  type StoreRequest,
+  type StoreValue,
+  success,
+  write,
+} from '../_shared/store/messages.ts';
 import { type ReplicaContext, replicaProtocol } from '../gossip/index.ts';
-import { read, type StoreReply, type StoreRequest, type StoreValue, success, write } from '../store/messages.ts';
 import { extend } from './extend.ts';
 
 const { act } = rulesFor<{

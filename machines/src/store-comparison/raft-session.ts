@@ -7,8 +7,16 @@ import {
   type RegisterClient,
   type RegisterClientReply,
   registerClientReply,
-} from '../replicated/index.ts';
-import { REQUESTS, read, requestIn, type StoreReply, type StoreRequest, success, write } from '../store/messages.ts';
+} from '../_shared/replicated/index.ts';
+import {
+  REQUESTS,
+  read,
+  requestIn,
+  type StoreReply,
+  type StoreRequest,
+  success,
+  write,
+} from '../_shared/store/messages.ts';
 import type { LocalRead, Outcome } from './raft-store.ts';
 
 export interface SessionInput {

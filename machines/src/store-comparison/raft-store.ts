@@ -1,8 +1,8 @@
 import { type Protocol, type Received, rulesFor } from '@synod/protocol';
 import * as v from 'valibot';
+import { count, key, read, type StoreRequest, type StoreValue, write } from '../_shared/store/messages.ts';
+import { storeObject } from '../_shared/store/object.ts';
 import { type ClientReply, type RaftContext, raft, type StateMachine } from '../raft/index.ts';
-import { count, key, read, type StoreRequest, type StoreValue, write } from '../store/messages.ts';
-import { storeObject } from '../store/object.ts';
 import { extend } from './extend.ts';
 
 /** The result of a command, and how many entries of the log led to it. */

@@ -1,5 +1,5 @@
 import { type Address, peerAddresses, rulesFor } from '@synod/protocol';
-import type { Granted as Acquired, MutexInput } from '../mutual-exclusion/embedder.ts';
+import type { Granted as Acquired, MutexInput } from '../_shared/mutual-exclusion/embedder.ts';
 import type * as messages from './messages.ts';
 
 export interface MutexContext {

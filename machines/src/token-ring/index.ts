@@ -1,4 +1,4 @@
-export type { MutexInput } from '../mutual-exclusion/embedder.ts';
+export type { MutexInput } from '../_shared/mutual-exclusion/embedder.ts';
 export type { Granted, MutexContext } from './context.ts';
 export { mutex } from './machine.ts';
 export type { MutexEvent, MutexMessage } from './messages.ts';

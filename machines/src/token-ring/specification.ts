@@ -7,7 +7,15 @@ import {
   type Request,
   replacing,
 } from '@synod/protocol';
-import { addresses, detections, group, isAccurate, isInTurn, rounds, turns } from '../mutual-exclusion/turns.ts';
+import {
+  addresses,
+  detections,
+  group,
+  isAccurate,
+  isInTurn,
+  rounds,
+  turns,
+} from '../_shared/mutual-exclusion/turns.ts';
 import { act, guard, type MutexContext } from './context.ts';
 import { mutex } from './machine.ts';
 

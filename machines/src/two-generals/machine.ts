@@ -1,6 +1,6 @@
 import { type Address, defineProtocol, type HostInput, peerAddresses, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
-import { checkCounts } from '../store/settings.ts';
+import { checkCounts } from '../_shared/store/settings.ts';
 import * as messages from './messages.ts';
 import { story } from './story.ts';
 

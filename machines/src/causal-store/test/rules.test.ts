@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Store } from '../../store/test/support.ts';
+import { Store } from '../../_shared/store/test/support.ts';
 import { replicas, specification } from '../specification.ts';
 
 const [P1, P2, P3] = ['store@n1', 'store@n2', 'store@n3'] as const;

@@ -1,6 +1,6 @@
 import { type Address, upTo } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { Store } from '../../store/test/support.ts';
+import { Store } from '../../_shared/store/test/support.ts';
 import { type ServerContext, type ServerSettings, specification } from '../index.ts';
 import { primaryBackupMembers } from '../model.ts';
 import { latestView } from '../properties.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Table, valueAt } from '../../store/table.ts';
-import { Store } from '../../store/test/support.ts';
+import { type Table, valueAt } from '../../_shared/store/table.ts';
+import { Store } from '../../_shared/store/test/support.ts';
 import { type QuorumSettings, specification } from '../index.ts';
 import { quorumMembers } from '../model.ts';
 

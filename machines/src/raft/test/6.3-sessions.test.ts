@@ -1,6 +1,6 @@
 import { Sequence } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { Application, emptySessions, type Replicated } from '../../replicated/index.ts';
+import { Application, emptySessions, type Replicated } from '../../_shared/replicated/index.ts';
 import type { Entry } from '../messages.ts';
 import { append, noop, register, request, session, success, word } from './builders.ts';
 import { answers, client, follower, journal, leader, n2, type Outcome, type Server } from './support.ts';

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import type { ClientRequest, ClientRequests, RegisterClient } from '../../replicated/index.ts';
+import type { ClientRequest, ClientRequests, RegisterClient } from '../../_shared/replicated/index.ts';
 import { foundedBy } from '../configuration.ts';
 import type {
   AppendEntries,

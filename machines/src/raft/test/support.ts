@@ -1,7 +1,7 @@
 import { type Address, createEngine, type Effect, nodeOf, received, Sequence, step, timed } from '@synod/protocol';
 import * as v from 'valibot';
 import type { EventObject, SnapshotFrom } from 'xstate';
-import type { ClientReply, RegisterClientReply, StateMachine } from '../../replicated/index.ts';
+import type { ClientReply, RegisterClientReply, StateMachine } from '../../_shared/replicated/index.ts';
 import type { Durable, RaftContext, RaftInput } from '../context.ts';
 import type { RaftEvent } from '../events.ts';
 import { raftMachine } from '../machine.ts';

@@ -8,7 +8,7 @@ import {
   restore,
   type StateMachine,
   save,
-} from '../../../../machines/src/replicated/index.ts';
+} from '../../../../machines/src/_shared/replicated/index.ts';
 import { changesOf } from '../../src/changes.ts';
 import type { KvCompare, KvOperation } from '../../src/commands.ts';
 import { MAX_DELETED_KEYS, MAX_VALUE_BYTES } from '../../src/limits.ts';

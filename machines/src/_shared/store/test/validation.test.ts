@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { specification as causal } from '../../causal-store/index.ts';
-import { specification as primaryBackup } from '../../primary-backup/index.ts';
-import { specification as quorum } from '../../quorum-register/index.ts';
+import { specification as causal } from '../../../causal-store/index.ts';
+import { specification as primaryBackup } from '../../../primary-backup/index.ts';
+import { specification as quorum } from '../../../quorum-register/index.ts';
 import { Store } from './support.ts';
 
 it.each([

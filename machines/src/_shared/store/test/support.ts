@@ -1,5 +1,5 @@
 import type { Address, Member, Message, Specification } from '@synod/protocol';
-import { type Flying, Processes } from '../../../test/support/processes.ts';
+import { type Flying, Processes } from '../../../../test/support/processes.ts';
 import type { StoreReply, StoreValue } from '../messages.ts';
 
 const CLIENT = 'client@test';
