@@ -97,6 +97,13 @@ module.exports = {
       to: { path: ON_NODE, dependencyTypesNot: ['aliased-subpath-import'] },
     },
     {
+      name: 'page-code-is-pure',
+      comment: "the inspector's pure code runs in the page, so it imports neither Node nor the server",
+      severity: 'error',
+      from: { path: '^inspector/src/pure/' },
+      to: { path: '^(inspector/src/(?!pure/)|[a-z_]+(/promises)?$)' },
+    },
+    {
       name: 'resolved',
       comment: 'every import leads somewhere',
       severity: 'error',

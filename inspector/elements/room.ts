@@ -1,6 +1,6 @@
 import { LEGIBLE } from '../page/views/charts/fitting.ts';
-import type { Drawing } from '../src/chart/drawing.ts';
-import { MARGIN } from '../src/chart/picture.ts';
+import type { Drawing } from '../src/pure/chart/drawing.ts';
+import { MARGIN } from '../src/pure/chart/picture.ts';
 
 /** Keeps the text of a chart at 11 pixels or more, however small its room is. */
 export function keepLegible(host: HTMLElement, { width, height }: Drawing): void {

@@ -2,7 +2,7 @@
 import chartCss from '../page/style/chart-live.css?raw';
 import spacetimeCss from '../page/style/spacetime.css?raw';
 import themeCss from '../page/style/theme.css?raw';
-import drawingCss from '../src/chart/drawing.css?raw';
+import drawingCss from '../src/pure/chart/drawing.css?raw';
 import ownCss from './elements.css?raw';
 
 let made: CSSStyleSheet | undefined;

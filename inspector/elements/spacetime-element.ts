@@ -2,11 +2,11 @@ import { SynodError, type TraceRecord } from '@synod/protocol';
 import { Diagram, type Present, placeOf, type Tip } from '../page/views/spacetime/diagram.ts';
 import { labelOf, omissionsOf, type Remark, relationsOf } from '../page/views/spacetime/foot.ts';
 import { recordWords } from '../page/views/spacetime/words.ts';
-import { plainSettings, type Settings } from '../src/spacetime/choices.ts';
-import { legendOf } from '../src/spacetime/legend.ts';
-import type { Drawn } from '../src/spacetime/spacetime.ts';
-import { Story } from '../src/story/story.ts';
-import { LineError } from '../src/world/read.ts';
+import { plainSettings, type Settings } from '../src/pure/spacetime/choices.ts';
+import { legendOf } from '../src/pure/spacetime/legend.ts';
+import type { Drawn } from '../src/pure/spacetime/spacetime.ts';
+import { Story } from '../src/pure/story/story.ts';
+import { LineError } from '../src/pure/world/read.ts';
 import { choice, made, SynodElement } from './element.ts';
 import type { SynodSpaceTimeElement } from './types.ts';
 

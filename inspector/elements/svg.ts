@@ -1,4 +1,4 @@
-import type { Part } from '../src/chart/picture.ts';
+import type { Part } from '../src/pure/chart/picture.ts';
 
 const SVG = 'http://www.w3.org/2000/svg';
 

@@ -3,7 +3,7 @@ import './style/page.css';
 import './style/panes.css';
 import './style/timeline.css';
 import './style/nodes.css';
-import '../src/chart/drawing.css';
+import '../src/pure/chart/drawing.css';
 import './style/chart-live.css';
 import './style/chart.css';
 import './style/overview.css';

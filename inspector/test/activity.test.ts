@@ -1,7 +1,7 @@
 import { type Chart, chartOf, type TraceRecord } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { countOf, heatOf, SHADES } from '../src/world/activity.ts';
-import { type ActorView, emptyWorld, NODE_GONE, withNode, withRecord } from '../src/world/world.ts';
+import { countOf, heatOf, SHADES } from '../src/pure/world/activity.ts';
+import { type ActorView, emptyWorld, NODE_GONE, withNode, withRecord } from '../src/pure/world/world.ts';
 import { raftLike } from './support/machines.ts';
 
 const chart = chartOf(raftLike);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { MESSAGE_HUES } from '../src/spacetime/hues.ts';
+import { MESSAGE_HUES } from '../src/pure/spacetime/hues.ts';
 
 const css = readFileSync(new URL('../page/style/theme.css', import.meta.url), 'utf8');
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { specification } from '../../machines/src/chandy-lamport/index.ts';
 import { simulate } from '../../packages/simulator/src/index.ts';
-import { spacetimeSvg } from '../src/spacetime/picture.ts';
-import { SpaceTime } from '../src/spacetime/spacetime.ts';
+import { spacetimeSvg } from '../src/pure/spacetime/picture.ts';
+import { SpaceTime } from '../src/pure/spacetime/spacetime.ts';
 import { storyOf } from './support/runs.ts';
 
 it('a snapshot is a line through the space–time diagram, from process to process', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { family } from '../page/state/family.ts';
-import type { ActorView } from '../src/world/world.ts';
+import type { ActorView } from '../src/pure/world/world.ts';
 
 const actor = (address: string, parent?: string, phase: ActorView['phase'] = 'running'): ActorView =>
   ({ address, phase, ...(parent !== undefined && { parent }) }) as ActorView;

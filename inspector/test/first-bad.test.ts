@@ -12,7 +12,7 @@ import {
   story,
 } from '../page/state/store.ts';
 import { verdicts } from '../page/state/verdicts.ts';
-import type { JudgedProperty } from '../src/world/verdicts.ts';
+import type { JudgedProperty } from '../src/pure/world/verdicts.ts';
 import { note, spawn, turn } from './support.ts';
 
 const RECORDS = 10;

@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import { expect, it } from 'vitest';
+import { type World, withRecords } from '../src/pure/world/world.ts';
 import { Hub, type Viewer } from '../src/server/hub.ts';
-import { type World, withRecords } from '../src/world/world.ts';
 import { frameIn, note, spawn, turn } from './support.ts';
 
 const tell = (hub: Hub, ...records: TraceRecord[]): void =>

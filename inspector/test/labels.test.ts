@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Labels } from '../src/spacetime/labels.ts';
-import { svgPen } from '../src/spacetime/svg-pen.ts';
+import { Labels } from '../src/pure/spacetime/labels.ts';
+import { svgPen } from '../src/pure/spacetime/svg-pen.ts';
 
 it('a text of a diagram takes its first free place, and is left out without one', () => {
   const labels = new Labels();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { bestWindow, lanesOf, moved, ticks, within, zoomed } from '../page/views/verdicts/lanes.ts';
-import type { ClientOperation } from '../src/world/verdicts.ts';
+import type { ClientOperation } from '../src/pure/world/verdicts.ts';
 
 const operation = (client: string, invokedAt: number, returnedAt?: number, more = {}): ClientOperation => ({
   client,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { choicesShown, placeWords } from '../page/views/lab/filter.ts';
 import { layersOf, neighbour } from '../page/views/lab/layers.ts';
-import type { LabGraph } from '../src/world/lab.ts';
+import type { LabGraph } from '../src/pure/world/lab.ts';
 
 const state = (depth: number) => ({ depth, broken: [], outside: false });
 const edge = (from: number, to: number, text = 'a') => ({ from, to, text });

@@ -6,12 +6,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { few } from '../../vitest.few.ts';
-import type { Detail, Drawing, Point, Rect } from '../src/chart/drawing.ts';
-import { faultsOf } from '../src/chart/faults.ts';
-import { layoutChart } from '../src/chart/layout.ts';
-import { routesOf } from '../src/chart/routes.ts';
-import { foldedAtFirst, statesIn } from '../src/chart/states.ts';
-import { estimate } from '../src/chart/text.ts';
+import type { Detail, Drawing, Point, Rect } from '../src/pure/chart/drawing.ts';
+import { faultsOf } from '../src/pure/chart/faults.ts';
+import { layoutChart } from '../src/pure/chart/layout.ts';
+import { routesOf } from '../src/pure/chart/routes.ts';
+import { foldedAtFirst, statesIn } from '../src/pure/chart/states.ts';
+import { estimate } from '../src/pure/chart/text.ts';
 import { allCharts } from './support/all-charts.ts';
 
 const elk = new elkjs.default();

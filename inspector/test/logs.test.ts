@@ -4,10 +4,10 @@ import { describe, expect, it } from 'vitest';
 import { protocol as raft } from '../../machines/src/raft/index.ts';
 import { talliesOf } from '../page/state/quorums.ts';
 import { logTables } from '../page/views/logs/logs.ts';
-import { listOf } from '../src/lists.ts';
-import { type Faults, noFaults } from '../src/world/controls.ts';
-import { nobodySeen } from '../src/world/members.ts';
-import type { World } from '../src/world/world.ts';
+import { listOf } from '../src/pure/lists.ts';
+import { type Faults, noFaults } from '../src/pure/world/controls.ts';
+import { nobodySeen } from '../src/pure/world/members.ts';
+import type { World } from '../src/pure/world/world.ts';
 
 const VIEW: ProtocolView = {
   log: { field: 'log', group: 'term', marks: ['commitIndex'] },

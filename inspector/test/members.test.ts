@@ -1,8 +1,8 @@
 import type { TraceRecord } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { inShort, matrixOf, type Observer, observerNames, observersOf, verdictsOf } from '../page/state/matrix.ts';
-import { MAX_MEMBERS, type SeenMembers } from '../src/world/members.ts';
-import { emptyWorld, type World, withNode, withRecord } from '../src/world/world.ts';
+import { MAX_MEMBERS, type SeenMembers } from '../src/pure/world/members.ts';
+import { emptyWorld, type World, withNode, withRecord } from '../src/pure/world/world.ts';
 import { emitted, sees, spawn } from './support.ts';
 
 const told = (...records: TraceRecord[]): World => records.reduce(withRecord, emptyWorld);

@@ -2,10 +2,10 @@ import { chartOf, encodeTrace, faultBegins, faultEnds, type ProtocolView, type T
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { Storyteller } from '../src/index.ts';
-import { sentenceOf } from '../src/narrator/lines.ts';
-import { Narrator } from '../src/narrator/narrator.ts';
-import { fill } from '../src/narrator/phrases.ts';
-import { Story } from '../src/story/story.ts';
+import { sentenceOf } from '../src/pure/narrator/lines.ts';
+import { Narrator } from '../src/pure/narrator/narrator.ts';
+import { fill } from '../src/pure/narrator/phrases.ts';
+import { Story } from '../src/pure/story/story.ts';
 
 const machine = createMachine({
   id: 'crew',

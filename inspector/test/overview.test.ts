@@ -5,11 +5,11 @@ import { arrowsOf, labelsOf } from '../page/views/overview/arrows.ts';
 import { seatsIn } from '../page/views/overview/seats.ts';
 import { leastHeight, tilesOf } from '../page/views/overview/tiles.ts';
 import { causeWords, namesake, type Outline, outlinesOf } from '../page/views/overview/ways.ts';
-import { hueOf } from '../src/chart/active.ts';
-import type { Point, Rect } from '../src/chart/drawing.ts';
-import { overlap } from '../src/chart/faults.ts';
-import { estimate } from '../src/chart/text.ts';
-import { outerValue } from '../src/spacetime/hues.ts';
+import { hueOf } from '../src/pure/chart/active.ts';
+import type { Point, Rect } from '../src/pure/chart/drawing.ts';
+import { overlap } from '../src/pure/chart/faults.ts';
+import { estimate } from '../src/pure/chart/text.ts';
+import { outerValue } from '../src/pure/spacetime/hues.ts';
 import { allCharts } from './support/all-charts.ts';
 
 const charts = await allCharts();

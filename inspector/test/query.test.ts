@@ -6,9 +6,9 @@ import { complaintOf } from '../page/query/expression.ts';
 import { FIELDS } from '../page/query/fields.ts';
 import { parseQuery } from '../page/query/parse.ts';
 import { type Pattern, type Query, QueryError } from '../page/query/query.ts';
-import { stateWords } from '../src/chart/active.ts';
-import { eventWords, recordText } from '../src/story/record-text.ts';
-import { Story } from '../src/story/story.ts';
+import { stateWords } from '../src/pure/chart/active.ts';
+import { eventWords, recordText } from '../src/pure/story/record-text.ts';
+import { Story } from '../src/pure/story/story.ts';
 import { emitted, note, spawn, turn } from './support.ts';
 
 const words = (field: string, ...texts: string[]): Query => ({

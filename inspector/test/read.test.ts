@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { timedLine } from '../src/world/lines.ts';
-import { LineError, readLine, skimLine } from '../src/world/read.ts';
+import { timedLine } from '../src/pure/world/lines.ts';
+import { LineError, readLine, skimLine } from '../src/pure/world/read.ts';
 
 // Names that look like the text around them, and ordinary ones.
 const name = fc.oneof(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { eventWords } from '../src/story/record-text.ts';
+import { eventWords } from '../src/pure/story/record-text.ts';
 
 it.each([
   ['AppendEntries', 'AppendEntries'],

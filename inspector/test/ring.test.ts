@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { factsOf } from '../page/state/facts.ts';
 import { spread } from '../page/views/ring/geometry.ts';
 import { astray, lookupOf, lookupWords, type Ring, ringOf } from '../page/views/ring/ring.ts';
-import { emptyWorld, withRecords } from '../src/world/world.ts';
+import { emptyWorld, withRecords } from '../src/pure/world/world.ts';
 import { figure4 } from './support/rings.ts';
 
 const records = figure4();

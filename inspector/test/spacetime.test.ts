@@ -1,15 +1,15 @@
 import type { TraceRecord } from '@synod/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { arrowsIn } from '../src/spacetime/arrows.ts';
-import { Causality } from '../src/spacetime/causality.ts';
-import { densityOf } from '../src/spacetime/density.ts';
-import { lanesOf, MOST_LANES } from '../src/spacetime/lanes.ts';
-import { type Choice, Marks } from '../src/spacetime/marks.ts';
-import { DOWN } from '../src/spacetime/phases.ts';
-import { Idle, orderScale, timeScale } from '../src/spacetime/scale.ts';
-import { Story } from '../src/story/story.ts';
-import { emptyWorld, withRecords } from '../src/world/world.ts';
+import { arrowsIn } from '../src/pure/spacetime/arrows.ts';
+import { Causality } from '../src/pure/spacetime/causality.ts';
+import { densityOf } from '../src/pure/spacetime/density.ts';
+import { lanesOf, MOST_LANES } from '../src/pure/spacetime/lanes.ts';
+import { type Choice, Marks } from '../src/pure/spacetime/marks.ts';
+import { DOWN } from '../src/pure/spacetime/phases.ts';
+import { Idle, orderScale, timeScale } from '../src/pure/spacetime/scale.ts';
+import { Story } from '../src/pure/story/story.ts';
+import { emptyWorld, withRecords } from '../src/pure/world/world.ts';
 import { longRun, runOf, storyOf } from './support/runs.ts';
 import { note, spawn, turn } from './support.ts';
 

@@ -2,10 +2,10 @@ import { type FaultEvent, faultBegins, faultEnds, type TraceFault } from '@synod
 import { describe, expect, it } from 'vitest';
 import { chartStyles } from '../src/chart/index.ts';
 import { svgSpacetime } from '../src/export/index.ts';
-import { faultsAt } from '../src/spacetime/faults-at.ts';
-import { spansInForce } from '../src/spacetime/in-force.ts';
-import { SpanBook } from '../src/spacetime/spans.ts';
-import { type Faults, noFaults } from '../src/world/controls.ts';
+import { faultsAt } from '../src/pure/spacetime/faults-at.ts';
+import { spansInForce } from '../src/pure/spacetime/in-force.ts';
+import { SpanBook } from '../src/pure/spacetime/spans.ts';
+import { type Faults, noFaults } from '../src/pure/world/controls.ts';
 import { note, spawn } from './support.ts';
 
 type Told = readonly (readonly [node: string, event: FaultEvent])[];

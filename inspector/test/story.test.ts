@@ -1,12 +1,12 @@
 import type { TraceRecord } from '@synod/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { BLOCK } from '../src/story/block.ts';
-import { Sift } from '../src/story/sift.ts';
-import { Story } from '../src/story/story.ts';
-import { timedLine } from '../src/world/lines.ts';
-import { LineError } from '../src/world/read.ts';
-import { emptyWorld, withRecord } from '../src/world/world.ts';
+import { BLOCK } from '../src/pure/story/block.ts';
+import { Sift } from '../src/pure/story/sift.ts';
+import { Story } from '../src/pure/story/story.ts';
+import { timedLine } from '../src/pure/world/lines.ts';
+import { LineError } from '../src/pure/world/read.ts';
+import { emptyWorld, withRecord } from '../src/pure/world/world.ts';
 import { emitted, note, spawn, turn } from './support.ts';
 
 const lines = (records: readonly TraceRecord[]): string[] => records.map((record) => JSON.stringify(record));

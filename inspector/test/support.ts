@@ -2,9 +2,9 @@ import { request } from 'node:http';
 import { type Chart, encodeTrace, type MemberStatus, type TraceRecord, traceHeader } from '@synod/protocol';
 import { WebSocket } from 'ws';
 import type { InspectorServer, Permission } from '../src/index.ts';
-import { readFrame, splitLine } from '../src/world/lines.ts';
-import { type PackedWorld, unpackWorld } from '../src/world/packed.ts';
-import { NODE_UP } from '../src/world/world.ts';
+import { readFrame, splitLine } from '../src/pure/world/lines.ts';
+import { type PackedWorld, unpackWorld } from '../src/pure/world/packed.ts';
+import { NODE_UP } from '../src/pure/world/world.ts';
 
 const chart: Chart = {
   id: 'light',

@@ -2,11 +2,11 @@ import type { TraceRecord } from '@synod/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { coverageOf } from '../page/views/statistics/coverage.ts';
-import { Histogram } from '../src/story/histogram.ts';
-import { Rates } from '../src/story/rates.ts';
-import { Story } from '../src/story/story.ts';
-import { Tally } from '../src/story/tally.ts';
-import { KINDS } from '../src/world/read.ts';
+import { Histogram } from '../src/pure/story/histogram.ts';
+import { Rates } from '../src/pure/story/rates.ts';
+import { Story } from '../src/pure/story/story.ts';
+import { Tally } from '../src/pure/story/tally.ts';
+import { KINDS } from '../src/pure/world/read.ts';
 import { emitted, note, spawn, turn } from './support.ts';
 
 const storyOf = (records: readonly TraceRecord[]): Story => {

@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { isTarget, nextTarget } from '../page/timeline/jump.ts';
 import { runsOf } from '../page/timeline/runs.ts';
 import { around, withRoom } from '../page/timeline/stretch.ts';
-import { OuterPhases } from '../src/spacetime/outer-phases.ts';
-import { DOWN } from '../src/spacetime/phases.ts';
-import { BLOCK } from '../src/story/block.ts';
-import { Story } from '../src/story/story.ts';
-import { momentText, placeText, spanText } from '../src/time-text.ts';
+import { OuterPhases } from '../src/pure/spacetime/outer-phases.ts';
+import { DOWN } from '../src/pure/spacetime/phases.ts';
+import { BLOCK } from '../src/pure/story/block.ts';
+import { Story } from '../src/pure/story/story.ts';
+import { momentText, placeText, spanText } from '../src/pure/time-text.ts';
 import { note, spawn, turn } from './support.ts';
 
 const lines = (records: readonly object[]): string[] => records.map((record) => JSON.stringify(record));

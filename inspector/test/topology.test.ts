@@ -4,7 +4,7 @@ import { curveBetween, placeNodes, pointOn } from '../page/views/topology/geomet
 import { placePlates } from '../page/views/topology/plates.ts';
 import { type Records, trafficOf } from '../page/views/topology/traffic.ts';
 import { amount, latencyClass, linkWords, shortFaults } from '../page/views/topology/words.ts';
-import { noFaults } from '../src/world/controls.ts';
+import { noFaults } from '../src/pure/world/controls.ts';
 
 interface Row {
   readonly at: number;

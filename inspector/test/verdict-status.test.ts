@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { statusAt, stepAt, stepFrom, stretchesOf } from '../page/views/verdicts/status.ts';
-import type { JudgedProperty, ToldStep } from '../src/world/verdicts.ts';
+import type { JudgedProperty, ToldStep } from '../src/pure/world/verdicts.ts';
 
 const property = (more: Partial<JudgedProperty>): JudgedProperty => ({
   name: 'Agreement',

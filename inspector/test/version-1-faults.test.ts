@@ -1,10 +1,10 @@
 import { faultsOfNotes } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { faultsAt } from '../src/spacetime/faults-at.ts';
-import { spansInForce } from '../src/spacetime/in-force.ts';
-import { SpanBook } from '../src/spacetime/spans.ts';
-import { Story } from '../src/story/story.ts';
-import { type Faults, noFaults } from '../src/world/controls.ts';
+import { faultsAt } from '../src/pure/spacetime/faults-at.ts';
+import { spansInForce } from '../src/pure/spacetime/in-force.ts';
+import { SpanBook } from '../src/pure/spacetime/spans.ts';
+import { Story } from '../src/pure/story/story.ts';
+import { type Faults, noFaults } from '../src/pure/world/controls.ts';
 
 // Traces of version 1 told of faults by notes: they are shown as they were.
 

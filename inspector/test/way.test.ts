@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { mutex as maekawa } from '../../machines/src/maekawa/index.ts';
 import { mutex as tokenRing } from '../../machines/src/token-ring/index.ts';
 import { wayOf, wayWords } from '../page/views/topology/way.ts';
-import type { World } from '../src/world/world.ts';
+import type { World } from '../src/pure/world/world.ts';
 
 /** A world of one actor a node, in these states. */
 const world = (

@@ -1,7 +1,7 @@
 import type { Chart } from '@synod/protocol';
 import ElkConstructor from 'elkjs/lib/elk-api.js';
-import type { Detail, Drawing } from '../../src/chart/drawing.ts';
-import { layoutChart } from '../../src/chart/layout.ts';
+import type { Detail, Drawing } from '../../src/pure/chart/drawing.ts';
+import { layoutChart } from '../../src/pure/chart/layout.ts';
 import { measureByCanvas } from './measure.ts';
 import { workerUrl } from './worker-url.ts';
 

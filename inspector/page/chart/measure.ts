@@ -1,4 +1,4 @@
-import { FONTS, type Measure } from '../../src/chart/text.ts';
+import { FONTS, type Measure } from '../../src/pure/chart/text.ts';
 
 /** Text widths as an element's own font has them, a little rounded up. */
 export function measureByCanvas(element: Element): Measure {

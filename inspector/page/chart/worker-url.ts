@@ -1,6 +1,6 @@
 // Shipped unmodified, as a file of its own: see ELK-LICENSE.md beside it.
 import url from 'elkjs/lib/elk-worker.min.js?url';
-import { unpacked, WORKER_BLOCK } from '../../src/standalone/compose.ts';
+import { unpacked, WORKER_BLOCK } from '../../src/pure/saved-page.ts';
 
 const block = document.getElementById(WORKER_BLOCK);
 

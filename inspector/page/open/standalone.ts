@@ -1,5 +1,5 @@
-import { composePage, type PackedGap, RUN_BLOCK, type StandaloneHead, unpacked } from '../../src/standalone/compose.ts';
-import { unpackWorld } from '../../src/world/packed.ts';
+import { composePage, type PackedGap, RUN_BLOCK, type StandaloneHead, unpacked } from '../../src/pure/saved-page.ts';
+import { unpackWorld } from '../../src/pure/world/packed.ts';
 import { workerText } from '../chart/worker-url.ts';
 import { appendAmong, beginRecording, charts, endRecording, pacer } from '../state/run.ts';
 import { extent, notice, recording, story } from '../state/store.ts';

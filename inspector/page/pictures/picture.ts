@@ -1,4 +1,4 @@
-import { knownToXml } from '../../src/xml-text.ts';
+import { knownToXml } from '../../src/pure/xml-text.ts';
 import { saveBlob } from '../open/save.ts';
 import { theme } from '../state/theme.ts';
 import { still } from './still.ts';

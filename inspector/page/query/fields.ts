@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { Column } from '../../src/story/block.ts';
-import { eventWords, isInferred, recordText } from '../../src/story/record-text.ts';
-import type { Kind } from '../../src/world/read.ts';
+import type { Column } from '../../src/pure/story/block.ts';
+import { eventWords, isInferred, recordText } from '../../src/pure/story/record-text.ts';
+import type { Kind } from '../../src/pure/world/read.ts';
 
 /** What a query may ask of a record. */
 export type Field = {

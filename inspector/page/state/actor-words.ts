@@ -1,5 +1,5 @@
-import { hueOf, outerState, stateWords } from '../../src/chart/active.ts';
-import type { ActorView } from '../../src/world/world.ts';
+import { hueOf, outerState, stateWords } from '../../src/pure/chart/active.ts';
+import type { ActorView } from '../../src/pure/world/world.ts';
 import { doubtOf } from './doubts.ts';
 
 /** What an actor is at, in words, and what speaks against that; of one that is no more, how it ended. */

@@ -1,4 +1,4 @@
-import { type Asked, controlOf } from '../../src/world/controls.ts';
+import { type Asked, controlOf } from '../../src/pure/world/controls.ts';
 import { isPresent, PAST } from './faults.ts';
 import { forget, take, tookWith } from './frames.ts';
 import { forgetLab, sayWith } from './lab.ts';

@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
-import { outerState } from '../../src/chart/active.ts';
-import { isFields } from '../../src/lists.ts';
-import type { ActorView, World } from '../../src/world/world.ts';
+import { outerState } from '../../src/pure/chart/active.ts';
+import { isFields } from '../../src/pure/lists.ts';
+import type { ActorView, World } from '../../src/pure/world/world.ts';
 import { faults } from './faults.ts';
 import { type Tally, talliesOf } from './quorums.ts';
 import { world } from './store.ts';

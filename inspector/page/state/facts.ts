@@ -1,6 +1,6 @@
-import { isFields, listOf } from '../../src/lists.ts';
-import { fill } from '../../src/narrator/phrases.ts';
-import type { ActorView } from '../../src/world/world.ts';
+import { isFields, listOf } from '../../src/pure/lists.ts';
+import { fill } from '../../src/pure/narrator/phrases.ts';
+import type { ActorView } from '../../src/pure/world/world.ts';
 
 /** Facts shown for a node at most. */
 const MOST = 4;

@@ -1,4 +1,4 @@
-import type { ActorView } from '../../src/world/world.ts';
+import type { ActorView } from '../../src/pure/world/world.ts';
 
 /** An actor among its kin: how many stand above it. */
 export interface Kin {

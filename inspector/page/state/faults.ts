@@ -1,7 +1,7 @@
 import { computed, signal } from '@preact/signals';
-import { faultsAt } from '../../src/spacetime/faults-at.ts';
-import { SpanSweep } from '../../src/spacetime/in-force.ts';
-import { type Faults, noFaults } from '../../src/world/controls.ts';
+import { faultsAt } from '../../src/pure/spacetime/faults-at.ts';
+import { SpanSweep } from '../../src/pure/spacetime/in-force.ts';
+import { type Faults, noFaults } from '../../src/pure/world/controls.ts';
 import { inSlices } from './slices.ts';
 import { cursor, following, nodeNames, recording, story } from './store.ts';
 

@@ -1,6 +1,6 @@
 import { batch, computed, signal } from '@preact/signals';
-import { Sift, type Wanted } from '../../src/story/sift.ts';
-import type { Story } from '../../src/story/story.ts';
+import { Sift, type Wanted } from '../../src/pure/story/sift.ts';
+import type { Story } from '../../src/pure/story/story.ts';
 import { compileQuery } from '../query/compile.ts';
 import { TooSlow } from '../query/matcher.ts';
 import { parseQuery } from '../query/parse.ts';

@@ -1,5 +1,5 @@
 import { effect } from '@preact/signals';
-import type { RecordingHead } from '../../src/world/wire.ts';
+import type { RecordingHead } from '../../src/pure/world/wire.ts';
 import { extent, following, goToStep, loading, recording, selectedRecord } from './store.ts';
 import { verdicts } from './verdicts.ts';
 

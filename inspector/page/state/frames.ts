@@ -1,8 +1,8 @@
 import { batch } from '@preact/signals';
-import { LIVE_BYTES } from '../../src/story/story.ts';
-import { readFrame } from '../../src/world/lines.ts';
-import { unpackWorld } from '../../src/world/packed.ts';
-import { type ServerFrame, WIRE_VERSION } from '../../src/world/wire.ts';
+import { LIVE_BYTES } from '../../src/pure/story/story.ts';
+import { readFrame } from '../../src/pure/world/lines.ts';
+import { unpackWorld } from '../../src/pure/world/packed.ts';
+import { type ServerFrame, WIRE_VERSION } from '../../src/pure/world/wire.ts';
 import { present } from './faults.ts';
 import { takeLab } from './lab.ts';
 import { nextTask } from './next-task.ts';

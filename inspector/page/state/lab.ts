@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import type { LabAsk, LabBranch, LabGraph, LabHead, LabMoment, LabServerFrame } from '../../src/world/lab.ts';
+import type { LabAsk, LabBranch, LabGraph, LabHead, LabMoment, LabServerFrame } from '../../src/pure/world/lab.ts';
 
 /** What the lab can do; undefined where there is none. */
 export const lab = signal<LabHead | undefined>(undefined);

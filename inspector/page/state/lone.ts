@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import type { World } from '../../src/world/world.ts';
+import type { World } from '../../src/pure/world/world.ts';
 import { extent, story } from './store.ts';
 
 /** The world after all that has come, with whatever ever lived: it does not depend on which moment is looked at. */

@@ -1,7 +1,7 @@
 import type { MemberStatus } from '@synod/protocol';
-import { byName } from '../../src/world/by-name.ts';
-import type { SeenMember, SeenMembers } from '../../src/world/members.ts';
-import type { World } from '../../src/world/world.ts';
+import { byName } from '../../src/pure/world/by-name.ts';
+import type { SeenMember, SeenMembers } from '../../src/pure/world/members.ts';
+import type { World } from '../../src/pure/world/world.ts';
 
 /** How a member stands in the eyes of an observer that may not know it. */
 export type Standing = MemberStatus | 'unknown';

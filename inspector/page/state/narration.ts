@@ -1,10 +1,10 @@
 import { batch, computed, effect, signal } from '@preact/signals';
-import type { Flag } from '../../src/narrator/faults.ts';
-import type { Health, Outage } from '../../src/narrator/health.ts';
-import type { Line } from '../../src/narrator/lines.ts';
-import { Narrator } from '../../src/narrator/narrator.ts';
-import { whyOf } from '../../src/narrator/why.ts';
-import { partitionPoint } from '../../src/partition-point.ts';
+import type { Flag } from '../../src/pure/narrator/faults.ts';
+import type { Health, Outage } from '../../src/pure/narrator/health.ts';
+import type { Line } from '../../src/pure/narrator/lines.ts';
+import { Narrator } from '../../src/pure/narrator/narrator.ts';
+import { whyOf } from '../../src/pure/narrator/why.ts';
+import { partitionPoint } from '../../src/pure/partition-point.ts';
 import { inSlices } from './slices.ts';
 import { cursor, extent, following, goTo, loading, recording, selectedRecord, story } from './store.ts';
 import { shownStep } from './tours.ts';

@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import { OuterPhases } from '../../src/spacetime/outer-phases.ts';
+import { OuterPhases } from '../../src/pure/spacetime/outer-phases.ts';
 import { inSlices } from './slices.ts';
 import { story } from './store.ts';
 

@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import type { RecordingHead } from '../../src/world/wire.ts';
+import type { RecordingHead } from '../../src/pure/world/wire.ts';
 import { loneNode } from './lone.ts';
 import { recording } from './store.ts';
 

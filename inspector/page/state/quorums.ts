@@ -1,9 +1,9 @@
 import { isParted, liesOn, type QuorumView } from '@synod/protocol';
-import { outerState } from '../../src/chart/active.ts';
-import { isFields, listOf, textsOf } from '../../src/lists.ts';
-import { byName } from '../../src/world/by-name.ts';
-import { type Faults, noFaults } from '../../src/world/controls.ts';
-import type { ActorView, World } from '../../src/world/world.ts';
+import { outerState } from '../../src/pure/chart/active.ts';
+import { isFields, listOf, textsOf } from '../../src/pure/lists.ts';
+import { byName } from '../../src/pure/world/by-name.ts';
+import { type Faults, noFaults } from '../../src/pure/world/controls.ts';
+import type { ActorView, World } from '../../src/pure/world/world.ts';
 
 /** Who has answered one that asked. */
 export interface Tally {

@@ -1,10 +1,10 @@
 import { batch } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
-import type { PackedGap } from '../../src/standalone/compose.ts';
-import { unpackWorld } from '../../src/world/packed.ts';
-import { LineError } from '../../src/world/read.ts';
-import type { RecordingHead } from '../../src/world/wire.ts';
-import { emptyWorld, type World } from '../../src/world/world.ts';
+import type { PackedGap } from '../../src/pure/saved-page.ts';
+import { unpackWorld } from '../../src/pure/world/packed.ts';
+import { LineError } from '../../src/pure/world/read.ts';
+import type { RecordingHead } from '../../src/pure/world/wire.ts';
+import { emptyWorld, type World } from '../../src/pure/world/world.ts';
 import { nextTask } from './next-task.ts';
 import { beginStory, grown, loading, notice, recording, story } from './store.ts';
 import { verdicts } from './verdicts.ts';

@@ -1,5 +1,5 @@
 import { effect, signal } from '@preact/signals';
-import type { Theme } from '../../src/theme.ts';
+import type { Theme } from '../../src/pure/theme.ts';
 
 const KEY = 'synod-theme';
 const stored = remembered();

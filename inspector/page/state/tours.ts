@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import type { TourHead } from '../../src/world/tours.ts';
+import type { TourHead } from '../../src/pure/world/tours.ts';
 
 /** The tours that the server offers. */
 export const tours = signal<readonly TourHead[]>([]);

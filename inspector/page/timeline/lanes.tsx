@@ -1,9 +1,9 @@
 import { computed, effect } from '@preact/signals';
 import { isStatusChart } from '@synod/protocol';
 import { useEffect, useRef } from 'preact/hooks';
-import { DOWN, STOPPED } from '../../src/spacetime/phases.ts';
-import { byName } from '../../src/world/by-name.ts';
-import type { NodeView } from '../../src/world/world.ts';
+import { DOWN, STOPPED } from '../../src/pure/spacetime/phases.ts';
+import { byName } from '../../src/pure/world/by-name.ts';
+import type { NodeView } from '../../src/pure/world/world.ts';
 import { isByActor, shortAddress } from '../state/lone.ts';
 import { phases } from '../state/phases.ts';
 import { seldom } from '../state/seldom.ts';

@@ -1,5 +1,5 @@
-import { partitionPoint } from '../../src/partition-point.ts';
-import type { Phases } from '../../src/spacetime/phases.ts';
+import { partitionPoint } from '../../src/pure/partition-point.ts';
+import type { Phases } from '../../src/pure/spacetime/phases.ts';
 import { type Stretch, shareOf } from './stretch.ts';
 
 /** A part of a lane in one state, in pixels. */

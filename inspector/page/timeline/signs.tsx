@@ -1,6 +1,6 @@
-import { estimate } from '../../src/chart/text.ts';
-import { ticksOf } from '../../src/spacetime/ticks.ts';
-import { momentText, spanText } from '../../src/time-text.ts';
+import { estimate } from '../../src/pure/chart/text.ts';
+import { ticksOf } from '../../src/pure/spacetime/ticks.ts';
+import { momentText, spanText } from '../../src/pure/time-text.ts';
 import { flags, outages } from '../state/narration.ts';
 import { extent, goTo, recording, story } from '../state/store.ts';
 import { bookmarks, playing } from './playback.ts';

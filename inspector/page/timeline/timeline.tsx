@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
-import { placeText } from '../../src/time-text.ts';
+import { placeText } from '../../src/pure/time-text.ts';
 import { pictureOf } from '../pictures/picture.ts';
 import { cursor, extent, follow, following, loading, moment, recording, seek, story } from '../state/store.ts';
 import { SavePicture } from '../ui/save-picture.tsx';

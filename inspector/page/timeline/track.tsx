@@ -1,6 +1,6 @@
 import { type Signal, useSignal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
-import { momentText, placeText, spanText } from '../../src/time-text.ts';
+import { momentText, placeText, spanText } from '../../src/pure/time-text.ts';
 import { cursor, extent, moment, recording, seek } from '../state/store.ts';
 import { useRoom } from '../ui/room.ts';
 import { Lanes, lanes, MOST_NAMED } from './lanes.tsx';

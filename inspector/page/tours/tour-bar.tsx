@@ -1,5 +1,5 @@
 import { useEffect } from 'preact/hooks';
-import type { TourHead } from '../../src/world/tours.ts';
+import type { TourHead } from '../../src/pure/world/tours.ts';
 import { outages } from '../state/narration.ts';
 import { chosen } from '../state/panes.ts';
 import { tourStep, wantsStart } from '../state/tours.ts';

@@ -1,6 +1,6 @@
 import { batch } from '@preact/signals';
-import { noFaults } from '../../src/world/controls.ts';
-import type { TourAction } from '../../src/world/tours.ts';
+import { noFaults } from '../../src/pure/world/controls.ts';
+import type { TourAction } from '../../src/pure/world/tours.ts';
 import { ask, connect, disconnect, sendEvent } from '../state/connection.ts';
 import { present } from '../state/faults.ts';
 import { openAtFirstBad } from '../state/first-bad.ts';

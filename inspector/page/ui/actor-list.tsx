@@ -1,6 +1,6 @@
 import { memo } from 'preact/compat';
-import { hueOf, shortState } from '../../src/chart/active.ts';
-import type { ActorView, NodeView } from '../../src/world/world.ts';
+import { hueOf, shortState } from '../../src/pure/chart/active.ts';
+import type { ActorView, NodeView } from '../../src/pure/world/world.ts';
 import { actorWords } from '../state/actor-words.ts';
 import { family } from '../state/family.ts';
 import { shortAddress } from '../state/lone.ts';

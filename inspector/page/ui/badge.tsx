@@ -1,5 +1,5 @@
-import { estimate } from '../../src/chart/text.ts';
-import type { ActorView } from '../../src/world/world.ts';
+import { estimate } from '../../src/pure/chart/text.ts';
+import type { ActorView } from '../../src/pure/world/world.ts';
 import { badgeOf } from '../state/facts.ts';
 
 /** The short fact of an actor in its circle: its words above its value, or the value alone where there is no room for more. */

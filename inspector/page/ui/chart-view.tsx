@@ -1,8 +1,8 @@
 import { memo } from 'preact/compat';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { activeStates } from '../../src/chart/active.ts';
-import type { Detail, Drawing } from '../../src/chart/drawing.ts';
-import type { ActorView } from '../../src/world/world.ts';
+import { activeStates } from '../../src/pure/chart/active.ts';
+import type { Detail, Drawing } from '../../src/pure/chart/drawing.ts';
+import type { ActorView } from '../../src/pure/world/world.ts';
 import { definitionOf, drawingOf } from '../chart/layouts.ts';
 import { recording } from '../state/store.ts';
 import { detailFor, ratioOf } from '../views/charts/fitting.ts';

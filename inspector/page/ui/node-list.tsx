@@ -1,8 +1,8 @@
 import { computed } from '@preact/signals';
 import { memo } from 'preact/compat';
-import { briefState, shortState, stateWords } from '../../src/chart/active.ts';
-import type { NodeControl } from '../../src/world/controls.ts';
-import type { NodeView } from '../../src/world/world.ts';
+import { briefState, shortState, stateWords } from '../../src/pure/chart/active.ts';
+import type { NodeControl } from '../../src/pure/world/controls.ts';
+import type { NodeView } from '../../src/pure/world/world.ts';
 import { actorHue, actorWords } from '../state/actor-words.ts';
 import { ask } from '../state/connection.ts';
 import { factsOf } from '../state/facts.ts';

@@ -1,6 +1,6 @@
 import { describeLinkFault, type LinkFault } from '@synod/protocol';
-import { byName } from '../../src/world/by-name.ts';
-import type { Asked, NodeControl } from '../../src/world/controls.ts';
+import { byName } from '../../src/pure/world/by-name.ts';
+import type { Asked, NodeControl } from '../../src/pure/world/controls.ts';
 import { ask } from '../state/connection.ts';
 import { faults, isPresent, PAST, present } from '../state/faults.ts';
 import { inShort } from '../state/matrix.ts';

@@ -1,20 +1,20 @@
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import type { Chart } from '@synod/protocol';
-import type { Drawing } from './drawing.ts';
-import type { Elk } from './elk.ts';
-import { layoutChart, type Tools } from './layout.ts';
-import { estimate } from './text.ts';
+import type { Drawing } from '../pure/chart/drawing.ts';
+import type { Elk } from '../pure/chart/elk.ts';
+import { layoutChart, type Tools } from '../pure/chart/layout.ts';
+import { estimate } from '../pure/chart/text.ts';
 
-export { activeStates, stateWords } from './active.ts';
-export type { Detail, Drawing } from './drawing.ts';
-export { marksOf } from './marks.ts';
-export type { Marks } from './picture.ts';
-export { type Look, svgOf } from './svg.ts';
+export { activeStates, stateWords } from '../pure/chart/active.ts';
+export type { Detail, Drawing } from '../pure/chart/drawing.ts';
+export { marksOf } from '../pure/chart/marks.ts';
+export type { Marks } from '../pure/chart/picture.ts';
+export { type Look, svgOf } from '../pure/chart/svg.ts';
 
 /** The style sheets for `svgOf`, as the page has them. */
 export async function chartStyles(): Promise<string> {
-  const files = ['../../page/style/theme.css', '../../src/chart/drawing.css'];
+  const files = ['../../page/style/theme.css', '../../src/pure/chart/drawing.css'];
   return (await Promise.all(files.map((file) => readFile(new URL(file, import.meta.url), 'utf8')))).join('\n');
 }
 

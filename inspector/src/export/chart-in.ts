@@ -1,5 +1,5 @@
 import { type Chart, SynodError, type TraceRecord } from '@synod/protocol';
-import { type ActorView, emptyWorld, withRecords } from '../world/world.ts';
+import { type ActorView, emptyWorld, withRecords } from '../pure/world/world.ts';
 import { type Place, type Records, unknownError, until } from './records.ts';
 
 /** Which chart of a trace. */

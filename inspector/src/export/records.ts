@@ -1,6 +1,6 @@
 import { assert, SynodError, type TraceRecord } from '@synod/protocol';
-import { isChart } from '../world/read.ts';
-import { emptyWorld, type World, withRecord } from '../world/world.ts';
+import { isChart } from '../pure/world/read.ts';
+import { emptyWorld, type World, withRecord } from '../pure/world/world.ts';
 import { actorOfRecord } from './text.ts';
 
 /** Records that can be read more than once, as a list can and a generator cannot: of a file, each reading begins anew. */

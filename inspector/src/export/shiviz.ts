@@ -1,5 +1,5 @@
 import { SynodError, type VectorTimestamp } from '@synod/protocol';
-import { partitionPoint } from '../partition-point.ts';
+import { partitionPoint } from '../pure/partition-point.ts';
 import { assertRepeatable, type Records } from './records.ts';
 import { recordText } from './text.ts';
 

@@ -1,13 +1,13 @@
 import { assert, SynodError, type TraceRecord } from '@synod/protocol';
-import { plainSettings, type Settings } from '../spacetime/choices.ts';
-import { geometryOf } from '../spacetime/frame.ts';
-import type { Marks } from '../spacetime/marks.ts';
-import type { Palette } from '../spacetime/pen.ts';
-import { spacetimeSvg } from '../spacetime/picture.ts';
-import { SpaceTime } from '../spacetime/spacetime.ts';
-import { MARGIN } from '../spacetime/viewport.ts';
-import { Story } from '../story/story.ts';
-import { type Theme, themeValues } from '../theme.ts';
+import { plainSettings, type Settings } from '../pure/spacetime/choices.ts';
+import { geometryOf } from '../pure/spacetime/frame.ts';
+import type { Marks } from '../pure/spacetime/marks.ts';
+import type { Palette } from '../pure/spacetime/pen.ts';
+import { spacetimeSvg } from '../pure/spacetime/picture.ts';
+import { SpaceTime } from '../pure/spacetime/spacetime.ts';
+import { MARGIN } from '../pure/spacetime/viewport.ts';
+import { Story } from '../pure/story/story.ts';
+import { type Theme, themeValues } from '../pure/theme.ts';
 
 export interface SvgSpacetimeOptions {
   readonly theme: Theme;

@@ -1,4 +1,4 @@
-import { knownToXml, xmlValue } from '../xml-text.ts';
+import { knownToXml, xmlValue } from '../pure/xml-text.ts';
 
 /** Any text as a comment, in which no two dashes may follow each other. */
 export const xmlComment = (text: string): string =>

@@ -1,5 +1,5 @@
 import { type FaultEvent, faultBegins, faultEnds, type LinkFault, SynodError } from '@synod/protocol';
-import type { ControlFrame } from '../world/control-frame.ts';
+import type { ControlFrame } from '../pure/world/control-frame.ts';
 import {
   CONTROLS,
   type Control,
@@ -8,8 +8,8 @@ import {
   type LinkControl,
   type NodeControl,
   type Skew,
-} from '../world/controls.ts';
-import type { World } from '../world/world.ts';
+} from '../pure/world/controls.ts';
+import type { World } from '../pure/world/world.ts';
 
 /** A fault of one kind that lies on links. */
 type Laid = (fault: LinkFault) => Promise<void>;

@@ -1,9 +1,9 @@
 import type { TraceEvent, TraceRecord } from '@synod/protocol';
-import { type Control, type Faults, noFaults } from '../world/controls.ts';
-import { frameOf, splitLine, timedLine } from '../world/lines.ts';
-import { packWorld } from '../world/packed.ts';
-import { type ServerFrame, WIRE_VERSION } from '../world/wire.ts';
-import { emptyWorld, nodeRecord, type World, withRecords } from '../world/world.ts';
+import { type Control, type Faults, noFaults } from '../pure/world/controls.ts';
+import { frameOf, splitLine, timedLine } from '../pure/world/lines.ts';
+import { packWorld } from '../pure/world/packed.ts';
+import { type ServerFrame, WIRE_VERSION } from '../pure/world/wire.ts';
+import { emptyWorld, nodeRecord, type World, withRecords } from '../pure/world/world.ts';
 import { NodeClocks } from './node-clocks.ts';
 
 /** A page, as the hub sees it. */

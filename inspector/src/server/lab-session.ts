@@ -7,7 +7,7 @@ import {
   type LabServerFrame,
   labFrame,
   MAX_GRAPH_STATES,
-} from '../world/lab.ts';
+} from '../pure/world/lab.ts';
 import type { Lab, LabRun } from './lab.ts';
 
 /** Branches that a session may hold. */

@@ -1,6 +1,6 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { LabAbilities, LabGraph, LabMoment } from '../world/lab.ts';
-import type { Verdicts } from '../world/verdicts.ts';
+import type { LabAbilities, LabGraph, LabMoment } from '../pure/world/lab.ts';
+import type { Verdicts } from '../pure/world/verdicts.ts';
 
 /** A run of a lab: an immutable value, which any number of runs may go on from. */
 export interface LabRun {

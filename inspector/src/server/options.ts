@@ -1,11 +1,11 @@
 import type { FaultEvent } from '@synod/protocol';
-import type { Deliver } from '../receivers/deliver.ts';
-import type { Faults } from '../world/controls.ts';
-import type { TourHead } from '../world/tours.ts';
-import type { World } from '../world/world.ts';
+import type { Faults } from '../pure/world/controls.ts';
+import type { TourHead } from '../pure/world/tours.ts';
+import type { World } from '../pure/world/world.ts';
 import type { Permission } from './access.ts';
 import type { Controls } from './controls.ts';
 import type { Lab } from './lab.ts';
+import type { Deliver } from './receivers/deliver.ts';
 import type { Recording } from './recording.ts';
 
 export interface InspectorOptions {

@@ -2,11 +2,11 @@ import { describeError, isSynodError, nodeOf, SynodError } from '@synod/protocol
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import { parseJson } from '../json.ts';
-import type { Deliver } from '../receivers/deliver.ts';
-import { type ControlFrame, controlFrame, type SentFrame, sentFrame, tookFrame } from '../world/control-frame.ts';
-import type { ServerFrame } from '../world/wire.ts';
+import { type ControlFrame, controlFrame, type SentFrame, sentFrame, tookFrame } from '../pure/world/control-frame.ts';
+import type { ServerFrame } from '../pure/world/wire.ts';
 import { type Controls, deedOf } from './controls.ts';
 import { type Hub, remark, type Viewer } from './hub.ts';
+import type { Deliver } from './receivers/deliver.ts';
 
 /** What a page's person may do, and by whom it is done. */
 interface Powers {

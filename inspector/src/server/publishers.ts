@@ -13,8 +13,8 @@ import {
 import type { RawData, WebSocket } from 'ws';
 import type { EventObject } from 'xstate';
 import { eventFrame, WAITS, watchFrame } from '../apps/back-channel.ts';
-import { ACCEPTS_EVENTS } from '../world/facts.ts';
-import { LineError, skimLine } from '../world/read.ts';
+import { ACCEPTS_EVENTS } from '../pure/world/facts.ts';
+import { LineError, skimLine } from '../pure/world/read.ts';
 import type { Hub } from './hub.ts';
 
 /** Close codes of the inspector, each with a coded error as its reason. */

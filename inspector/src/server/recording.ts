@@ -1,6 +1,6 @@
 import { encodeTrace, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
-import type { Verdicts } from '../world/verdicts.ts';
-import type { RecordingHead } from '../world/wire.ts';
+import type { Verdicts } from '../pure/world/verdicts.ts';
+import type { RecordingHead } from '../pure/world/wire.ts';
 
 /** A run that is over, to be looked at from its beginning to its end. */
 export interface Recording {

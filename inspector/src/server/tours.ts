@@ -1,7 +1,7 @@
 import { describeError } from '@synod/protocol';
 import type { WebSocket } from 'ws';
-import { frameOf } from '../world/lines.ts';
-import type { TourHead } from '../world/tours.ts';
+import { frameOf } from '../pure/world/lines.ts';
+import type { TourHead } from '../pure/world/tours.ts';
 import type { InspectorServer, Stage, Tour } from './options.ts';
 
 /** The inspector of a stage. Its page comes through the server that offers the tour. */

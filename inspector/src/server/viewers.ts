@@ -1,8 +1,8 @@
 import { describeError } from '@synod/protocol';
 import type { WebSocket } from 'ws';
 import { parseJson } from '../json.ts';
-import { frameOf } from '../world/lines.ts';
-import { type ServerFrame, WIRE_VERSION } from '../world/wire.ts';
+import { frameOf } from '../pure/world/lines.ts';
+import { type ServerFrame, WIRE_VERSION } from '../pure/world/wire.ts';
 import type { Lab } from './lab.ts';
 import { LabSession } from './lab-session.ts';
 import { type Recording, recordingHead } from './recording.ts';

@@ -3,7 +3,7 @@ import { SaxesParser } from 'saxes';
 import { describe, expect, it } from 'vitest';
 import { chartStyles } from '../../src/chart/index.ts';
 import { type SvgSpacetimeOptions, select, svgSpacetime } from '../../src/export/index.ts';
-import { themeValues } from '../../src/theme.ts';
+import { themeValues } from '../../src/pure/theme.ts';
 import { NAMES, traceOfNames, traces } from './traces.ts';
 
 const css = await chartStyles();

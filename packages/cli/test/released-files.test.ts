@@ -4,7 +4,7 @@ import { createKvNode, type KvNode } from '@synod/kv';
 import { decodeTrace } from '@synod/protocol';
 import { createLmdbStorage, createMemoryNetwork, createSystem } from '@synod/runtime';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { unpacked } from '../../../inspector/src/standalone/compose.ts';
+import { unpacked } from '../../../inspector/src/pure/saved-page.ts';
 import { recordingIn } from '../src/inspect/run.ts';
 import { released } from './support/released.ts';
 import { synod, synodJson } from './support/synod.ts';

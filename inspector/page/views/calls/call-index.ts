@@ -1,8 +1,8 @@
 import type { CallView } from '@synod/protocol';
-import { isFields } from '../../../src/lists.ts';
-import type { Story } from '../../../src/story/story.ts';
-import { Sweep } from '../../../src/story/sweep.ts';
-import type { World } from '../../../src/world/world.ts';
+import { isFields } from '../../../src/pure/lists.ts';
+import type { Story } from '../../../src/pure/story/story.ts';
+import { Sweep } from '../../../src/pure/story/sweep.ts';
+import type { World } from '../../../src/pure/world/world.ts';
 
 /** Of a long stream, so many records are kept for its figure. */
 export const MOST_RECORDS = 2_000;

@@ -1,4 +1,4 @@
-import type { Story } from '../../../src/story/story.ts';
+import type { Story } from '../../../src/pure/story/story.ts';
 import { contentOf, type IndexedCall } from './call-index.ts';
 
 /** What a call spends its time on. Where two overlap, the earlier one in this list counts. */

@@ -1,4 +1,4 @@
-import { spanText } from '../../../src/time-text.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
 import { recording } from '../../state/store.ts';
 import { type Arrow, type Course, PARTS } from './course.ts';
 

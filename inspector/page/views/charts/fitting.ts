@@ -1,6 +1,6 @@
-import type { Detail, Drawing } from '../../../src/chart/drawing.ts';
-import { MARGIN } from '../../../src/chart/picture.ts';
-import { FONTS } from '../../../src/chart/text.ts';
+import type { Detail, Drawing } from '../../../src/pure/chart/drawing.ts';
+import { MARGIN } from '../../../src/pure/chart/picture.ts';
+import { FONTS } from '../../../src/pure/chart/text.ts';
 
 type Size = Pick<Drawing, 'width' | 'height'>;
 

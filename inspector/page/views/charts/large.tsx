@@ -1,10 +1,10 @@
 import { useSignal } from '@preact/signals';
 import type { TransitionRef } from '@synod/protocol';
 import { useRef } from 'preact/hooks';
-import { shortState } from '../../../src/chart/active.ts';
-import type { Drawing } from '../../../src/chart/drawing.ts';
-import { MARGIN } from '../../../src/chart/picture.ts';
-import type { ActorView } from '../../../src/world/world.ts';
+import { shortState } from '../../../src/pure/chart/active.ts';
+import type { Drawing } from '../../../src/pure/chart/drawing.ts';
+import { MARGIN } from '../../../src/pure/chart/picture.ts';
+import type { ActorView } from '../../../src/pure/world/world.ts';
 import { actorHue, actorWords, isSomewhere } from '../../state/actor-words.ts';
 import { shortAddress } from '../../state/lone.ts';
 import { selectActor, selectedNode, world } from '../../state/store.ts';

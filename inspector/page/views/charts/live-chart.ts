@@ -1,5 +1,5 @@
 import type { Chart, GuardOutcome, TransitionRef } from '@synod/protocol';
-import { type Counts, countOf, heatOf, SHADES, type Timers } from '../../../src/world/activity.ts';
+import { type Counts, countOf, heatOf, SHADES, type Timers } from '../../../src/pure/world/activity.ts';
 
 /** How long a transition stays lit, in milliseconds. */
 export const LIT_MS = 700;

@@ -1,4 +1,4 @@
-import type { ActorView } from '../../../src/world/world.ts';
+import type { ActorView } from '../../../src/pure/world/world.ts';
 import { following, recording, world } from '../../state/store.ts';
 
 /** When the page first saw an actor as it is. */

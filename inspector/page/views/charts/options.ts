@@ -1,6 +1,6 @@
 import { effect, signal } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
-import { foldedAtFirst } from '../../../src/chart/states.ts';
+import { foldedAtFirst } from '../../../src/pure/chart/states.ts';
 
 const HEAT = 'synod-heat';
 const FOLDED = 'synod-folded';

@@ -1,8 +1,8 @@
 import { isStatusChart } from '@synod/protocol';
-import drawingCss from '../../../src/chart/drawing.css?raw';
-import { marksOf } from '../../../src/chart/marks.ts';
-import { svgOf } from '../../../src/chart/svg.ts';
-import type { ActorView } from '../../../src/world/world.ts';
+import drawingCss from '../../../src/pure/chart/drawing.css?raw';
+import { marksOf } from '../../../src/pure/chart/marks.ts';
+import { svgOf } from '../../../src/pure/chart/svg.ts';
+import type { ActorView } from '../../../src/pure/world/world.ts';
 import { drawingOf } from '../../chart/layouts.ts';
 import type { Picture } from '../../pictures/picture.ts';
 import { loneNode } from '../../state/lone.ts';

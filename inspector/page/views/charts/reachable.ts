@@ -1,4 +1,4 @@
-import type { Drawing } from '../../../src/chart/drawing.ts';
+import type { Drawing } from '../../../src/pure/chart/drawing.ts';
 
 /** The state that is folded or unfolded by what was clicked, if any is. */
 export const foldOf = (target: EventTarget | null): string | undefined =>

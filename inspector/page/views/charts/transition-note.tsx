@@ -1,7 +1,7 @@
 import type { Chart, ChartState, ChartTransition, GuardOutcome, TransitionRef } from '@synod/protocol';
-import { spanText } from '../../../src/time-text.ts';
-import { countOf } from '../../../src/world/activity.ts';
-import type { ActorView } from '../../../src/world/world.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
+import { countOf } from '../../../src/pure/world/activity.ts';
+import type { ActorView } from '../../../src/pure/world/world.ts';
 
 /** What is known of the transition that a person points at: where it leads, how often it was taken, and how its guard came out. */
 export function TransitionNote({

@@ -1,11 +1,11 @@
 import { type Signal, useSignal } from '@preact/signals';
 import type { TraceRecord } from '@synod/protocol';
 import { useRef } from 'preact/hooks';
-import { shortState, stateWords } from '../../../src/chart/active.ts';
-import { eventWords, isInferred, type Look, recordText } from '../../../src/story/record-text.ts';
-import type { Sift } from '../../../src/story/sift.ts';
-import { placeText, spanText } from '../../../src/time-text.ts';
-import { KINDS } from '../../../src/world/read.ts';
+import { shortState, stateWords } from '../../../src/pure/chart/active.ts';
+import { eventWords, isInferred, type Look, recordText } from '../../../src/pure/story/record-text.ts';
+import type { Sift } from '../../../src/pure/story/sift.ts';
+import { placeText, spanText } from '../../../src/pure/time-text.ts';
+import { KINDS } from '../../../src/pure/world/read.ts';
 import { sift, sifted } from '../../state/filter.ts';
 import { loneNode, shortAddress } from '../../state/lone.ts';
 import { narrator } from '../../state/narration.ts';

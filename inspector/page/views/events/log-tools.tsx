@@ -1,6 +1,6 @@
 import { type Signal, signal, useSignal } from '@preact/signals';
 import { useEffect, useId } from 'preact/hooks';
-import { eventWords } from '../../../src/story/record-text.ts';
+import { eventWords } from '../../../src/pure/story/record-text.ts';
 import { hidden, type Level, level, sift, sifted } from '../../state/filter.ts';
 import { extent, recording, story } from '../../state/store.ts';
 import { wholeCounted, wholeTally, wishTally } from '../../state/tallies.ts';

@@ -1,6 +1,6 @@
 import type { TraceRecord } from '@synod/protocol';
-import { jsonText } from '../../../src/story/record-text.ts';
-import { spanText } from '../../../src/time-text.ts';
+import { jsonText } from '../../../src/pure/story/record-text.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
 import { recording, selectedRecord, selectRecord, story } from '../../state/store.ts';
 import { Guards, guardsOf } from './guards.tsx';
 

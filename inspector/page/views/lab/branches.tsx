@@ -1,5 +1,5 @@
-import { plainTimers } from '../../../src/story/record-text.ts';
-import type { LabBranch } from '../../../src/world/lab.ts';
+import { plainTimers } from '../../../src/pure/story/record-text.ts';
+import type { LabBranch } from '../../../src/pure/world/lab.ts';
 import { askLab, branches, lab, openBranch, working } from '../../state/lab.ts';
 import { goTo } from '../../state/store.ts';
 

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
-import { plainTimers } from '../../../src/story/record-text.ts';
-import type { LabChoice, LabMoment } from '../../../src/world/lab.ts';
+import { plainTimers } from '../../../src/pure/story/record-text.ts';
+import type { LabChoice, LabMoment } from '../../../src/pure/world/lab.ts';
 import { askLab, working } from '../../state/lab.ts';
 import { seek } from '../../state/store.ts';
 import { choicesShown, placeWords, rowsOf } from './filter.ts';

@@ -1,4 +1,4 @@
-import type { LabChoice } from '../../../src/world/lab.ts';
+import type { LabChoice } from '../../../src/pure/world/lab.ts';
 
 /** The choices in which each word of a query is found: in the kind, the node or the text. */
 export function choicesShown(choices: readonly LabChoice[], query: string): readonly LabChoice[] {

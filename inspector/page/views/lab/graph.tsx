@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import type { LabGraph, LabState } from '../../../src/world/lab.ts';
+import type { LabGraph, LabState } from '../../../src/pure/world/lab.ts';
 import { askLab } from '../../state/lab.ts';
 import { type Layers, layersOf, neighbour, type PlacedState } from './layers.ts';
 

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import { MAX_STEPS } from '../../../src/world/lab.ts';
+import { MAX_STEPS } from '../../../src/pure/world/lab.ts';
 import { askLab, branches, graph, lab, moment, openBranch, refusal, saved, working } from '../../state/lab.ts';
 import { cursor, extent, moment as now } from '../../state/store.ts';
 import { Branches } from './branches.tsx';

@@ -1,4 +1,4 @@
-import type { LabGraph } from '../../../src/world/lab.ts';
+import type { LabGraph } from '../../../src/pure/world/lab.ts';
 
 // The graph of a small model, laid out in layers: a state stands as deep as its shortest runs are long.
 

@@ -1,7 +1,7 @@
 import { brief, type LogView } from '@synod/protocol';
-import { isFields, listOf } from '../../../src/lists.ts';
-import { byName } from '../../../src/world/by-name.ts';
-import type { ActorView, World } from '../../../src/world/world.ts';
+import { isFields, listOf } from '../../../src/pure/lists.ts';
+import { byName } from '../../../src/pure/world/by-name.ts';
+import type { ActorView, World } from '../../../src/pure/world/world.ts';
 
 /** An entry in one replica's log. */
 export interface Entry {

@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { isFields } from '../../../src/lists.ts';
+import { isFields } from '../../../src/pure/lists.ts';
 import { doubtOf, tallies } from '../../state/doubts.ts';
 import type { Tally } from '../../state/quorums.ts';
 import { selectedNode, selectNode, world } from '../../state/store.ts';

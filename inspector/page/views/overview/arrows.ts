@@ -1,5 +1,5 @@
-import type { Point, Rect } from '../../../src/chart/drawing.ts';
-import { overlap } from '../../../src/chart/faults.ts';
+import type { Point, Rect } from '../../../src/pure/chart/drawing.ts';
+import { overlap } from '../../../src/pure/chart/faults.ts';
 import type { Room } from '../../ui/room.ts';
 import type { Way } from './ways.ts';
 

@@ -1,10 +1,10 @@
 import type { ChartState } from '@synod/protocol';
 import { memo } from 'preact/compat';
 import { useMemo, useRef } from 'preact/hooks';
-import { hueOf, innerState, isHealthy } from '../../../src/chart/active.ts';
-import type { Rect } from '../../../src/chart/drawing.ts';
-import { headOf } from '../../../src/chart/picture.ts';
-import { isFields } from '../../../src/lists.ts';
+import { hueOf, innerState, isHealthy } from '../../../src/pure/chart/active.ts';
+import type { Rect } from '../../../src/pure/chart/drawing.ts';
+import { headOf } from '../../../src/pure/chart/picture.ts';
+import { isFields } from '../../../src/pure/lists.ts';
 import { isSomewhere } from '../../state/actor-words.ts';
 import { doubtOf } from '../../state/doubts.ts';
 import { badgeOf } from '../../state/facts.ts';

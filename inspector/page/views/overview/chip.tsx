@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import type { Point } from '../../../src/chart/drawing.ts';
+import type { Point } from '../../../src/pure/chart/drawing.ts';
 import { actorHue, actorWords } from '../../state/actor-words.ts';
 import { faults, isPresent } from '../../state/faults.ts';
 import { groupOf } from '../../state/membership.ts';

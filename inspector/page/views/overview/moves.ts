@@ -1,5 +1,5 @@
-import { partitionPoint } from '../../../src/partition-point.ts';
-import { outermost } from '../../../src/spacetime/hues.ts';
+import { partitionPoint } from '../../../src/pure/partition-point.ts';
+import { outermost } from '../../../src/pure/spacetime/hues.ts';
 import { phases } from '../../state/phases.ts';
 import { cursor, moment, recording, story } from '../../state/store.ts';
 import type { Member } from './roles.ts';

@@ -1,5 +1,5 @@
 import { useRef } from 'preact/hooks';
-import { momentText } from '../../../src/time-text.ts';
+import { momentText } from '../../../src/pure/time-text.ts';
 import { actorWords, isSomewhere } from '../../state/actor-words.ts';
 import { ask } from '../../state/connection.ts';
 import { isPresent } from '../../state/faults.ts';

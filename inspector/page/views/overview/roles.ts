@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import { type Chart, isStatusChart } from '@synod/protocol';
-import type { ActorView } from '../../../src/world/world.ts';
+import type { ActorView } from '../../../src/pure/world/world.ts';
 import { definitionOf } from '../../chart/layouts.ts';
 import { nodeNames, world } from '../../state/store.ts';
 import { type Outline, outlinesOf } from './ways.ts';

@@ -1,4 +1,4 @@
-import type { Point, Rect } from '../../../src/chart/drawing.ts';
+import type { Point, Rect } from '../../../src/pure/chart/drawing.ts';
 
 /** How chips look in a tile, in pixels. */
 export interface Fit {

@@ -1,7 +1,7 @@
 import type { Chart, ChartState, ChartTransition } from '@synod/protocol';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { activeStates } from '../../../src/chart/active.ts';
-import { statesIn } from '../../../src/chart/states.ts';
+import { activeStates } from '../../../src/pure/chart/active.ts';
+import { statesIn } from '../../../src/pure/chart/states.ts';
 import { isSomewhere } from '../../state/actor-words.ts';
 import { inShort } from '../../state/matrix.ts';
 import { eventWords, Source } from '../charts/transition-note.tsx';

@@ -1,4 +1,4 @@
-import { FONTS, type Font, type Measure } from '../../../src/chart/text.ts';
+import { FONTS, type Font, type Measure } from '../../../src/pure/chart/text.ts';
 import { measureByCanvas } from '../../chart/measure.ts';
 
 let measure: Measure | undefined;

@@ -1,4 +1,4 @@
-import type { Rect } from '../../../src/chart/drawing.ts';
+import type { Rect } from '../../../src/pure/chart/drawing.ts';
 import type { Room } from '../../ui/room.ts';
 import type { Outline } from './ways.ts';
 

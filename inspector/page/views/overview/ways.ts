@@ -1,8 +1,8 @@
 import type { Chart, ChartState, ChartTransition } from '@synod/protocol';
-import { eventText } from '../../../src/chart/rows.ts';
-import { statesIn } from '../../../src/chart/states.ts';
-import { clip } from '../../../src/chart/text.ts';
-import { spanText } from '../../../src/time-text.ts';
+import { eventText } from '../../../src/pure/chart/rows.ts';
+import { statesIn } from '../../../src/pure/chart/states.ts';
+import { clip } from '../../../src/pure/chart/text.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
 
 // A chart as seen from afar: its outermost states, and one arrow for all that leads from one of them to another.
 

@@ -1,7 +1,7 @@
 import type { LogView, RequestView } from '@synod/protocol';
-import type { Story } from '../../../src/story/story.ts';
-import { Sweep } from '../../../src/story/sweep.ts';
-import type { World } from '../../../src/world/world.ts';
+import type { Story } from '../../../src/pure/story/story.ts';
+import { Sweep } from '../../../src/pure/story/sweep.ts';
+import type { World } from '../../../src/pure/world/world.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import type { Story } from '../../../src/story/story.ts';
+import type { Story } from '../../../src/pure/story/story.ts';
 import { beginOf, type Command, groupOf, type RequestIndex } from './request-index.ts';
 
 export const STAGES = ['client', 'routing', 'leader', 'log', 'quorum', 'commit', 'state machine', 'response'] as const;

@@ -1,4 +1,4 @@
-import { briefState } from '../../../src/chart/active.ts';
+import { briefState } from '../../../src/pure/chart/active.ts';
 import { actorHue, actorWords } from '../../state/actor-words.ts';
 import { selectedNode, selectNode } from '../../state/store.ts';
 import { Badge } from '../../ui/badge.tsx';

@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
 import { useRef } from 'preact/hooks';
-import { Sift } from '../../../src/story/sift.ts';
-import { placeText } from '../../../src/time-text.ts';
+import { Sift } from '../../../src/pure/story/sift.ts';
+import { placeText } from '../../../src/pure/time-text.ts';
 import { inSlices } from '../../state/slices.ts';
 import { cursor, goTo, recording, selectedActor, selectedNode, story, world } from '../../state/store.ts';
 import { useRoom } from '../../ui/room.ts';

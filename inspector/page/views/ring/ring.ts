@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
-import { outerState } from '../../../src/chart/active.ts';
-import { isFields, listOf, textsOf } from '../../../src/lists.ts';
-import type { ActorView, World } from '../../../src/world/world.ts';
+import { outerState } from '../../../src/pure/chart/active.ts';
+import { isFields, listOf, textsOf } from '../../../src/pure/lists.ts';
+import type { ActorView, World } from '../../../src/pure/world/world.ts';
 import { nodeName } from '../../state/facts.ts';
 
 // Actors on a circle of identifiers, as far as their protocol declares one. A place is a fraction of the circle, clockwise from the top.

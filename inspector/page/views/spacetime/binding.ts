@@ -1,6 +1,6 @@
 import { effect, signal } from '@preact/signals';
-import type { Marks } from '../../../src/spacetime/marks.ts';
-import type { Drawn } from '../../../src/spacetime/spacetime.ts';
+import type { Marks } from '../../../src/pure/spacetime/marks.ts';
+import type { Drawn } from '../../../src/pure/spacetime/spacetime.ts';
 import { closeUp, lit } from '../../state/narration.ts';
 import { presenting } from '../../state/panes.ts';
 import {

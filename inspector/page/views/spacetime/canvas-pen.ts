@@ -1,4 +1,4 @@
-import { type Course, FONT, type Palette, type Pen } from '../../../src/spacetime/pen.ts';
+import { type Course, FONT, type Palette, type Pen } from '../../../src/pure/spacetime/pen.ts';
 
 /** Draws on a canvas. */
 export function canvasPen(context: CanvasRenderingContext2D, palette: Palette): Pen {

@@ -1,8 +1,8 @@
-import type { Settings } from '../../../src/spacetime/choices.ts';
-import type { Shown } from '../../../src/spacetime/frame.ts';
-import { spacetimeSvg } from '../../../src/spacetime/picture.ts';
-import { type Drawn, SpaceTime } from '../../../src/spacetime/spacetime.ts';
-import type { Story } from '../../../src/story/story.ts';
+import type { Settings } from '../../../src/pure/spacetime/choices.ts';
+import type { Shown } from '../../../src/pure/spacetime/frame.ts';
+import { spacetimeSvg } from '../../../src/pure/spacetime/picture.ts';
+import { type Drawn, SpaceTime } from '../../../src/pure/spacetime/spacetime.ts';
+import type { Story } from '../../../src/pure/story/story.ts';
 import { listen } from './gestures.ts';
 import { across, askOf, edgeOf, startOf, walked } from './keys.ts';
 import { drawOn, paletteOf } from './pictures.ts';

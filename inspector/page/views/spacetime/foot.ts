@@ -1,5 +1,5 @@
-import { samplingWords } from '../../../src/spacetime/picture.ts';
-import type { Drawn, SpaceTime } from '../../../src/spacetime/spacetime.ts';
+import { samplingWords } from '../../../src/pure/spacetime/picture.ts';
+import type { Drawn, SpaceTime } from '../../../src/pure/spacetime/spacetime.ts';
 
 /** A remark below a diagram; `name` is its class. */
 export interface Remark {

@@ -1,4 +1,4 @@
-import { legendOf } from '../../../src/spacetime/legend.ts';
+import { legendOf } from '../../../src/pure/spacetime/legend.ts';
 import type { Binding } from './binding.ts';
 import { omissionsOf, type Remark, relationsOf } from './foot.ts';
 

@@ -1,4 +1,4 @@
-import type { SpaceTime } from '../../../src/spacetime/spacetime.ts';
+import type { SpaceTime } from '../../../src/pure/spacetime/spacetime.ts';
 
 /** What a pointer does to the diagram. */
 export interface Gestures {

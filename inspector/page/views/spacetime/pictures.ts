@@ -1,6 +1,6 @@
-import type { Ink, Palette } from '../../../src/spacetime/pen.ts';
-import type { Size } from '../../../src/spacetime/picture.ts';
-import type { Drawn, SpaceTime } from '../../../src/spacetime/spacetime.ts';
+import type { Ink, Palette } from '../../../src/pure/spacetime/pen.ts';
+import type { Size } from '../../../src/pure/spacetime/picture.ts';
+import type { Drawn, SpaceTime } from '../../../src/pure/spacetime/spacetime.ts';
 import { canvasPen } from './canvas-pen.ts';
 
 /** The colours that an element's style has at present. */

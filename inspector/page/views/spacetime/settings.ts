@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import { plainSettings, type Settings } from '../../../src/spacetime/choices.ts';
+import { plainSettings, type Settings } from '../../../src/pure/spacetime/choices.ts';
 import { isByActor } from '../../state/lone.ts';
 
 /** What a person has chosen; it stays so while other views are looked at. */

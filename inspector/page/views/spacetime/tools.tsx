@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import type { Settings } from '../../../src/spacetime/choices.ts';
+import type { Settings } from '../../../src/pure/spacetime/choices.ts';
 import { recording } from '../../state/store.ts';
 import type { Binding } from './binding.ts';
 import { choose, settings } from './settings.ts';

@@ -1,9 +1,9 @@
 import type { TraceRecord } from '@synod/protocol';
-import { arrowOf } from '../../../src/spacetime/arrows.ts';
-import type { Marks } from '../../../src/spacetime/marks.ts';
-import { NONE } from '../../../src/story/block.ts';
-import { recordText } from '../../../src/story/record-text.ts';
-import { placeText, spanText } from '../../../src/time-text.ts';
+import { arrowOf } from '../../../src/pure/spacetime/arrows.ts';
+import type { Marks } from '../../../src/pure/spacetime/marks.ts';
+import { NONE } from '../../../src/pure/story/block.ts';
+import { recordText } from '../../../src/pure/story/record-text.ts';
+import { placeText, spanText } from '../../../src/pure/time-text.ts';
 
 /** What a record tells, in lines: what, where and when, and of a message how long it took. */
 export function recordWords(marks: Marks, index: number, unit: 'ms' | 'step'): string[] {

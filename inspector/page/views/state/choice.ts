@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import type { ActorView, World } from '../../../src/world/world.ts';
+import type { ActorView, World } from '../../../src/pure/world/world.ts';
 import {
   extent,
   mainActor,

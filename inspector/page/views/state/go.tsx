@@ -1,4 +1,4 @@
-import { placeText } from '../../../src/time-text.ts';
+import { placeText } from '../../../src/pure/time-text.ts';
 import { recording, selectRecord, story } from '../../state/store.ts';
 
 /** The way to a record. `text` is what is to be seen; without it, when it happened. */

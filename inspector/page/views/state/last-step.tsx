@@ -1,6 +1,6 @@
 import type { ChartState, ChartTransition } from '@synod/protocol';
-import { eventWords } from '../../../src/story/record-text.ts';
-import { placeText } from '../../../src/time-text.ts';
+import { eventWords } from '../../../src/pure/story/record-text.ts';
+import { placeText } from '../../../src/pure/time-text.ts';
 import { recording, story } from '../../state/store.ts';
 import { Guards, guardsOf } from '../events/guards.tsx';
 import type { ActorView } from './choice.ts';

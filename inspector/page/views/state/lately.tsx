@@ -1,5 +1,5 @@
-import { eventWords, recordText } from '../../../src/story/record-text.ts';
-import { spanText } from '../../../src/time-text.ts';
+import { eventWords, recordText } from '../../../src/pure/story/record-text.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
 import { cursor, moment, recording, selectRecord, story } from '../../state/store.ts';
 import type { ActorView } from './choice.ts';
 import { Go } from './go.tsx';

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import { type Address, type ChartState, nodeOf } from '@synod/protocol';
 import { useId } from 'preact/hooks';
-import { ACCEPTS_EVENTS } from '../../../src/world/facts.ts';
+import { ACCEPTS_EVENTS } from '../../../src/pure/world/facts.ts';
 import { sendEvent } from '../../state/connection.ts';
 import { isPresent, PAST } from '../../state/faults.ts';
 import { delivers, mayAct, recording, world } from '../../state/store.ts';

@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import { statePaths, stateWords } from '../../../src/chart/active.ts';
+import { statePaths, stateWords } from '../../../src/pure/chart/active.ts';
 import { actorHue } from '../../state/actor-words.ts';
 import { shortAddress } from '../../state/lone.ts';
 import { cursor, extent, selectActor, selectedRecord, story, world } from '../../state/store.ts';

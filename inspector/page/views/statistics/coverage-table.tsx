@@ -1,4 +1,4 @@
-import { eventWords } from '../../../src/story/record-text.ts';
+import { eventWords } from '../../../src/pure/story/record-text.ts';
 import { asValue } from '../../query/complete.ts';
 import type { Coverage } from './coverage.ts';
 import { Find } from './find.tsx';

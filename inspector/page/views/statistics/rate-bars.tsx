@@ -1,5 +1,5 @@
-import type { Rates } from '../../../src/story/rates.ts';
-import { momentText, spanText } from '../../../src/time-text.ts';
+import type { Rates } from '../../../src/pure/story/rates.ts';
+import { momentText, spanText } from '../../../src/pure/time-text.ts';
 
 type Name = 'records' | 'messages' | 'losses';
 const NAMES: readonly Name[] = ['records', 'messages', 'losses'];

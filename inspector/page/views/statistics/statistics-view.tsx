@@ -1,8 +1,8 @@
 import type { Chart } from '@synod/protocol';
 import { useEffect } from 'preact/hooks';
-import type { Tally } from '../../../src/story/tally.ts';
-import { spanText } from '../../../src/time-text.ts';
-import { KINDS } from '../../../src/world/read.ts';
+import type { Tally } from '../../../src/pure/story/tally.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
+import { KINDS } from '../../../src/pure/world/read.ts';
 import { asValue } from '../../query/complete.ts';
 import { shortAddress } from '../../state/lone.ts';
 import { recording, world } from '../../state/store.ts';

@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals';
-import { becauseOf, type Line } from '../../../src/narrator/lines.ts';
-import { momentText } from '../../../src/time-text.ts';
+import { becauseOf, type Line } from '../../../src/pure/narrator/lines.ts';
+import { momentText } from '../../../src/pure/time-text.ts';
 import { ask } from '../../state/connection.ts';
 import { isPresent } from '../../state/faults.ts';
 import {

@@ -1,4 +1,4 @@
-import { type Line, restOf } from '../../../src/narrator/lines.ts';
+import { type Line, restOf } from '../../../src/pure/narrator/lines.ts';
 
 /** The sentence of a line, with its actor in bold. */
 export function Sentence({ line }: { line: Line }) {

@@ -1,8 +1,8 @@
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { becauseOf, type Line, sentenceOf, whenOf } from '../../../src/narrator/lines.ts';
-import { withStop } from '../../../src/narrator/phrases.ts';
-import { momentText, spanText } from '../../../src/time-text.ts';
+import { becauseOf, type Line, sentenceOf, whenOf } from '../../../src/pure/narrator/lines.ts';
+import { withStop } from '../../../src/pure/narrator/phrases.ts';
+import { momentText, spanText } from '../../../src/pure/time-text.ts';
 import {
   goToLine,
   goToOutage,

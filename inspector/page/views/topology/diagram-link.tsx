@@ -1,7 +1,7 @@
 import { memo } from 'preact/compat';
-import { estimate } from '../../../src/chart/text.ts';
-import { spanText } from '../../../src/time-text.ts';
-import { byName } from '../../../src/world/by-name.ts';
+import { estimate } from '../../../src/pure/chart/text.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
+import { byName } from '../../../src/pure/world/by-name.ts';
 import { faults } from '../../state/faults.ts';
 import { boxesOf } from './diagram-node.tsx';
 import { curveBetween, type Places, pathOf } from './geometry.ts';

@@ -1,8 +1,8 @@
 import { effect } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import { clip } from '../../../src/chart/text.ts';
-import { messageHue } from '../../../src/spacetime/hues.ts';
-import { eventWords } from '../../../src/story/record-text.ts';
+import { clip } from '../../../src/pure/chart/text.ts';
+import { messageHue } from '../../../src/pure/spacetime/hues.ts';
+import { eventWords } from '../../../src/pure/story/record-text.ts';
 import { isPresent } from '../../state/faults.ts';
 import { isByActor } from '../../state/lone.ts';
 import { cursor, story } from '../../state/store.ts';

@@ -1,6 +1,6 @@
-import { briefState } from '../../../src/chart/active.ts';
-import { estimate } from '../../../src/chart/text.ts';
-import type { ActorView } from '../../../src/world/world.ts';
+import { briefState } from '../../../src/pure/chart/active.ts';
+import { estimate } from '../../../src/pure/chart/text.ts';
+import type { ActorView } from '../../../src/pure/world/world.ts';
 import { actorHue, actorWords } from '../../state/actor-words.ts';
 import { faults } from '../../state/faults.ts';
 import { isByActor, loneNode, shortAddress } from '../../state/lone.ts';

@@ -1,4 +1,4 @@
-import { spanText } from '../../../src/time-text.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
 import { unit } from './state.ts';
 import { LATENCIES } from './words.ts';
 

@@ -1,6 +1,6 @@
 import type { LinkFault } from '@synod/protocol';
 import { useState } from 'preact/hooks';
-import type { Asked, LinkControl } from '../../../src/world/controls.ts';
+import type { Asked, LinkControl } from '../../../src/pure/world/controls.ts';
 import { ask } from '../../state/connection.ts';
 import { faults, present } from '../../state/faults.ts';
 import { isByActor, shortAddress } from '../../state/lone.ts';

@@ -1,5 +1,5 @@
-import { spanText } from '../../../src/time-text.ts';
-import { byName } from '../../../src/world/by-name.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
+import { byName } from '../../../src/pure/world/by-name.ts';
 import { faults, isPresent, present } from '../../state/faults.ts';
 import { isByActor, shortAddress } from '../../state/lone.ts';
 import { controls, selectedNode } from '../../state/store.ts';

@@ -1,5 +1,5 @@
 import { computed, effect, signal } from '@preact/signals';
-import { byName } from '../../../src/world/by-name.ts';
+import { byName } from '../../../src/pure/world/by-name.ts';
 import { ask } from '../../state/connection.ts';
 import { family } from '../../state/family.ts';
 import { faults, isPresent } from '../../state/faults.ts';

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { spanText } from '../../../src/time-text.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
 import { faults } from '../../state/faults.ts';
 import { shortAddress } from '../../state/lone.ts';
 import { inShort } from '../../state/matrix.ts';

@@ -1,6 +1,6 @@
-import { stateWords } from '../../../src/chart/active.ts';
-import { isFields, textsOf } from '../../../src/lists.ts';
-import type { World } from '../../../src/world/world.ts';
+import { stateWords } from '../../../src/pure/chart/active.ts';
+import { isFields, textsOf } from '../../../src/pure/lists.ts';
+import type { World } from '../../../src/pure/world/world.ts';
 
 // What one actor after the other holds, such as a token, as far as their protocols declare it.
 

@@ -1,6 +1,6 @@
 import { isParted, type LinkFault, liesOn } from '@synod/protocol';
-import { spanText } from '../../../src/time-text.ts';
-import type { Faults } from '../../../src/world/controls.ts';
+import { spanText } from '../../../src/pure/time-text.ts';
+import type { Faults } from '../../../src/pure/world/controls.ts';
 import type { LinkTraffic } from './traffic.ts';
 
 // Links in words and classes.

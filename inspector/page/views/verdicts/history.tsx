@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import { placeText } from '../../../src/time-text.ts';
-import type { ClientHistory, ClientOperation } from '../../../src/world/verdicts.ts';
+import { placeText } from '../../../src/pure/time-text.ts';
+import type { ClientHistory, ClientOperation } from '../../../src/pure/world/verdicts.ts';
 import { goTo, moment as now } from '../../state/store.ts';
 import { bestWindow, type Laid, type Lanes, lanesOf, moved, ticks, type Window, within, zoomed } from './lanes.ts';
 import { Sign } from './sign.tsx';

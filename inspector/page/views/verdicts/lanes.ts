@@ -1,4 +1,4 @@
-import type { ClientOperation } from '../../../src/world/verdicts.ts';
+import type { ClientOperation } from '../../../src/pure/world/verdicts.ts';
 
 // Operations as intervals on rows, without a drawing: which row each is on, and what of it falls into a window of time.
 

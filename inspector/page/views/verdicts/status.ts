@@ -1,4 +1,4 @@
-import type { JudgedProperty, ToldStep } from '../../../src/world/verdicts.ts';
+import type { JudgedProperty, ToldStep } from '../../../src/pure/world/verdicts.ts';
 
 /** What a property says of the world after `cursor` records. */
 export type Status = 'holds' | 'broken' | 'notYet' | 'cameAbout' | 'unknown';

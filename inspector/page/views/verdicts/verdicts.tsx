@@ -1,5 +1,5 @@
-import { plainTimers } from '../../../src/story/record-text.ts';
-import type { JudgedProperty, ToldStep, Verdicts } from '../../../src/world/verdicts.ts';
+import { plainTimers } from '../../../src/pure/story/record-text.ts';
+import type { JudgedProperty, ToldStep, Verdicts } from '../../../src/pure/world/verdicts.ts';
 import { cursor, extent, goToStep } from '../../state/store.ts';
 import { verdicts } from '../../state/verdicts.ts';
 import { HistoryView } from './history.tsx';

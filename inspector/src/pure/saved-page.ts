@@ -1,9 +1,9 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { utf8ToBytes } from '@noble/hashes/utils.js';
-import { type PackedWorld, packWorld } from '../world/packed.ts';
-import type { Verdicts } from '../world/verdicts.ts';
-import type { RecordingHead } from '../world/wire.ts';
-import type { World } from '../world/world.ts';
+import { type PackedWorld, packWorld } from './world/packed.ts';
+import type { Verdicts } from './world/verdicts.ts';
+import type { RecordingHead } from './world/wire.ts';
+import type { World } from './world/world.ts';
 
 // The page with a run in one file: to be kept, or attached to a report. It needs no server and asks for nothing.
 

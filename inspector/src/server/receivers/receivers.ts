@@ -12,9 +12,9 @@ import type { ReceiverEvent } from '@xstate/inspect';
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import type { EventObject } from 'xstate';
-import { parseJson } from '../json.ts';
-import type { Hub } from '../server/hub.ts';
-import type { ActorView } from '../world/world.ts';
+import { parseJson } from '../../json.ts';
+import type { ActorView } from '../../pure/world/world.ts';
+import type { Hub } from '../hub.ts';
 import type { Deliver } from './deliver.ts';
 import { eventFrom, eventOf, machineOf, scxml, stateJson } from './version4.ts';
 

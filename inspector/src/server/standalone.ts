@@ -1,8 +1,8 @@
 import { SynodError } from '@synod/protocol';
-import { readPage } from '../server/page-files.ts';
-import { type Recording, recordingLines } from '../server/recording.ts';
-import { emptyWorld } from '../world/world.ts';
-import { composePage } from './compose.ts';
+import { composePage } from '../pure/saved-page.ts';
+import { emptyWorld } from '../pure/world/world.ts';
+import { readPage } from './page-files.ts';
+import { type Recording, recordingLines } from './recording.ts';
 
 /**
  * The inspector's page with a recording in it, as the text of one HTML file that needs no server.
