@@ -8,13 +8,22 @@ const ROOMS = {
   'packages/quorum': [],
   machines: ['packages/protocol', 'packages/clocks', 'packages/quorum'],
   'packages/compiler': ['packages/statechart'],
-  'packages/trace': ['packages/protocol', 'packages/clocks'],
+  'packages/files': ['packages/protocol'],
+  'packages/terminal': ['packages/protocol'],
+  'packages/trace': ['packages/protocol', 'packages/clocks', 'packages/files'],
   'packages/checker': ['packages/protocol', 'packages/trace'],
-  'packages/simulator': ['packages/protocol', 'packages/clocks', 'packages/trace', 'packages/checker'],
+  'packages/simulator': [
+    'packages/protocol',
+    'packages/clocks',
+    'packages/files',
+    'packages/trace',
+    'packages/checker',
+  ],
   runtime: ['packages/protocol', 'packages/clocks'],
   'packages/testgen': [
     'packages/statechart',
     'packages/protocol',
+    'packages/files',
     'packages/trace',
     'packages/checker',
     'packages/simulator',
@@ -28,12 +37,40 @@ const ROOMS = {
   'packages/ntp': ['packages/protocol', 'machines', 'runtime'],
   'packages/rpc': ['packages/protocol', 'machines', 'runtime'],
   'packages/nats': ['packages/protocol', 'runtime'],
+  'packages/cluster': [
+    'packages/protocol',
+    'packages/files',
+    'packages/terminal',
+    'machines',
+    'runtime',
+    'inspector',
+    'packages/replicated',
+    'packages/kv',
+    'packages/nats',
+  ],
+  'packages/torture': [
+    'packages/protocol',
+    'packages/files',
+    'packages/terminal',
+    'packages/checker',
+    'runtime',
+    'packages/kv',
+    'packages/cluster',
+  ],
+  'packages/experiments': [
+    'packages/protocol',
+    'packages/files',
+    'packages/terminal',
+    'machines',
+    'packages/checker',
+    'packages/simulator',
+  ],
   'packages/cli': [
     'packages/protocol',
-    'packages/clocks',
+    'packages/files',
+    'packages/terminal',
     'machines',
     'packages/trace',
-    'packages/compiler',
     'packages/checker',
     'packages/simulator',
     'packages/validator',
@@ -43,11 +80,17 @@ const ROOMS = {
     'packages/replicated',
     'packages/kv',
     'packages/nats',
+    'packages/cluster',
+    'packages/torture',
+    'packages/experiments',
   ],
 };
 
-// The site may import every room, and none imports it.
-ROOMS['packages/docs'] = Object.keys(ROOMS);
+// These are not published. They may import every package above, and none of those imports them.
+const published = Object.keys(ROOMS);
+ROOMS['packages/test-support'] = published;
+ROOMS['packages/bench'] = published;
+ROOMS['packages/docs'] = [...published, 'packages/test-support'];
 
 const all = Object.keys(ROOMS);
 const pattern = (rooms) => `^(${rooms.join('|')})/`;
@@ -72,8 +115,8 @@ module.exports = {
       name: 'faces-only',
       comment: 'a room is reached by its package name, through what it exports, and not by a path into it',
       severity: 'error',
-      // The site describes the command, which exports nothing.
-      from: { path: '^((?:packages/)?[^/]+)/', pathNot: '/test/|^packages/docs/src/' },
+      // This holds for tests too. What they need beyond the exports comes from the test harnesses.
+      from: { path: '^((?:packages/)?[^/]+)/', pathNot: '^packages/test-support/' },
       to: { path: pattern(all), pathNot: '^$1/', dependencyTypes: ['local'] },
     },
     {
@@ -114,7 +157,7 @@ module.exports = {
       name: 'declared',
       comment: "what a room imports stands in its package.json; tests may use the workspace's tools",
       severity: 'error',
-      from: { pathNot: '/(test|bench)/|vite[.]config' },
+      from: { pathNot: '/test/|^packages/test-support/|vite[.]config' },
       to: { dependencyTypes: ['npm-no-pkg', 'npm-unknown'] },
     },
   ],

@@ -372,9 +372,6 @@ importers:
       '@xstate/inspect':
         specifier: 'catalog:'
         version: 0.8.0(@types/ws@8.18.2)(ws@8.23.0)
-      axe-core:
-        specifier: 'catalog:'
-        version: 4.14.1
       elkjs:
         specifier: 'catalog:'
         version: 0.12.1
@@ -421,6 +418,99 @@ importers:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
     devDependencies:
+      xstate:
+        specifier: 'catalog:'
+        version: 5.33.3
+
+  packages/bench:
+    devDependencies:
+      '@grpc/grpc-js':
+        specifier: 'catalog:'
+        version: 1.14.7
+      '@grpc/proto-loader':
+        specifier: 'catalog:'
+        version: 0.8.1
+      '@synod/checker':
+        specifier: workspace:^
+        version: link:../checker
+      '@synod/clocks':
+        specifier: workspace:^
+        version: link:../clocks
+      '@synod/compiler':
+        specifier: workspace:^
+        version: link:../compiler
+      '@synod/experiments':
+        specifier: workspace:^
+        version: link:../experiments
+      '@synod/inspector':
+        specifier: workspace:^
+        version: link:../../inspector
+      '@synod/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@synod/machines':
+        specifier: workspace:^
+        version: link:../../machines
+      '@synod/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@synod/quorum':
+        specifier: workspace:^
+        version: link:../quorum
+      '@synod/rpc':
+        specifier: workspace:^
+        version: link:../rpc
+      '@synod/runtime':
+        specifier: workspace:^
+        version: link:../../runtime
+      '@synod/simulator':
+        specifier: workspace:^
+        version: link:../simulator
+      '@synod/testgen':
+        specifier: workspace:^
+        version: link:../testgen
+      '@trpc/client':
+        specifier: 'catalog:'
+        version: 11.25.2(@trpc/server@11.25.2(@types/ws@8.18.2)(typescript@7.1.2))(typescript@7.1.2)
+      '@trpc/server':
+        specifier: 'catalog:'
+        version: 11.25.2(@types/ws@8.18.2)(typescript@7.1.2)
+      '@types/hashring':
+        specifier: 'catalog:'
+        version: 3.2.5
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
+      '@xstate/graph':
+        specifier: 'catalog:'
+        version: 3.0.4(xstate@5.33.3)
+      comlink:
+        specifier: 'catalog:'
+        version: 4.4.2
+      echarts:
+        specifier: 'catalog:'
+        version: 6.1.0
+      hashring:
+        specifier: 'catalog:'
+        version: 3.2.0
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.65.1
+      simple-statistics:
+        specifier: 'catalog:'
+        version: 7.12.1
+      tinyqueue:
+        specifier: 'catalog:'
+        version: 3.0.0
+      undici:
+        specifier: 'catalog:'
+        version: 7.30.5
+      valibot:
+        specifier: 'catalog:'
+        version: 1.5.0(typescript@7.1.2)
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
       xstate:
         specifier: 'catalog:'
         version: 5.33.3
@@ -504,57 +594,12 @@ importers:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
     devDependencies:
-      '@grpc/grpc-js':
-        specifier: 'catalog:'
-        version: 1.14.7
-      '@grpc/proto-loader':
-        specifier: 'catalog:'
-        version: 0.8.1
-      '@synod/clocks':
-        specifier: workspace:^
-        version: link:../clocks
-      '@synod/compiler':
-        specifier: workspace:^
-        version: link:../compiler
-      '@synod/quorum':
-        specifier: workspace:^
-        version: link:../quorum
-      '@synod/rpc':
-        specifier: workspace:^
-        version: link:../rpc
-      '@trpc/client':
-        specifier: 'catalog:'
-        version: 11.25.2(@trpc/server@11.25.2(@types/ws@8.18.2)(typescript@7.1.2))(typescript@7.1.2)
-      '@trpc/server':
-        specifier: 'catalog:'
-        version: 11.25.2(@types/ws@8.18.2)(typescript@7.1.2)
-      '@types/hashring':
-        specifier: 'catalog:'
-        version: 3.2.5
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
-      '@xstate/graph':
-        specifier: 'catalog:'
-        version: 3.0.4(xstate@5.33.3)
-      comlink:
-        specifier: 'catalog:'
-        version: 4.4.2
-      echarts:
-        specifier: 'catalog:'
-        version: 6.1.0
-      hashring:
-        specifier: 'catalog:'
-        version: 3.2.0
       playwright-core:
         specifier: 'catalog:'
         version: 1.65.1
-      simple-statistics:
-        specifier: 'catalog:'
-        version: 7.12.1
-      tinyqueue:
-        specifier: 'catalog:'
-        version: 3.0.0
       ws:
         specifier: 'catalog:'
         version: 8.23.0
@@ -650,6 +695,9 @@ importers:
       '@synod/compiler':
         specifier: workspace:^
         version: link:../compiler
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
       '@synod/inspector':
         specifier: workspace:^
         version: link:../../inspector
@@ -686,6 +734,12 @@ importers:
       '@synod/statechart':
         specifier: workspace:^
         version: link:../statechart
+      '@synod/terminal':
+        specifier: workspace:^
+        version: link:../terminal
+      '@synod/test-support':
+        specifier: workspace:^
+        version: link:../test-support
       '@synod/testgen':
         specifier: workspace:^
         version: link:../testgen
@@ -1032,6 +1086,42 @@ importers:
         specifier: 'catalog:'
         version: 3.11.6
 
+  packages/test-support:
+    devDependencies:
+      '@nats-io/jetstream':
+        specifier: 'catalog:'
+        version: 3.3.1
+      '@nats-io/transport-node':
+        specifier: 'catalog:'
+        version: 3.3.1
+      '@peculiar/x509':
+        specifier: 'catalog:'
+        version: 1.14.3
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
+      axe-core:
+        specifier: 'catalog:'
+        version: 4.14.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.65.1
+      vite:
+        specifier: 'catalog:'
+        version: 8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1)
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+      xstate:
+        specifier: 'catalog:'
+        version: 5.33.3
+
   packages/testgen:
     dependencies:
       '@standard-schema/spec':
@@ -1194,9 +1284,6 @@ importers:
         specifier: 'catalog:'
         version: 8.23.0
     devDependencies:
-      '@peculiar/x509':
-        specifier: 'catalog:'
-        version: 1.14.3
       '@synod/machines':
         specifier: workspace:^
         version: link:../machines

@@ -6,9 +6,11 @@ import config from './vitest.config.ts';
 const REAL_TIME = [
   '**/test/**/*browser.test.ts',
   '**/test/**/websocket*.test.ts',
-  'packages/cli/test/{backup,benches,cluster,disk-full,doctor-processes,keys,kv-faults,kv-over-nats,launcher}.test.ts',
-  'packages/cli/test/{machines,member,members,mutex,node,power-cut,secure,services,torture*,validate,worker}.test.ts',
+  'packages/cli/test/{backup,cluster,disk-full,doctor-processes,keys,kv-faults,kv-over-nats,launcher}.test.ts',
+  'packages/cli/test/{machines,member,members,mutex,node,power-cut,secure,services,validate,worker}.test.ts',
   'packages/cli/test/{repair,upgrade}.test.ts',
+  'packages/bench/test/benches.test.ts',
+  'packages/torture/test/*.test.ts',
   'packages/docs/test/{clusters,snippets}.test.ts',
   'packages/kv/test/{,api/}{http*,client,manual}.test.ts',
   'packages/{nats,ntp}/test/*.test.ts',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
 import { root, run } from './run.mjs';
 
-const FOLDER = join(root, 'packages/cli/bench');
+const FOLDER = join(root, 'packages/bench');
 
 await bootstrap({ site: false });
 await run('tsc', ['-p', FOLDER], { quiet: true });

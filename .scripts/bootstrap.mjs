@@ -8,6 +8,8 @@ import { PNPM, phase, root, run } from './run.mjs';
 
 const MIN_NODE = [20, 19];
 const SITE = 'packages/docs';
+/** The packages that `tsc -b` leaves out. */
+const NOT_BUILT = [SITE, 'packages/bench', 'packages/test-support'];
 const PAGE_SOURCES = [
   'inspector/page',
   'inspector/src',
@@ -121,7 +123,7 @@ async function manifests() {
     'pnpm-lock.yaml',
     'pnpm-workspace.yaml',
     'package.json',
-    ...[...(await packages()), SITE].map((folder) => `${folder}/package.json`),
+    ...[...(await packages()), ...NOT_BUILT].map((folder) => `${folder}/package.json`),
   ];
   return digest(await Promise.all(files.map((file) => readFile(join(root, file), 'utf8'))));
 }
@@ -130,7 +132,7 @@ async function manifests() {
 export async function packages() {
   const nested = await readdir(join(root, 'packages'));
   const folders = ['machines', 'runtime', 'inspector', ...nested.map((name) => `packages/${name}`)];
-  return folders.filter((folder) => folder !== SITE && existsSync(join(root, folder, 'package.json')));
+  return folders.filter((folder) => !NOT_BUILT.includes(folder) && existsSync(join(root, folder, 'package.json')));
 }
 
 /** Names, sizes and times of files and of all files below folders. */

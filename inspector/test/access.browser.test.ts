@@ -1,13 +1,13 @@
 /** @module-tag exhaustive */
 
 import type { TraceRecord } from '@synod/protocol';
+import { expectAccessible } from '@synod/test-support/axe';
+import { untilRead, useBrowser } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished, type TestContext } from 'vitest';
-import { few } from '../../vitest.few.ts';
 import { type Recording, startInspector } from '../src/index.ts';
 import { traces } from './export/traces.ts';
-import { expectAccessible } from './support/axe.ts';
-import { untilRead, useBrowser } from './support/browser.ts';
 import { lab } from './support/labs.ts';
 
 const open = useBrowser();

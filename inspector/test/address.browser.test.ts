@@ -2,10 +2,10 @@
 
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
+import { useBrowser } from '@synod/test-support/browser';
+import { publisher } from '@synod/test-support/inspector';
 import { expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
-import { useBrowser } from './support/browser.ts';
-import { publisher } from './support.ts';
 
 const open = useBrowser();
 

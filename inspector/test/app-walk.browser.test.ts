@@ -1,9 +1,9 @@
 import { createWebSocketInspector } from '@statelyai/inspect';
+import { useBrowser } from '@synod/test-support/browser';
 import type { Locator, Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
 import { startInspector } from '../src/index.ts';
-import { useBrowser } from './support/browser.ts';
 import { restaurantMachine } from './support/restaurant.ts';
 
 // A walk through every view with a plain app of some size, watched through the real @statelyai/inspect.

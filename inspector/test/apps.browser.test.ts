@@ -4,14 +4,14 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { createWebSocketInspector } from '@statelyai/inspect';
+import { noting, useBrowser } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
 import { build, type Rolldown } from 'vite';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { createActor } from 'xstate';
-import { few } from '../../vitest.few.ts';
 import { createSynodInspector } from '../src/apps/inspector.ts';
 import { type InspectorServer, startInspector } from '../src/index.ts';
 import { shopMachine } from './support/apps.ts';
-import { noting, useBrowser } from './support/browser.ts';
 
 const open = useBrowser();
 

@@ -1,9 +1,9 @@
 import type { TraceRecord } from '@synod/protocol';
+import { connect, defineInterface, serve } from '@synod/rpc';
+import { createVirtualClock } from '@synod/runtime';
+import { untilRead, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';
-import { connect, defineInterface, serve } from '../../packages/rpc/src/index.ts';
-import { createVirtualClock } from '../../runtime/src/index.ts';
 import { startInspector } from '../src/index.ts';
-import { untilRead, useBrowser } from './support/browser.ts';
 
 const open = useBrowser();
 

@@ -2,13 +2,13 @@
 
 import { readFile } from 'node:fs/promises';
 import { type Chart, chartOf, type TraceRecord } from '@synod/protocol';
+import { savePicture, useBrowser, type WatchedPage } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
+import { publisher } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { few } from '../../vitest.few.ts';
 import { startInspector } from '../src/index.ts';
 import { allCharts } from './support/all-charts.ts';
-import { savePicture, useBrowser, type WatchedPage } from './support/browser.ts';
 import { parallel, raftLike } from './support/machines.ts';
-import { publisher } from './support.ts';
 
 const open = useBrowser();
 

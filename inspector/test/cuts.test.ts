@@ -1,6 +1,6 @@
+import { specification } from '@synod/machines/chandy-lamport';
+import { simulate } from '@synod/simulator';
 import { expect, it } from 'vitest';
-import { specification } from '../../machines/src/chandy-lamport/index.ts';
-import { simulate } from '../../packages/simulator/src/index.ts';
 import { spacetimeSvg } from '../src/pure/spacetime/picture.ts';
 import { SpaceTime } from '../src/pure/spacetime/spacetime.ts';
 import { storyOf } from './support/runs.ts';

@@ -1,9 +1,9 @@
+import { protocol as raft } from '@synod/machines/raft';
 import { chartOf, type ProtocolView, type TraceRecord } from '@synod/protocol';
+import { useBrowser } from '@synod/test-support/browser';
+import { publisher } from '@synod/test-support/inspector';
 import { expect, it, onTestFinished } from 'vitest';
-import { protocol as raft } from '../../machines/src/raft/index.ts';
 import { startInspector } from '../src/index.ts';
-import { useBrowser } from './support/browser.ts';
-import { publisher } from './support.ts';
 
 const open = useBrowser();
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];

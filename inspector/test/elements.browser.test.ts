@@ -4,13 +4,13 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Chart, chartOf, encodeTrace, type TraceRecord, traceHeader } from '@synod/protocol';
+import { noting, useBrowser } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
 import type { Locator, Page } from 'playwright-core';
 import type { FunctionComponent } from 'react';
 import { afterAll, beforeAll, describe, expect, it, type TestContext } from 'vitest';
 import { createMachine } from 'xstate';
-import { few } from '../../vitest.few.ts';
 import type { SynodChartElement, SynodSpaceTimeElement } from '../elements/types.ts';
-import { noting, useBrowser } from './support/browser.ts';
 import { runOf } from './support/runs.ts';
 import { builtElements, bundled, type Files, served } from './support/site.ts';
 

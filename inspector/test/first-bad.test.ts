@@ -1,3 +1,4 @@
+import { note, spawn, turn } from '@synod/test-support/inspector';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { goToFirstBad, openAtFirstBad } from '../page/state/first-bad.ts';
 import {
@@ -13,7 +14,6 @@ import {
 } from '../page/state/store.ts';
 import { verdicts } from '../page/state/verdicts.ts';
 import type { JudgedProperty } from '../src/pure/world/verdicts.ts';
-import { note, spawn, turn } from './support.ts';
 
 const RECORDS = 10;
 /** Records that tell of a transition. */

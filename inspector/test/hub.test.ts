@@ -1,8 +1,8 @@
 import type { TraceRecord } from '@synod/protocol';
+import { frameIn, note, spawn, turn } from '@synod/test-support/inspector';
 import { expect, it } from 'vitest';
 import { type World, withRecords } from '../src/pure/world/world.ts';
 import { Hub, type Viewer } from '../src/server/hub.ts';
-import { frameIn, note, spawn, turn } from './support.ts';
 
 const tell = (hub: Hub, ...records: TraceRecord[]): void =>
   hub.records(

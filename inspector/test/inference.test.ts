@@ -1,13 +1,13 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { createInspector } from '@statelyai/inspect';
+import { gameMachine } from '@synod/examples/game';
+import { mediaPlayerMachine } from '@synod/examples/media-player';
+import { trafficLightMachine } from '@synod/examples/traffic-light';
 import type { TraceRecord } from '@synod/protocol';
 import { inspected } from '@synod/protocol';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, createActor, SimulatedClock } from 'xstate';
-import { gameMachine } from '../../packages/examples/src/game.ts';
-import { mediaPlayerMachine } from '../../packages/examples/src/media-player.ts';
-import { trafficLightMachine } from '../../packages/examples/src/traffic-light.ts';
 import { Observer } from '../src/apps/observer.ts';
 import { readFrame } from '../src/apps/stately/frames.ts';
 import { Translator } from '../src/apps/stately/translator.ts';

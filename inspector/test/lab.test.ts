@@ -1,9 +1,9 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
+import { note } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
 import type { Lab, LabRun } from '../src/index.ts';
 import type { LabServerFrame } from '../src/pure/world/lab.ts';
 import { LabSession } from '../src/server/lab-session.ts';
-import { note } from './support.ts';
 
 /** A lab whose runs are letters: each choice appends a record that says so. */
 class Letters implements Lab {

@@ -1,11 +1,11 @@
 /** @module-tag exhaustive */
 
 import { type Chart, chartOf } from '@synod/protocol';
+import { few } from '@synod/test-support/few';
 import elkjs from 'elkjs/lib/elk.bundled.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { few } from '../../vitest.few.ts';
 import type { Detail, Drawing, Point, Rect } from '../src/pure/chart/drawing.ts';
 import { faultsOf } from '../src/pure/chart/faults.ts';
 import { layoutChart } from '../src/pure/chart/layout.ts';

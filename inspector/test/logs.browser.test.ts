@@ -1,8 +1,8 @@
+import { protocol as raft } from '@synod/machines/raft';
 import { chartOf, type TraceRecord } from '@synod/protocol';
+import { useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';
-import { protocol as raft } from '../../machines/src/raft/index.ts';
 import { startInspector } from '../src/index.ts';
-import { useBrowser } from './support/browser.ts';
 import { raftCluster } from './support/raft-cluster.ts';
 
 const open = useBrowser();

@@ -1,7 +1,7 @@
+import { protocol as raft } from '@synod/machines/raft';
 import type { Chart, ProtocolView } from '@synod/protocol';
 import { chartOf } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { protocol as raft } from '../../machines/src/raft/index.ts';
 import { talliesOf } from '../page/state/quorums.ts';
 import { logTables } from '../page/views/logs/logs.ts';
 import { listOf } from '../src/pure/lists.ts';

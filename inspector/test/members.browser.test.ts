@@ -1,9 +1,9 @@
 /** @module-tag exhaustive */
 
+import { useBrowser } from '@synod/test-support/browser';
+import { publisher, sees, spawn } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Controls, type InspectorOptions, type InspectorServer, startInspector } from '../src/index.ts';
-import { useBrowser } from './support/browser.ts';
-import { publisher, sees, spawn } from './support.ts';
 
 const open = useBrowser();
 const NODES = ['n1', 'n2', 'n3', 'n4'];

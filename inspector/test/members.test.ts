@@ -1,9 +1,9 @@
 import type { TraceRecord } from '@synod/protocol';
+import { emitted, sees, spawn } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
 import { inShort, matrixOf, type Observer, observerNames, observersOf, verdictsOf } from '../page/state/matrix.ts';
 import { MAX_MEMBERS, type SeenMembers } from '../src/pure/world/members.ts';
 import { emptyWorld, type World, withNode, withRecord } from '../src/pure/world/world.ts';
-import { emitted, sees, spawn } from './support.ts';
 
 const told = (...records: TraceRecord[]): World => records.reduce(withRecord, emptyWorld);
 const membersOf = (world: World, node: string) => ({ ...world[node]?.actors[`light@${node}`]?.members });

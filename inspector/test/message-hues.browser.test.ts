@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
+import { savePicture, untilRead, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished, type TestContext } from 'vitest';
 import { chartStyles } from '../src/chart/index.ts';
 import { svgSpacetime } from '../src/export/index.ts';
 import { startInspector } from '../src/index.ts';
-import { savePicture, untilRead, useBrowser } from './support/browser.ts';
 import { runOf } from './support/runs.ts';
 
 const open = useBrowser();

@@ -1,6 +1,6 @@
 import type { Chart } from '@synod/protocol';
+import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
-import { few } from '../../vitest.few.ts';
 import { arrowsOf, labelsOf } from '../page/views/overview/arrows.ts';
 import { seatsIn } from '../page/views/overview/seats.ts';
 import { leastHeight, tilesOf } from '../page/views/overview/tiles.ts';

@@ -1,7 +1,7 @@
+import { spawn, turn } from '@synod/test-support/inspector';
 import { expect, it } from 'vitest';
 import { packWorld, unpackWorld } from '../src/pure/world/packed.ts';
 import { emptyWorld, type World, withRecords } from '../src/pure/world/world.ts';
-import { spawn, turn } from './support.ts';
 
 const world = withRecords(emptyWorld, [spawn('n1'), spawn('__proto__'), spawn('n2'), turn('n2', 'green', 7)]);
 const sent = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T;

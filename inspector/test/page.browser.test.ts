@@ -1,14 +1,14 @@
 /** @module-tag exhaustive */
 
+import { protocol as raft } from '@synod/machines/raft';
 import type { TraceRecord } from '@synod/protocol';
 import { chartOf } from '@synod/protocol';
+import { noting, useBrowser } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
+import { note, publisher } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { protocol as raft } from '../../machines/src/raft/index.ts';
-import { few } from '../../vitest.few.ts';
 import { type InspectorOptions, startInspector } from '../src/index.ts';
-import { noting, useBrowser } from './support/browser.ts';
 import { hostile } from './support/machines.ts';
-import { note, publisher } from './support.ts';
 
 const open = useBrowser();
 const NODES = ['n1', 'n2', 'n3'];

@@ -1,17 +1,17 @@
 /** @module-tag exhaustive */
 
 import { readFile } from 'node:fs/promises';
+import { specification as chord } from '@synod/machines/chord';
+import { specification as rpc } from '@synod/machines/rpc';
+import { specification as commit } from '@synod/machines/two-phase-commit';
 import type { Specification, TraceRecord } from '@synod/protocol';
+import { savePicture, untilRead, useBrowser } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
 import type { Locator, Page } from 'playwright-core';
 import { SaxesParser } from 'saxes';
 import { expect, it, onTestFinished } from 'vitest';
-import { specification as chord } from '../../machines/src/chord/index.ts';
-import { specification as rpc } from '../../machines/src/rpc/index.ts';
-import { specification as commit } from '../../machines/src/two-phase-commit/index.ts';
-import { few } from '../../vitest.few.ts';
 import { type Lab, type Recording, startInspector } from '../src/index.ts';
 import { run, traces } from './export/traces.ts';
-import { savePicture, untilRead, useBrowser } from './support/browser.ts';
 import { lab } from './support/labs.ts';
 
 const open = useBrowser();

@@ -1,8 +1,8 @@
 import type { TraceRecord } from '@synod/protocol';
+import { page, spawn, turn } from '@synod/test-support/inspector';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type InspectorServer, startInspector } from '../src/index.ts';
 import { type Publisher, publishTrace } from '../src/publisher/publisher.ts';
-import { page, spawn, turn } from './support.ts';
 
 const running: { stop(): Promise<void> }[] = [];
 afterEach(async () => {

@@ -1,6 +1,6 @@
+import { damagedText, fuzzRuns } from '@synod/test-support/fuzz';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { damagedText, fuzzRuns } from '../../vitest.fuzz.ts';
 import { compileQuery } from '../page/query/compile.ts';
 import { suggestionsAt } from '../page/query/complete.ts';
 import { parseQuery } from '../page/query/parse.ts';

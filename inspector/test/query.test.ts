@@ -1,4 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
+import { emitted, note, spawn, turn } from '@synod/test-support/inspector';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { compileQuery } from '../page/query/compile.ts';
@@ -9,7 +10,6 @@ import { type Pattern, type Query, QueryError } from '../page/query/query.ts';
 import { stateWords } from '../src/pure/chart/active.ts';
 import { eventWords, recordText } from '../src/pure/story/record-text.ts';
 import { Story } from '../src/pure/story/story.ts';
-import { emitted, note, spawn, turn } from './support.ts';
 
 const words = (field: string, ...texts: string[]): Query => ({
   kind: 'field',

@@ -1,18 +1,18 @@
+import { checkoutMachine } from '@synod/examples/checkout';
+import { fetchMachine } from '@synod/examples/fetch';
+import { gameMachine } from '@synod/examples/game';
+import { mediaPlayerMachine } from '@synod/examples/media-player';
+import { trafficLightMachine } from '@synod/examples/traffic-light';
+import { uploadsMachine } from '@synod/examples/uploads';
+import { brief, connect, publisher, recordsOf, spawn, turn } from '@synod/test-support/inspector';
 import { createWebSocketReceiver, type ParsedReceiverEvent } from '@xstate/inspect';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { type AnyStateMachine, createActor, createMachine } from 'xstate';
-import { checkoutMachine } from '../../packages/examples/src/checkout.ts';
-import { fetchMachine } from '../../packages/examples/src/fetch.ts';
-import { gameMachine } from '../../packages/examples/src/game.ts';
-import { mediaPlayerMachine } from '../../packages/examples/src/media-player.ts';
-import { trafficLightMachine } from '../../packages/examples/src/traffic-light.ts';
-import { uploadsMachine } from '../../packages/examples/src/uploads.ts';
 import { createSynodInspector } from '../src/apps/inspector.ts';
 import { type InspectorOptions, type InspectorServer, startInspector } from '../src/index.ts';
 import { shopMachine } from './support/apps.ts';
 import { useEnding } from './support/ending.ts';
-import { brief, connect, publisher, recordsOf, spawn, turn } from './support.ts';
 
 const later = useEnding();
 

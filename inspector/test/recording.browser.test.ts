@@ -1,8 +1,8 @@
 import type { TraceRecord } from '@synod/protocol';
+import { noting, showView, stopClock, untilRead, useBrowser } from '@synod/test-support/browser';
+import { note, spawn, turn } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
-import { noting, showView, stopClock, untilRead, useBrowser } from './support/browser.ts';
-import { note, spawn, turn } from './support.ts';
 
 const open = useBrowser();
 

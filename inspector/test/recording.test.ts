@@ -1,6 +1,6 @@
+import { connect, get, login, page, spawn, turn } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Recording, startInspector } from '../src/index.ts';
-import { connect, get, login, page, spawn, turn } from './support.ts';
 
 const recording: Recording = {
   records: [spawn('n1'), ...Array.from({ length: 4_500 }, (_, index) => turn('n1', 'green', index))],

@@ -1,8 +1,8 @@
 import { encodeTrace, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
+import { untilRead, useBrowser } from '@synod/test-support/browser';
+import { World } from '@synod/test-support/kv/sharded-cluster';
 import { expect, it, onTestFinished } from 'vitest';
-import { World } from '../../packages/kv/test/shards/world.ts';
 import { startInspector } from '../src/index.ts';
-import { untilRead, useBrowser } from './support/browser.ts';
 
 const open = useBrowser();
 

@@ -1,6 +1,6 @@
+import { untilRead, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
-import { untilRead, useBrowser } from './support/browser.ts';
 import { figure4 } from './support/rings.ts';
 
 const open = useBrowser();

@@ -1,11 +1,11 @@
 import { effect } from '@preact/signals';
+import { spawn, turn } from '@synod/test-support/inspector';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { appendAmong, beginRecording } from '../page/state/run.ts';
 import { readServed } from '../page/state/served.ts';
 import { extent, loading, story } from '../page/state/store.ts';
 import { packWorld } from '../src/pure/world/packed.ts';
 import { emptyWorld, withRecord } from '../src/pure/world/world.ts';
-import { spawn, turn } from './support.ts';
 
 const records = [spawn('n1'), ...Array.from({ length: 9 }, (_, at) => turn('n1', at % 2 ? 'green' : 'red', at))];
 const lines = records.map((record) => JSON.stringify(record));

@@ -1,7 +1,7 @@
 import { describeFault, isSynodError, type TraceRecord, traceHeader } from '@synod/protocol';
+import { connect, get, login, note, page, publisher, spawn, turn } from '@synod/test-support/inspector';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type InspectorOptions, type InspectorServer, startInspector } from '../src/index.ts';
-import { connect, get, login, note, page, publisher, spawn, turn } from './support.ts';
 
 const started: InspectorServer[] = [];
 

@@ -2,12 +2,12 @@
 
 import { readFile } from 'node:fs/promises';
 import { faultBegins, faultEnds, type TraceRecord } from '@synod/protocol';
+import { savePicture, untilRead, useBrowser } from '@synod/test-support/browser';
+import { note, publisher, spawn, turn } from '@synod/test-support/inspector';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
-import { savePicture, untilRead, useBrowser } from './support/browser.ts';
 import { longRun, runOf } from './support/runs.ts';
-import { note, publisher, spawn, turn } from './support.ts';
 
 const open = useBrowser();
 

@@ -1,4 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
+import { note, spawn, turn } from '@synod/test-support/inspector';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { arrowsIn } from '../src/pure/spacetime/arrows.ts';
@@ -11,7 +12,6 @@ import { Idle, orderScale, timeScale } from '../src/pure/spacetime/scale.ts';
 import { Story } from '../src/pure/story/story.ts';
 import { emptyWorld, withRecords } from '../src/pure/world/world.ts';
 import { longRun, runOf, storyOf } from './support/runs.ts';
-import { note, spawn, turn } from './support.ts';
 
 const plain: Choice = { by: 'node', hidden: new Set(), timers: true };
 

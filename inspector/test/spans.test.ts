@@ -1,4 +1,5 @@
 import { type FaultEvent, faultBegins, faultEnds, type TraceFault } from '@synod/protocol';
+import { note, spawn } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
 import { chartStyles } from '../src/chart/index.ts';
 import { svgSpacetime } from '../src/export/index.ts';
@@ -6,7 +7,6 @@ import { faultsAt } from '../src/pure/spacetime/faults-at.ts';
 import { spansInForce } from '../src/pure/spacetime/in-force.ts';
 import { SpanBook } from '../src/pure/spacetime/spans.ts';
 import { type Faults, noFaults } from '../src/pure/world/controls.ts';
-import { note, spawn } from './support.ts';
 
 type Told = readonly (readonly [node: string, event: FaultEvent])[];
 

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TraceRecord } from '@synod/protocol';
+import { savePicture, showView, untilRead, useBrowser } from '@synod/test-support/browser';
+import { note, publisher, spawn, turn } from '@synod/test-support/inspector';
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished, type TestContext } from 'vitest';
 import { standalonePage, startInspector } from '../src/index.ts';
-import { savePicture, showView, untilRead, useBrowser } from './support/browser.ts';
-import { note, publisher, spawn, turn } from './support.ts';
 
 const open = useBrowser();
 const hostile = '</script><script>document.title="taken"</script><!-- -->';

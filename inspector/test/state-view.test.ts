@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { TraceRecord } from '@synod/protocol';
 import { plainJson } from '@synod/protocol';
+import { note, spawn, turn } from '@synod/test-support/inspector';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { doneBy, FieldHistory, lastStepOf, timersOf } from '../page/views/state/past.ts';
 import { isSame, previewOf, rowsOf, type TreeRow } from '../page/views/state/values.ts';
 import { shortState, statePaths, stateWords } from '../src/pure/chart/active.ts';
 import { Story } from '../src/pure/story/story.ts';
-import { note, spawn, turn } from './support.ts';
 
 const closed = { open: new Set<string>(), closed: new Set<string>() };
 const marks = (rows: readonly TreeRow[]) => rows.map(({ path, change }) => [path, change]);

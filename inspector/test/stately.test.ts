@@ -1,10 +1,10 @@
 import { createWebSocketInspector } from '@statelyai/inspect';
+import { brief, connect, recordsOf } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
 import { createActor, createMachine, fromTransition } from 'xstate';
 import { type InspectorServer, startInspector } from '../src/index.ts';
 import { shopMachine } from './support/apps.ts';
 import { useEnding } from './support/ending.ts';
-import { brief, connect, recordsOf } from './support.ts';
 
 const later = useEnding();
 

@@ -1,4 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
+import { emitted, note, spawn, turn } from '@synod/test-support/inspector';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BLOCK } from '../src/pure/story/block.ts';
@@ -7,7 +8,6 @@ import { Story } from '../src/pure/story/story.ts';
 import { timedLine } from '../src/pure/world/lines.ts';
 import { LineError } from '../src/pure/world/read.ts';
 import { emptyWorld, withRecord } from '../src/pure/world/world.ts';
-import { emitted, note, spawn, turn } from './support.ts';
 
 const lines = (records: readonly TraceRecord[]): string[] => records.map((record) => JSON.stringify(record));
 

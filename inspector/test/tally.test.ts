@@ -1,4 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
+import { emitted, note, spawn, turn } from '@synod/test-support/inspector';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { coverageOf } from '../page/views/statistics/coverage.ts';
@@ -7,7 +8,6 @@ import { Rates } from '../src/pure/story/rates.ts';
 import { Story } from '../src/pure/story/story.ts';
 import { Tally } from '../src/pure/story/tally.ts';
 import { KINDS } from '../src/pure/world/read.ts';
-import { emitted, note, spawn, turn } from './support.ts';
 
 const storyOf = (records: readonly TraceRecord[]): Story => {
   const story = new Story();

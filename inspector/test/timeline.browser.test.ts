@@ -2,11 +2,11 @@
 
 import type { TraceRecord } from '@synod/protocol';
 import { traceHeader } from '@synod/protocol';
+import { untilRead, useBrowser } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
+import { note, publisher, spawn, turn } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { few } from '../../vitest.few.ts';
 import { type InspectorOptions, startInspector } from '../src/index.ts';
-import { untilRead, useBrowser } from './support/browser.ts';
-import { note, publisher, spawn, turn } from './support.ts';
 
 const open = useBrowser();
 

@@ -1,4 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
+import { note, spawn, turn } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
 import { isTarget, nextTarget } from '../page/timeline/jump.ts';
 import { runsOf } from '../page/timeline/runs.ts';
@@ -8,7 +9,6 @@ import { DOWN } from '../src/pure/spacetime/phases.ts';
 import { BLOCK } from '../src/pure/story/block.ts';
 import { Story } from '../src/pure/story/story.ts';
 import { momentText, placeText, spanText } from '../src/pure/time-text.ts';
-import { note, spawn, turn } from './support.ts';
 
 const lines = (records: readonly object[]): string[] => records.map((record) => JSON.stringify(record));
 

@@ -1,13 +1,13 @@
 /** @module-tag exhaustive */
 
+import { untilRead, useBrowser } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
+import { spawn } from '@synod/test-support/inspector';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { few } from '../../vitest.few.ts';
 import { startInspector } from '../src/index.ts';
-import { untilRead, useBrowser } from './support/browser.ts';
 import { raftCluster } from './support/raft-cluster.ts';
 import { longRun, runOf } from './support/runs.ts';
-import { spawn } from './support.ts';
 
 const open = useBrowser();
 const NODES = ['n1', 'n2', 'n3'];

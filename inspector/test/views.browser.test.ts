@@ -1,12 +1,12 @@
 /** @module-tag exhaustive */
 
 import type { TraceRecord } from '@synod/protocol';
+import { showView, untilRead, useBrowser } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
+import { emitted, note, spawn, turn } from '@synod/test-support/inspector';
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { few } from '../../vitest.few.ts';
 import { startInspector } from '../src/index.ts';
-import { showView, untilRead, useBrowser } from './support/browser.ts';
-import { emitted, note, spawn, turn } from './support.ts';
 
 const open = useBrowser();
 const HOSTILE = '<img src=x onerror="document.title=1"><script>document.title=2</script>';

@@ -1,7 +1,7 @@
+import { mutex as maekawa } from '@synod/machines/maekawa';
+import { mutex as tokenRing } from '@synod/machines/token-ring';
 import { chartOf } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { mutex as maekawa } from '../../machines/src/maekawa/index.ts';
-import { mutex as tokenRing } from '../../machines/src/token-ring/index.ts';
 import { wayOf, wayWords } from '../page/views/topology/way.ts';
 import type { World } from '../src/pure/world/world.ts';
 

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { chartOf } from '@synod/protocol';
+import { brief, publisher, recordsOf } from '@synod/test-support/inspector';
 import { describe, expect, it, vi } from 'vitest';
 import { assign, createActor, createMachine, fromCallback, fromPromise, type InspectionEvent, setup } from 'xstate';
 import { createSynodInspector, type SynodInspector } from '../src/apps/inspector.ts';
 import { type InspectorServer, startInspector } from '../src/index.ts';
 import { shopMachine } from './support/apps.ts';
 import { useEnding } from './support/ending.ts';
-import { brief, publisher, recordsOf } from './support.ts';
 
 const later = useEnding();
 

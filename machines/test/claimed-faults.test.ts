@@ -1,7 +1,7 @@
 import { upTo } from '@synod/protocol';
+import { mergeCoverage, simulate } from '@synod/simulator';
+import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
-import { mergeCoverage, simulate } from '../../packages/simulator/src/index.ts';
-import { few } from '../../vitest.few.ts';
 import { specification as chandyLamport } from '../src/chandy-lamport/index.ts';
 import { specification as lamport } from '../src/lamport-mutex/index.ts';
 import { specification as maekawa } from '../src/maekawa/index.ts';

@@ -1,7 +1,7 @@
+import { check } from '@synod/checker';
+import { few } from '@synod/test-support/few';
+import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
-import { check } from '../../packages/checker/src/index.ts';
-import { few } from '../../vitest.few.ts';
-import { specifications } from './support/specifications.ts';
 
 /** What takes no longer than a moment, or else all sizes that a model tells of. */
 const SMALL = 50_000;

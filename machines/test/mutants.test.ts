@@ -1,9 +1,9 @@
+import { ASSERTIONS, check } from '@synod/checker';
 import { type Mutant, type Specification, withMutant } from '@synod/protocol';
+import { simulate } from '@synod/simulator';
+import { few } from '@synod/test-support/few';
+import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
-import { ASSERTIONS, check } from '../../packages/checker/src/index.ts';
-import { simulate } from '../../packages/simulator/src/index.ts';
-import { few } from '../../vitest.few.ts';
-import { specifications } from './support/specifications.ts';
 
 /** The checker needs many seconds for each of their mutants. */
 const LARGE = ['paxos', 'raft'];

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path/posix';
 import { fileURLToPath } from 'node:url';
+import { chartOf } from '@synod/protocol';
+import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
-import { chartOf } from '../../packages/protocol/src/index.ts';
-import { specifications } from './support/specifications.ts';
 
 const folder = fileURLToPath(new URL('../src/', import.meta.url));
 const isSource = (file: string) => file.endsWith('.ts') && !/(^|\/)test\/|mutants\.ts$/.test(file);

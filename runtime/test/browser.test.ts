@@ -4,12 +4,12 @@ import { randomUUID } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { address } from '@synod/protocol';
+import { PATIENCE_MS, useBrowser } from '@synod/test-support/browser';
+import { bundled, served } from '@synod/test-support/bundle';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { assign as Assign, createMachine as CreateMachine } from 'xstate';
-import { PATIENCE_MS, useBrowser } from '../../inspector/test/support/browser.ts';
 import type * as Runtime from '../src/browser.ts';
 import { createSystem, createWebSocketTransport } from '../src/index.ts';
-import { bundled, served } from './page/bundle.ts';
 import { counter } from './support.ts';
 
 /** What `page/main.ts` puts there. */

@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { chandyLamport } from '@synod/machines/chandy-lamport';
 import {
   defineProtocol,
   encodeRecording,
@@ -12,7 +13,6 @@ import { firstValueFrom } from 'rxjs';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { setup } from 'xstate';
-import { chandyLamport } from '../../machines/src/chandy-lamport/index.ts';
 import { createMemoryNetwork, createVirtualClock, type LogEntry } from '../src/index.ts';
 import { together } from './cluster/support.ts';
 import { ofType, traced } from './support.ts';

@@ -1,13 +1,13 @@
 /** @module-tag exhaustive */
 
 import { createRequire } from 'node:module';
+import { useBrowser } from '@synod/test-support/browser';
+import { few } from '@synod/test-support/few';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, type TestContext } from 'vitest';
-import { few } from '../../../vitest.few.ts';
 import { below, statesOf } from '../../src/export/chart-parts.ts';
 import { mermaidChart, mermaidSequence, select } from '../../src/export/index.ts';
 import { triggerText } from '../../src/export/text.ts';
-import { useBrowser } from '../support/browser.ts';
 import { chartOfNames, charts, count, NAMES, traceOfNames, traces } from './traces.ts';
 
 // The very program that reads these diagrams, in the browser that it is made for.

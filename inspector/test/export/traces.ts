@@ -1,3 +1,6 @@
+import { specification as raft } from '@synod/machines/raft';
+import { specification as swim } from '@synod/machines/swim';
+import { specification as commit } from '@synod/machines/three-phase-commit';
 import {
   type Chart,
   chartOf,
@@ -6,10 +9,7 @@ import {
   type TraceEvent,
   type TraceRecord,
 } from '@synod/protocol';
-import { specification as raft } from '../../../machines/src/raft/index.ts';
-import { specification as swim } from '../../../machines/src/swim/index.ts';
-import { specification as commit } from '../../../machines/src/three-phase-commit/index.ts';
-import { simulate } from '../../../packages/simulator/src/index.ts';
+import { simulate } from '@synod/simulator';
 import { hostile, nested, parallel, raftLike, ring, single } from '../support/machines.ts';
 
 /** A run under every fault, as a file has it. */

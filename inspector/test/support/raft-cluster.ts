@@ -1,7 +1,5 @@
+import { protocol as raft } from '@synod/machines/raft';
 import { type LinkFault, layLinkFault, type TraceRecord } from '@synod/protocol';
-import { onTestFinished } from 'vitest';
-import { createMachine } from 'xstate';
-import { protocol as raft } from '../../../machines/src/raft/index.ts';
 import {
   createFaultyTransport,
   createSkewedClock,
@@ -9,7 +7,9 @@ import {
   createWebSocketTransport,
   type System,
   systemClock,
-} from '../../../runtime/src/index.ts';
+} from '@synod/runtime';
+import { onTestFinished } from 'vitest';
+import { createMachine } from 'xstate';
 import { type Controls, type Groups, type InspectorServer, startInspector } from '../../src/index.ts';
 import { publishTrace } from '../../src/publisher/publisher.ts';
 

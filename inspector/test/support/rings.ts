@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import { keyAt, run } from '../../../machines/src/chord/test/support.ts';
+import { keyAt, run } from '@synod/test-support/chord';
 
 /** Figure 4 of the paper on Chord: N8 looks up K54. Then N42 crashes, and N8 does it again. */
 export function figure4() {

@@ -4,10 +4,18 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { writeWhole } from '@synod/files';
+import { refused } from '@synod/test-support/command/refused';
+import {
+  begin,
+  emptyDirectory,
+  PATIENTLY,
+  runCluster,
+  synod,
+  synodJson,
+  WITHIN,
+} from '@synod/test-support/command/synod';
+import { lost, Writer } from '@synod/test-support/command/writer';
 import { describe, expect, it } from 'vitest';
-import { refused } from './support/refused.ts';
-import { begin, emptyDirectory, PATIENTLY, runCluster, synod, synodJson, WITHIN } from './support/synod.ts';
-import { lost, Writer } from './support/writer.ts';
 
 const BACKUP = `{"format":"synod-kv-backup","version":1,"revision":7,"keys":2}
 {"key":"a","value":"1","revision":4}

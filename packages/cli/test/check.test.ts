@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { refused } from '@synod/test-support/command/refused';
+import { begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
 import { LOCK } from './support/lock.ts';
-import { refused } from './support/refused.ts';
-import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 /** A module that is no protocol. */
 const OTHER = fileURLToPath(new URL('./fixtures/counter.mjs', import.meta.url));

@@ -2,9 +2,9 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { begin, emptyDirectory, PATIENTLY, runCluster, WITHIN } from '@synod/test-support/command/synod';
+import { lost, Writer } from '@synod/test-support/command/writer';
 import { describe, expect, it, vi } from 'vitest';
-import { begin, emptyDirectory, PATIENTLY, runCluster, WITHIN } from './support/synod.ts';
-import { lost, Writer } from './support/writer.ts';
 
 const alive = (pid: number): boolean => {
   try {

@@ -1,7 +1,7 @@
 import type { SynodError } from '@synod/protocol';
+import { emptyDirectory, runCluster, runOnSmallDisk, WITHIN } from '@synod/test-support/command/synod';
+import { patientClient } from '@synod/test-support/command/writer';
 import { describe, expect, it } from 'vitest';
-import { emptyDirectory, runCluster, runOnSmallDisk, WITHIN } from './support/synod.ts';
-import { patientClient } from './support/writer.ts';
 
 /** Writes keys until one is refused. Returns how many there are, and the refusal. */
 async function fill(api: string, value: string) {

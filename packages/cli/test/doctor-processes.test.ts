@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { Finding } from '@synod/cluster/doctor/finding';
+import { begin, type Ended, emptyDirectory, MAIN, runCluster, synod, WITHIN } from '@synod/test-support/command/synod';
+import { patientClient } from '@synod/test-support/command/writer';
 import { describe, expect, it, vi } from 'vitest';
-import { begin, type Ended, emptyDirectory, MAIN, runCluster, synod, WITHIN } from './support/synod.ts';
-import { patientClient } from './support/writer.ts';
 
 const SDK = new URL('../../kv/test/observe/otel.mjs', import.meta.url).href;
 const A_MINUTE_AHEAD = 'data:text/javascript,const{now}=Date;Date.now=()=>now()+60000';

@@ -2,10 +2,10 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ROOT } from '@synod/test-support/command/packed';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
 import { createProgram } from '../src/program.ts';
-import { ROOT } from './support/packed.ts';
-import { emptyDirectory, synod } from './support/synod.ts';
 
 const command = createProgram().commands.find((each) => each.name() === 'experiment');
 const names = command?.commands.map((each) => each.name()) ?? [];

@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { Output } from '@synod/terminal/output';
+import { synod, synodJson } from '@synod/test-support/command/synod';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { synod, synodJson } from './support/synod.ts';
 
 it('explains a code in any case, with its remedy and its address', async () => {
   const { code, out } = await synod('explain', 'kv_timeout');

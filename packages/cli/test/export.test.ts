@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { encodeTrace, type TraceRecord, traceHeader } from '@synod/protocol';
+import { refused } from '@synod/test-support/command/refused';
+import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { refused } from './support/refused.ts';
-import { emptyDirectory, synod, synodJson } from './support/synod.ts';
 
 const CHECKOUT = fileURLToPath(new URL('../../examples/src/checkout.ts', import.meta.url));
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));

@@ -1,11 +1,11 @@
 /** @module-tag exhaustive */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
+import { damagedText, damagedValue, fuzzRuns } from '@synod/test-support/fuzz';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { damagedText, damagedValue, fuzzRuns } from '../../../vitest.fuzz.ts';
 import { released } from './support/released.ts';
-import { emptyDirectory, synod } from './support/synod.ts';
 
 /** A command takes a sound file. Of a damaged one it makes sense, or it refuses it with a code. */
 async function survives(command: string, sound: string, damaged: fc.Arbitrary<string>, runs: number) {

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { readJson } from '@synod/files';
 import { parseSchedule } from '@synod/simulator';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { readHistory } from '@synod/torture/history';
 import { describe, expect, it } from 'vitest';
 import { loadCases } from '../src/generate/cases.ts';
 import { readAnyRun } from '../src/saved-runs/run-file.ts';
 import { released } from './support/released.ts';
-import { emptyDirectory } from './support/synod.ts';
 
 const file = async (content: string | Buffer): Promise<string> => {
   const path = join(await emptyDirectory(), 'file');

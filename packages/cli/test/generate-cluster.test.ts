@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { emptyDirectory, synod } from './support/synod.ts';
 
 const ELECTION = ['raft', '--cluster', '--model', 'election', '--nodes', '2', '--max-worlds', '1000'];
 

@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { refused } from '@synod/test-support/command/refused';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { refused } from './support/refused.ts';
-import { emptyDirectory, synod } from './support/synod.ts';
 
 const MODULE = fileURLToPath(new URL('./fixtures/door.mjs', import.meta.url));
 const DOOR = `${MODULE}#door`;

@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EdnReader } from '../src/history/edn.ts';
-import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 async function judge(content: string | Buffer, ...flags: string[]) {
   const path = join(await emptyDirectory(), 'history');

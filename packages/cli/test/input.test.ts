@@ -5,9 +5,9 @@ import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { alone, begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
+import { few } from '@synod/test-support/few';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { few } from '../../../vitest.few.ts';
-import { alone, begin, emptyDirectory, synod } from './support/synod.ts';
 
 describe('bad input gets one sentence and exit status 2', () => {
   it.each([

@@ -1,10 +1,10 @@
 /** @module-tag exhaustive */
 
 import { createSynodInspector } from '@synod/inspector/xstate';
+import { begin } from '@synod/test-support/command/synod';
+import { connect } from '@synod/test-support/inspector';
 import { expect, it } from 'vitest';
 import { createActor, createMachine } from 'xstate';
-import { connect } from '../../../inspector/test/support.ts';
-import { begin } from './support/synod.ts';
 
 it('without file and cluster, synod inspect waits for plain XState apps at the addresses that it prints', async () => {
   const { child, ended, saw } = begin(['inspect', '--json']);

@@ -1,11 +1,11 @@
 /** @module-tag exhaustive */
 
 import { join } from 'node:path';
+import { showView, useBrowser } from '@synod/test-support/browser';
+import { begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
+import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
-import { showView, useBrowser } from '../../../inspector/test/support/browser.ts';
-import { few } from '../../../vitest.few.ts';
 import { LOCK, LOCK_WRONG } from './support/lock.ts';
-import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 const open = useBrowser();
 

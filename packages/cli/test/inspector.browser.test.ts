@@ -1,6 +1,6 @@
+import { PATIENCE_MS, useBrowser } from '@synod/test-support/browser';
+import { emptyDirectory, runCluster } from '@synod/test-support/command/synod';
 import { expect, it, vi } from 'vitest';
-import { PATIENCE_MS, useBrowser } from '../../../inspector/test/support/browser.ts';
-import { emptyDirectory, runCluster } from './support/synod.ts';
 
 const open = useBrowser();
 

@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { cp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { GIT, packed, ROOT, run } from '@synod/test-support/command/packed';
+import { begin, emptyDirectory, PATIENTLY } from '@synod/test-support/command/synod';
+import { blocksOf } from '@synod/test-support/command/walkthrough';
 import { describe, expect, it } from 'vitest';
-import { GIT, packed, ROOT, run } from './support/packed.ts';
-import { begin, emptyDirectory, PATIENTLY } from './support/synod.ts';
-import { blocksOf } from './support/walkthrough.ts';
 
 // What a person does in an empty folder. It needs the registry, and uses the npm and Node that run this test.
 

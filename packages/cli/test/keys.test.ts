@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
+import { createHttpCluster, type HttpCluster } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createHttpCluster, type HttpCluster } from '../../kv/test/http-cluster.ts';
-import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 describe('the commands for keys', { tags: 'exhaustive' }, () => {
   let http: HttpCluster;

@@ -4,8 +4,8 @@ import { askControl } from '@synod/cluster/launcher/control-client';
 import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
 import type { KvStatus } from '@synod/kv';
 import { decodeTrace, describeFault, type TraceRecord } from '@synod/protocol';
+import { emptyDirectory, runCluster, WITHIN } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { emptyDirectory, runCluster, WITHIN } from './support/synod.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 

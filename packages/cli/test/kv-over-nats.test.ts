@@ -1,6 +1,6 @@
+import { alone, emptyDirectory, runCluster } from '@synod/test-support/command/synod';
+import { startNatsServer } from '@synod/test-support/nats-server';
 import { describe, expect, it } from 'vitest';
-import { startNatsServer } from '../../nats/test/support/server.ts';
-import { alone, emptyDirectory, runCluster } from './support/synod.ts';
 
 describe('the store over NATS', { tags: 'exhaustive' }, () => {
   it('keeps its keys when its leader dies and the server restarts', async (context) => {

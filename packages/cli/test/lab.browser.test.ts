@@ -3,10 +3,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
 import type { TraceRecord } from '@synod/protocol';
+import { showView, untilRead, useBrowser } from '@synod/test-support/browser';
+import { begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
 import type { Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
-import { showView, untilRead, useBrowser } from '../../../inspector/test/support/browser.ts';
-import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 const open = useBrowser();
 

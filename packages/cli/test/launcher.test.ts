@@ -7,10 +7,19 @@ import { join } from 'node:path';
 import { endLeftOver } from '@synod/cluster/launcher/left-over';
 import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
 import { createLmdbStorage } from '@synod/runtime';
+import { childrenOf, isAlive } from '@synod/test-support/command/processes';
+import {
+  alone,
+  begin,
+  emptyDirectory,
+  MAIN,
+  PATIENTLY,
+  runCluster,
+  synod,
+  WITHIN,
+} from '@synod/test-support/command/synod';
+import { lost, Writer } from '@synod/test-support/command/writer';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { childrenOf, isAlive } from './support/processes.ts';
-import { alone, begin, emptyDirectory, MAIN, PATIENTLY, runCluster, synod, WITHIN } from './support/synod.ts';
-import { lost, Writer } from './support/writer.ts';
 
 describe('the launcher', () => {
   it('ended while it starts: nothing is left behind', async () => {

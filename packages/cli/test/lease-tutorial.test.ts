@@ -1,9 +1,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { packed, ROOT, run } from '@synod/test-support/command/packed';
+import { begin, emptyDirectory } from '@synod/test-support/command/synod';
+import { type Block, blocksOf, missingLine, patched } from '@synod/test-support/command/walkthrough';
 import { expect, it } from 'vitest';
-import { packed, ROOT, run } from './support/packed.ts';
-import { begin, emptyDirectory } from './support/synod.ts';
-import { type Block, blocksOf, missingLine, patched } from './support/walkthrough.ts';
 
 const PAGE = join(ROOT, 'machines/TUTORIAL.md');
 

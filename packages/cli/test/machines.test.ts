@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { KvMember } from '@synod/kv';
 import { VERSION } from '@synod/terminal/version';
+import { ADMIN, networkLacks } from '@synod/test-support/command/network';
+import { block, createSite, type Site } from '@synod/test-support/command/site';
 import type { Recorded } from '@synod/torture/history';
 import { judgeRun } from '@synod/torture/judge';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { ADMIN, networkLacks } from './support/network.ts';
-import { block, createSite, type Site } from './support/site.ts';
 
 const LOAD = fileURLToPath(new URL('./support/load.mjs', import.meta.url));
 const PATIENCE_MS = 300_000;

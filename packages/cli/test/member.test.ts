@@ -2,10 +2,18 @@
 
 import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import {
+  begin,
+  emptyDirectory,
+  PATIENTLY,
+  runCluster,
+  synod,
+  synodJson,
+  WITHIN,
+} from '@synod/test-support/command/synod';
+import { lost, Writer } from '@synod/test-support/command/writer';
 import { describe, expect, it } from 'vitest';
 import { released } from './support/released.ts';
-import { begin, emptyDirectory, PATIENTLY, runCluster, synod, synodJson, WITHIN } from './support/synod.ts';
-import { lost, Writer } from './support/writer.ts';
 
 interface Listed {
   readonly members: readonly { readonly node: string; readonly membership: string; readonly up: boolean }[];

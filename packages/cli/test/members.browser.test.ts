@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { useBrowser } from '@synod/test-support/browser';
+import { begin, emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
-import { useBrowser } from '../../../inspector/test/support/browser.ts';
-import { begin, emptyDirectory } from './support/synod.ts';
 
 const open = useBrowser();
 

@@ -4,9 +4,9 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { askControl } from '@synod/cluster/launcher/control-client';
 import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
+import { childrenOf, isAlive } from '@synod/test-support/command/processes';
+import { begin, emptyDirectory, synod, synodJson, WITHIN } from '@synod/test-support/command/synod';
 import { describe, expect, it, vi } from 'vitest';
-import { childrenOf, isAlive } from './support/processes.ts';
-import { begin, emptyDirectory, synod, synodJson, WITHIN } from './support/synod.ts';
 
 interface Member {
   readonly node: string;

@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { alone, begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { alone, begin, emptyDirectory, synod } from './support/synod.ts';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`./fixtures/${name}`, import.meta.url));
 const APP = fixture('app.ts');

@@ -1,8 +1,8 @@
 /** @module-tag exhaustive */
 
 import { fileURLToPath } from 'node:url';
+import { synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { synod } from './support/synod.ts';
 
 const MODULE = fileURLToPath(new URL('./fixtures/door.mjs', import.meta.url));
 const DOOR = [`${MODULE}#door`, '--cases', `${MODULE}#cases`];

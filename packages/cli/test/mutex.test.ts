@@ -3,8 +3,8 @@ import { askControl } from '@synod/cluster/launcher/control-client';
 import type { NodeInfo } from '@synod/cluster/launcher/managed-cluster';
 import { MutexVisits } from '@synod/cluster/launcher/mutex-visits';
 import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
+import { begin, emptyDirectory, synod, WITHIN } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { begin, emptyDirectory, synod, WITHIN } from './support/synod.ts';
 
 /** Members that share a resource, and have it for 10 ms each. */
 async function runMutex(algorithm: string, ...args: string[]) {

@@ -1,8 +1,8 @@
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { synod, synodJson } from '@synod/test-support/command/synod';
 import { expect, it, onTestFinished } from 'vitest';
-import { synod, synodJson } from './support/synod.ts';
 
 /** Beside what is built, where the template's imports are found. */
 async function folderForProtocols(): Promise<string> {

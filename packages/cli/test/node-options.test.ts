@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { apiOf } from '@synod/cluster/client/nodes';
 import { namesOf } from '@synod/cluster/node/hosts';
 import { readSettings } from '@synod/cluster/standalone/settings';
+import { block } from '@synod/test-support/command/site';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { block } from './support/site.ts';
-import { emptyDirectory } from './support/synod.ts';
 
 async function fileWith(content: string | Buffer): Promise<string> {
   const path = join(await emptyDirectory(), 'node.json');

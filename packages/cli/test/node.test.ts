@@ -1,8 +1,8 @@
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { KvMember } from '@synod/kv';
+import { begin, emptyDirectory, patient, synod, synodJson } from '@synod/test-support/command/synod';
 import { describe, expect, it, vi } from 'vitest';
-import { begin, emptyDirectory, patient, synod, synodJson } from './support/synod.ts';
 
 const PATIENCE_MS = 120_000;
 const PATIENT = { timeout: PATIENCE_MS, interval: 200 };

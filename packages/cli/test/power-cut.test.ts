@@ -1,11 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { childrenOf, isAlive } from '@synod/test-support/command/processes';
+import { runCluster, WITHIN } from '@synod/test-support/command/synod';
+import { patientClient, Writer } from '@synod/test-support/command/writer';
 import { describe, expect, it, vi } from 'vitest';
 import { ForgetfulDisk, forgetfulDiskLacks } from './support/forgetful-disk.ts';
-import { childrenOf, isAlive } from './support/processes.ts';
-import { runCluster, WITHIN } from './support/synod.ts';
-import { patientClient, Writer } from './support/writer.ts';
 
 const CUTS = 3;
 const WRITERS = 8;

@@ -3,9 +3,9 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { refused } from '@synod/test-support/command/refused';
+import { begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { refused } from './support/refused.ts';
-import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 const MODULE = fileURLToPath(new URL('./fixtures/counter.mjs', import.meta.url));
 const COUNTER = `${MODULE}#counterMachine`;

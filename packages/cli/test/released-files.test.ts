@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { createKvNode, type KvNode } from '@synod/kv';
 import { decodeTrace } from '@synod/protocol';
 import { createLmdbStorage, createMemoryNetwork, createSystem } from '@synod/runtime';
+import { synod, synodJson } from '@synod/test-support/command/synod';
+import { unpacked } from '@synod/test-support/internals';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { unpacked } from '../../../inspector/src/pure/saved-page.ts';
 import { recordingIn } from '../src/inspect/run.ts';
 import { released } from './support/released.ts';
-import { synod, synodJson } from './support/synod.ts';
 
 /** Raft has learned more since. Only the machine of that time can judge whether its records are valid. */
 const OTHER_CHART = /CHART_DIFFERS.*\n.*load the version that recorded the trace/;

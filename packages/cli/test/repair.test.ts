@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { storageOf } from '@synod/cluster/standalone/node-file';
 import { shardsOfKeys } from '@synod/kv';
 import { createLmdbStorage } from '@synod/runtime';
+import { begin, emptyDirectory, patient, runCluster, synod, WITHIN } from '@synod/test-support/command/synod';
+import { falsify } from '@synod/test-support/kv/falsify';
 import { describe, expect, it } from 'vitest';
-import { falsify } from '../../kv/test/compare/falsify.ts';
-import { begin, emptyDirectory, patient, runCluster, synod, WITHIN } from './support/synod.ts';
 
 const DIFFER = /3 of 3 replicas were compared at index \d+ and differ: one state is on n1, n2; another on n3/;
 const EQUAL = /3 of 3 replicas were compared at index(es \d+,)? \d+ and are equal\.\n$/;

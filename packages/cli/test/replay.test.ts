@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { refused } from '@synod/test-support/command/refused';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
 import { LOCK, LOCK_WRONG } from './support/lock.ts';
-import { refused } from './support/refused.ts';
-import { emptyDirectory, synod } from './support/synod.ts';
 
 /** The replay file of a run that fails, as text. */
 let text: string | undefined;

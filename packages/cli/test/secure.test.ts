@@ -2,12 +2,12 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clientOptionsOf } from '@synod/cluster/client/access';
 import { readSecrets } from '@synod/cluster/node/secrets';
+import { emptyDirectory, PATIENTLY, runCluster, synod, WITHIN } from '@synod/test-support/command/synod';
+import { lost, Writer } from '@synod/test-support/command/writer';
+import { createAuthority } from '@synod/test-support/transport/authority';
+import { rawClient } from '@synod/test-support/transport/support';
+import { sendBytes, wiretap } from '@synod/test-support/transport/wiretap';
 import { describe, expect, it, vi } from 'vitest';
-import { createAuthority } from '../../../runtime/test/transport/authority.ts';
-import { rawClient } from '../../../runtime/test/transport/support.ts';
-import { sendBytes, wiretap } from '../../../runtime/test/transport/wiretap.ts';
-import { emptyDirectory, PATIENTLY, runCluster, synod, WITHIN } from './support/synod.ts';
-import { lost, Writer } from './support/writer.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const TOKEN = 'the-token-of-the-shop';

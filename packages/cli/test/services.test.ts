@@ -1,11 +1,11 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { VERSION } from '@synod/terminal/version';
+import { packed, run } from '@synod/test-support/command/packed';
+import { block, configOf, createSite } from '@synod/test-support/command/site';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { describe, expect, it, vi } from 'vitest';
 import { boot, type Machine, machineLacks } from './support/machine.ts';
-import { packed, run } from './support/packed.ts';
-import { block, configOf, createSite } from './support/site.ts';
-import { emptyDirectory } from './support/synod.ts';
 
 const NEW = `${VERSION}-next`;
 const PATIENT = { timeout: 300_000, interval: 500 };

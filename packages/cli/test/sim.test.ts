@@ -2,10 +2,10 @@
 
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { refused } from '@synod/test-support/command/refused';
+import { begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
 import { LOCK, LOCK_WRONG } from './support/lock.ts';
-import { refused } from './support/refused.ts';
-import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 const QUIET = ['--seconds', '5', '--faults', 'delay:high'];
 

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Storyteller, type ToldStory } from '@synod/inspector';
 import { parseFaults, simulate } from '@synod/simulator';
+import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 import { subjectOf } from '../src/inspect/choice-words.ts';
 import { loadSpecification, specificationNames } from '../src/specifications.ts';
 import { LOCK_WRONG } from './support/lock.ts';
-import { emptyDirectory, synod, synodJson } from './support/synod.ts';
 
 it('synod sim --story tells why there was no leader, and synod replay tells the same', async () => {
   const file = join(await emptyDirectory(), 'run.json');

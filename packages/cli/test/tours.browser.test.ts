@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startInspector } from '@synod/inspector';
+import { expectAccessible } from '@synod/test-support/axe';
+import { stopClock, useBrowser } from '@synod/test-support/browser';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
+import { publisher, spawn } from '@synod/test-support/inspector';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished, type TestContext } from 'vitest';
-import { expectAccessible } from '../../../inspector/test/support/axe.ts';
-import { stopClock, useBrowser } from '../../../inspector/test/support/browser.ts';
-import { publisher, spawn } from '../../../inspector/test/support.ts';
 import { TOURS } from '../src/tours/tours.ts';
-import { emptyDirectory, synod } from './support/synod.ts';
 
 const open = useBrowser();
 const WITHIN = { timeout: 90_000 };

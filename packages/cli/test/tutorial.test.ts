@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { blocksOf, missingLine, patched } from '@synod/test-support/command/walkthrough';
 import { expect, it, onTestFinished } from 'vitest';
-import { blocksOf, missingLine, patched } from './support/walkthrough.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const FOLDER = 'packages/examples/mine';

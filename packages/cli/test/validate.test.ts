@@ -6,13 +6,13 @@ import { createKvClient, kvStore } from '@synod/kv';
 import { raft } from '@synod/machines/raft';
 import { type Protocol, type RecordedLine, recordingHeader } from '@synod/protocol';
 import { deskProtocol } from '@synod/replicated/replica';
+import { refused } from '@synod/test-support/command/refused';
+import { emptyDirectory, runCluster, synod, WITHIN } from '@synod/test-support/command/synod';
+import { Writer } from '@synod/test-support/command/writer';
+import { alterations, drawFrom, refsIn, renumbered } from '@synod/test-support/validator/alter';
+import { filed, judgeFiled } from '@synod/test-support/validator/simulated';
 import { judgeTraces, mergeTraces, type OpenTrace, openTrace } from '@synod/validator';
 import { describe, expect, it } from 'vitest';
-import { alterations, drawFrom, refsIn, renumbered } from '../../validator/test/support/alter.ts';
-import { filed, judgeFiled } from '../../validator/test/support/simulated.ts';
-import { refused } from './support/refused.ts';
-import { emptyDirectory, runCluster, synod, WITHIN } from './support/synod.ts';
-import { Writer } from './support/writer.ts';
 
 // With VALIDATOR=long, a cluster under load for a minute, with more faults.
 const isLong = process.env.VALIDATOR === 'long';

@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
-import { emptyDirectory, synod } from './support/synod.ts';
 
 const MODULE = fileURLToPath(new URL('./fixtures/idle.mjs', import.meta.url));
 const IDLE = `${MODULE}#idle`;

@@ -2,8 +2,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { emptyDirectory, synod } from './support/synod.ts';
 
 /** A file as the first release wrote it. */
 async function written(name: string): Promise<string> {

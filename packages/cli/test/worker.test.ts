@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { natsOptions } from '@synod/nats';
 import { runJob } from '@synod/nats/queue';
+import { refused } from '@synod/test-support/command/refused';
+import { begin, emptyDirectory, synod } from '@synod/test-support/command/synod';
+import { startNatsServer, streamsOn } from '@synod/test-support/nats-server';
 import { describe, expect, it, type TestContext } from 'vitest';
-import { startNatsServer, streamsOn } from '../../nats/test/support/server.ts';
 import { LOCK, LOCK_WRONG } from './support/lock.ts';
-import { refused } from './support/refused.ts';
-import { begin, emptyDirectory, synod } from './support/synod.ts';
 
 const exhaustive = { tags: 'exhaustive' };
 const PATIENCE_MS = 90_000;

@@ -12,10 +12,10 @@ export const ELSEWHERE: readonly Rule[] = [
   [/^README/, /^ts.*createMemoryNetwork|^ts.*synod\/rpc|npm pack/s, 'packages/cli/test/install.test.ts'],
   [/^README/, /-- run swim/, 'packages/cli/test/members.test.ts'],
   [/^README|MUTUAL-EXCLUSION/, /^sh \n(.*(run mutex|status).*\n)+$/, 'packages/cli/test/mutex.test.ts'],
-  [/^packages\/cli\/README/, /^sh \nsynod torture kv --shards/, 'packages/cli/test/torture-bank.test.ts'],
+  [/^packages\/cli\/README/, /^sh \nsynod torture kv --shards/, 'packages/torture/test/bank.test.ts'],
   [/^machines\/TUTORIAL/, ALL, 'packages/cli/test/lease-tutorial.test.ts'],
   [/^machines\/ADD-A-PROTOCOL/, /^[jt]s|mutex\.mjs/, 'packages/cli/test/add-a-protocol.test.ts'],
-  [/^machines\/experiments\/(?!README)/, /^text|^sh \n.*\.svg\n$/, 'packages/cli/test/experiment.test.ts'],
+  [/^packages\/experiments\/(?!README)/, /^text|^sh \n.*\.svg\n$/, 'packages/cli/test/experiment.test.ts'],
   [/^machines\/src\/kerberos\//, /^js/, 'machines/src/kerberos/test/readme.test.ts'],
   [/^inspector\//, /^html|^tsx|defineSynodElements/, 'inspector/test/elements.browser.test.ts'],
   [/^packages\/docs\//, /npm run site/, 'packages/docs/test/site.browser.test.ts'],
@@ -36,8 +36,8 @@ export const ELSEWHERE: readonly Rule[] = [
 /** Single commands that another test runs. */
 export const COMMANDS_ELSEWHERE: readonly Rule[] = [
   [ALL, /^synod experiment (cap --svg cap\.svg|flp)$/m, 'packages/cli/test/experiment.test.ts'],
-  [ALL, /^npm run bench -- (kv|runtime|storage)\b/m, 'packages/cli/test/benches.test.ts'],
-  [ALL, /^npm run bench -- placement --only stores$/m, 'packages/cli/test/experiment-stores.test.ts'],
+  [ALL, /^npm run bench -- (kv|runtime|storage)\b/m, 'packages/bench/test/benches.test.ts'],
+  [ALL, /^npm run bench -- placement --only stores$/m, 'packages/bench/test/placement-stores.test.ts'],
   [ALL, /^(npm run release|git push) /m, 'packages/docs/test/release.test.ts'],
   [ALL, /^npm run site$/m, 'packages/docs/test/site.browser.test.ts'],
   [ALL, /^npm (test|run test:all)$/m, '.ci/run'],

@@ -1,4 +1,4 @@
-import { type Block, blocksOf } from '../../cli/test/support/walkthrough.ts';
+import { type Block, blocksOf } from '@synod/test-support/command/walkthrough';
 import { COMMANDS_ELSEWHERE, ELSEWHERE, type Rule } from './exceptions.ts';
 import { read } from './pages.ts';
 import { DOCS, pageFiles, SECTIONS } from './paths.ts';

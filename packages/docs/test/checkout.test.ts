@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { run } from '@synod/test-support/command/packed';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
-import { run } from '../../cli/test/support/packed.ts';
-import { emptyDirectory } from '../../cli/test/support/synod.ts';
 import { CHECKOUT } from '../src/exceptions.ts';
 import { read } from '../src/pages.ts';
 import { ROOT } from '../src/paths.ts';

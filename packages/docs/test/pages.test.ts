@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
-import { emptyDirectory } from '../../cli/test/support/synod.ts';
 import { brokenLinks } from '../src/links.ts';
 import { declarationOf, sectionOf } from '../src/markdown.ts';
 import { asInstalled, withAddresses, withIncludes } from '../src/pages.ts';

@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
-import { emptyDirectory } from '../../cli/test/support/synod.ts';
 import { ROOT } from '../src/paths.ts';
 
 it('a release sets the version everywhere, closes the changelog, and is tagged', { tags: 'exhaustive' }, async () => {

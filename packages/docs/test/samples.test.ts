@@ -1,8 +1,8 @@
 import { createKvLog } from '@synod/kv';
 import { faultBegins } from '@synod/protocol';
 import { createVirtualClock } from '@synod/runtime';
+import { synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { synod } from '../../cli/test/support/synod.ts';
 import { read } from '../src/pages.ts';
 import { snippets } from '../src/snippets.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
-import { synod } from '../../cli/test/support/synod.ts';
 import { COMMANDS_ELSEWHERE, ELSEWHERE } from '../src/exceptions.ts';
 import { read } from '../src/pages.ts';
 import { ROOT } from '../src/paths.ts';

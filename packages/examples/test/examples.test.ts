@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { few } from '@synod/test-support/few';
 import { createPayloads, generateTests, loadMachine, mutationScore, type PayloadOptions } from '@synod/testgen';
 import { describe, expect, it } from 'vitest';
-import { few } from '../../../vitest.few.ts';
 
 const sources = new URL('../src/', import.meta.url);
 const names = readdirSync(sources).map((file) => file.replace(/\.ts$/, ''));

@@ -1,10 +1,10 @@
 import { createMemoryStorage, type MemoryStorage } from '@synod/runtime';
+import { type Route, VirtualCluster } from '@synod/test-support/kv/cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { readKvBackup } from '../src/backup/read.ts';
 import { restoreKvNodes } from '../src/backup/restore.ts';
 import type { KvChange } from '../src/feed.ts';
 import type { KvNode } from '../src/node.ts';
-import { type Route, VirtualCluster } from './cluster.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 

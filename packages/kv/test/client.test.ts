@@ -1,9 +1,9 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { isSynodError } from '@synod/protocol';
+import { createHttpCluster, type HttpCluster, until } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createKvClient, createKvServer, type KvChange } from '../src/index.ts';
-import { createHttpCluster, type HttpCluster, until } from './http-cluster.ts';
 
 let http: HttpCluster;
 

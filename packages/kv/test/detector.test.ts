@@ -1,5 +1,5 @@
+import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { VirtualCluster } from './cluster.ts';
 
 const raft = { electionTimeoutMs: [500, 1_000], heartbeatIntervalMs: 100 } as const;
 

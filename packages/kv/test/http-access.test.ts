@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { LogEntry } from '@synod/runtime';
+import { Cluster } from '@synod/test-support/kv/cluster';
+import { problem, raw, request, until } from '@synod/test-support/kv/http-cluster';
+import { createRunningClock } from '@synod/test-support/kv/running-clock';
+import { createAuthority } from '@synod/test-support/transport/authority';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { Agent, fetch as undiciFetch } from 'undici';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { createAuthority } from '../../../runtime/test/transport/authority.ts';
 import { createKvClient, createKvServer, type KvServerOptions, type KvUsers } from '../src/index.ts';
-import { Cluster } from './cluster.ts';
-import { problem, raw, request, until } from './http-cluster.ts';
-import { createRunningClock } from './running-clock.ts';
 
 const tokenOf = (name: string) => `token-of-${name}-0123456789`;
 const shop = { tokens: [tokenOf('shop')], read: ['config/'], write: ['cart/'] };

@@ -1,8 +1,8 @@
+import { createHttpCluster } from '@synod/test-support/kv/http-cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createKvAdmin } from '../src/client/admin.ts';
 import type { KvServerOptions } from '../src/http/server.ts';
 import type { KvPeer } from '../src/members.ts';
-import { createHttpCluster } from './http-cluster.ts';
 
 const users = {
   root: { tokens: ['the-token-of-the-admin'], admin: [''] },

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { createHttpCluster, type HttpCluster, problem, request } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { readKvBackup } from '../src/backup/read.ts';
 import type { Access } from '../src/http/access.ts';
@@ -8,7 +9,6 @@ import { createKvApp } from '../src/http/app.ts';
 import { Load } from '../src/http/load.ts';
 import { ANYBODY } from '../src/http/users.ts';
 import { createKvClient } from '../src/index.ts';
-import { createHttpCluster, type HttpCluster, problem, request } from './http-cluster.ts';
 
 let http: HttpCluster;
 let url: string;

@@ -1,6 +1,6 @@
+import { createHttpCluster, type HttpCluster, problem, request } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createKvServer, type KvNode } from '../src/index.ts';
-import { createHttpCluster, type HttpCluster, problem, request } from './http-cluster.ts';
 
 let http: HttpCluster;
 let url: string;

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
+import { createHttpCluster, request, until } from '@synod/test-support/kv/http-cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ConnectionLimits, limitConnections } from '../src/http/connections.ts';
-import { createHttpCluster, request, until } from './http-cluster.ts';
 
 interface Limits extends Partial<ConnectionLimits> {
   readonly requestTimeout?: number;

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
+import { createHttpCluster, type HttpCluster, problem, raw, request, until } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createHttpCluster, type HttpCluster, problem, raw, request, until } from './http-cluster.ts';
 
 let http: HttpCluster;
 let url: string;

@@ -1,7 +1,7 @@
+import { createHttpCluster, type HttpCluster, request, until } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { readEvents, type ServerSentEvent } from '../src/client/event-source.ts';
 import { createKvServer } from '../src/index.ts';
-import { createHttpCluster, type HttpCluster, request, until } from './http-cluster.ts';
 
 let http: HttpCluster;
 let url: string;

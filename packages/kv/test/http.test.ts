@@ -1,6 +1,6 @@
+import { createHttpCluster, type HttpCluster, problem, request, until } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createKvServer } from '../src/index.ts';
-import { createHttpCluster, type HttpCluster, problem, request, until } from './http-cluster.ts';
 
 let http: HttpCluster;
 let url: string;

@@ -1,7 +1,7 @@
 import { type Envelope, isSynodError } from '@synod/protocol';
+import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { describe, expect, it } from 'vitest';
 import type { KvNode } from '../src/node.ts';
-import { VirtualCluster } from './cluster.ts';
 
 const others = (leader: string) => ['n1', 'n2', 'n3'].filter((name) => name !== leader) as [string, string];
 

@@ -1,10 +1,10 @@
 import { SynodError } from '@synod/protocol';
 import { createMemoryStorage, type Storage, type StorageCondition } from '@synod/runtime';
+import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { BehaviorSubject } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { readKvBackup } from '../src/backup/read.ts';
 import { problemResponse } from '../src/http/problem.ts';
-import { VirtualCluster } from './cluster.ts';
 
 const NODES = ['n1', 'n2', 'n3'] as const;
 const MEMORY: Storage = Object.getPrototypeOf(createMemoryStorage());

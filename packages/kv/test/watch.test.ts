@@ -1,7 +1,7 @@
+import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { describe, expect, it } from 'vitest';
 import type { KvChange } from '../src/feed.ts';
 import type { KvFilter, KvNode } from '../src/index.ts';
-import { VirtualCluster } from './cluster.ts';
 
 /** What a watch comes to, so far. */
 function watching(node: KvNode, filter: KvFilter, after?: number) {

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { nkeys } from '@nats-io/transport-node';
+import { few } from '@synod/test-support/few';
+import { startNatsServer, temporaryFile } from '@synod/test-support/nats-server';
+import { createAuthority } from '@synod/test-support/transport/authority';
 import { describe, expect, it } from 'vitest';
-import { createAuthority } from '../../../runtime/test/transport/authority.ts';
-import { few } from '../../../vitest.few.ts';
 import { createNatsTransport, type NatsOptions, natsOptions } from '../src/index.ts';
 import { deliver, eventually, natsNode, plainClient } from './support/nodes.ts';
-import { startNatsServer, temporaryFile } from './support/server.ts';
 
 type KeyPair = ReturnType<typeof nkeys.createUser>;
 type Login = Omit<NatsOptions, 'servers'>;

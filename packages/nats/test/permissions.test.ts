@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { packValue } from '@synod/runtime/wire';
+import { encodeHello } from '@synod/test-support/internals';
+import { startNatsServer } from '@synod/test-support/nats-server';
 import { describe, expect, it, type TestContext } from 'vitest';
-import { encodeHello } from '../../../runtime/src/transport/codec.ts';
 import { decodePost } from '../src/transport/posts.ts';
 import { batch, deliver, eventually, natsNode, numbered, plainClient } from './support/nodes.ts';
-import { startNatsServer } from './support/server.ts';
 
 /** The user of the readme, once for each node. */
 const README = readFileSync(new URL('../README.md', import.meta.url), 'utf8');

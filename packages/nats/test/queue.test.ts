@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { packValue } from '@synod/runtime/wire';
+import { startNatsServer, streamsOn } from '@synod/test-support/nats-server';
 import { describe, expect, it } from 'vitest';
 import type { NatsOptions } from '../src/index.ts';
 import { type Job, runJob, serveJobs, type Worker } from '../src/queue/index.ts';
 import { Ledger } from '../src/queue/ledger.ts';
 import { ensureStream } from '../src/queue/streams.ts';
 import { afterTest, eventually, plainClient, upTo } from './support/nodes.ts';
-import { startNatsServer, streamsOn } from './support/server.ts';
 
 const jetstream = true;
 const exhaustive = { tags: 'exhaustive' };

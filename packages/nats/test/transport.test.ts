@@ -1,7 +1,8 @@
 import { createSystem } from '@synod/runtime';
+import { startNatsServer } from '@synod/test-support/nats-server';
+import { keepsTheContract } from '@synod/test-support/transport/contract';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
-import { keepsTheContract } from '../../../runtime/test/transport/contract.ts';
 import { createNatsTransport } from '../src/index.ts';
 import {
   afterTest,
@@ -14,7 +15,6 @@ import {
   plainClient,
   recorder,
 } from './support/nodes.ts';
-import { startNatsServer } from './support/server.ts';
 
 describe('a transport over NATS', () => {
   keepsTheContract(async (context) => {

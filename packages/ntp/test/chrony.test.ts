@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { ahead, fastClock, started } from '@synod/test-support/ntp';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { ahead, fastClock, started } from './support.ts';
 
 const lack = spawnSync('chronyd', ['--version']).error && 'there is no chronyd';
 

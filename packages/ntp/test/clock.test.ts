@@ -1,10 +1,10 @@
 import { createSocket } from 'node:dgram';
+import { ahead, fakeServer, fastClock, started, trueTime } from '@synod/test-support/ntp';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ClockOptions, disciplinedClock, encodePacket } from '../src/index.ts';
 import { decodePacket, type Packet } from '../src/packet.ts';
 import { refidOfCode, refidOfServer } from '../src/refid.ts';
 import { toTimestamp } from '../src/timestamp.ts';
-import { ahead, fakeServer, fastClock, started, trueTime } from './support.ts';
 
 const at = ({ host, port }: { host: string; port: number } = { host: '', port: 0 }) => `${host}:${port}`;
 

@@ -5,9 +5,9 @@ import {
   createVirtualClock,
   type System,
 } from '@synod/runtime';
+import { VirtualTime } from '@synod/test-support/virtual-time';
 import { onTestFinished } from 'vitest';
 import { type Replicated, type ReplicateOptions, replicate } from '../src/index.ts';
-import { VirtualTime } from './virtual-time.ts';
 
 type Options<S, C, A> = Omit<ReplicateOptions<S, C, A>, 'system' | 'peers'>;
 

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
+import { useBrowser } from '@synod/test-support/browser';
+import { bundled, served } from '@synod/test-support/bundle';
 import { expect, it } from 'vitest';
-import { useBrowser } from '../../../inspector/test/support/browser.ts';
-import { bundled, served } from '../../../runtime/test/page/bundle.ts';
 import type { Client } from '../src/index.ts';
 import type { procedures } from './bank.mjs';
 import { newCounters, serveBank, TOKEN } from './support.ts';

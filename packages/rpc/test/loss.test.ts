@@ -1,7 +1,7 @@
 import { nextRandom, seedFrom } from '@synod/protocol';
+import { few } from '@synod/test-support/few';
 import { take } from 'rxjs';
 import { describe, expect, it } from 'vitest';
-import { few } from '../../../vitest.few.ts';
 import { RUNS, STOPS } from './bank.mjs';
 import { all, connectBank, newCounters, outcomeOf, soon, WAYS } from './support.ts';
 

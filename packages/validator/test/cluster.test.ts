@@ -1,10 +1,10 @@
 /** @module-tag exhaustive */
 
 import { type RecordedLine, type TraceRecord, withMutant } from '@synod/protocol';
+import { alterations, drawFrom, refsIn, renumbered } from '@synod/test-support/validator/alter';
+import { filed, judgeFiled, judgeLive, specificationOf } from '@synod/test-support/validator/simulated';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { alterations, drawFrom, refsIn, renumbered } from './support/alter.ts';
 import { recordCluster } from './support/cluster.ts';
-import { filed, judgeFiled, judgeLive, specificationOf } from './support/simulated.ts';
 
 // Five servers under load on real systems in memory; three of them lose their power on the way.
 const specification = await specificationOf('raft');

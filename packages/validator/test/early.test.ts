@@ -1,8 +1,8 @@
 import type { Output } from '@synod/protocol';
 import { simulate } from '@synod/simulator';
+import { judgeLive, SIMULATED, specificationOf } from '@synod/test-support/validator/simulated';
 import { describe, expect, it } from 'vitest';
 import { OutboxTrack } from '../src/replay/outbox.ts';
-import { judgeLive, SIMULATED, specificationOf } from './support/simulated.ts';
 
 const to = 'b@n2';
 const early: Output = { kind: 'send', to, message: { type: 'Early' }, early: true };

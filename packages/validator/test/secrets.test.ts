@@ -6,10 +6,18 @@ import {
   rulesFor,
   type Supplies,
 } from '@synod/protocol';
+import {
+  filed,
+  headerOf,
+  judgeFiled,
+  judgeLive,
+  SIMULATED,
+  simulated,
+  specificationOf,
+} from '@synod/test-support/validator/simulated';
 import { expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { judgeTraces, openTrace } from '../src/index.ts';
-import { filed, headerOf, judgeFiled, judgeLive, SIMULATED, simulated, specificationOf } from './support/simulated.ts';
 
 const { types, act } = rulesFor<{
   context: { readonly woke: number };

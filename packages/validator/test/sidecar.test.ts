@@ -1,5 +1,6 @@
 import type { Protocol, TraceRecord } from '@synod/protocol';
 import { createSystem, createVirtualClock } from '@synod/runtime';
+import { specificationOf } from '@synod/test-support/validator/simulated';
 import {
   concat,
   from,
@@ -14,7 +15,6 @@ import {
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type ValidateOptions, type ValidationEvent, validate } from '../src/index.ts';
 import { recordCluster } from './support/cluster.ts';
-import { specificationOf } from './support/simulated.ts';
 
 const specification = await specificationOf('raft');
 let records: readonly TraceRecord[] = [];

@@ -1,9 +1,16 @@
 /** @module-tag exhaustive */
 
 import { simulate } from '@synod/simulator';
+import { specifications } from '@synod/test-support/specifications';
+import {
+  filed,
+  judgeFiled,
+  judgeLive,
+  SIMULATED,
+  simulated,
+  specificationOf,
+} from '@synod/test-support/validator/simulated';
 import { describe, expect, it } from 'vitest';
-import { specifications } from '../../../machines/test/support/specifications.ts';
-import { filed, judgeFiled, judgeLive, SIMULATED, simulated, specificationOf } from './support/simulated.ts';
 
 // With VALIDATOR=long, more seeds and longer runs.
 const isLong = process.env.VALIDATOR === 'long';

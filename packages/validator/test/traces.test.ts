@@ -1,8 +1,8 @@
 import { encodeRecording, encodeTrace, type TraceRecord, traceHeader } from '@synod/protocol';
+import { headerOf, specificationOf } from '@synod/test-support/validator/simulated';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { judgeTraces, openTrace } from '../src/index.ts';
 import { recordCluster } from './support/cluster.ts';
-import { headerOf, specificationOf } from './support/simulated.ts';
 
 const specification = await specificationOf('raft');
 const header = JSON.stringify(headerOf());

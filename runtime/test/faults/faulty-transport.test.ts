@@ -1,9 +1,9 @@
 import type { LinkFault, NetworkFaults } from '@synod/protocol';
+import { envelope, numbered, recorder } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { createFaultyTransport } from '../../src/faults/faulty-transport.ts';
 import { createMemoryNetwork } from '../../src/transport/memory.ts';
 import { createVirtualClock } from '../../src/virtual-clock.ts';
-import { envelope, numbered, recorder } from '../transport/support.ts';
 
 const DROP: LinkFault = { kind: 'drop', chance: 0.3 };
 

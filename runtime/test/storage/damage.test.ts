@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { cpSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { few } from '@synod/test-support/few';
 import { open } from 'lmdb';
 import { describe, expect, it } from 'vitest';
-import { few } from '../../../vitest.few.ts';
 import { checkDataFile } from '../../src/storage/lmdb-check.ts';
 import { start } from './process.ts';
 import { codeOf, onDisk, stored, suffix, temporary, value } from './support.ts';

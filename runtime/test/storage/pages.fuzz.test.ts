@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fuzzRuns } from '@synod/test-support/fuzz';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { fuzzRuns } from '../../../vitest.fuzz.ts';
 import { checkDataFile } from '../../src/storage/lmdb-check.ts';
 import { Damage, PAGE_SIZE } from '../../src/storage/lmdb-pages.ts';
 import { checkRecord, RecordError } from '../../src/storage/records.ts';

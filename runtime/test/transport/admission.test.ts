@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { isSynodError } from '@synod/protocol';
+import { batch, counts, eventually, numbered, rawClient, startNode } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { encodeHello, encodeWelcome } from '../../src/transport/codec.ts';
 import type { WebSocketTransportOptions } from '../../src/transport/options.ts';
 import { createWebSocketTransport } from '../../src/transport/websocket.ts';
-import { batch, counts, eventually, numbered, rawClient, startNode } from './support.ts';
 
 const ORIGIN = 'https://shop.example';
 const TOKEN = randomUUID();

@@ -1,4 +1,5 @@
 import { isSynodError, type Message, Sequence, SynodError } from '@synod/protocol';
+import { batch, envelope, frame } from '@synod/test-support/transport/support';
 import fc from 'fast-check';
 // Switches msgpackr's native reading of text on, as the storage does in the same process; the other tests do without.
 import { Packr } from 'msgpackr';
@@ -13,7 +14,6 @@ import {
   WIRE_VERSION,
 } from '../../src/transport/codec.ts';
 import { MAX_DEPTH } from '../../src/transport/serialisable.ts';
-import { batch, envelope, frame } from './support.ts';
 
 const MAX_BYTES = 1024 * 1024;
 const decode = (bytes: Uint8Array) => decodeFrame(bytes, MAX_BYTES);

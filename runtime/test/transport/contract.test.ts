@@ -1,10 +1,10 @@
+import { keepsTheContract, type Start, start } from '@synod/test-support/transport/contract';
 import { describe } from 'vitest';
 import { WebSocket as NodeWebSocket } from 'ws';
 import { createBroadcastTransport } from '../../src/transport/broadcast.ts';
 import { createMemoryNetwork } from '../../src/transport/memory.ts';
 import { PageTransport } from '../../src/transport/page.ts';
 import { createWebSocketTransport } from '../../src/transport/websocket.ts';
-import { keepsTheContract, type Start, start } from './contract.ts';
 
 const BACKOFF = { minMs: 5, maxMs: 50 };
 /** The class in `ws` has the face of a browser's. Node has had such a class of its own since 22. */

@@ -1,17 +1,25 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isAddress, isSynodError, SynodError } from '@synod/protocol';
+import { damagedText, damagedValue, fuzzRuns, spliced } from '@synod/test-support/fuzz';
+import { createAuthority } from '@synod/test-support/transport/authority';
+import {
+  afterTest,
+  batch,
+  frame,
+  numbered,
+  recorder,
+  startNode,
+  untilReceived,
+} from '@synod/test-support/transport/support';
+import { sendBytes, wiretap } from '@synod/test-support/transport/wiretap';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { damagedText, damagedValue, fuzzRuns, spliced } from '../../../vitest.fuzz.ts';
 import { decodeFrame, type Frame, type Hello } from '../../src/transport/codec.ts';
 import { readSettings } from '../../src/transport/settings.ts';
 import { SocketTransport } from '../../src/transport/socket-transport.ts';
 import { createVirtualClock } from '../../src/virtual-clock.ts';
-import { createAuthority } from './authority.ts';
 import { FedLine } from './fed.ts';
-import { afterTest, batch, frame, numbered, recorder, startNode, untilReceived } from './support.ts';
-import { sendBytes, wiretap } from './wiretap.ts';
 
 const hello = (node: string, more = {}): Hello => ({ kind: 'hello', node, cluster: 'test', ...more });
 const from = (node: string): Frame => ({ kind: 'batch', envelopes: [numbered(node, 'n1', 1)] });

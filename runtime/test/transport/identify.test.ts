@@ -1,7 +1,7 @@
+import { createAuthority } from '@synod/test-support/transport/authority';
+import { eventually, numbered, startNode, untilReceived } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { identifyNode } from '../../src/transport/identify.ts';
-import { createAuthority } from './authority.ts';
-import { eventually, numbered, startNode, untilReceived } from './support.ts';
 
 const KEY = 'a key of more than thirty-two characters';
 const asker = { node: 'n2', cluster: 'test', handshakeMs: 60_000 };

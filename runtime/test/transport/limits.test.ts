@@ -1,10 +1,18 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
+import {
+  batch,
+  eventually,
+  numbered,
+  rawClient,
+  rawPeer,
+  startNode,
+  upTo,
+} from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { encodePing } from '../../src/transport/codec.ts';
 import { Lobby } from '../../src/transport/lobby.ts';
 import { createVirtualClock } from '../../src/virtual-clock.ts';
-import { batch, eventually, numbered, rawClient, rawPeer, startNode, upTo } from './support.ts';
 
 describe('connections that have proved nothing', () => {
   it('are limited by the second', async () => {

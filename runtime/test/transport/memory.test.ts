@@ -1,7 +1,7 @@
 import type { Message } from '@synod/protocol';
+import { envelope, numbered, recorder } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { createMemoryNetwork, type MemoryNetwork, type MemoryNetworkOptions } from '../../src/transport/memory.ts';
-import { envelope, numbered, recorder } from './support.ts';
 
 async function join(network: MemoryNetwork, name: string) {
   const transport = network.transport();

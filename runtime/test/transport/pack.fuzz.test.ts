@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isSynodError } from '@synod/protocol';
+import { fuzzRuns, spliced } from '@synod/test-support/fuzz';
 import fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { describe, expect, it } from 'vitest';
-import { fuzzRuns, spliced } from '../../../vitest.fuzz.ts';
 import { pack, packInto } from '../../src/transport/pack.ts';
 import { unpack } from '../../src/transport/unpack.ts';
 

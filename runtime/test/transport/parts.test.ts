@@ -1,3 +1,4 @@
+import { numbered } from '@synod/test-support/transport/support';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Backoff, DEFAULT_BACKOFF } from '../../src/transport/backoff.ts';
@@ -8,7 +9,6 @@ import { InFlight } from '../../src/transport/in-flight.ts';
 import { type Outgoing, SendQueue } from '../../src/transport/send-queue.ts';
 import { printable } from '../../src/transport/text.ts';
 import { createVirtualClock } from '../../src/virtual-clock.ts';
-import { numbered } from './support.ts';
 
 const item = (count: number, size = 1): Outgoing => ({
   envelope: numbered('n1', 'n2', count),

@@ -1,8 +1,4 @@
-import { describe, expect, it } from 'vitest';
-import { createWebSocketTransport, type Trust, type WebSocketTransportOptions } from '../../src/index.ts';
-import { encodeHello } from '../../src/transport/codec.ts';
-import { createVirtualClock } from '../../src/virtual-clock.ts';
-import { createAuthority } from './authority.ts';
+import { createAuthority } from '@synod/test-support/transport/authority';
 import {
   batch,
   counts,
@@ -14,8 +10,12 @@ import {
   type TestNode,
   untilReceived,
   upTo,
-} from './support.ts';
-import { sendBytes, wiretap } from './wiretap.ts';
+} from '@synod/test-support/transport/support';
+import { sendBytes, wiretap } from '@synod/test-support/transport/wiretap';
+import { describe, expect, it } from 'vitest';
+import { createWebSocketTransport, type Trust, type WebSocketTransportOptions } from '../../src/index.ts';
+import { encodeHello } from '../../src/transport/codec.ts';
+import { createVirtualClock } from '../../src/virtual-clock.ts';
 
 const [ours, theirs] = [await createAuthority(), await createAuthority()];
 const [first, second] = [await ours.issue('n1'), await ours.issue('n2')];

@@ -1,8 +1,16 @@
 import { createServer } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
+import {
+  counts,
+  eventually,
+  numbered,
+  rawPeer,
+  startNode,
+  type TestNode,
+  upTo,
+} from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { type Clock, systemClock } from '../../src/index.ts';
-import { counts, eventually, numbered, rawPeer, startNode, type TestNode, upTo } from './support.ts';
 
 /** What a cluster tells a transport: where its members are. */
 const acquaint = (...nodes: readonly TestNode[]) => {

@@ -1,8 +1,5 @@
 import { connect } from 'node:net';
 import type { Message } from '@synod/protocol';
-import { describe, expect, it } from 'vitest';
-import { decodeFrame, encodeHello, encodeWelcome, WIRE_VERSION } from '../../src/transport/codec.ts';
-import { createVirtualClock } from '../../src/virtual-clock.ts';
 import {
   afterTest,
   batch,
@@ -16,7 +13,10 @@ import {
   type TestNode,
   untilReceived,
   upTo,
-} from './support.ts';
+} from '@synod/test-support/transport/support';
+import { describe, expect, it } from 'vitest';
+import { decodeFrame, encodeHello, encodeWelcome, WIRE_VERSION } from '../../src/transport/codec.ts';
+import { createVirtualClock } from '../../src/virtual-clock.ts';
 
 /** A node with an honest peer beside which all the mischief happens. */
 async function nodeWithHonestPeer() {

@@ -1,10 +1,10 @@
 import { get, request } from 'node:http';
 import { connect } from 'node:net';
 import { isSynodError } from '@synod/protocol';
+import { afterTest, eventually, startNode } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { createWebSocketTransport } from '../../src/transport/websocket.ts';
-import { afterTest, eventually, startNode } from './support.ts';
 
 const codeOf = (error: unknown) => (isSynodError(error) ? error.code : String(error));
 

@@ -1,6 +1,4 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { describe, expect, it } from 'vitest';
-import { createVirtualClock } from '../../src/virtual-clock.ts';
 import {
   afterTest,
   counts,
@@ -11,7 +9,9 @@ import {
   startNode,
   untilReceived,
   upTo,
-} from './support.ts';
+} from '@synod/test-support/transport/support';
+import { describe, expect, it } from 'vitest';
+import { createVirtualClock } from '../../src/virtual-clock.ts';
 
 /** A TCP proxy that can cut its connections, or swallow what goes through them. */
 async function proxy(targetPort: number) {

@@ -1,11 +1,20 @@
 import { readFileSync } from 'node:fs';
 import type { Message } from '@synod/protocol';
+import {
+  counts,
+  envelope,
+  eventually,
+  numbered,
+  startNode,
+  type TestNode,
+  untilReceived,
+  upTo,
+} from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { type Clock, systemClock, type Timer } from '../../src/clock.ts';
 import type { WebSocketTransportOptions } from '../../src/transport/options.ts';
 import { createWebSocketTransport } from '../../src/transport/websocket.ts';
 import { createVirtualClock } from '../../src/virtual-clock.ts';
-import { counts, envelope, eventually, numbered, startNode, type TestNode, untilReceived, upTo } from './support.ts';
 
 /** Two nodes that know each other, or only one the other. */
 async function pair(known: 'first' | 'second' | 'both', options: Partial<WebSocketTransportOptions> = {}) {

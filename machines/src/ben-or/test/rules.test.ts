@@ -1,7 +1,7 @@
+import { check } from '@synod/checker';
 import type { Address } from '@synod/protocol';
+import { simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { check } from '../../../../packages/checker/src/index.ts';
-import { simulate } from '../../../../packages/simulator/src/index.ts';
 import { Processes } from '../../../test/support/processes.ts';
 import { type BenOrContext, type BenOrInput, type Bit, benOr, consensus, specification, type Vote } from '../index.ts';
 

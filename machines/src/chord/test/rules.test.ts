@@ -1,13 +1,13 @@
+import { check } from '@synod/checker';
 import { upTo, withMutant } from '@synod/protocol';
+import { createMemoryNetwork, createSystem } from '@synod/runtime';
+import { simulate } from '@synod/simulator';
+import { FIGURE, INPUT, keyAt, n, run } from '@synod/test-support/chord';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { check } from '../../../../packages/checker/src/index.ts';
-import { simulate } from '../../../../packages/simulator/src/index.ts';
-import { createMemoryNetwork, createSystem } from '../../../../runtime/src/index.ts';
 import { Processes } from '../../../test/support/processes.ts';
 import { type ChordContext, chord, identifierOf, specification } from '../index.ts';
 import { membersOf } from '../properties.ts';
 import { initialContext } from '../start.ts';
-import { FIGURE, INPUT, keyAt, n, run } from './support.ts';
 
 const item = (id: number, version = 1) => ({ key: keyAt(id), value: `value ${version}`, version });
 const crash = (forMs: number, ...ids: number[]) => ({

@@ -1,3 +1,4 @@
+import { compile } from '@synod/compiler';
 import {
   type Address,
   createEngine,
@@ -9,7 +10,6 @@ import {
   step,
 } from '@synod/protocol';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import { compile } from '../../../../packages/compiler/src/index.ts';
 import type { ReplicaContext, ReplicaInput } from '../context.ts';
 import type { Delta } from '../messages.ts';
 import { replicaProtocol, rumorProtocol } from '../protocol.ts';

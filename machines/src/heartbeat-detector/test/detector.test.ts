@@ -1,6 +1,6 @@
 import { type Address, createEngine } from '@synod/protocol';
+import { type Schedule, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { type Schedule, simulate } from '../../../../packages/simulator/src/index.ts';
 import { HEART } from '../cluster.ts';
 import { detectorMachine } from '../machine.ts';
 import { specification } from '../specification.ts';

@@ -1,4 +1,7 @@
 import { inspect } from 'node:util';
+import { check } from '@synod/checker';
+import { startInspector } from '@synod/inspector';
+import { publishTrace } from '@synod/inspector/publisher';
 import {
   encodeRecording,
   encodeTrace,
@@ -9,12 +12,9 @@ import {
   type TraceRecord,
   withoutSecrets,
 } from '@synod/protocol';
+import { createMemoryNetwork, createSystem, type LogEntry, randomKey } from '@synod/runtime';
+import { simulate } from '@synod/simulator';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { startInspector } from '../../../../inspector/src/index.ts';
-import { publishTrace } from '../../../../inspector/src/publisher/publisher.ts';
-import { check } from '../../../../packages/checker/src/index.ts';
-import { simulate } from '../../../../packages/simulator/src/index.ts';
-import { createMemoryNetwork, createSystem, type LogEntry, randomKey } from '../../../../runtime/src/index.ts';
 import { authenticationServer, client, service, specification, ticketGrantingServer } from '../index.ts';
 
 /** How a part of a key would look in a text. Base64 depends on where the key begins, so it has three forms. */

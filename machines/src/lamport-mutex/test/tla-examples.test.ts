@@ -1,8 +1,8 @@
+import { check } from '@synod/checker';
 import { lamportReceive } from '@synod/clocks';
 import { inRole, replacing } from '@synod/protocol';
+import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
-import { check } from '../../../../packages/checker/src/index.ts';
-import { few } from '../../../../vitest.few.ts';
 import { type MutexContext, mutex, specification } from '../index.ts';
 import { act, guard, withoutRequest, withRequest } from '../machine.ts';
 

@@ -1,6 +1,6 @@
+import { few, fewRuns } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { few, fewRuns } from '../../../../vitest.few.ts';
 import { heal, play } from './random-schedules.ts';
 
 describe('over any schedule of messages, timeouts, losses and crashes', () => {

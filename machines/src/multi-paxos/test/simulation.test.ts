@@ -1,8 +1,8 @@
 /** @module-tag exhaustive */
 
+import { simulate } from '@synod/simulator';
+import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../../packages/simulator/src/index.ts';
-import { few } from '../../../../vitest.few.ts';
 import { specification } from '../specification.ts';
 
 describe('in simulated time, under every fault', () => {

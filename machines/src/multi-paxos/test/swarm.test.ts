@@ -1,7 +1,7 @@
 import { upTo } from '@synod/protocol';
+import { simulate } from '@synod/simulator';
+import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
-import { simulate } from '../../../../packages/simulator/src/index.ts';
-import { few } from '../../../../vitest.few.ts';
 import { specification } from '../index.ts';
 
 it.each(few(upTo(36), 4))('the swarm finds nothing with seed %i', (seed) => {

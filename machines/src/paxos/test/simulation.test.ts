@@ -1,5 +1,5 @@
+import { simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../../packages/simulator/src/index.ts';
 import { specification } from '../specification.ts';
 
 describe('in simulated time, under every fault', () => {

@@ -1,5 +1,5 @@
+import { type Schedule, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { type Schedule, simulate } from '../../../../packages/simulator/src/index.ts';
 import { specification } from '../specification.ts';
 
 it.each([1, 2, 3, 4, 5, 6, 7, 8])(

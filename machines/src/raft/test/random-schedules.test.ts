@@ -1,7 +1,7 @@
 import { nodeOf } from '@synod/protocol';
+import { few, fewRuns } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { few, fewRuns } from '../../../../vitest.few.ts';
 import { register, request } from './builders.ts';
 import { Cluster, Historian } from './cluster.ts';
 

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
+import { BUSIEST, type Fault, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { BUSIEST, type Fault, simulate } from '../../../../packages/simulator/src/index.ts';
 import { specification } from '../specification.ts';
 
 describe('five servers in simulated time, under every fault', () => {

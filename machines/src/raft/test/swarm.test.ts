@@ -1,6 +1,6 @@
+import { runSeeds } from '@synod/simulator';
+import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
-import { runSeeds } from '../../../../packages/simulator/src/index.ts';
-import { few } from '../../../../vitest.few.ts';
 import { specification } from '../specification.ts';
 
 const [SEEDS] = few([20, 300], 1).slice(-1) as [number];

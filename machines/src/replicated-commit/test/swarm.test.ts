@@ -1,7 +1,7 @@
 import { upTo } from '@synod/protocol';
+import { mergeCoverage, simulate } from '@synod/simulator';
+import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
-import { mergeCoverage, simulate } from '../../../../packages/simulator/src/index.ts';
-import { few } from '../../../../vitest.few.ts';
 import { specification } from '../index.ts';
 
 it('transactions are atomic and serializable, and all end, whatever a seed draws', () => {

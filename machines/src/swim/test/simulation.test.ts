@@ -1,7 +1,7 @@
 import { type Address, inRole, type MemberChanged, type NodeView, nodeOf, type Simulation } from '@synod/protocol';
+import { type Fault, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
 import type { EventObject } from 'xstate';
-import { type Fault, simulate } from '../../../../packages/simulator/src/index.ts';
 import { initialMembers, type SwimContext, specification } from '../index.ts';
 
 describe.each(['group', 'joining', 'returning'])('%s', (simulation) => {

@@ -1,5 +1,5 @@
+import { check } from '@synod/checker';
 import { describe, expect, it } from 'vitest';
-import { check } from '../../../../packages/checker/src/index.ts';
 import { atomicCommitment } from '../properties.ts';
 import { specification } from '../specification.ts';
 import { coordinator, type Flying, Transaction } from './support.ts';

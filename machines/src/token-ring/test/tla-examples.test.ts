@@ -1,8 +1,8 @@
+import { check } from '@synod/checker';
 import { type Address, address, defineProtocol, type HostInput, type Received, rulesFor, upTo } from '@synod/protocol';
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { setup } from 'xstate';
-import { check } from '../../../../packages/checker/src/index.ts';
 
 // The election alone, by the rules of the module ChangRoberts of the TLA+ Examples (Stephan Merz), <https://github.com/tlaplus/Examples>: those who
 // stand send their number once, whoever has a higher one gives up, and the lowest is elected.

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { mkdir, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { onTestFinished } from 'vitest';
-import { emptyDirectory } from './synod.ts';
 
 const run = promisify(execFile);
 const SIZE = 1_000_000_000;

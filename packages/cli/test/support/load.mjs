@@ -7,8 +7,8 @@ globalThis.fetch = (url, init) =>
   fetch(url, { ...init, headers: { ...init.headers, authorization: `Bearer ${process.env.SYNOD_TOKEN}` } });
 
 const first = once(process, 'message');
-const { Keys, newClient, Recorder, runClients } = await import('../../../torture/dist/clients.js');
-const { readAll } = await import('../../../torture/dist/healed.js');
+const { Keys, newClient, Recorder, runClients } = await import('@synod/torture/clients');
+const { readAll } = await import('@synod/torture/healed');
 
 /** Rests before each operation: the run lasts for minutes, and shares its cores with other tests. */
 class Paced extends Recorder {

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { networkLacks } from '@synod/test-support/command/network';
+import type { Site } from '@synod/test-support/command/site';
+import { beginWith, emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, vi } from 'vitest';
-import { networkLacks } from './network.ts';
-import type { Site } from './site.ts';
-import { beginWith, emptyDirectory } from './synod.ts';
 
 const BOOT = fileURLToPath(new URL('boot.sh', import.meta.url));
 const PATH = '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

@@ -2,13 +2,13 @@ import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { createKvAdmin, type KvStatus } from '@synod/kv';
 import { isSynodError } from '@synod/protocol';
+import { type Begun, begin, emptyDirectory, MAIN, WITHIN } from '@synod/test-support/command/synod';
 import { Keys, patient, Recorder, runClients } from '@synod/torture/clients';
 import { disagreement, groupsOf, readAll } from '@synod/torture/healed';
 import { judgeRun } from '@synod/torture/judge';
 import { firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, vi } from 'vitest';
 import { oldBuild } from './old-build.ts';
-import { type Begun, begin, emptyDirectory, MAIN, WITHIN } from './synod.ts';
 
 export type Build = 'old' | 'new';
 export const NODES = ['n1', 'n2', 'n3'];

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { GIT, ROOT, run } from './packed.ts';
+import { GIT, ROOT, run } from '@synod/test-support/command/packed';
 
 /** The earliest commit whose nodes must run beside the current ones. */
 const COMMIT = '9967d19378432754b6d269bed2c62fe80eea8f44';

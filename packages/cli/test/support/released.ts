@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { emptyDirectory } from './synod.ts';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 
 const FILES = fileURLToPath(new URL('../fixtures/released/', import.meta.url));
 

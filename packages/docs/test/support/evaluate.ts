@@ -2,9 +2,9 @@ import * as inspector from '@synod/inspector';
 import * as kv from '@synod/kv';
 import * as replicated from '@synod/replicated';
 import * as runtime from '@synod/runtime';
+import { VirtualTime } from '@synod/test-support/virtual-time';
 import ts from 'typescript';
 import { expect, onTestFinished, vi } from 'vitest';
-import { VirtualTime } from '../../../replicated/test/virtual-time.ts';
 
 export type Scope = Record<string, unknown>;
 

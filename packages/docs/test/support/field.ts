@@ -1,6 +1,6 @@
+import type { useBrowser } from '@synod/test-support/browser';
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it, type TestContext } from 'vitest';
-import type { useBrowser } from '../../../../inspector/test/support/browser.ts';
 import { type RunTag, runTags } from '../../field/runs.ts';
 
 const PATIENCE = { timeout: 120_000 };

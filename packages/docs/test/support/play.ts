@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { type Block, patched } from '@synod/test-support/command/walkthrough';
 import { expect } from 'vitest';
-import { type Block, patched } from '../../../cli/test/support/walkthrough.ts';
 import { project } from './project.ts';
 import { shell } from './shell.ts';
 

@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, realpath, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { emptyDirectory, MAIN } from '../../../cli/test/support/synod.ts';
+import { emptyDirectory, MAIN } from '@synod/test-support/command/synod';
 import { DOCS, ROOT } from '../../src/paths.ts';
 import type { Snippet } from '../../src/snippets.ts';
 

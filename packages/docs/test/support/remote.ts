@@ -6,14 +6,14 @@ import { createKvClient } from '@synod/kv/client';
 import { swim } from '@synod/machines/swim';
 import { defineInterface, serve } from '@synod/rpc';
 import { createMemoryStorage, createWebSocketTransport, type SystemOptions } from '@synod/runtime';
+import { recordsOf } from '@synod/test-support/inspector';
+import { startNatsServer } from '@synod/test-support/nats-server';
+import { started } from '@synod/test-support/ntp';
+import { createAuthority } from '@synod/test-support/transport/authority';
 import * as v from 'valibot';
 import { expect, type TestContext, vi } from 'vitest';
 import WebSocket from 'ws';
 import { createActor, createMachine } from 'xstate';
-import { recordsOf } from '../../../../inspector/test/support.ts';
-import { createAuthority } from '../../../../runtime/test/transport/authority.ts';
-import { startNatsServer } from '../../../nats/test/support/server.ts';
-import { started } from '../../../ntp/test/support.ts';
 import type { Scope, World } from './evaluate.ts';
 
 const machine = createMachine({ id: 'door' });

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
+import { useBrowser } from '@synod/test-support/browser';
+import { bundled } from '@synod/test-support/bundle';
+import { createHttpCluster } from '@synod/test-support/kv/http-cluster';
 import { expect, it, onTestFinished } from 'vitest';
-import { useBrowser } from '../../../../inspector/test/support/browser.ts';
-import { bundled } from '../../../../runtime/test/page/bundle.ts';
-import { createHttpCluster } from '../http-cluster.ts';
 import { DAILY } from './daily.ts';
 
 const open = useBrowser();

@@ -1,14 +1,8 @@
+import { Application, emptySessions, restore, type StateMachine, save } from '@synod/test-support/internals';
 import fc from 'fast-check';
 import { is } from 'immutable';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
-import {
-  Application,
-  emptySessions,
-  restore,
-  type StateMachine,
-  save,
-} from '../../../../machines/src/_shared/replicated/index.ts';
 import { changesOf } from '../../src/changes.ts';
 import type { KvCompare, KvOperation } from '../../src/commands.ts';
 import { MAX_DELETED_KEYS, MAX_VALUE_BYTES } from '../../src/limits.ts';

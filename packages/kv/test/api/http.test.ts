@@ -1,8 +1,8 @@
 import { Validator } from '@seriousme/openapi-schema-validator';
+import { createHttpCluster, type HttpCluster, problem, request, until } from '@synod/test-support/kv/http-cluster';
 import { firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createKvClient, createKvServer, type KvTransaction, type KvUsers } from '../../src/index.ts';
-import { createHttpCluster, type HttpCluster, problem, request, until } from '../http-cluster.ts';
 import { DAILY, useDaily } from './daily.ts';
 import { judged, type OpenApi } from './openapi.ts';
 import { numbered, puts } from './stores.ts';

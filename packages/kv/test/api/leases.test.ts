@@ -1,9 +1,9 @@
 /** @module-tag exhaustive */
 
 import { createMemoryStorage } from '@synod/runtime';
+import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { readKvBackup, restoreKvNodes } from '../../src/index.ts';
-import { VirtualCluster } from '../cluster.ts';
 import { around, numbered, puts, STORES, type Store } from './stores.ts';
 
 const keys = numbered('k', 6);

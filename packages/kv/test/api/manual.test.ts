@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { format } from 'node:util';
+import { createHttpCluster, until } from '@synod/test-support/kv/http-cluster';
 import { expect, it, onTestFinished } from 'vitest';
 import { createKvClient } from '../../src/client/client.ts';
-import { createHttpCluster, until } from '../http-cluster.ts';
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 

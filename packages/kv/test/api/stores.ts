@@ -1,8 +1,8 @@
 import { nodeOf } from '@synod/protocol';
+import { VirtualCluster } from '@synod/test-support/kv/cluster';
+import { World } from '@synod/test-support/kv/sharded-cluster';
 import { onTestFinished } from 'vitest';
 import type { KvNode, KvNodeOptions } from '../../src/index.ts';
-import { VirtualCluster } from '../cluster.ts';
-import { World } from '../shards/world.ts';
 
 /** A store on virtual time, with one shard or several. */
 export interface Store {

@@ -1,12 +1,12 @@
 /** @module-tag exhaustive */
 
+import { judgeLinearizable, type Operation } from '@synod/checker/history';
 import { isSynodError } from '@synod/protocol';
+import { few } from '@synod/test-support/few';
+import { World } from '@synod/test-support/kv/sharded-cluster';
 import { expect, it } from 'vitest';
-import { few } from '../../../../vitest.few.ts';
-import { judgeLinearizable, type Operation } from '../../../checker/src/history/index.ts';
 import { readKvBackup } from '../../src/backup/read.ts';
 import type { KvNode, KvOptions } from '../../src/index.ts';
-import { World } from '../shards/world.ts';
 
 const SHARDS = 3;
 const FAULTS = 4;

@@ -1,7 +1,7 @@
+import { few } from '@synod/test-support/few';
+import { randomFrom } from '@synod/test-support/internals';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
-import { randomFrom } from '../../../../runtime/src/random.ts';
-import { few } from '../../../../vitest.few.ts';
 import type { KvOperation } from '../../src/commands.ts';
 import type { Part, Post, ShardCommand, ShardResponse, Stepped } from '../../src/commit/commands.ts';
 import { type ShardState, shardStore } from '../../src/commit/index.ts';

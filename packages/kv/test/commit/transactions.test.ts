@@ -1,8 +1,8 @@
 /** @module-tag exhaustive */
 
+import { World } from '@synod/test-support/kv/sharded-cluster';
 import { describe, expect, it } from 'vitest';
 import type { KvChange } from '../../src/changes.ts';
-import { World } from '../shards/world.ts';
 
 const put = (key: string, value: string) => ({ type: 'put', key, value }) as const;
 const get = (key: string) => ({ type: 'get', key }) as const;

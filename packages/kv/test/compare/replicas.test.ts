@@ -1,14 +1,14 @@
 import { actorOf } from '@synod/protocol';
 import { createMemoryStorage, type MemoryStorage } from '@synod/runtime';
+import { VirtualCluster } from '@synod/test-support/kv/cluster';
+import { falsify } from '@synod/test-support/kv/falsify';
+import { World } from '@synod/test-support/kv/sharded-cluster';
 import { Map as immutableMap } from 'immutable';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { restoreKvNodes } from '../../src/backup/restore.ts';
 import { describeComparison, type KvComparison } from '../../src/compare/comparison.ts';
 import type { KvNode } from '../../src/node.ts';
-import { VirtualCluster } from '../cluster.ts';
 import { observedCluster, samplesOf, serve } from '../observe/observed.ts';
-import { World } from '../shards/world.ts';
-import { falsify } from './falsify.ts';
 
 const ALL = ['n1', 'n2', 'n3'];
 const EQUAL = { groups: [ALL], notCompared: [] };

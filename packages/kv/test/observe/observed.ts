@@ -2,12 +2,12 @@ import { setImmediate } from 'node:timers/promises';
 import { context, propagation, trace } from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import type { System, VirtualClock } from '@synod/runtime';
+import { VirtualCluster } from '@synod/test-support/kv/cluster';
+import { type Request, request } from '@synod/test-support/kv/http-cluster';
 import { onTestFinished } from 'vitest';
 import { createKvServer, type KvServerOptions } from '../../src/http/server.ts';
 import type { KvNode } from '../../src/node.ts';
 import type { KvLogEntry } from '../../src/observe/log.ts';
-import { VirtualCluster } from '../cluster.ts';
-import { type Request, request } from '../http-cluster.ts';
 
 /** Gives each node an observed server. */
 export async function serve(

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
+import { World } from '@synod/test-support/kv/sharded-cluster';
 import { describe, expect, it } from 'vitest';
-import { World } from '../shards/world.ts';
 import { from, samplesOf, sdk, serve } from './observed.ts';
 
 /** Four shards on five nodes, so that each shard has nodes that do not hold it. */

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
+import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
-import { few } from '../../../../vitest.few.ts';
 import { type RunResult, runSchedule } from './schedule.ts';
 
 const BATCH = 20;

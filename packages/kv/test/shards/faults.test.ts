@@ -1,10 +1,10 @@
 /** @module-tag exhaustive */
 
+import { judgeLinearizable, type Operation } from '@synod/checker/history';
 import { isSynodError } from '@synod/protocol';
+import { World } from '@synod/test-support/kv/sharded-cluster';
 import { expect, it } from 'vitest';
-import { judgeLinearizable, type Operation } from '../../../checker/src/history/index.ts';
 import { numbersBelow } from '../../src/shards/placement.ts';
-import { World } from './world.ts';
 
 const SHARDS = 3;
 const FAULTS = 14;

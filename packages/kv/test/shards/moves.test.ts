@@ -5,8 +5,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { actorOf } from '@synod/protocol';
 import type { System } from '@synod/runtime';
+import { World } from '@synod/test-support/kv/sharded-cluster';
 import { describe, expect, it } from 'vitest';
-import { World } from './world.ts';
 
 const LONG = { timeoutMs: 30_000 };
 

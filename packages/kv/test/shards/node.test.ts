@@ -1,6 +1,7 @@
 /** @module-tag exhaustive */
 
 import { createMemoryStorage, createSystem } from '@synod/runtime';
+import { World } from '@synod/test-support/kv/sharded-cluster';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { readKvBackup } from '../../src/backup/read.ts';
@@ -9,7 +10,6 @@ import { createKvNode } from '../../src/node.ts';
 import { createShardedKvNode } from '../../src/shards/node.ts';
 import { numbersBelow } from '../../src/shards/placement.ts';
 import { restoreShardedKvNodes } from '../../src/shards/restore.ts';
-import { World } from './world.ts';
 
 const KEYS = numbersBelow(24).map((at) => `k${String(at).padStart(2, '0')}`);
 

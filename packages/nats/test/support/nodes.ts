@@ -1,10 +1,10 @@
 import { type ConnectionOptions, connect } from '@nats-io/transport-node';
+import { type Node, start } from '@synod/test-support/transport/contract';
+import { afterTest, counts, eventually, numbered } from '@synod/test-support/transport/support';
 import { expect } from 'vitest';
-import { type Node, start } from '../../../../runtime/test/transport/contract.ts';
-import { afterTest, counts, eventually, numbered } from '../../../../runtime/test/transport/support.ts';
 import { createNatsTransport, type NatsTransportOptions } from '../../src/index.ts';
 
-export * from '../../../../runtime/test/transport/support.ts';
+export * from '@synod/test-support/transport/support';
 
 /** A started node of the cluster `test`; it is stopped after the test. */
 export const natsNode = (name: string, servers: string, options: Partial<NatsTransportOptions> = {}): Promise<Node> =>

@@ -1,6 +1,6 @@
 import { upTo } from '@synod/protocol';
+import { few } from '@synod/test-support/few';
 import { expect, it, onTestFinished } from 'vitest';
-import { few } from '../../../../vitest.few.ts';
 import { mistakes } from './swarm/mistakes.ts';
 import { FAULTS } from './swarm/plan.ts';
 import { runSeed } from './swarm/run.ts';

@@ -1,6 +1,6 @@
+import { fewRuns } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { fewRuns } from '../../../../vitest.few.ts';
 import { EXPRESSIONS } from './charts/expressions.ts';
 import { STATES } from './charts/states.ts';
 import { Lockstep } from './lockstep.ts';

@@ -1,6 +1,6 @@
+import { canonical } from '@synod/protocol';
 import { expect } from 'vitest';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
-import { canonical } from '../../../protocol/src/index.ts';
 import { compile, createEngine, type Effect, type Engine, type TransitionRef } from '../../src/index.ts';
 
 /** What came of a step, or of an error in it. */

@@ -1,3 +1,4 @@
+import { send } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import {
   type AnyActorLogic,
@@ -13,7 +14,6 @@ import {
   raise,
   SimulatedClock,
 } from 'xstate';
-import { send } from '../../../protocol/src/index.ts';
 import { compile } from '../../src/index.ts';
 
 const machine = createMachine({

@@ -1,10 +1,6 @@
 /** @module-tag exhaustive */
 
 import { existsSync, readdirSync } from 'node:fs';
-import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
-import type { EventObject } from 'xstate';
-import { few } from '../../../../vitest.few.ts';
 import {
   type Address,
   type Effect,
@@ -16,7 +12,11 @@ import {
   type Specification,
   seededEntropy,
   supplied,
-} from '../../../protocol/src/index.ts';
+} from '@synod/protocol';
+import { few } from '@synod/test-support/few';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { EventObject } from 'xstate';
 import { type Both, Lockstep } from './lockstep.ts';
 
 const folder = new URL('../../../../machines/src/', import.meta.url);

@@ -1,9 +1,9 @@
 /** @module-tag exhaustive */
 
 import type { Specification } from '@synod/protocol';
+import { few } from '@synod/test-support/few';
+import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
-import { specifications } from '../../../../machines/test/support/specifications.ts';
-import { few } from '../../../../vitest.few.ts';
 import { generateTests } from '../../src/generate.ts';
 import type { Implementation } from '../../src/implementation.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';

@@ -1,8 +1,8 @@
 /** @module-tag exhaustive */
 
+import { few } from '@synod/test-support/few';
+import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
-import { specifications } from '../../../../machines/test/support/specifications.ts';
-import { few } from '../../../../vitest.few.ts';
 import { mutationScore } from '../../src/mutation/score.ts';
 import { casesOf } from '../../src/protocols/cases.ts';
 

@@ -1,6 +1,6 @@
+import { damagedText, damagedValue, fuzzRuns } from '@synod/test-support/fuzz';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { damagedText, damagedValue, fuzzRuns } from '../../../../vitest.fuzz.ts';
 import { describeStimulus } from '../../src/play/play.ts';
 import { encodeValue } from '../../src/property/encode.ts';
 import { parsePropertyReplay } from '../../src/property/replay.ts';

@@ -1,9 +1,9 @@
 /** @module-tag exhaustive */
 
 import type { ChartState } from '@synod/protocol';
+import { few } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { few } from '../../../../vitest.few.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';
 import type { Pending, World } from '../../src/subject.ts';

@@ -1,5 +1,5 @@
+import { send } from '@synod/protocol';
 import { and, assign, cancel, emit, enqueueActions, log, not, or, raise, stateIn } from 'xstate';
-import { send } from '../../../../protocol/src/index.ts';
 import { type Args, add, type Chart, chart, note, types } from './chart.ts';
 
 // Charts about guards, actions, delays and what computes them.

@@ -1,0 +1,94 @@
+import { execFile, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { beforeAll, describe, expect, it } from 'vitest';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+const run = promisify(execFile);
+const env = { ...process.env, NODE_OPTIONS: '' };
+
+/** Runs a built benchmark, and returns what it prints as JSON. */
+async function bench(name: string, ...args: string[]) {
+  const file = join(root, `packages/bench/dist/${name}.bench.js`);
+  return JSON.parse((await run(process.execPath, [file, '--json', ...args], { env })).stdout);
+}
+
+// At sizes that take seconds: whether they run and count rightly, not how fast anything is.
+
+describe('npm run bench', { tags: 'exhaustive' }, () => {
+  beforeAll(async () => {
+    await run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', 'packages/bench'], {
+      cwd: root,
+    });
+  });
+
+  it('testgen has both tools on the same machine, with what the other refuses', async () => {
+    expect(await bench('testgen', '--machine', 'traffic-light')).toEqual([
+      {
+        name: 'traffic-light',
+        ours: expect.objectContaining({ states: 17, transitions: 11, tests: 3 }),
+        // It does not know that the timers of two regions run side by side.
+        theirs: expect.objectContaining({
+          transitions: expect.any(Number),
+          trouble: 'After events on test machines are not supported',
+        }),
+      },
+    ]);
+  });
+
+  it('runtime counts the events of actors and the writes of Raft', async () => {
+    const report = await bench('runtime');
+    for (const name of ['xstate', 'actor', 'ratio', 'actors', 'raft']) expect(report[name], name).toBeGreaterThan(0);
+  });
+
+  it('storage times an entry more for a short and a long log', async () => {
+    const { lengths, rows } = await bench('storage');
+    expect([lengths, rows.length > 1]).toEqual([[1_000, 1_000_000], true]);
+    for (const { what, small, large } of rows) expect(Math.min(small, large), what).toBeGreaterThan(0);
+  });
+
+  const measured = {
+    ...{ perSecond: expect.any(Number), p50Ms: expect.any(Number), p99Ms: expect.any(Number) },
+    ...{ cpuUs: expect.any(Number), errors: 0 },
+  };
+  const twice = (each: unknown) => [each, each];
+  const shards = {
+    cases: ['any node', 'leaders'].flatMap((to) =>
+      [
+        { operation: 'put', clients: 2, bytes: 64 },
+        { operation: 'get', clients: 2, bytes: 1_024 },
+      ].map((load) => ({
+        ...{ load, to, ratio: expect.any(Number) },
+        results: twice({ perSecond: expect.any(Number), cpuUs: expect.any(Number), errors: 0 }),
+      })),
+    ),
+    sharing: twice({
+      idleFramesPerSecond: expect.any(Number),
+      idleMessagesPerSecond: expect.any(Number),
+      commitsPer1000Puts: expect.any(Number),
+    }),
+  };
+  const hasEtcd = !spawnSync('etcd', ['--version']).error;
+
+  it.for([
+    { store: 'synod', drivers: ['synod'] },
+    { store: 'etcd', drivers: ['etcd', 'grpc'] },
+  ])('kv measures $store', async ({ store, drivers }, { skip }) => {
+    skip(store === 'etcd' && !hasEtcd, 'there is no etcd on the PATH');
+    const cases = ['--cases', 'put:2,get:2:1024'];
+    const report = await bench('kv', '--store', store, '--rounds', '1', '--seconds', '0.3', ...cases);
+    const results = Object.fromEntries(drivers.map((driver) => [driver, measured]));
+    expect(report).toEqual({
+      requests: {
+        cases: [
+          { operation: 'put', clients: 2, bytes: 64, results },
+          { operation: 'get', clients: 2, bytes: 1_024, results },
+        ],
+        memoryMb: { [store]: expect.any(Number) },
+      },
+      failoverMs: { [store]: expect.any(Number) },
+      ...(store === 'synod' && { oneProcess: { 64: expect.any(Number), 512: expect.any(Number) }, shards }),
+    });
+  });
+});

@@ -1,0 +1,27 @@
+import { describe, expect, it } from 'vitest';
+import { describeComparison, type Pair } from '../src/testgen/report.ts';
+
+describe('the comparison with @xstate/graph', () => {
+  it('says what was refused, and leaves rates out where one of the two came to no end', () => {
+    const row = {
+      tests: 3,
+      steps: 16,
+      ms: 4.2,
+      transitions: 11,
+      score: 0.939,
+      best: 1,
+      states: 17,
+      statesPerSecond: 2_000,
+    };
+    const pairs: readonly Pair[] = [
+      { name: 'light', ours: row, theirs: { ...row, statesPerSecond: 4_000, trouble: 'No delays' } },
+      { name: 'endless', ours: row, theirs: { trouble: 'no end within 20 s' } },
+    ];
+    const text = describeComparison(pairs);
+    expect(text).toMatch(/^light +Synod +3 +16 +4 +11 +93\.9 % +100\.0 % +17 +2,000$/m);
+    expect(text).toMatch(/^ +@xstate\/graph +–$/m);
+    expect(text).toContain('light: 0.5 times the states per second');
+    expect(text).not.toMatch(/^endless: /m);
+    expect(text.split('\n').slice(-3)).toEqual(['  light: No delays', '  endless: no end within 20 s', '']);
+  });
+});

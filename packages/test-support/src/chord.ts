@@ -1,0 +1,60 @@
+import { type ChordContext, type ChordEmitted, identifierOf, specification } from '@synod/machines/chord';
+import { address, type NodeView, type TraceRecord, upTo } from '@synod/protocol';
+import { type Schedule, simulate } from '@synod/simulator';
+import { expect } from 'vitest';
+import { hasIdealFingers, ideal, membersOf } from '../../../machines/src/chord/properties.ts';
+import { churn } from '../../../machines/src/chord/simulation.ts';
+
+/** The ring of the paper's figures. */
+export const FIGURE = [1, 8, 14, 21, 32, 38, 42, 48, 51, 56];
+
+export const n = (id: number) => address('chord', `n${id}`);
+
+/** A key with this identifier of 6 bits. */
+export const keyAt = (id: number) =>
+  `key-${upTo(999).find((index) => Number.parseInt(identifierOf(`key-${index}`, 6), 16) === id)}`;
+
+export const INPUT = {
+  founders: FIGURE.map(n),
+  ids: Object.fromEntries(upTo(63).map((id) => [`n${id}`, id])),
+  bits: 6,
+  listLength: 3,
+};
+
+interface Run {
+  readonly nodes?: readonly number[];
+  readonly input?: object;
+  readonly requests?: readonly (readonly [atMs: number, node: number, type: string, fields?: object])[];
+  readonly schedule?: Schedule;
+  readonly seconds?: number;
+  readonly trace?: (record: TraceRecord) => void;
+}
+
+/** Simulates a ring, and goes on until all pointers and keys are right. */
+export function run({ nodes = FIGURE, input, requests = [], schedule = [], seconds = 2, trace }: Run) {
+  const told: ChordEmitted[] = [];
+  const members = new Map<string, Pick<ChordContext, 'fingers' | 'entries'>>();
+  const holds = (now: readonly NodeView[]) => {
+    if (!ideal.holds(now) || !hasIdealFingers(now)) return false;
+    for (const [self, { fingers, entries }] of membersOf(now)) members.set(self, { fingers, entries });
+    return true;
+  };
+  const configure = () => ({
+    members: nodes.map((id) => ({ address: n(id), role: 'node', input: { ...INPUT, ...input } })),
+    requests: requests.map(([atMs, id, type, fields]) => ({ atMs, to: n(id), event: { type, ...fields } })),
+    properties: [],
+    progress: { about: 'the ring is ideal', withinMs: 120_000, holds },
+  });
+  const { violations } = simulate(
+    { ...specification, simulations: [{ ...churn, configure }] },
+    {
+      seconds,
+      schedule,
+      trace: trace ?? false,
+      coverage: false,
+      onEmit: (_, event) => told.push(event as ChordEmitted),
+    },
+  );
+  expect(violations).toEqual([]);
+  return { answers: told.filter(({ type }) => type !== 'range'), members };
+}

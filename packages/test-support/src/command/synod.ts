@@ -1,0 +1,177 @@
+import { type ChildProcess, fork, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { nodesOf } from '@synod/cluster/client/connect';
+import { statusOf } from '@synod/cluster/client/status';
+import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
+import { expect, onTestFinished, vi } from 'vitest';
+
+/** The built command line. */
+export const MAIN = fileURLToPath(new URL('../../../cli/dist/main.js', import.meta.url));
+const COMMANDS = fileURLToPath(new URL('./commands.mjs', import.meta.url));
+const environment = () => ({ ...process.env, NO_COLOR: '1', NODE_OPTIONS: '', FORCE_COLOR: undefined });
+
+/** How long a test waits for real processes, and how often it looks. */
+export const WITHIN = { timeout: 120_000, interval: 100 };
+
+export interface Ended {
+  readonly code: number | null;
+  readonly out: string;
+  readonly err: string;
+}
+
+/** The process that runs the commands of all tests of this one, once there was one. It ends with its parent. */
+let commands: ChildProcess | undefined;
+/** The end of the command that was asked for last. */
+let last: Promise<unknown> = Promise.resolve();
+
+/** Runs the built command line to its end, one command after the other in one process; `begin` gives it a process of its own. */
+export function synod(...args: string[]): Promise<Ended> {
+  const ended = last.then(() => inCommands(args));
+  last = ended.catch(() => {});
+  return ended;
+}
+
+async function inCommands(args: readonly string[]): Promise<Ended> {
+  commands ??= fork(COMMANDS, { execArgv: [], env: environment(), silent: true });
+  const shared = commands;
+  const over = new AbortController();
+  const died = once(shared, 'exit', { signal: over.signal }).then(([code]) => {
+    commands = undefined;
+    throw new Error(`synod ${args.join(' ')} ended its process with ${code}`);
+  });
+  const told = once(shared, 'message', { signal: over.signal });
+  shared.send(args);
+  try {
+    const [ended] = (await Promise.race([told, died])) as [Ended];
+    return ended;
+  } finally {
+    over.abort();
+    await Promise.allSettled([told, died]);
+  }
+}
+
+/** A store may have no leader for a while, or wait for its disk. */
+export const PATIENTLY = ['--timeout', '120000'] as const;
+
+/** Gives a command for keys that patience, unless it has its own. */
+export const patient = (args: readonly string[]): readonly string[] =>
+  /^(put|get|delete|backup)$/.test(args[0] ?? '') && !args.includes('--timeout') ? [...args, ...PATIENTLY] : args;
+
+/** Runs it in a process of its own: where that it ends by itself is the point, or that two run at once. */
+export const alone = (...args: string[]): Promise<Ended> => begin(args).ended;
+
+/** The same with `--json`, its output parsed. */
+export async function synodJson<T = Record<string, unknown>>(...args: string[]): Promise<T> {
+  const { code, out, err } = await synod(...args, '--json');
+  if (code !== 0) throw new Error(`synod ${args.join(' ')} ended with ${code}: ${err}`);
+  return JSON.parse(out) as T;
+}
+
+export interface Begun {
+  readonly child: ChildProcess;
+  readonly ended: Promise<Ended>;
+  /** Waits until `pattern` stands in the output so far. */
+  saw(pattern: RegExp, timeoutMs?: number): Promise<RegExpMatchArray>;
+}
+
+/** Starts the built command line, or another program of Node's; it is ended when the test is over. */
+export function begin(args: readonly string[], input?: string | Buffer, cwd?: string, main = MAIN): Begun {
+  return beginWith(process.execPath, [main, ...args], input, cwd);
+}
+
+/** The same for any program. */
+export function beginWith(program: string, args: readonly string[], input?: string | Buffer, cwd?: string): Begun {
+  const child = spawn(program, args, { cwd, stdio: 'pipe', env: environment() });
+  let [out, err] = ['', ''];
+  const watchers = new Set<() => void>();
+  child.stdout.on('data', (chunk) => {
+    out += chunk;
+    for (const watcher of watchers) watcher();
+  });
+  child.stderr.on('data', (chunk) => {
+    err += chunk;
+    for (const watcher of watchers) watcher();
+  });
+  child.stdin.on('error', () => {}); // It may end before it has read all.
+  child.stdin.end(input);
+  const ended = new Promise<Ended>((resolve) => child.on('close', (code) => resolve({ code, out, err })));
+  onTestFinished(async () => {
+    // A launcher is given time to end its node processes; they would outlive it for a moment.
+    if (child.exitCode === null && child.signalCode === null) child.kill('SIGTERM');
+    const force = setTimeout(() => child.kill('SIGKILL'), 10_000);
+    await ended;
+    clearTimeout(force);
+  });
+  const saw = (pattern: RegExp, timeoutMs = 180_000) =>
+    new Promise<RegExpMatchArray>((resolve, reject) => {
+      const check = () => {
+        const match = `${out}\n${err}`.match(pattern);
+        if (!match) return;
+        finish();
+        resolve(match);
+      };
+      const fail = (why: string) => {
+        finish();
+        reject(new Error(`${why} before ${pattern} was seen:\n${out}\n${err}`));
+      };
+      const timer = setTimeout(() => fail('time ran out'), timeoutMs);
+      const finish = () => {
+        clearTimeout(timer);
+        watchers.delete(check);
+      };
+      watchers.add(check);
+      void ended.then(() => fail('the process ended'));
+      check();
+    });
+  return { child, ended, saw };
+}
+
+/** An empty directory that is gone after the test. */
+export async function emptyDirectory(): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'synod-'));
+  onTestFinished(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
+  return directory;
+}
+
+/** A cluster of operating-system processes on a data directory. */
+export const runCluster = (directory: string, ...args: string[]) =>
+  runBy(directory, (command) => begin(command), ...args);
+
+/** The same where no file can have more than 8 MB, as on a disk that is full then. */
+export const runOnSmallDisk = (directory: string, ...args: string[]) =>
+  runBy(
+    directory,
+    (command) => beginWith('sh', ['-c', 'ulimit -f 16000; exec "$0" "$@"', process.execPath, MAIN, ...command]),
+    ...args,
+  );
+
+async function runBy(directory: string, run: (command: readonly string[]) => Begun, ...args: string[]) {
+  const data = join(directory, 'kv');
+  const launcher = run(['run', 'kv', '--port', '0', '--data', data, ...args]);
+  await launcher.saw(/Write a key/);
+  // Asked as `synod status` asks, without a process for each time.
+  const running = { ...((await readState(data)) as ClusterState), directory: data };
+  const nodes = async () => statusOf(await nodesOf(running), running.access);
+  /** Who leads. While there is nobody, or no node has time to answer, it waits; of two the one of the later term does. */
+  const leader = () =>
+    vi.waitUntil(async () => {
+      const leading = (await nodes()).filter(({ status }) => status?.role === 'leader');
+      return leading.sort((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0]?.node;
+    }, WITHIN);
+  /** Waits until all nodes answer, and have applied the same log to its end. */
+  const inStep = () =>
+    vi.waitFor(async () => {
+      const places = (await nodes()).flatMap(({ status }) => [status?.lastApplied, status?.lastLogIndex]);
+      expect([...new Set(places)]).toEqual([expect.any(Number)]);
+    }, WITHIN);
+  const stop = async () => {
+    launcher.child.kill('SIGINT');
+    return launcher.ended;
+  };
+  const ask = (...rest: string[]) => synod(...patient(rest), '--data', data);
+  return { data, launcher, nodes, leader, inStep, stop, synod: ask };
+}

@@ -1,0 +1,63 @@
+import fc from 'fast-check';
+import { fewRuns } from './few.ts';
+
+/** The runs of a parser's property, always the same ones. `npm run fuzz` takes FUZZ times as many, by the seed that it prints. */
+export const fuzzRuns = (runs: number): { readonly numRuns: number; readonly seed: number } => ({
+  numRuns: fewRuns(runs).numRuns * Number(process.env.FUZZ ?? 1),
+  seed: Number(process.env.FUZZ_SEED ?? 1),
+});
+
+const place = fc.noBias(fc.nat());
+const some = <T>(each: fc.Arbitrary<T>) => fc.array(each, { minLength: 1, maxLength: 3 });
+
+/** A list in which, here and there, a few items are replaced by one of `pieces`, or the rest is cut off. */
+export const spliced = <T>(items: readonly T[], pieces: fc.Arbitrary<readonly T[]>): fc.Arbitrary<readonly T[]> =>
+  some(fc.tuple(place, fc.constantFrom(0, 1, 1, 2, 8, items.length), pieces)).map((edits) =>
+    edits.reduce((list, [at, count, piece]) => list.toSpliced(at % (list.length + 1), count, ...piece), items),
+  );
+
+const SYNTAX = [
+  ...'{}[]()"\\,:;#\n\t -.0\0\ud800',
+  '',
+  '#_',
+  '//',
+  '1e999',
+  'null',
+  'nil',
+  '__proto__',
+  '['.repeat(20_000),
+];
+
+/** A text with damaged syntax. */
+export const damagedText = (text: string): fc.Arbitrary<string> =>
+  spliced(text.match(/\w+|\W/g) ?? [], fc.tuple(fc.constantFrom(...SYNTAX))).map((parts) => parts.join(''));
+
+const ODD: readonly unknown[] = [
+  undefined,
+  null,
+  true,
+  -1,
+  0,
+  0.5,
+  2 ** 53,
+  '',
+  'constructor',
+  '__proto__',
+  [],
+  [null],
+  {},
+  { toString: 1 },
+];
+
+/** Plain data in which a few parts are missing, or are something else. */
+export const damagedValue = <T>(value: T): fc.Arbitrary<T> =>
+  some(fc.tuple(fc.noBias(fc.array(place, { minLength: 1, maxLength: 8 })), fc.constantFrom(...ODD))).map((edits) =>
+    edits.reduce((whole, [path, odd]) => replaced(whole, path, odd) as T, value),
+  );
+
+function replaced(value: unknown, [choice, ...rest]: readonly number[], by: unknown): unknown {
+  const entries = typeof value === 'object' && value !== null ? Object.entries(value) : [];
+  const entry = choice === undefined ? undefined : entries[choice % entries.length];
+  if (!entry) return by;
+  return Object.assign(Array.isArray(value) ? [] : {}, value, { [entry[0]]: replaced(entry[1], rest, by) });
+}

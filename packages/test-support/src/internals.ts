@@ -1,0 +1,11 @@
+// What tests need of another package, although that package does not export it.
+export { unpacked } from '../../../inspector/src/pure/saved-page.ts';
+export {
+  Application,
+  emptySessions,
+  restore,
+  type StateMachine,
+  save,
+} from '../../../machines/src/_shared/replicated/index.ts';
+export { randomFrom } from '../../../runtime/src/random.ts';
+export { encodeHello } from '../../../runtime/src/transport/codec.ts';

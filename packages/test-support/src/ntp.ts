@@ -1,0 +1,58 @@
+import { createSocket } from 'node:dgram';
+import type { AddressInfo } from 'node:net';
+import { type ClockOptions, decodePacket, disciplinedClock, encodePacket, type Packet } from '@synod/ntp';
+import { type Clock, createSkewedClock } from '@synod/runtime';
+import { onTestFinished } from 'vitest';
+
+/** When `performance` began. `Date.now()` is right at the moment when a millisecond begins; `timeOrigin` is not, if the process started slowly. */
+const origin = (() => {
+  const end = performance.now() + 10;
+  let latest = 0;
+  for (let looks = 0; looks < 10_000 || performance.now() < end; looks++)
+    latest = Math.max(latest, Date.now() - performance.now());
+  return latest;
+})();
+
+/** The computer's time, with fractions of a millisecond. */
+export const trueTime = (): number => origin + performance.now();
+
+/** By how much a clock is ahead of the computer's. Of many looks, the one in which least time passed. */
+export function ahead(clock: { now(): number }): number {
+  const looks = Array.from({ length: 100 }, () => {
+    const [before, now, after] = [trueTime(), clock.now(), trueTime()];
+    return { ahead: now - (before + after) / 2, took: after - before };
+  });
+  return looks.reduce((best, look) => (look.took < best.took ? look : best)).ahead;
+}
+
+/** A process whose clock is fast by 50 ppm, and begins `aheadMs` ahead. */
+export function fastClock(aheadMs: number): Clock {
+  const skewed = createSkewedClock();
+  skewed.skew({ rate: 1 + 50e-6 });
+  return { ...skewed, wall: () => trueTime() + aheadMs };
+}
+
+/** A clock that ends with the test. It asks ten times per second. */
+export async function started(options: ClockOptions) {
+  const clock = await disciplinedClock({ pollMs: 100, ...options });
+  onTestFinished(() => clock.close());
+  return clock;
+}
+
+/** A server that answers as the test says. Returns where it is. */
+export async function fakeServer(
+  answer: (request: Packet) => readonly (Partial<Packet> | Uint8Array)[],
+): Promise<string> {
+  const socket = createSocket('udp4');
+  onTestFinished(() => void socket.close());
+  socket.on('message', (bytes, { address, port }) => {
+    const request = decodePacket(bytes);
+    if (!request) throw new Error('this is no request');
+    for (const each of answer(request)) {
+      const response = { ...request, mode: 4, stratum: 1, origin: request.transmit, ...each };
+      socket.send(each instanceof Uint8Array ? each : encodePacket(response), port, address);
+    }
+  });
+  await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
+  return `127.0.0.1:${(socket.address() as AddressInfo).port}`;
+}

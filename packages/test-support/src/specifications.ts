@@ -1,0 +1,10 @@
+import type { Specification } from '@synod/protocol';
+import { specificationNames } from '../../cli/src/specifications.ts';
+
+/** The specifications of all protocols. */
+export const specifications: readonly Specification[] = await Promise.all(
+  specificationNames().map(async (name) => {
+    const module: { readonly specification: Specification } = await import(`../../../machines/src/${name}/index.ts`);
+    return module.specification;
+  }),
+);
