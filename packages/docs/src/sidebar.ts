@@ -13,7 +13,7 @@ const MANUAL: readonly (readonly [string, RegExp])[] = [
   ['The key-value store', /^packages\/kv\//],
   ['Check, test, inspect', /^(inspector|packages\/(cli|checker|simulator|testgen|validator))\//],
   ['Write a protocol', /^machines\/(README|TUTORIAL|ADD-A-PROTOCOL)\.md/],
-  ['Experiments', /^machines\/experiments\//],
+  ['Experiments', /^packages\/experiments\//],
   ['Protocols', /^machines\//],
   ['Examples', /^packages\/examples\//],
   ['Other packages', /^/],
