@@ -19,6 +19,7 @@ import type { AnyStateMachine, EventObject } from 'xstate';
 import { type Actor, actorHandle } from './actor.ts';
 import { Asks, isAskName } from './asks.ts';
 import type { Cell } from './cell.ts';
+import { Cells } from './cells/cells.ts';
 import { createCell } from './cells/create-cell.ts';
 import { RecorderCell } from './cells/recorder-cell.ts';
 import { systemClock } from './clock.ts';
@@ -64,7 +65,7 @@ export class NodeSystem implements System {
   readonly #diskNews: DiskNews;
   readonly #watches: Watches;
   readonly #remote: RemoteSnapshots;
-  readonly #cells = new Map<string, Cell>();
+  readonly #cells = new Cells((name) => this.post.resume(name));
   readonly #host: Host;
   readonly #embedder: Address;
   readonly #life: string;
@@ -74,8 +75,6 @@ export class NodeSystem implements System {
   #settleClosed: (error?: unknown) => void = () => {};
   #stopping: Promise<void> | undefined;
   #snapshots: SnapshotService | undefined;
-  /** Actors of the system's own, which belong to no snapshot. */
-  readonly #services = new Set<string>();
   readonly #lastWork: (() => unknown)[] = [];
   #working: Promise<unknown> | undefined;
 
@@ -148,13 +147,13 @@ export class NodeSystem implements System {
 
   /** Starts the actor that takes part in snapshots. */
   async record(recipe: SnapshotRecipe): Promise<void> {
-    const own = { node: this.node, life: this.#life, cells: this.#cells, services: this.#services, recipe };
+    const own = { node: this.node, life: this.#life, cells: this.#cells, services: this.#cells.services, recipe };
     const [cluster, send] = [() => this.#cluster, this.send.bind(this)];
     const service = new SnapshotService({ ...this.#host, ...own, cluster, send });
     this.#snapshots = service;
     this.post.arrived = (envelope) => service.arrived(envelope);
     const cell = new RecorderCell(this.#host, address(recipe.name, this.node), recipe.protocol, {});
-    await this.#run(recipe.name, cell, (event) => service.emitted(event as SnapshotEvent));
+    await this.#cells.start(recipe.name, cell, (event) => service.emitted(event as SnapshotEvent));
   }
 
   async snapshot(options?: SnapshotOptions): Promise<SystemSnapshot> {
@@ -270,25 +269,7 @@ export class NodeSystem implements System {
     if (this.#stopping) throw stopped();
     if (!isName(name) || isAskName(name) || name === SYSTEM_ACTOR) throw nameInvalid('an actor', name);
     if (this.#cells.has(name)) throw nameTaken(name, this.node);
-    return this.#run(name, createCell(this.#host, address(name, this.node), logic, options), emitted);
-  }
-
-  /** `emitted`: for an actor of the system's own. */
-  async #run(name: string, cell: Cell, emitted?: (event: EventObject) => void): Promise<Cell> {
-    if (emitted) {
-      this.#services.add(name);
-      cell.emitted$.subscribe(emitted);
-    }
-    this.#cells.set(name, cell);
-    this.post.resume(name);
-    try {
-      await cell.start();
-      return cell;
-    } catch (error) {
-      this.#cells.delete(name);
-      cell.kill();
-      throw error;
-    }
+    return this.#cells.start(name, createCell(this.#host, address(name, this.node), logic, options), emitted);
   }
 
   #release(): void {

@@ -14,8 +14,8 @@ import type { AnyMachineSnapshot } from 'xstate';
 import type { Action, Path } from './search/path.ts';
 import { type PropertyTrack, tracksOf } from './tracks.ts';
 import { inWords, sidesOf } from './words.ts';
+import { ALL } from './world/action.ts';
 import type { Actor, ActorState, Outcome } from './world/actor.ts';
-import { ALL } from './world/expansion.ts';
 import type { Row, World } from './world/world.ts';
 
 /** One step of a counterexample, as text. */

@@ -10,8 +10,9 @@ import {
 import type { EventObject } from 'xstate';
 import { type Action, actionOf, ancestry, type Path, retrace, successor } from './search/path.ts';
 import { Search } from './search/search.ts';
+import type { ActionKind } from './world/action.ts';
 import type { Actor, ActorState, Outcome } from './world/actor.ts';
-import { type ActionKind, Expansion } from './world/expansion.ts';
+import { Expansion } from './world/expansion.ts';
 import { type Row, World } from './world/world.ts';
 
 /** One step of a run of a model. */

@@ -2,7 +2,8 @@ import { SynodError } from '@synod/protocol';
 import { Judgement } from './search/judgement.ts';
 import { type Action, actionOf, type Path, successor } from './search/path.ts';
 import { inWords } from './words.ts';
-import { type ActionKind, Expansion } from './world/expansion.ts';
+import type { ActionKind } from './world/action.ts';
+import { Expansion } from './world/expansion.ts';
 import type { Row, World } from './world/world.ts';
 
 /** A state of a model. Its number is its index in the list. */

@@ -1,7 +1,7 @@
 import { canonical, withoutSecrets } from '@synod/protocol';
 import type { Action } from './search/path.ts';
+import type { ActionKind } from './world/action.ts';
 import type { Actor } from './world/actor.ts';
-import type { ActionKind } from './world/expansion.ts';
 import type { World } from './world/world.ts';
 
 /** The description of a step of a model. */

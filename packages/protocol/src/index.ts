@@ -53,8 +53,9 @@ export {
   type NetworkFaults,
   noNetworkFaults,
 } from './network-faults.ts';
-export { ActorObserver, type ObserverHost } from './observer/actor-observer.ts';
+export { ActorObserver } from './observer/actor-observer.ts';
 export { changedFields } from './observer/changed-fields.ts';
+export type { ObserverHost } from './observer/host.ts';
 export { type ActorLike, type Inspected, inspected, type SnapshotLike } from './observer/inspection.ts';
 export { asName, isMadeUp, Names } from './observer/names.ts';
 export { type Logic, logicOf, ToldGuards } from './observer/observed.ts';

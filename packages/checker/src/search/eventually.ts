@@ -2,7 +2,7 @@ import type { StateProperty } from '@synod/protocol';
 import { tell } from '../counterexample.ts';
 import type { Normaliser } from '../reduce/normaliser.ts';
 import type { PropertyResult } from '../result.ts';
-import { eventOfFair } from '../world/expansion.ts';
+import { eventOfFair } from '../world/action.ts';
 import type { World } from '../world/world.ts';
 import { findLasso, type Lasso, type LassoOptions } from './liveness.ts';
 import { NotRepeatable, type Path, retrace } from './path.ts';

@@ -1,4 +1,4 @@
-import { UNFAIR } from '../world/expansion.ts';
+import { UNFAIR } from '../world/action.ts';
 import type { Search } from './search.ts';
 
 /** A run that never comes to what it should: a way in, and what is then repeated for ever; an empty circle is a world that stays. */

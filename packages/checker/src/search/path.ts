@@ -1,5 +1,5 @@
+import type { ActionKind } from '../world/action.ts';
 import type { Outcome } from '../world/actor.ts';
-import type { ActionKind } from '../world/expansion.ts';
 import { Expansion } from '../world/expansion.ts';
 import type { Row, World } from '../world/world.ts';
 import { fingerprint } from './fingerprint.ts';

@@ -1,4 +1,5 @@
-import { Expansion, UNFAIR } from '../world/expansion.ts';
+import { UNFAIR } from '../world/action.ts';
+import { Expansion } from '../world/expansion.ts';
 import type { Row, World } from '../world/world.ts';
 import { type Path, successor } from './path.ts';
 

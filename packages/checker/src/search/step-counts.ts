@@ -1,4 +1,5 @@
-import { type Expansion, UNFAIR } from '../world/expansion.ts';
+import { UNFAIR } from '../world/action.ts';
+import type { Expansion } from '../world/expansion.ts';
 
 /** Counts the steps of a search that show how much of a model it has exercised. */
 export class StepCounts {

@@ -1,43 +1,8 @@
 import type { Request } from '@synod/protocol';
+import { type ActionKind, ALL, EVENTS, fairEvent, UNFAIR } from './action.ts';
 import type { Actor, Outcome } from './actor.ts';
 import type { Inboxes } from './inbox.ts';
 import type { Delivery, Row, World } from './world.ts';
-
-/** What may happen in a world. `cutShort`: an actor takes up an event and its node crashes before all is said. `write`: a slow disk has the next step. */
-export type ActionKind =
-  | 'deliver'
-  | 'timer'
-  | 'write'
-  | 'request'
-  | 'drop'
-  | 'duplicate'
-  | 'lose'
-  | 'crash'
-  | 'loseDisk'
-  | 'cutShort'
-  | 'restart'
-  | 'partition'
-  | 'heal';
-
-/** No promise that this happens: faults, and requests that may come again. */
-export const UNFAIR = -1;
-
-const EVENTS = 1 << 20;
-
-/** Tells the taking of an event by an actor from other fair actions. */
-export const fairEvent = (actor: number, event: number): number => actor * EVENTS + event;
-
-/** The actor and event of a fair action; undefined for a restart or a heal. */
-export function eventOfFair(
-  fair: number,
-  actors: number,
-): { readonly actor: number; readonly event: number } | undefined {
-  const actor = Math.floor(fair / EVENTS);
-  return actor < actors ? { actor, event: fair % EVENTS } : undefined;
-}
-
-/** Every message of a step, as bits. */
-export const ALL = -1;
 
 /**
  * All that may happen in a world. One object is used for a whole search: when `visit` is called, its fields tell the action, and

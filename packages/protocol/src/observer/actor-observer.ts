@@ -1,33 +1,14 @@
-import { describeError, effectOf, emitted, type GuardOutcome, timersOf, transitionsOf } from '@synod/statechart';
+import { describeError, timersOf } from '@synod/statechart';
 import type { AnyEventObject, EventObject } from 'xstate';
 import { actorOf } from '../address.ts';
 import type { TraceEvent } from '../trace.ts';
-import { changedFields } from './changed-fields.ts';
+import { isHosted, type ObserverHost } from './host.ts';
 import { type ActorLike, type Inspected, msLeft, type SnapshotLike } from './inspection.ts';
 import { Names } from './names.ts';
 import { contextOf, logicOf, type Observed, setTimer, stateOf, ToldGuards, type Waiting, wishOf } from './observed.ts';
-import { statusTransitions } from './status-chart.ts';
+import { STOP, StepRecorder } from './step-recorder.ts';
 
 const INIT = 'xstate.init';
-const STOP = 'xstate.stop';
-
-/** Who wants to know what actors do. */
-export interface ObserverHost {
-  /** Whether anybody listens. */
-  readonly watched: boolean;
-  record(event: TraceEvent): void;
-  /** An id for a message between two actors. */
-  messageId(): string;
-  /** For actors in a system of Synod, which itself tells of the root's end, and of the messages and events that leave it. */
-  readonly system?: {
-    /** The name of the root actor. Those below it have names that begin with it. */
-    readonly name: string;
-    /** Whether the root goes on from an earlier life. */
-    readonly recovered: boolean;
-    /** Id and sender of a message from outside. */
-    originOf(event: EventObject): Waiting | undefined;
-  };
-}
 
 /**
  * What XState's inspection tells of actors, as a trace. Nobody listening, it only keeps the actors in mind that live.
@@ -38,16 +19,16 @@ export interface ObserverHost {
 export class ActorObserver {
   readonly #names: Names;
   readonly #host: ObserverHost;
+  readonly #steps: StepRecorder;
   readonly #actors = new WeakMap<ActorLike, Observed>();
   readonly #living = new Set<Observed>();
-  /** Transitions without an event by which an actor came to its first state; XState tells of them before it begins. */
-  readonly #first = new WeakMap<ActorLike, readonly object[]>();
   /** Actors that something was sent to in this turn of the event loop. */
   readonly #pending = new Set<Observed>();
 
   constructor(node: string, host: ObserverHost) {
     this.#names = new Names(node);
     this.#host = host;
+    this.#steps = new StepRecorder(host);
   }
 
   /** The present, for somebody who begins to listen. */
@@ -68,19 +49,15 @@ export class ActorObserver {
     const observed = this.#actors.get(inspection.actorRef);
     if (inspection.type === '@xstate.event') return this.#sent(inspection, observed);
     if (!observed) {
-      if (inspection.type === '@xstate.microstep')
-        this.#first.set(inspection.actorRef, [
-          ...(this.#first.get(inspection.actorRef) ?? []),
-          ...transitionsOf(inspection),
-        ]);
+      if (inspection.type === '@xstate.microstep') this.#steps.beforeStart(inspection);
       return;
     }
     if (!this.#host.watched) {
       if (inspection.type === '@xstate.snapshot' && inspection.snapshot.status !== 'active') this.#forget(observed);
       return;
     }
-    if (inspection.type === '@xstate.action') this.#action(observed, inspection.action);
-    else if (inspection.type === '@xstate.microstep') this.#microstep(observed, inspection);
+    if (inspection.type === '@xstate.action') this.#steps.action(observed, inspection.action);
+    else if (inspection.type === '@xstate.microstep') this.#steps.microstep(observed, inspection);
     else if (inspection.type === '@xstate.snapshot') this.#snapshot(observed, inspection);
   }
 
@@ -98,19 +75,14 @@ export class ActorObserver {
     this.#host.record(event);
   }
 
-  /** Whether an actor is the root of a machine in a system of Synod. */
-  #isHosted({ parent }: Observed): boolean {
-    return this.#host.system !== undefined && parent === undefined;
-  }
-
   /** An event was sent: to an actor that begins with it, or that takes it up in its turn. */
   #sent({ actorRef, sourceRef, event }: Inspected & { type: '@xstate.event' }, observed: Observed | undefined): void {
     const source = sourceRef && this.#actors.get(sourceRef);
     if (event.type === INIT && !observed) return this.#begin(actorRef, source, event);
     if (!observed || !this.#host.watched) return;
-    if (source) this.#fired(source, event);
+    if (source) this.#steps.fired(source, event);
     // XState tells of the end of an actor's step only after its parent has reacted to it.
-    if (source && source !== observed && !source.logic.refs) this.#step(source, source.actor.getSnapshot());
+    if (source && source !== observed && !source.logic.refs) this.#steps.step(source, source.actor.getSnapshot());
     const isMessage = source && source !== observed;
     observed.waiting.push(
       isMessage ? this.#message(source, observed, event) : { event, ...this.#host.system?.originOf(event) },
@@ -190,113 +162,15 @@ export class ActorObserver {
     return timersOf(observed.actor).map((timer) => setTimer(observed, timer.event, msLeft(timer), timer.id));
   }
 
-  #action(observed: Observed, action: { readonly type: string; readonly params: unknown }): void {
-    this.#open(observed);
-    const { address: actor, actions, effects, timers } = observed;
-    const effect = effectOf(action);
-    if (effect?.kind === 'setTimer') effects.push(setTimer(observed, effect.event, effect.delayMs, effect.id));
-    else if (effect?.kind === 'cancelTimer') {
-      const { id } = effect;
-      if (timers.delete(id)) effects.push({ type: 'timer.cancelled', actor, id });
-    } else {
-      if (effect && !this.#isToldBySystem(observed, effect.event)) {
-        effects.push({ type: 'emit', actor, event: effect.event });
-      }
-      actions.push(action.type.replace(/^xstate\./, ''));
-    }
-  }
-
-  /** Whether the system tells of an emitted event when it leaves. */
-  #isToldBySystem(observed: Observed, event: EventObject): boolean {
-    return this.#isHosted(observed) || (this.#host.system !== undefined && emitted(event).kind === 'send');
-  }
-
-  #microstep(observed: Observed, microstep: Inspected & { type: '@xstate.microstep' }): void {
-    const { event, snapshot } = microstep;
-    // The end of an actor is told with its snapshot.
-    if (event.type === STOP) return;
-    this.#open(observed, event);
-    const guards = observed.guards.microstep(microstep);
-    const refs = transitionsOf(microstep).map(observed.logic.refs ?? (() => ''));
-    this.#transition(observed, event, snapshot, refs, guards);
-  }
-
   /** The step is over. */
   #snapshot(observed: Observed, { event, snapshot }: Inspected & { type: '@xstate.snapshot' }): void {
     if (observed.hasEnded) return;
     if (event.type === INIT) {
-      this.#begun(observed, event, snapshot);
-    } else if (!observed.logic.refs) this.#step(observed, snapshot, event);
+      this.#steps.begun(observed, event, snapshot);
+    } else if (!observed.logic.refs) this.#steps.step(observed, snapshot, event);
     observed.isStepping = false;
     observed.guards.rest();
     this.#ended(observed, snapshot, event.type === STOP);
-  }
-
-  /** An actor has begun: what it did by that, if anything. */
-  #begun(observed: Observed, event: EventObject, snapshot: SnapshotLike): void {
-    observed.isStarting = false;
-    const { actor, logic, actions, effects } = observed;
-    const refs = (this.#first.get(actor) ?? []).map(logic.refs ?? (() => ''));
-    const taken = refs.filter((ref) => !ref.endsWith('#initial'));
-    if (actions.length + effects.length + taken.length > 0) this.#transition(observed, event, snapshot, taken);
-  }
-
-  /** A step of what is no machine. */
-  #step(observed: Observed, snapshot: SnapshotLike, event: EventObject | undefined = observed.waiting[0]?.event): void {
-    if (snapshot === observed.told || !event) return;
-    if (event.type === STOP) return;
-    this.#open(observed, event);
-    this.#transition(
-      observed,
-      event,
-      snapshot,
-      statusTransitions(observed.logic.chart.id, observed.told.status, snapshot.status),
-    );
-    observed.isStepping = false;
-  }
-
-  /** Tells what an actor takes up, before the first that comes of it. */
-  #open(observed: Observed, event?: EventObject): void {
-    if (observed.isStepping || observed.isStarting) return;
-    const { address: actor, waiting } = observed;
-    const taken = waiting.shift() ?? (event && { event });
-    if (!taken) return;
-    observed.isStepping = true;
-    this.#tell({ type: 'receive', actor, ...taken });
-  }
-
-  #transition(
-    observed: Observed,
-    event: EventObject,
-    snapshot: SnapshotLike,
-    transitions: readonly string[],
-    guards: readonly GuardOutcome[] = [],
-  ): void {
-    const { address: actor, logic, told, actions, effects } = observed;
-    const changed = changedFields(contextOf(logic, told), contextOf(logic, snapshot), Object.is);
-    const state = stateOf(observed, snapshot);
-    observed.told = snapshot;
-    observed.actions = [];
-    observed.effects = [];
-    this.#tell({
-      type: 'transition',
-      actor,
-      event: event.type,
-      state,
-      transitions,
-      changed,
-      ...(actions.length > 0 && { actions }),
-      ...(guards.length > 0 && { guards }),
-    });
-    for (const effect of effects) this.#tell(effect);
-  }
-
-  #fired(source: Observed, event: EventObject): void {
-    for (const [id, scheduled] of source.timers) {
-      if (scheduled !== event) continue;
-      source.timers.delete(id);
-      return this.#tell({ type: 'timer.fired', actor: source.address, id });
-    }
   }
 
   #settleSoon(): void {
@@ -319,7 +193,7 @@ export class ActorObserver {
       if (snapshot.status === 'active') continue;
       if (!observed.hasEnded && snapshot.status === 'error') {
         observed.isStarting = false;
-        if (!observed.isStepping) this.#open(observed);
+        if (!observed.isStepping) this.#steps.open(observed);
       }
       this.#ended(observed, snapshot, snapshot.status === 'stopped');
       for (const { id, from, event } of observed.waiting.splice(0)) {
@@ -332,7 +206,7 @@ export class ActorObserver {
   #ended(observed: Observed, { status, error }: SnapshotLike, wasStopped: boolean): void {
     if (observed.hasEnded || (status === 'active' && !wasStopped)) return;
     const { address: actor } = observed;
-    if (!this.#isHosted(observed))
+    if (!isHosted(this.#host, observed))
       this.#tell(status === 'error' ? { type: 'crash', actor, reason: describeError(error) } : { type: 'stop', actor });
     this.#forget(observed);
   }

@@ -4,6 +4,7 @@ import type { TransitionRef } from '../chart.ts';
 import { describeError, isSynodError, SynodError } from '../errors.ts';
 import { MAX_MICROSTEPS } from '../step.ts';
 import { Missing } from './missing.ts';
+import type { OpenActor } from './open-world.ts';
 import type { Place } from './places.ts';
 
 /** More events than this at one moment of virtual time are taken to be machines that send to each other for ever. */
@@ -127,3 +128,16 @@ function placeOf(trouble: Trouble): string {
 
 const firstSentence = (text: string): string => text.split('. ')[0] ?? text;
 const stateOf = (state: StateValue | undefined): string => (typeof state === 'string' ? state : JSON.stringify(state));
+
+export const wildcardSent = (): SynodError =>
+  new SynodError('EVENT_INVALID', '"*" is a wildcard and not the type of an event; send an event of a specific type.');
+
+/** Whether an active state of `parent` has a transition for the error of its child `id`. */
+export function handlesErrorOf(parent: OpenActor | undefined, id: string): boolean {
+  const type = `xstate.error.actor.${id}`;
+  return (parent?.snapshot._nodes ?? []).some(({ transitions }) =>
+    [...transitions.keys()].some(
+      (key) => key === type || key === '*' || (key.endsWith('.*') && type.startsWith(key.slice(0, -1))),
+    ),
+  );
+}

@@ -2,11 +2,11 @@ import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } 
 import { ActorStandIn, nameUnnamed, PARENT, ParentStandIn, parentOf, pathOf } from '../actor.ts';
 import { Moment } from '../ambient/moment.ts';
 import { assert } from '../assert.ts';
-import { SynodError } from '../errors.ts';
+import type { SynodError } from '../errors.ts';
 import { type Arming, perform, type Stage } from './actions.ts';
 import { Desk } from './desk.ts';
 import { Draft } from './draft.ts';
-import { echoes, isThrown, MAX_EVENTS } from './failures.ts';
+import { echoes, handlesErrorOf, isThrown, MAX_EVENTS, wildcardSent } from './failures.ts';
 import { hosted } from './hosted.ts';
 import type { Instrumented } from './instrumented.ts';
 import type { OpenActor, OpenRef, OpenStep, OpenStimulus, OpenWorld } from './open-world.ts';
@@ -70,11 +70,7 @@ export class Run implements Stage {
 
   apply(stimulus: OpenStimulus): void {
     if (stimulus.kind === 'send') {
-      if (stimulus.event.type === '*')
-        throw new SynodError(
-          'EVENT_INVALID',
-          '"*" is a wildcard and not the type of an event; send an event of a specific type.',
-        );
+      if (stimulus.event.type === '*') throw wildcardSent();
       return this.relay((stimulus.path ? this.draft.running(stimulus.path) : this.draft.root).ref, stimulus.event);
     }
     if (stimulus.kind === 'wait') return this.#wait(stimulus.ms);
@@ -147,10 +143,7 @@ export class Run implements Stage {
     if (other instanceof ActorStandIn) return this.#record.told({ path: other.id, event });
     const actor = this.draft.get(target);
     if (actor?.snapshot.status !== 'active') return;
-    if (actor.kind !== 'machine') {
-      this.#record.told({ path: actor.path, event });
-      return;
-    }
+    if (actor.kind !== 'machine') return this.#record.told({ path: actor.path, event });
     const desk = this.#desk(target);
     if (desk.mailbox) desk.mailbox.push(event);
     else desk.mailbox = [event];
@@ -284,19 +277,10 @@ export class Run implements Stage {
 
   /** A machine threw. Its parent hears of it where its chart has an ear for that, and else it is for whoever tests. */
   #fail(ref: OpenRef, snapshot: State, failure: SynodError): void {
-    if (!isThrown(failure) || !this.#isHeard(ref)) throw failure;
+    const parent = ref._parent && this.draft.get(ref._parent);
+    if (!isThrown(failure) || !handlesErrorOf(parent, ref.id)) throw failure;
     this.#desk(ref).deferred = undefined;
     this.#update(ref, snapshot);
-  }
-
-  #isHeard({ id, _parent }: OpenRef): boolean {
-    const type = `xstate.error.actor.${id}`;
-    const nodes = (_parent && this.draft.get(_parent)?.snapshot._nodes) ?? [];
-    return nodes.some(({ transitions }) =>
-      [...transitions.keys()].some(
-        (key) => key === type || key === '*' || (key.endsWith('.*') && type.startsWith(key.slice(0, -1))),
-      ),
-    );
   }
 
   #remove(ref: OpenRef): void {

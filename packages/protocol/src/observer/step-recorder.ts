@@ -1,0 +1,124 @@
+import { effectOf, emitted, type GuardOutcome, transitionsOf } from '@synod/statechart';
+import type { EventObject } from 'xstate';
+import { changedFields } from './changed-fields.ts';
+import { isHosted, type ObserverHost } from './host.ts';
+import type { ActorLike, Inspected, SnapshotLike } from './inspection.ts';
+import { contextOf, type Observed, setTimer, stateOf } from './observed.ts';
+import { statusTransitions } from './status-chart.ts';
+
+export const STOP = 'xstate.stop';
+
+/** Records the steps of observed actors: the event that each receives, then its transitions, then their effects. */
+export class StepRecorder {
+  readonly #host: ObserverHost;
+  /** Transitions without an event by which an actor came to its first state; XState tells of them before it begins. */
+  readonly #first = new WeakMap<ActorLike, readonly object[]>();
+
+  constructor(host: ObserverHost) {
+    this.#host = host;
+  }
+
+  /** Keeps a microstep of an actor that has not begun yet. */
+  beforeStart(microstep: Inspected & { type: '@xstate.microstep' }): void {
+    const { actorRef } = microstep;
+    this.#first.set(actorRef, [...(this.#first.get(actorRef) ?? []), ...transitionsOf(microstep)]);
+  }
+
+  action(observed: Observed, action: { readonly type: string; readonly params: unknown }): void {
+    this.open(observed);
+    const { address: actor, actions, effects, timers } = observed;
+    const effect = effectOf(action);
+    if (effect?.kind === 'setTimer') effects.push(setTimer(observed, effect.event, effect.delayMs, effect.id));
+    else if (effect?.kind === 'cancelTimer') {
+      const { id } = effect;
+      if (timers.delete(id)) effects.push({ type: 'timer.cancelled', actor, id });
+    } else {
+      if (effect && !this.#isToldBySystem(observed, effect.event)) {
+        effects.push({ type: 'emit', actor, event: effect.event });
+      }
+      actions.push(action.type.replace(/^xstate\./, ''));
+    }
+  }
+
+  /** Whether the system tells of an emitted event when it leaves. */
+  #isToldBySystem(observed: Observed, event: EventObject): boolean {
+    return isHosted(this.#host, observed) || (this.#host.system !== undefined && emitted(event).kind === 'send');
+  }
+
+  microstep(observed: Observed, microstep: Inspected & { type: '@xstate.microstep' }): void {
+    const { event, snapshot } = microstep;
+    // The end of an actor is told with its snapshot.
+    if (event.type === STOP) return;
+    this.open(observed, event);
+    const guards = observed.guards.microstep(microstep);
+    const refs = transitionsOf(microstep).map(observed.logic.refs ?? (() => ''));
+    this.#transition(observed, event, snapshot, refs, guards);
+  }
+
+  /** An actor has begun: what it did by that, if anything. */
+  begun(observed: Observed, event: EventObject, snapshot: SnapshotLike): void {
+    observed.isStarting = false;
+    const { actor, logic, actions, effects } = observed;
+    const refs = (this.#first.get(actor) ?? []).map(logic.refs ?? (() => ''));
+    const taken = refs.filter((ref) => !ref.endsWith('#initial'));
+    if (actions.length + effects.length + taken.length > 0) this.#transition(observed, event, snapshot, taken);
+  }
+
+  /** A step of what is no machine. */
+  step(observed: Observed, snapshot: SnapshotLike, event: EventObject | undefined = observed.waiting[0]?.event): void {
+    if (snapshot === observed.told || !event) return;
+    if (event.type === STOP) return;
+    this.open(observed, event);
+    this.#transition(
+      observed,
+      event,
+      snapshot,
+      statusTransitions(observed.logic.chart.id, observed.told.status, snapshot.status),
+    );
+    observed.isStepping = false;
+  }
+
+  /** Tells what an actor takes up, before the first that comes of it. */
+  open(observed: Observed, event?: EventObject): void {
+    if (observed.isStepping || observed.isStarting) return;
+    const { address: actor, waiting } = observed;
+    const taken = waiting.shift() ?? (event && { event });
+    if (!taken) return;
+    observed.isStepping = true;
+    this.#host.record({ type: 'receive', actor, ...taken });
+  }
+
+  #transition(
+    observed: Observed,
+    event: EventObject,
+    snapshot: SnapshotLike,
+    transitions: readonly string[],
+    guards: readonly GuardOutcome[] = [],
+  ): void {
+    const { address: actor, logic, told, actions, effects } = observed;
+    const changed = changedFields(contextOf(logic, told), contextOf(logic, snapshot), Object.is);
+    const state = stateOf(observed, snapshot);
+    observed.told = snapshot;
+    observed.actions = [];
+    observed.effects = [];
+    this.#host.record({
+      type: 'transition',
+      actor,
+      event: event.type,
+      state,
+      transitions,
+      changed,
+      ...(actions.length > 0 && { actions }),
+      ...(guards.length > 0 && { guards }),
+    });
+    for (const effect of effects) this.#host.record(effect);
+  }
+
+  fired(source: Observed, event: EventObject): void {
+    for (const [id, scheduled] of source.timers) {
+      if (scheduled !== event) continue;
+      source.timers.delete(id);
+      return this.#host.record({ type: 'timer.fired', actor: source.address, id });
+    }
+  }
+}
