@@ -1,39 +1,59 @@
-// `npm run test:all`: the same tests as in vitest.config.ts, in two phases.
+// `npm run test:all`: the tests of vitest.config.ts with all their cases. Each project is a part of `.ci/run`.
 import { defineConfig } from 'vitest/config';
 import config from './vitest.config.ts';
 
-/** Tests of real clusters, sockets and browsers. Beside installs and model checks, their time-outs would measure the machine. */
-const REAL_TIME = [
-  '**/test/**/*browser.test.ts',
-  '**/test/**/websocket*.test.ts',
-  'packages/cli/test/{backup,cluster,disk-full,doctor-processes,keys,kv-faults,kv-over-nats,launcher}.test.ts',
-  'packages/cli/test/{machines,member,members,mutex,node,power-cut,secure,services,validate,worker}.test.ts',
-  'packages/cli/test/{repair,upgrade}.test.ts',
-  'packages/bench/test/benches.test.ts',
-  'packages/torture/test/*.test.ts',
-  'packages/docs/test/{clusters,snippets}.test.ts',
-  'packages/kv/test/{,api/}{http*,client,manual}.test.ts',
-  'packages/{nats,ntp}/test/*.test.ts',
-  'runtime/test/transport/{admission,contract,limits,trust}.test.ts',
-];
-
-/** Tests that measure the memory of their process. What other files have left in it would count too. */
-const OWN_PROCESS = ['runtime/test/transport/frames.fuzz.test.ts', 'inspector/test/export/long.test.ts'];
-
 const { globalSetup: _once, sequence: _order, ...test } = config.test ?? {};
-const phase = (groupOrder: number, own: typeof test) => ({
-  ...config,
-  test: { ...test, ...own, sequence: { groupOrder } },
-});
 
-export default defineConfig({
-  ...config,
-  test: {
-    ...config.test,
-    projects: [
-      phase(1, { name: 'real time', include: REAL_TIME, maxWorkers: 2 }),
-      phase(2, { name: 'others', exclude: [...REAL_TIME, ...OWN_PROCESS, '**/node_modules/**'] }),
-      phase(2, { name: 'own process', include: OWN_PROCESS, isolate: true }),
+/** The parts with their files and settings. A file belongs to the first part that matches it. */
+const PARTS = {
+  browser: { include: ['**/test/**/*browser.test.ts'], maxWorkers: 2, sequence: { groupOrder: 1 } },
+  // Real processes and sockets. Beside more work, their timeouts would measure the machine.
+  clusters: {
+    include: [
+      '**/test/**/websocket*.test.ts',
+      'packages/bench/test/benches.test.ts',
+      'packages/cli/test/{backup,cluster,disk-full,doctor-processes,keys,kv-faults,kv-over-nats,launcher,machines}.test.ts',
+      'packages/cli/test/{member,members,mutex,node,power-cut,repair,secure,upgrade,validate,worker}.test.ts',
+      'packages/docs/test/{clusters,snippets}.test.ts',
+      'packages/kv/test/{,api/}{http*,client,manual}.test.ts',
+      'packages/{nats,ntp,torture}/test/*.test.ts',
+      'runtime/test/transport/{admission,contract,limits,trust}.test.ts',
+    ],
+    maxWorkers: 2,
+    sequence: { groupOrder: 1 },
+  },
+  package: {
+    include: [
+      'packages/cli/test/{install,*tutorial}.test.ts',
+      'packages/docs/test/*.test.ts',
+      'packages/examples/test/apps.test.ts',
     ],
   },
+  // Models, mutants and simulations. They only compute, so `.ci/run` gives them the time that the other parts leave.
+  proofs: {
+    include: [
+      'machines/{test,src/**/test}/**/*.test.ts',
+      'packages/{checker,clocks,experiments,quorum,statechart}/test/**/*.test.ts',
+      'packages/testgen/test/{generate,mutation,search,world}/*.test.ts',
+      'packages/validator/test/simulated.test.ts',
+    ],
+    testTimeout: 3_600_000,
+    tags: (test.tags ?? []).map((tag) => ({ ...tag, timeout: 3_600_000 })),
+    maxWorkers: 2,
+    sequence: { groupOrder: 3 },
+  },
+  // These measure the memory of their process. What other files have left in it would count too.
+  'units-isolated': {
+    include: ['runtime/test/transport/frames.fuzz.test.ts', 'inspector/test/export/long.test.ts'],
+    isolate: true,
+  },
+  units: { include: test.include ?? [] },
+};
+
+const projects = Object.entries(PARTS).map(([name, own], index, all) => {
+  const earlier = all.slice(0, index).flatMap(([, { include }]) => include);
+  const exclude = [...(test.exclude ?? []), ...earlier];
+  return { ...config, test: { ...test, sequence: { groupOrder: 2 }, ...own, name, exclude } };
 });
+
+export default defineConfig({ ...config, test: { ...config.test, projects } });

@@ -16,6 +16,9 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+/** Only `npm run test:release` runs these files: they take long, and mostly check systemd, Docker and npm. */
+export const RELEASE_ONLY = ['packages/cli/test/services.test.ts', 'packages/docs/test/checkout.test.ts'];
+
 export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions, externalConditions: conditions } },
@@ -31,6 +34,8 @@ export default defineConfig({
       },
     ],
     include: ['{packages/*,machines,runtime,inspector}/{test,src/**/test}/**/*.test.ts'],
+    exclude: ['**/node_modules/**', ...RELEASE_ONLY],
+    ...(process.env.CI && { reporters: ['./.scripts/slowest-files.mjs', 'default'] }),
     pool: 'forks',
     // Test files share modules, a browser and a process for commands: to load them again for each file costs a minute.
     isolate: false,

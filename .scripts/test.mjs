@@ -1,13 +1,15 @@
-// `npm test`: what must hold of a commit, in a few minutes; with `--all`, as `npm run test:all` has it, also the exhaustive runs. Other arguments go
-// to Vitest.
+// `npm test`: what must hold of a commit, in a few minutes. `--all` adds the exhaustive tests, and `--release` runs those that only a release
+// needs. Other arguments go to Vitest.
 import { bootstrap } from './bootstrap.mjs';
 import { elapsed, phase, run } from './run.mjs';
 
-const all = process.argv.includes('--all');
-const filters = process.argv.slice(2).filter((argument) => argument !== '--all');
+const SUITES = { '--all': '--config=vitest.all.config.ts', '--release': '--config=vitest.release.config.ts' };
+const suite = process.argv.find((argument) => Object.hasOwn(SUITES, argument));
+const all = suite === '--all';
+const filters = process.argv.slice(2).filter((argument) => argument !== suite);
 
 await bootstrap();
-if (filters.length === 0) {
+if (filters.length === 0 && suite !== '--release') {
   const quiet = (name, ...args) => run(name, args, { quiet: true });
   await phase('lint, types, import rules and generated files', () =>
     Promise.all([
@@ -21,7 +23,7 @@ if (filters.length === 0) {
     ]),
   );
 }
-const choice = all ? '--config=vitest.all.config.ts' : '--tags-filter=!exhaustive';
+const choice = SUITES[suite] ?? '--tags-filter=!exhaustive';
 const code = await run('vitest', ['run', choice, ...filters], { tolerate: true });
 process.stderr.write(
   code === 0

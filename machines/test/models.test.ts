@@ -27,7 +27,6 @@ describe('every model has the states that are known of it, and breaks what it is
         violated: expected.violates ?? [],
       });
     },
-    1_800_000,
   );
 
   it('is a table of more than nothing', () => {

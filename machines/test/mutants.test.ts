@@ -18,22 +18,18 @@ const table = (tool: 'check' | 'simulate') =>
   );
 
 describe('the checker refutes each seeded mistake that a small world can show', () => {
-  it.each(table('check'))(
-    '%s',
-    (_, specification, mutant) => {
-      const model = specification.models.find(({ name }) => name === mutant.check?.model);
-      const configuration = model?.configure(mutant.check?.nodes ?? model.nodes.default);
-      const { roles } = withMutant(specification, mutant);
-      // What a sound machine ignores for good, a mistaken one may not.
-      const { properties } = check(configuration as never, roles, { stopAtFirst: true, reduction: false });
-      // What a model refutes on purpose says nothing of a mutant.
-      const refuted = model?.expected.flatMap(({ violates = [] }) => violates) ?? [];
-      const violated = properties.filter(({ verdict, name }) => verdict === 'violated' && !refuted.includes(name));
-      expect(violated.length).toBeGreaterThan(0);
-      for (const { name } of violated) expect([...mutant.violates, ASSERTIONS]).toContain(name);
-    },
-    1_800_000,
-  );
+  it.each(table('check'))('%s', (_, specification, mutant) => {
+    const model = specification.models.find(({ name }) => name === mutant.check?.model);
+    const configuration = model?.configure(mutant.check?.nodes ?? model.nodes.default);
+    const { roles } = withMutant(specification, mutant);
+    // What a sound machine ignores for good, a mistaken one may not.
+    const { properties } = check(configuration as never, roles, { stopAtFirst: true, reduction: false });
+    // What a model refutes on purpose says nothing of a mutant.
+    const refuted = model?.expected.flatMap(({ violates = [] }) => violates) ?? [];
+    const violated = properties.filter(({ verdict, name }) => verdict === 'violated' && !refuted.includes(name));
+    expect(violated.length).toBeGreaterThan(0);
+    for (const { name } of violated) expect([...mutant.violates, ASSERTIONS]).toContain(name);
+  });
 });
 
 const searches = (_: string, specification: Specification, { name, violates, simulate: how }: Mutant) => {
@@ -48,9 +44,9 @@ const searches = (_: string, specification: Specification, { name, violates, sim
 
 describe('the simulator comes across mistakes', () => {
   const mutants = table('simulate');
-  it.each(mutants.filter(([, , { check: small }]) => !small))('%s', searches, 1_800_000);
+  it.each(mutants.filter(([, , { check: small }]) => !small))('%s', searches);
 
   describe('also across those that the checker refutes', { tags: 'exhaustive' }, () => {
-    it.each(mutants.filter(([, , { check: small }]) => small))('%s', searches, 1_800_000);
+    it.each(mutants.filter(([, , { check: small }]) => small))('%s', searches);
   });
 });

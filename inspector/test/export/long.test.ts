@@ -1,11 +1,12 @@
 /** @module-tag exhaustive */
 
 import type { TraceRecord } from '@synod/protocol';
+import { isRelease } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 import { otel, perfetto, type Records, shiviz } from '../../src/export/index.ts';
 
-// With EXPORTS=long, a million records: what an export keeps does not grow with them.
-const RECORDS = process.env.EXPORTS === 'long' ? 1_000_000 : 40_000;
+// Before a release, a million records: what an export keeps does not grow with them.
+const RECORDS = isRelease ? 1_000_000 : 40_000;
 
 /** Two nodes that send each other one message after another; made as they are read. */
 const pingPong: Records = {

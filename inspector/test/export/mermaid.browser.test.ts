@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module';
 import { useBrowser } from '@synod/test-support/browser';
-import { few } from '@synod/test-support/few';
+import { few, isRelease } from '@synod/test-support/few';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { below, statesOf } from '../../src/export/chart-parts.ts';
@@ -16,9 +16,9 @@ import { chartOfNames, charts, count, NAMES, traceOfNames, traces } from './trac
 const open = useBrowser();
 const MERMAID = createRequire(import.meta.url).resolve('@mermaid-js/tiny/dist/mermaid.tiny.js');
 
-// With EXPORTS=long, all of them.
+// Before a release, all of them.
 const CHARTS = Object.entries(charts).filter(
-  ([name]) => process.env.EXPORTS === 'long' || ['raft server', 'parallel', 'hostile names'].includes(name),
+  ([name]) => isRelease || ['raft server', 'parallel', 'hostile names'].includes(name),
 );
 
 /** A state, a transition or a note as Mermaid has read it. */

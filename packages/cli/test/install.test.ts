@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { GIT, packed, ROOT, run } from '@synod/test-support/command/packed';
 import { begin, emptyDirectory, PATIENTLY } from '@synod/test-support/command/synod';
 import { blocksOf } from '@synod/test-support/command/walkthrough';
+import { isRelease } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 
 // What a person does in an empty folder. It needs the registry, and uses the npm and Node that run this test.
@@ -101,7 +102,7 @@ describe('an empty folder', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await works(await app(await packed()));
   });
 
-  it.skipIf(!isRepository)('does the same with a tag of the git repository', async () => {
+  it.runIf(isRelease && isRepository)('does the same with a tag of the git repository', async () => {
     const clone = await emptyDirectory();
     await run(ROOT, 'git', 'clone', '--bare', '.', clone);
     await run(clone, 'git', 'tag', 'v99.0.0');

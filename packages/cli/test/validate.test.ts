@@ -9,16 +9,16 @@ import { deskProtocol } from '@synod/replicated/replica';
 import { refused } from '@synod/test-support/command/refused';
 import { emptyDirectory, runCluster, synod, WITHIN } from '@synod/test-support/command/synod';
 import { Writer } from '@synod/test-support/command/writer';
+import { isRelease } from '@synod/test-support/few';
 import { alterations, drawFrom, refsIn, renumbered } from '@synod/test-support/validator/alter';
 import { filed, judgeFiled } from '@synod/test-support/validator/simulated';
 import { judgeTraces, mergeTraces, type OpenTrace, openTrace } from '@synod/validator';
 import { describe, expect, it } from 'vitest';
 
-// With VALIDATOR=long, a cluster under load for a minute, with more faults.
-const isLong = process.env.VALIDATOR === 'long';
-const ROUNDS = isLong ? 6 : 1;
+// Before a release, a cluster under load for a minute, with more faults.
+const ROUNDS = isRelease ? 6 : 1;
 /** Alterations are made in the beginning of the trace, of so many records: each costs a judging up to where it is made. */
-const ALTERED = isLong ? 20_000 : 3_000;
+const ALTERED = isRelease ? 20_000 : 3_000;
 const protocol = [raft(kvStore), deskProtocol()] as unknown as Protocol[];
 
 const open = (files: readonly string[]): Promise<OpenTrace[]> =>
@@ -33,13 +33,13 @@ async function record(): Promise<readonly string[]> {
   const endpoints = (await cluster.nodes()).flatMap(({ api }) => api ?? []);
   const client = createKvClient({ endpoints, timeoutMs: WITHIN.timeout });
   const writer = new Writer(endpoints, 'w');
-  if (isLong) writer.start();
+  if (isRelease) writer.start();
   let written = 0;
   for (let round = 0; round < ROUNDS; round++) {
     const goesOn = async () => {
       const before = writer.acknowledged.size;
       for (let put = 0; put < 8; put++) await client.put(`key-${written++ % 5}`, String(written));
-      if (isLong) await expect.poll(() => writer.acknowledged.size, WITHIN).toBeGreaterThan(before + 120);
+      if (isRelease) await expect.poll(() => writer.acknowledged.size, WITHIN).toBeGreaterThan(before + 120);
     };
     await goesOn();
     const leader = await cluster.leader();

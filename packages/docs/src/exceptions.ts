@@ -41,5 +41,5 @@ export const COMMANDS_ELSEWHERE: readonly Rule[] = [
   [ALL, /^(npm run release|git push) /m, 'packages/docs/test/release.test.ts'],
   [ALL, /^npm run site$/m, 'packages/docs/test/site.browser.test.ts'],
   [ALL, /^npm (test|run test:all)$/m, '.ci/run'],
-  [ALL, /^(\w+=\w+ )?npm (test|run (test:all|check|fuzz|format|docs|examples))\b/m, CHECKOUT],
+  [ALL, /^npm (test|run (test:all|check|fuzz|format|docs|examples))\b/m, CHECKOUT],
 ];

@@ -16,15 +16,12 @@ const TESTS = [
   'machines/src/multi-paxos/test/purity.test.ts',
   'machines/src/raft/test/founding.test.ts',
   'runtime/test/cluster/told.test.ts',
-  'packages/testgen/test/secret-schemas.test.ts',
-  'packages/validator/test/early.test.ts',
-  'inspector/test/export/shiviz.test.ts',
   'inspector/test/query.fuzz.test.ts',
 ];
 
 /** For each command that rewrites the checkout: a file, and damage that the command undoes. */
 const DAMAGE: Record<string, [file: string, from: string, to: string]> = {
-  'npm run format': ['vitest.few.ts', ' = ', '='],
+  'npm run format': ['vitest.setup.ts', ' = ', '='],
   'npm run docs': ['machines/src/raft/README.md', '| RequestVote |', '| Vote |'],
   'npm run examples': ['packages/examples/test/tic-tac-toe.generated.test.ts', "state: 'playing'", "state: 'won'"],
 };

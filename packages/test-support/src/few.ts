@@ -1,4 +1,13 @@
-import { TestRunner } from 'vitest';
+import { inject, TestRunner } from 'vitest';
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    readonly isRelease?: boolean;
+  }
+}
+
+/** Whether this is `npm run test:release`. A file that reads it belongs in the list of vitest.release.config.ts. */
+export const isRelease = inject('isRelease') === true;
 
 /** Of the cases of a test the first few. `npm run test:all` takes them all, with whatever else is tagged `exhaustive`. */
 export const few = <T>(cases: readonly T[], count = 1): readonly T[] =>

@@ -1,6 +1,7 @@
 /** @module-tag exhaustive */
 
 import { simulate } from '@synod/simulator';
+import { isRelease } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import {
   filed,
@@ -12,10 +13,9 @@ import {
 } from '@synod/test-support/validator/simulated';
 import { describe, expect, it } from 'vitest';
 
-// With VALIDATOR=long, more seeds and longer runs.
-const isLong = process.env.VALIDATOR === 'long';
-const SEEDS = isLong ? [1, 2, 3, 4, 5, 6] : [1];
-const SECONDS = isLong ? 10 : 2;
+// Before a release, more seeds and longer runs.
+const SEEDS = isRelease ? [1, 2, 3, 4, 5, 6] : [1];
+const SECONDS = isRelease ? 10 : 2;
 
 it('may be of a trace whose charts explain less, as older ones do; how guards came out is for readers', async () => {
   const specification = await specificationOf('raft');

@@ -4,12 +4,11 @@ import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
 import { specification as threePhaseCommit } from '@synod/machines/three-phase-commit';
 import { type Specification, withMutant } from '@synod/protocol';
+import { isRelease } from '@synod/test-support/few';
 import { clusterOf, type GeneratedCluster, generateClusterTests, playCluster } from '@synod/testgen';
 import { describe, expect, it } from 'vitest';
 
-// Every trace runs over real WebSockets through the scripting proxy. TESTGEN=all takes all models and simulations, and all mutants.
-
-const isAll = process.env.TESTGEN === 'all';
+// Every trace runs over real WebSockets through the scripting proxy. `npm run test:release` takes all models and simulations, and all mutants.
 
 const suites = [
   {
@@ -58,7 +57,7 @@ const suites = [
 ] as const;
 
 for (const { specification, models, mutants, survivors } of suites) {
-  const generated = generateClusterTests(specification, isAll ? {} : { models, maxWorlds: 2_000 });
+  const generated = generateClusterTests(specification, isRelease ? {} : { models, maxWorlds: 2_000 });
 
   describe(`${specification.title} over WebSockets`, () => {
     it.each(generated.tests)('$model of $nodes: $name', async (test) => {
@@ -66,7 +65,7 @@ for (const { specification, models, mutants, survivors } of suites) {
       expect(played.steps).toBe(test.steps.length);
     });
 
-    const wanted = isAll ? specification.mutants.map(({ name }) => name) : mutants;
+    const wanted = isRelease ? specification.mutants.map(({ name }) => name) : mutants;
     const killed = wanted.filter((name) => !survivors.some((survivor) => survivor === name));
     it.each(killed)('fails on the mutant %s', async (name) => {
       expect(await failureOf(mutated(specification, name), generated)).toMatchObject({
@@ -74,7 +73,7 @@ for (const { specification, models, mutants, survivors } of suites) {
       });
     });
 
-    it.runIf(isAll).each([...survivors])('does not see the mutant %s', async (name) => {
+    it.runIf(isRelease).each([...survivors])('does not see the mutant %s', async (name) => {
       expect(await failureOf(mutated(specification, name), generated)).toBeUndefined();
     });
   });

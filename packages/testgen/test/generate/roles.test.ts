@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import type { Specification } from '@synod/protocol';
-import { few } from '@synod/test-support/few';
+import { few, isRelease } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
 import { generateTests } from '../../src/generate.ts';
@@ -12,8 +12,7 @@ import { casesOf, machineOf } from '../../src/protocols/cases.ts';
 import { writeTests } from '../../src/write/file.ts';
 
 /** All roles take a minute; by default some that differ most. */
-const ALL = process.env.TESTGEN === 'all';
-const BOUNDS = ALL ? { worlds: 3_000, patience: 1_500 } : { worlds: 200, patience: 150 };
+const BOUNDS = isRelease ? { worlds: 3_000, patience: 1_500 } : { worlds: 200, patience: 150 };
 
 const DEFAULT = ['raft server', 'paxos acceptor', 'three-phase-commit participant', 'heartbeat-detector detector'];
 
@@ -22,7 +21,7 @@ const specificationOf = (name: string): Specification =>
 
 const cases = specifications
   .flatMap(({ name, roles }) => Object.keys(roles).map((role) => ({ name, role })))
-  .filter(({ name, role }) => ALL || DEFAULT.includes(`${name} ${role}`));
+  .filter(({ name, role }) => isRelease || DEFAULT.includes(`${name} ${role}`));
 
 describe('tests of a role of a protocol', () => {
   it.each(few(cases, 2))(
@@ -35,7 +34,7 @@ describe('tests of a role of a protocol', () => {
         payloads,
         sometimes,
         // Raft's server has many more transitions than the others.
-        bounds: name === 'raft' && !ALL ? { worlds: 1_500, patience: 800 } : BOUNDS,
+        bounds: name === 'raft' && !isRelease ? { worlds: 1_500, patience: 800 } : BOUNDS,
       });
       const [transitions] = coverage;
       expect(transitions?.total).toBe(
@@ -54,7 +53,6 @@ describe('tests of a role of a protocol', () => {
         `const adapter = machineAdapter(machineOf(specification, '${role}'), { hosted: true });`,
       );
     },
-    900_000,
   );
 
   it('have the cases of the specification beside what models and simulations send', async () => {

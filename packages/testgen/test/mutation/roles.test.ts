@@ -1,13 +1,12 @@
 /** @module-tag exhaustive */
 
-import { few } from '@synod/test-support/few';
+import { few, isRelease } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
 import { mutationScore } from '../../src/mutation/score.ts';
 import { casesOf } from '../../src/protocols/cases.ts';
 
 /** All roles take five minutes; by default some that are done in a second. */
-const ALL = process.env.TESTGEN === 'all';
 const DEFAULT = ['paxos acceptor', 'two-phase-commit resource', 'two-phase-commit transactionManager', 'raft client'];
 
 /** By role, the mutants that tests of pair coverage let live, and why. */
@@ -54,7 +53,7 @@ const roles = specifications.flatMap((specification) =>
 );
 
 describe('the mutation score of a role at pair coverage', () => {
-  it.each(few(roles.filter(({ name, role }) => ALL || DEFAULT.includes(`${name} ${role}`))))(
+  it.each(few(roles.filter(({ name, role }) => isRelease || DEFAULT.includes(`${name} ${role}`))))(
     'is 95 % or more, and nothing but what is explained lives: $role of $name',
     async ({ specification, name, role }) => {
       const { subject, payloads, sometimes } = casesOf(specification, role);
