@@ -1,23 +1,14 @@
 import {
   type Address,
-  createEngine,
-  type Engine,
+  durableState,
   type Message,
   type NodeView,
   nodeOf,
   type Protocol,
   received,
-  step,
 } from '@synod/protocol';
-import type { AnyMachineSnapshot, EventObject } from 'xstate';
-
-const engines = new Map<Protocol, Engine>();
-
-const engineOf = (protocol: Protocol): Engine => {
-  const engine = engines.get(protocol) ?? createEngine(protocol.machine);
-  engines.set(protocol, engine);
-  return engine;
-};
+import type { EventObject } from 'xstate';
+import { Driven, engineOf, type Outcome } from './driven.ts';
 
 /** A message on its way. */
 export interface Flying {
@@ -30,10 +21,8 @@ interface Process {
   readonly protocol: Protocol;
   readonly role: string;
   readonly input: object;
-  snapshot: AnyMachineSnapshot;
-  durable: Record<string, unknown>;
+  readonly machine: Driven;
   up: boolean;
-  readonly timers: Map<string, EventObject>;
 }
 
 /** Actors driven by step() alone: messages and timeouts go as a test says, and a crash leaves what is durable. */
@@ -44,22 +33,11 @@ export class Processes {
   /** How many messages were sent. */
   sent = 0;
 
-  protected add(address: Address, role: string, protocol: Protocol, input: object): void {
-    const snapshot = engineOf(protocol).initial({ self: address, seed: 1, ...input }).snapshot as AnyMachineSnapshot;
-    const process: Process = { protocol, role, input, snapshot, durable: {}, up: true, timers: new Map() };
-    this.#processes.set(address, process);
-    this.#begin(address, process, {});
-  }
-
-  #begin(address: Address, process: Process, recovered: object): void {
-    const { snapshot, effects } = engineOf(process.protocol).initial({
-      self: address,
-      seed: 1,
-      recovered,
-      ...process.input,
-    });
-    process.timers.clear();
-    this.#follow(address, process, snapshot as AnyMachineSnapshot, effects);
+  protected add(address: Address, role: string, protocol: Protocol, input: object, recovered: object = {}): void {
+    const all = { self: address, seed: 1, recovered, ...input };
+    const machine = new Driven(engineOf(protocol.machine), all);
+    this.#processes.set(address, { protocol, role, input, machine, up: true });
+    this.#post(address, machine.started);
   }
 
   #process(address: Address): Process {
@@ -68,31 +46,15 @@ export class Processes {
     return process;
   }
 
-  #follow(
-    address: Address,
-    process: Process,
-    snapshot: AnyMachineSnapshot,
-    effects: ReturnType<Engine['step']>['effects'],
-  ): void {
-    process.snapshot = snapshot;
-    for (const field of process.protocol.durable)
-      process.durable[field] = (snapshot.context as Record<string, unknown>)[field];
-    for (const effect of effects) {
-      if (effect.kind === 'setTimer') process.timers.set(effect.id, effect.event);
-      else if (effect.kind === 'cancelTimer') process.timers.delete(effect.id);
-      else if (effect.kind === 'send') {
-        for (const to of effect.to) this.flying.push({ from: address, to, message: effect.message });
-        this.sent += effect.to.length;
-      }
-    }
+  #post(from: Address, { sends }: Outcome): void {
+    this.flying.push(...sends.map((each) => ({ from, ...each })));
+    this.sent += sends.length;
   }
 
   /** An event at a process that is up. */
   take(address: Address, event: EventObject): void {
-    const process = this.#process(address);
-    if (!process.up) return;
-    const { snapshot, effects } = step(engineOf(process.protocol), process.snapshot, event);
-    this.#follow(address, process, snapshot as AnyMachineSnapshot, effects);
+    const { up, machine } = this.#process(address);
+    if (up) this.#post(address, machine.tell(event));
   }
 
   request(address: Address, type: string): void {
@@ -113,12 +75,8 @@ export class Processes {
 
   /** The only armed timer of that delay ends. */
   timeout(address: Address, delay: string): void {
-    const process = this.#process(address);
-    const found = [...process.timers].filter(([id]) => id.startsWith(`xstate.after.${delay}.`));
-    if (found.length !== 1) throw new Error(`${found.length} timers ${delay} at ${address}`);
-    const [id, event] = found[0] as [string, EventObject];
-    process.timers.delete(id);
-    this.take(address, event);
+    const { up, machine } = this.#process(address);
+    if (up) this.#post(address, machine.fire(delay));
   }
 
   crash(address: Address): void {
@@ -126,25 +84,35 @@ export class Processes {
   }
 
   restart(address: Address): void {
-    const process = this.#process(address);
-    process.up = true;
-    this.#begin(address, process, { ...process.durable });
+    const { role, protocol, input, machine } = this.#process(address);
+    this.add(address, role, protocol, input, durableState(protocol.durable, machine.context));
   }
 
   /** State values by address, written as `wait.following`. */
   get states(): Readonly<Record<string, string>> {
-    return Object.fromEntries([...this.#processes].map(([address, { snapshot }]) => [address, told(snapshot.value)]));
+    return Object.fromEntries(
+      [...this.#processes].map(([address, { machine }]) => [address, told(machine.snapshot.value)]),
+    );
   }
 
   get views(): readonly NodeView[] {
-    return [...this.#processes].map(([actor, { role, up, snapshot }]) => ({
-      node: nodeOf(actor),
-      actor,
-      role,
-      up,
-      value: snapshot.value,
-      context: snapshot.context,
-    }));
+    return [...this.#processes].map(
+      ([
+        actor,
+        {
+          role,
+          up,
+          machine: { snapshot },
+        },
+      ]) => ({
+        node: nodeOf(actor),
+        actor,
+        role,
+        up,
+        value: snapshot.value,
+        context: snapshot.context,
+      }),
+    );
   }
 }
 

@@ -44,7 +44,7 @@ describe('§2.2 phase 1b: an acceptor promises a ballot unless it has promised a
     const replica = inState[state]();
     expect(only(replica.deliver(n2, prepare(b(7))), 'Promise').ballot).toEqual(b(7));
     expect(replica.state).toBe('passive');
-    expect(replica.timers).toEqual(['leaderTimeout']);
+    expect(Object.keys(replica.timers)).toEqual(['leaderTimeout']);
     expect(replica.context).toMatchObject({ leader: null, promisedBy: [], found: [] });
   });
 

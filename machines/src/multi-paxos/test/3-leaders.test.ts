@@ -36,9 +36,9 @@ describe('§3 a leader executes phase 2 alone, in slot after slot', () => {
     const outcome = replica.deliver(n2, promise(own(replica)));
     expect(sent(outcome, 'Heartbeat')).toEqual([heartbeat(own(replica)), heartbeat(own(replica))]);
     expect(outcome.emits).toEqual([{ type: 'leaderChanged', leader: n1, ballot: own(replica) }]);
-    expect(replica.timers).toEqual(['heartbeatInterval']);
+    expect(Object.keys(replica.timers)).toEqual(['heartbeatInterval']);
     expect(sent(replica.fire('heartbeatInterval'), 'Heartbeat')).toHaveLength(2);
-    expect(replica.timers).toEqual(['heartbeatInterval']);
+    expect(Object.keys(replica.timers)).toEqual(['heartbeatInterval']);
   });
 
   const table = [

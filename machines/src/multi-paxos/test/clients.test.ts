@@ -127,6 +127,6 @@ describe('clients', () => {
 
 describe('a replica', () => {
   it.each(states)('%s has one timer', (state) => {
-    expect(inState[state]().timers).toHaveLength(1);
+    expect(Object.keys(inState[state]().timers)).toHaveLength(1);
   });
 });

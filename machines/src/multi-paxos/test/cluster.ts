@@ -1,28 +1,21 @@
-import { type Address, AssertionError, type NodeView, nodeOf, type Protocol } from '@synod/protocol';
+import { AssertionError, type NodeView, nodeOf, type Protocol } from '@synod/protocol';
+import { type Letter as LetterOf, ScriptedCluster } from '../../../test/support/scripted-cluster.ts';
 import type { ReplicaContext } from '../context.ts';
-import type { ReplicaMessage } from '../messages.ts';
 import {
   at,
-  client,
   type Incoming,
   members,
   type Outcome,
   protocol,
   Replica,
   type ReplicaOptions,
+  type ReplicaTypes,
   request,
   type TimerName,
   viewOf,
 } from './support.ts';
 
-// A cluster in one synchronous loop. Whatever happens in it, the protocol's properties are looked at.
-
-/** A message on its way. */
-export interface Letter {
-  readonly from: Address;
-  readonly to: Address;
-  readonly message: Incoming | ReplicaMessage;
-}
+export type Letter = LetterOf<ReplicaTypes>;
 
 export interface ClusterOptions extends Omit<ReplicaOptions, 'self' | 'log' | 'promised' | 'chosenThrough'> {
   /** By node, what its replica starts from. */
@@ -30,22 +23,18 @@ export interface ClusterOptions extends Omit<ReplicaOptions, 'self' | 'log' | 'p
   readonly watch?: (replica: Replica, outcome: Outcome) => void;
 }
 
-export class Cluster {
+/** Checks the protocol's step properties after each step. */
+export class Cluster extends ScriptedCluster<ReplicaTypes> {
   readonly nodes: readonly string[];
-  /** Letters on their way, the oldest first. */
-  network: readonly Letter[] = [];
-  /** What came to clients. */
-  readonly replies: Letter[] = [];
   /** By slot, what was applied anywhere, in any life. */
   readonly applied = new Map<number, string>();
   readonly #replicas = new Map<string, Replica>();
-  readonly #down = new Set<string>();
-  readonly #isolated = new Set<string>();
   readonly #options: ClusterOptions;
   readonly #protocol: Protocol;
   #lives = 0;
 
   constructor(options: ClusterOptions = {}) {
+    super(at);
     this.#options = options;
     this.#protocol = options.of ?? (protocol as Protocol);
     this.nodes = members(options.size ?? 3).map(nodeOf);
@@ -56,8 +45,6 @@ export class Cluster {
   replica(node: string): Replica {
     return this.#replicas.get(node) as Replica;
   }
-
-  isUp = (node: string): boolean => !this.#down.has(node);
 
   /** Who leads the highest ballot of those that lead. */
   get leader(): string | undefined {
@@ -71,64 +58,21 @@ export class Cluster {
   heartbeat = (node: string): void => this.fire(node, 'heartbeatInterval');
 
   fire(node: string, timer: TimerName): void {
-    if (this.isUp(node) && this.replica(node).timers.includes(timer)) this.#take(node, (each) => each.fire(timer));
-  }
-
-  /** A client's message, put directly into the hands of `node`. */
-  ask(node: string, message: Incoming, from: Address = client): void {
-    this.#hand({ from, to: at(node), message });
+    if (this.isUp(node) && timer in this.replica(node).timers) this.#take(node, (each) => each.fire(timer));
   }
 
   propose = (node: string, command: string, sequenceNum = 1): void => this.ask(node, request(command, sequenceNum));
-
-  /** Delivers the letter at `index`. */
-  deliver(index = 0): void {
-    const letter = this.network[index];
-    if (!letter) return;
-    this.network = this.network.toSpliced(index, 1);
-    this.#hand(letter);
-  }
-
-  /** Delivers what `which` chooses, oldest first, and all that comes of it, until there is no such letter. */
-  settle(which: (letter: Letter) => boolean = () => true): void {
-    for (let letters = 0; letters < 10_000; letters++) {
-      const index = this.network.findIndex(which);
-      if (index < 0) return;
-      this.deliver(index);
-    }
-    throw new Error('10,000 letters, and no end: do two replicas answer each other for ever?');
-  }
-
-  drop(which: (letter: Letter, index: number) => boolean = () => true): void {
-    this.network = this.network.filter((letter, index) => !which(letter, index));
-  }
-
-  duplicate(index: number): void {
-    const letter = this.network[index];
-    if (letter) this.network = [...this.network, letter];
-  }
-
-  /** Loses all but what is durable. Letters on their way stay on their way. */
-  crash(node: string): void {
-    this.#down.add(node);
-  }
 
   /** Starts a replica anew from what survived. */
   restart(node: string): void {
     const { promised, log, chosenThrough } = this.replica(node).context;
     const keeps = (field: string) => this.#protocol.durable.includes(field);
-    this.#down.delete(node);
+    this.down.delete(node);
     this.#start(node, {
       ...(keeps('promised') && promised && { promised }),
       ...(keeps('log') && { log: [...log] }),
       ...(keeps('chosenThrough') && { chosenThrough }),
     });
-  }
-
-  /** From now on nothing leaves or reaches these nodes; of all others that is over. */
-  isolate(...nodes: readonly string[]): void {
-    this.#isolated.clear();
-    for (const node of nodes) this.#isolated.add(node);
   }
 
   views(): NodeView<ReplicaContext>[] {
@@ -150,11 +94,8 @@ export class Cluster {
     this.#did(node, replica.started);
   }
 
-  #hand(letter: Letter): void {
-    const node = nodeOf(letter.to);
-    if (letter.to === client) this.replies.push(letter);
-    else if (this.isUp(node) && !this.#isolated.has(node))
-      this.#take(node, (replica) => replica.deliver(letter.from, letter.message as Incoming));
+  protected receive(node: string, letter: Letter): void {
+    this.#take(node, (replica) => replica.deliver(letter.from, letter.message as Incoming));
   }
 
   #take(node: string, what: (replica: Replica) => Outcome): void {
@@ -169,9 +110,7 @@ export class Cluster {
 
   #did(node: string, outcome: Outcome): void {
     this.#options.watch?.(this.replica(node), outcome);
-    const letters = this.#isolated.has(node) ? [] : outcome.sends.map((sent) => ({ from: at(node), ...sent }));
-    this.network = [...this.network, ...letters.filter(({ to }) => to !== client)];
-    this.replies.push(...letters.filter(({ to }) => to === client));
+    this.post(node, outcome);
     for (const { index, entry } of outcome.emits.flatMap((event) => (event.type === 'applied' ? event.entries : []))) {
       const text = JSON.stringify(entry);
       if ((this.applied.get(index) ?? text) !== text)

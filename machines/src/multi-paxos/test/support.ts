@@ -1,16 +1,7 @@
-import {
-  type Address,
-  createEngine,
-  type Effect,
-  type NodeView,
-  nodeOf,
-  type Protocol,
-  received,
-  Sequence,
-  step,
-} from '@synod/protocol';
+import { type Address, type NodeView, nodeOf, type Protocol, Sequence } from '@synod/protocol';
 import * as v from 'valibot';
-import type { EventObject } from 'xstate';
+import type { StateValue } from 'xstate';
+import { Driven, engineOf, type Outcome as OutcomeOf } from '../../../test/support/driven.ts';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import type { Ballot } from '../../paxos/ballot.ts';
 import type { ReplicaContext, ReplicaInput, ReplicaSettings } from '../context.ts';
@@ -27,6 +18,9 @@ import type {
 import { multiPaxos } from '../protocol.ts';
 import type { ReplicaEmitted } from '../rules.ts';
 
+export { only, sent } from '../../../test/support/driven.ts';
+export { client } from '../../../test/support/scripted-cluster.ts';
+
 // Replicas driven by step() alone: no runtime, no clock. The test says what is delivered, what is lost, and who crashes when.
 
 /** The replicated state machine of the tests: a list of words. Its response tells how many words there are by now. */
@@ -39,7 +33,6 @@ export const journal: StateMachine<readonly string[], string, number> = {
 export const protocol = multiPaxos(journal);
 
 export const at = (node: string): Address => `replica@${node}`;
-export const client: Address = 'client@c1';
 export const [n1, n2, n3, n4, n5] = ['n1', 'n2', 'n3', 'n4', 'n5'].map(at) as [
   Address,
   Address,
@@ -96,25 +89,15 @@ export type Incoming = PaxosMessage | typeof register | ReturnType<typeof reques
 
 // --- One replica -------------------------------------------------------------------------------------------------
 
-export interface Sent {
-  readonly to: Address;
-  readonly message: ReplicaMessage;
+export type Snapshot = { readonly value: StateValue; readonly context: ReplicaContext };
+export interface ReplicaTypes {
+  readonly snapshot: Snapshot;
+  readonly incoming: Incoming;
+  readonly outgoing: ReplicaMessage;
+  readonly emitted: ReplicaEmitted;
+  readonly timer: TimerName;
 }
-
-/** What one step came to. */
-export interface Outcome {
-  /** What was stepped, by which event; neither for a replica's start. */
-  readonly stepped?: { readonly snapshot: Snapshot; readonly event: EventObject };
-  readonly effects: readonly Effect[];
-  readonly before: ReplicaContext;
-  readonly after: ReplicaContext;
-  readonly value: unknown;
-  /** One for each receiver. */
-  readonly sends: readonly Sent[];
-  readonly emits: readonly ReplicaEmitted[];
-  /** `cancel leaderTimeout`, `set heartbeatInterval`, in the order of the effects. */
-  readonly timers: readonly string[];
-}
+export type Outcome = OutcomeOf<ReplicaTypes>;
 
 export type TimerName = 'leaderTimeout' | 'heartbeatInterval';
 export type State = 'passive' | 'preparing' | 'leading' | 'disconnected';
@@ -132,54 +115,30 @@ export interface ReplicaOptions extends Partial<ReplicaSettings> {
 }
 
 export const members = (size: number): Address[] => Array.from({ length: size }, (_, index) => at(`n${index + 1}`));
-const timerName = (id: string): TimerName => id.split('.')[2] as TimerName;
-export type Snapshot = ReturnType<ReturnType<typeof createEngine>['initial']>['snapshot'];
-const engines = new Map<Protocol['machine'], ReturnType<typeof createEngine>>();
-const engineOf = ({ machine }: Protocol) => {
-  const engine = engines.get(machine) ?? createEngine(machine);
-  engines.set(machine, engine);
-  return engine;
-};
 
-export class Replica {
-  readonly self: Address;
+export class Replica extends Driven<ReplicaTypes> {
   readonly peers: readonly Address[];
-  readonly started: Outcome;
-  readonly #engine: ReturnType<typeof createEngine>;
-  readonly #timers = new Map<string, EventObject>();
-  #snapshot: Snapshot;
 
   constructor(options: ReplicaOptions = {}) {
     const { self = n1, size = 3, seed = 1, promised, log, chosenThrough, of = protocol, ...settings } = options;
-    this.self = self;
-    this.peers = members(size).filter((member) => member !== self);
-    this.#engine = engineOf(of as Protocol);
+    const peers = members(size).filter((member) => member !== self);
     const recovered = {
       ...(promised && { promised }),
       ...(log && { log: Sequence.from(log) }),
       ...(chosenThrough !== undefined && { chosenThrough }),
     };
-    const input: ReplicaInput = { self, peers: this.peers, seed, recovered, ...settings };
-    const first = this.#engine.initial(input);
-    this.#snapshot = first.snapshot;
-    this.started = this.#outcome(this.context, first.effects);
+    const input: ReplicaInput = { self, peers, seed, recovered, ...settings };
+    super(engineOf(of.machine), input);
+    this.peers = peers;
   }
 
   get state(): State {
-    const { value } = this.#snapshot;
+    const { value } = this.snapshot;
     return (typeof value === 'string' ? value : Object.keys(value)[0]) as State;
   }
 
-  get snapshot(): Snapshot {
-    return this.#snapshot;
-  }
-
   get value() {
-    return this.#snapshot.value;
-  }
-
-  get context(): ReplicaContext {
-    return this.#snapshot.context as ReplicaContext;
+    return this.snapshot.value;
   }
 
   /** By slot, what is accepted: a word, `-` for a no-op, `+` for a session, nothing for a gap. */
@@ -192,48 +151,6 @@ export class Replica {
 
   get words(): readonly string[] {
     return this.context.replicated.state as readonly string[];
-  }
-
-  get timers(): readonly TimerName[] {
-    return [...this.#timers.keys()].map(timerName);
-  }
-
-  deliver(from: Address, message: Incoming): Outcome {
-    return this.#step(received(message, from, 0));
-  }
-
-  /** Lets a timer run out; it must be running. */
-  fire(name: TimerName): Outcome {
-    const entry = [...this.#timers].find(([id]) => timerName(id) === name);
-    if (!entry) throw new Error(`${this.self} has no ${name} running`);
-    this.#timers.delete(entry[0]);
-    return this.#step(entry[1]);
-  }
-
-  #step(event: EventObject): Outcome {
-    const stepped = { snapshot: this.#snapshot, event };
-    const { snapshot, effects } = step(this.#engine, this.#snapshot, event);
-    this.#snapshot = snapshot;
-    return { ...this.#outcome(stepped.snapshot.context as ReplicaContext, effects), stepped };
-  }
-
-  #outcome(before: ReplicaContext, effects: readonly Effect[]): Outcome {
-    const sends: Sent[] = [];
-    const emits: ReplicaEmitted[] = [];
-    const timers: string[] = [];
-    for (const effect of effects) {
-      if (effect.kind === 'send')
-        sends.push(...effect.to.map((to) => ({ to, message: effect.message as ReplicaMessage })));
-      else if (effect.kind === 'emit') emits.push(effect.event as ReplicaEmitted);
-      else if (effect.kind === 'setTimer') {
-        this.#timers.set(effect.id, effect.event);
-        timers.push(`set ${timerName(effect.id)}`);
-      } else {
-        this.#timers.delete(effect.id);
-        timers.push(`cancel ${timerName(effect.id)}`);
-      }
-    }
-    return { before, after: this.context, value: this.value, effects, sends, emits, timers };
   }
 }
 
@@ -272,22 +189,6 @@ export const inState: Readonly<Record<State, (options?: ReplicaOptions) => Repli
   disconnected,
 };
 export const states = Object.keys(inState) as readonly State[];
-
-// --- Looking at outcomes -----------------------------------------------------------------------------------------
-
-type OfType<T extends ReplicaMessage['type']> = Extract<ReplicaMessage, { type: T }>;
-
-/** The messages of one type that a step sent. */
-export const sent = <T extends ReplicaMessage['type']>({ sends }: Outcome, type: T): OfType<T>[] =>
-  sends.map(({ message }) => message).filter((message): message is OfType<T> => message.type === type);
-
-/** The only message that a step sent, which must be of `type`. */
-export function only<T extends ReplicaMessage['type']>({ sends }: Outcome, type: T): OfType<T> {
-  const [first, ...rest] = sends;
-  if (first?.message.type !== type || rest.length > 0)
-    throw new Error(`expected one ${type}, got ${sends.map((each) => each.message.type).join(', ') || 'nothing'}`);
-  return first.message as OfType<T>;
-}
 
 export const viewOf = (replica: Replica, up = true): NodeView<ReplicaContext> => ({
   node: nodeOf(replica.self),

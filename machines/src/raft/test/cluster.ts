@@ -1,21 +1,24 @@
-import { type Address, AssertionError, durableState, type NodeView, nodeOf } from '@synod/protocol';
+import { AssertionError, durableState, type NodeView, nodeOf } from '@synod/protocol';
+import { type Letter as LetterOf, ScriptedCluster } from '../../../test/support/scripted-cluster.ts';
 import type { Durable, RaftContext } from '../context.ts';
-import type { Entry, RaftMessage } from '../messages.ts';
+import type { Entry } from '../messages.ts';
 import { raftProperties } from '../properties.ts';
 import { raft } from '../protocol.ts';
 import { type Incoming, request } from './builders.ts';
-import { at, client, journal, members, type Outcome, Server, type ServerOptions, type TimerName } from './support.ts';
-
-// A cluster in one synchronous loop: the test says which message is delivered, which is lost, and who crashes when.
+import {
+  at,
+  journal,
+  members,
+  type Outcome,
+  type RaftTypes,
+  Server,
+  type ServerOptions,
+  type TimerName,
+} from './support.ts';
 
 const durable = raft(journal).durable ?? [];
 
-/** A message on its way. */
-export interface Letter {
-  readonly from: Address;
-  readonly to: Address;
-  readonly message: Incoming | RaftMessage;
-}
+export type Letter = LetterOf<RaftTypes>;
 
 /** One step of one server, for whoever watches. */
 export interface Happening {
@@ -33,19 +36,14 @@ export interface ClusterOptions extends Omit<ServerOptions, 'self' | 'log' | 'cu
   readonly watch?: (happening: Happening) => void;
 }
 
-export class Cluster {
+export class Cluster extends ScriptedCluster<RaftTypes> {
   readonly nodes: readonly string[];
-  /** Letters on their way, the oldest first. */
-  network: readonly Letter[] = [];
-  /** What came to clients. */
-  readonly replies: Letter[] = [];
   readonly #servers = new Map<string, Server>();
-  readonly #down = new Set<string>();
-  readonly #isolated = new Set<string>();
   readonly #options: ClusterOptions;
   #lives = 0;
 
   constructor(options: ClusterOptions = {}) {
+    super(at);
     this.#options = { size: 3, ...options };
     const founders = members(this.#options.size ?? 3).map(nodeOf);
     const { joining = [] } = options;
@@ -59,8 +57,6 @@ export class Cluster {
     return this.#servers.get(node) as Server;
   }
 
-  isUp = (node: string): boolean => !this.#down.has(node);
-
   get leader(): Server | undefined {
     const leaders = this.nodes.filter((node) => this.isUp(node) && this.server(node).role === 'leader');
     return leaders.map((node) => this.server(node)).sort((a, b) => b.context.currentTerm - a.context.currentTerm)[0];
@@ -73,67 +69,22 @@ export class Cluster {
     if (this.isUp(node)) this.#did(node, timer, this.server(node).fire(timer));
   }
 
-  /** A client's message, put directly into the hands of `node`. */
-  ask(node: string, message: Incoming, from: Address = client): void {
-    this.#hand({ from, to: at(node), message });
-  }
-
   propose = (node: string, command: string, sequenceNum = 1): void => this.ask(node, request(command, sequenceNum));
-
-  /** Delivers the letter at `index`. */
-  deliver(index = 0): void {
-    const letter = this.network[index];
-    if (!letter) return;
-    this.network = this.network.toSpliced(index, 1);
-    this.#hand(letter);
-  }
-
-  /** Delivers what `which` chooses, oldest first, and all that comes of it, until there is no such letter. */
-  settle(which: (letter: Letter) => boolean = () => true): void {
-    for (let letters = 0; letters < 10_000; letters++) {
-      const index = this.network.findIndex(which);
-      if (index < 0) return;
-      this.deliver(index);
-    }
-    throw new Error('10,000 letters, and no end: do two servers answer each other for ever?');
-  }
-
-  drop(which: (letter: Letter, index: number) => boolean = () => true): void {
-    this.network = this.network.filter((letter, index) => !which(letter, index));
-  }
-
-  duplicate(index: number): void {
-    const letter = this.network[index];
-    if (letter) this.network = [...this.network, letter];
-  }
-
-  /** Loses all but what is durable. Letters on their way stay on their way. */
-  crash(node: string): void {
-    this.#down.add(node);
-  }
 
   /** Starts a server anew from what survived. */
   restart(node: string): void {
-    this.crash(node);
     this.#start(node, { recovered: this.diskOf(node) });
-    this.#down.delete(node);
+    this.down.delete(node);
   }
 
   /** Starts a server with an empty disk, or with the copy of an earlier one. */
   replaceDisk(node: string, copy?: Partial<Durable>): void {
-    this.crash(node);
     this.#start(node, copy && { recovered: copy }, copy === undefined);
-    this.#down.delete(node);
+    this.down.delete(node);
   }
 
   /** What the disk of a node holds. */
   diskOf = (node: string): Partial<Durable> => durableState(durable, { ...this.server(node).context });
-
-  /** From now on nothing leaves or reaches these nodes; of all others that is over. */
-  isolate(...nodes: readonly string[]): void {
-    this.#isolated.clear();
-    for (const node of nodes) this.#isolated.add(node);
-  }
 
   views(): NodeView<RaftContext>[] {
     return this.nodes.map((node) => {
@@ -152,18 +103,12 @@ export class Cluster {
     this.#servers.set(node, new Server(life));
   }
 
-  #hand(letter: Letter): void {
-    const node = nodeOf(letter.to);
-    if (letter.to === client) this.replies.push(letter);
-    else if (this.isUp(node) && !this.#isolated.has(node)) {
-      this.#did(node, letter, this.server(node).deliver(letter.from, letter.message as Incoming));
-    }
+  protected receive(node: string, letter: Letter): void {
+    this.#did(node, letter, this.server(node).deliver(letter.from, letter.message as Incoming));
   }
 
   #did(node: string, cause: Happening['cause'], outcome: Outcome): void {
-    const letters = this.#isolated.has(node) ? [] : outcome.sends.map((sent) => ({ from: at(node), ...sent }));
-    this.network = [...this.network, ...letters.filter(({ to }) => to !== client)];
-    this.replies.push(...letters.filter(({ to }) => to === client));
+    this.post(node, outcome);
     this.#options.watch?.({ node, server: this.server(node), cause, outcome });
   }
 }

@@ -1,14 +1,17 @@
-import { type Address, createEngine, type Effect, nodeOf, received, Sequence, step, timed } from '@synod/protocol';
+import { type Address, createEngine, nodeOf, Sequence } from '@synod/protocol';
 import * as v from 'valibot';
 import type { EventObject, SnapshotFrom } from 'xstate';
+import { Driven, type Outcome as OutcomeOf } from '../../../test/support/driven.ts';
 import type { ClientReply, RegisterClientReply, StateMachine } from '../../_shared/replicated/index.ts';
-import type { Durable, RaftContext, RaftInput } from '../context.ts';
-import type { RaftEvent } from '../events.ts';
+import type { Durable, RaftInput } from '../context.ts';
 import { raftMachine } from '../machine.ts';
 import type { Entry, RaftMessage } from '../messages.ts';
 import type { RaftEmitted } from '../rules.ts';
 import type { RaftSettings } from '../settings.ts';
 import { entries, type Incoming, vote } from './builders.ts';
+
+export { only, sent } from '../../../test/support/driven.ts';
+export { client } from '../../../test/support/scripted-cluster.ts';
 
 // One server, driven by step() alone: no runtime, no clock. It gets into a role by events, never by writing its state.
 
@@ -52,24 +55,14 @@ export type TimerName =
   | 'transfer'
   | 'lease';
 
-interface Sent {
-  readonly to: Address;
-  readonly message: RaftMessage;
+export interface RaftTypes {
+  readonly snapshot: Snapshot;
+  readonly incoming: Incoming;
+  readonly outgoing: RaftMessage;
+  readonly emitted: RaftEmitted;
+  readonly timer: TimerName;
 }
-
-/** What one step came to. */
-export interface Outcome {
-  /** What was stepped, by which event; neither for a server's start. */
-  readonly stepped?: { readonly snapshot: Snapshot; readonly event: EventObject };
-  readonly before: RaftContext;
-  readonly after: RaftContext;
-  readonly effects: readonly Effect[];
-  /** One for each receiver. */
-  readonly sends: readonly Sent[];
-  readonly emits: readonly RaftEmitted[];
-  /** `cancel electionTimeout`, `set heartbeatInterval`, in the order of the effects. */
-  readonly timers: readonly string[];
-}
+export type Outcome = OutcomeOf<RaftTypes>;
 
 export const at = (node: string): Address => `raft@${node}`;
 export const [n1, n2, n3, n4, n5] = ['n1', 'n2', 'n3', 'n4', 'n5'].map(at) as [
@@ -79,7 +72,6 @@ export const [n1, n2, n3, n4, n5] = ['n1', 'n2', 'n3', 'n4', 'n5'].map(at) as [
   Address,
   Address,
 ];
-export const client: Address = 'client@c1';
 export const stranger: Address = 'raft@stranger';
 export const members = (size: number): Address[] => Array.from({ length: size }, (_, index) => at(`n${index + 1}`));
 
@@ -101,23 +93,13 @@ export interface ServerOptions extends Partial<Omit<Durable, 'log'>>, Partial<Ra
 }
 
 const roleOf = ({ value }: Snapshot): Role => (typeof value === 'string' ? value : (Object.keys(value)[0] as Role));
-/** Of `after`, the delay's name; else the id. */
-const timerName = (id: string): TimerName => (id.split('.')[2] ?? id) as TimerName;
 
-export class Server {
-  readonly self: Address;
+export class Server extends Driven<RaftTypes> {
   readonly peers: readonly Address[];
-  snapshot: Snapshot;
-  /** What its clock shows. */
-  now = 0;
-  /** What the first step, from nothing to follower, came to. */
-  readonly started: Outcome;
-  readonly #timers = new Map<string, { readonly delayMs: number; readonly event: EventObject }>();
 
   constructor(options: ServerOptions = {}) {
     const { self = n1, size = 3, log, currentTerm, votedFor, recovered: survived, ...rest } = options;
-    this.self = self;
-    this.peers = members(size).filter((member) => member !== self);
+    const peers = members(size).filter((member) => member !== self);
     const isNew = rest.join && !survived;
     const recovered = survived ?? {
       ...(log === undefined ? {} : { log: Sequence.from(entries(log)) }),
@@ -126,24 +108,19 @@ export class Server {
     };
     const input: RaftInput = {
       self,
-      peers: this.peers,
+      peers,
       seed: 1,
       preVote: false,
       identities: false,
       ...(!isNew && { recovered }),
       ...rest,
     };
-    const first = engine.initial(input);
-    this.snapshot = first.snapshot;
-    this.started = this.#outcome(first.snapshot.context, first.effects);
+    super(engine, input);
+    this.peers = peers;
   }
 
   get role(): Role {
     return roleOf(this.snapshot);
-  }
-
-  get context(): RaftContext {
-    return this.snapshot.context;
   }
 
   /** The terms of the log's entries. */
@@ -156,56 +133,8 @@ export class Server {
     return this.context.replicated.state as readonly string[];
   }
 
-  /** Timers that run, and their delays. */
-  get timers(): Readonly<Partial<Record<TimerName, number>>> {
-    return Object.fromEntries([...this.#timers].map(([id, { delayMs }]) => [timerName(id), delayMs]));
-  }
-
-  deliver(from: Address, message: Incoming): Outcome {
-    return this.#step(received(message, from, this.now) as RaftEvent);
-  }
-
-  /** An event from the app. */
-  tell(event: EventObject): Outcome {
-    return this.#step(event);
-  }
-
   /** Tells it what its failure detector says. */
   suspect = (node: string): Outcome => this.tell({ type: 'detector.suspected', node } as EventObject);
-
-  /** Lets a timer run out; it must be running. */
-  fire(name: TimerName): Outcome {
-    const entry = [...this.#timers].find(([id]) => timerName(id) === name);
-    if (!entry) throw new Error(`${this.self} has no ${name} running`);
-    this.#timers.delete(entry[0]);
-    return this.#step(timed(entry[1].event, this.now));
-  }
-
-  #step(event: EventObject): Outcome {
-    const stepped = { snapshot: this.snapshot, event };
-    const { snapshot, effects } = step(engine, this.snapshot, event);
-    this.snapshot = snapshot;
-    return { ...this.#outcome(stepped.snapshot.context, effects), stepped };
-  }
-
-  #outcome(before: RaftContext, effects: readonly Effect[]): Outcome {
-    const sends: Sent[] = [];
-    const emits: RaftEmitted[] = [];
-    const timers: string[] = [];
-    for (const effect of effects) {
-      if (effect.kind === 'send')
-        sends.push(...effect.to.map((to) => ({ to, message: effect.message as RaftMessage })));
-      else if (effect.kind === 'emit') emits.push(effect.event as RaftEmitted);
-      else if (effect.kind === 'setTimer') {
-        this.#timers.set(effect.id, effect);
-        timers.push(`set ${timerName(effect.id)}`);
-      } else {
-        this.#timers.delete(effect.id);
-        timers.push(`cancel ${timerName(effect.id)}`);
-      }
-    }
-    return { before, after: this.context, effects, sends, emits, timers };
-  }
 }
 
 /** A server that has just started. */
@@ -236,25 +165,6 @@ export const inRole: Readonly<
   leader: (term, options) => leader({ ...options, currentTerm: term - 1 }),
 };
 export const roles = Object.keys(inRole) as readonly (keyof typeof inRole)[];
-
-// --- Looking at outcomes -----------------------------------------------------------------------------------------
-
-type OfType<T extends RaftMessage['type']> = Extract<RaftMessage, { type: T }>;
-
-/** The messages of one type that a step sent. */
-export const sent = <T extends RaftMessage['type']>({ sends }: Outcome, type: T): OfType<T>[] =>
-  sends.map(({ message }) => message).filter((message): message is OfType<T> => message.type === type);
-
-/** The only message that a step sent, which must be of `type`. */
-export function only<T extends RaftMessage['type']>(outcome: Outcome, type: T): OfType<T> {
-  const [message, ...rest] = outcome.sends;
-  if (message?.message.type !== type || rest.length > 0) {
-    throw new Error(
-      `expected one ${type}, got ${outcome.sends.map((each) => each.message.type).join(', ') || 'nothing'}`,
-    );
-  }
-  return message.message as OfType<T>;
-}
 
 /** What was answered to clients, and to whom. */
 export const answers = ({ sends }: Outcome): { to: string; message: ClientReply | RegisterClientReply }[] =>

@@ -1,0 +1,87 @@
+import { type Address, nodeOf } from '@synod/protocol';
+import type { Outcome, Types } from './driven.ts';
+
+export const client: Address = 'client@c1';
+
+/** A message on its way. */
+export interface Letter<T extends Types> {
+  readonly from: Address;
+  readonly to: Address;
+  readonly message: T['incoming'] | T['outgoing'];
+}
+
+/** A cluster in one synchronous loop: the test says which message is delivered, which is lost, and which node crashes. */
+export abstract class ScriptedCluster<T extends Types> {
+  /** Letters on their way, the oldest first. */
+  network: readonly Letter<T>[] = [];
+  /** The letters that the client has received. */
+  readonly replies: Letter<T>[] = [];
+  protected readonly down = new Set<string>();
+  readonly #at: (node: string) => Address;
+  #isolated: readonly string[] = [];
+
+  /** `at` gives the address of a node's actor. */
+  constructor(at: (node: string) => Address) {
+    this.#at = at;
+  }
+
+  /** Lets a node that is up and connected take a letter. */
+  protected abstract receive(node: string, letter: Letter<T>): void;
+
+  isUp = (node: string): boolean => !this.down.has(node);
+
+  /** Hands a client's message directly to `node`. */
+  ask(node: string, message: T['incoming'], from: Address = client): void {
+    this.#hand({ from, to: this.#at(node), message });
+  }
+
+  /** Delivers the letter at `index`. */
+  deliver(index = 0): void {
+    const letter = this.network[index];
+    if (!letter) return;
+    this.network = this.network.toSpliced(index, 1);
+    this.#hand(letter);
+  }
+
+  /** Delivers the letters that `which` chooses, oldest first, until there is no such letter. */
+  settle(which: (letter: Letter<T>) => boolean = () => true): void {
+    for (let letters = 0; letters < 10_000; letters++) {
+      const index = this.network.findIndex(which);
+      if (index < 0) return;
+      this.deliver(index);
+    }
+    throw new Error('10,000 letters, and no end: do two nodes answer each other for ever?');
+  }
+
+  drop(which: (letter: Letter<T>, index: number) => boolean = () => true): void {
+    this.network = this.network.filter((letter, index) => !which(letter, index));
+  }
+
+  duplicate(index: number): void {
+    const letter = this.network[index];
+    if (letter) this.network = [...this.network, letter];
+  }
+
+  /** The node loses all but its durable fields. Its letters stay on their way. */
+  crash(node: string): void {
+    this.down.add(node);
+  }
+
+  /** Cuts these nodes off from the network, and reconnects all others. */
+  isolate(...nodes: readonly string[]): void {
+    this.#isolated = nodes;
+  }
+
+  /** Puts the messages of a node's step on their way. */
+  protected post(node: string, { sends }: Outcome<T>): void {
+    const letters = this.#isolated.includes(node) ? [] : sends.map((sent) => ({ from: this.#at(node), ...sent }));
+    this.network = [...this.network, ...letters.filter(({ to }) => to !== client)];
+    this.replies.push(...letters.filter(({ to }) => to === client));
+  }
+
+  #hand(letter: Letter<T>): void {
+    const node = nodeOf(letter.to);
+    if (letter.to === client) this.replies.push(letter);
+    else if (this.isUp(node) && !this.#isolated.includes(node)) this.receive(node, letter);
+  }
+}
