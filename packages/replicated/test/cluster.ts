@@ -1,10 +1,5 @@
-import {
-  createMemoryNetwork,
-  createMemoryStorage,
-  createSystem,
-  createVirtualClock,
-  type System,
-} from '@synod/runtime';
+import { createVirtualClock, type System } from '@synod/runtime';
+import { agreedLeader, MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { onTestFinished } from 'vitest';
 import { type Replicated, type ReplicateOptions, replicate } from '../src/index.ts';
@@ -17,10 +12,8 @@ export type Name = (typeof NODES)[number] | 'd';
 /** Three nodes in virtual time, which runs only while somebody waits. Any may be killed and started again. */
 export class Cluster<S, C, A> extends VirtualTime {
   readonly clock = createVirtualClock();
-  readonly systems = new Map<Name, System>();
   readonly nodes = new Map<Name, Replicated<S, C, A>>();
-  readonly #storages = new Map<Name, ReturnType<typeof createMemoryStorage>>();
-  readonly #network = createMemoryNetwork();
+  readonly #memory = new MemoryNodes({ clock: this.clock });
   readonly #options: Options<S, C, A>;
 
   private constructor(options: Options<S, C, A>) {
@@ -30,35 +23,22 @@ export class Cluster<S, C, A> extends VirtualTime {
 
   static async start<S, C, A>(options: Options<S, C, A>): Promise<Cluster<S, C, A>> {
     const cluster = new Cluster(options);
-    onTestFinished(() => cluster.#stop());
+    onTestFinished(() => cluster.settle(cluster.#memory.shutdown()));
     for (const name of NODES) await cluster.start(name);
     await cluster.until(() => cluster.leader);
     return cluster;
   }
 
   async start(name: Name, options: Partial<Options<S, C, A>> = {}): Promise<Replicated<S, C, A>> {
-    const storage = this.#storages.get(name) ?? createMemoryStorage();
-    this.#storages.set(name, storage);
-    const { clock } = this;
-    const seed = name.charCodeAt(0);
-    const system = await createSystem({
-      node: name,
-      transport: this.#network.transport(),
-      storage,
-      clock,
-      seed,
-      log: false,
-    });
-    this.systems.set(name, system);
+    const system = await this.#memory.start(name, { seed: name.charCodeAt(0) });
     const peers = options.join ? [] : NODES.filter((peer) => peer !== name);
-    const node = await replicate({ system, peers, clock, ...this.#options, ...options });
+    const node = await replicate({ system, peers, clock: this.clock, ...this.#options, ...options });
     this.nodes.set(name, node);
     return node;
   }
 
   async kill(name: Name): Promise<void> {
-    await this.system(name).kill();
-    this.#storages.get(name)?.crash();
+    await this.#memory.kill(name);
     this.nodes.delete(name);
   }
 
@@ -67,22 +47,15 @@ export class Cluster<S, C, A> extends VirtualTime {
   }
 
   system(name: Name): System {
-    return this.systems.get(name) as System;
+    return this.#memory.system(name);
   }
 
   /** The leader that all running nodes agree on. */
   get leader(): Name | undefined {
-    const all = [...this.nodes.values()].map((node) => node.status());
-    const [first] = all;
-    const agree = all.every(({ leader, term }) => leader === first?.leader && term === first?.term);
-    return agree && all.some(({ role }) => role === 'leader') ? (first?.leader as Name) : undefined;
+    return agreedLeader([...this.nodes.values()].map((node) => node.status())) as Name | undefined;
   }
 
   get follower(): Name {
     return [...this.nodes.keys()].find((name) => name !== this.leader) as Name;
-  }
-
-  async #stop(): Promise<void> {
-    await this.settle(Promise.all([...this.systems.values()].map((system) => system.shutdown())));
   }
 }

@@ -1,27 +1,13 @@
 import { createKvNode, createShardedKvNode, type KvNode, type KvNodeOptions } from '@synod/kv';
 import type { RaftSettings } from '@synod/machines/raft';
 import type { Envelope } from '@synod/protocol';
-import {
-  type Clock,
-  createMemoryNetwork,
-  createMemoryStorage,
-  createSystem,
-  createVirtualClock,
-  type MemoryStorage,
-  type System,
-  type VirtualClock,
-} from '@synod/runtime';
+import { type Clock, createVirtualClock, type MemoryStorage, type System, type VirtualClock } from '@synod/runtime';
 import { expect } from 'vitest';
+import { agreedLeader, MemoryNodes } from '../memory-nodes.ts';
 import { VirtualTime } from '../virtual-time.ts';
 
 /** What becomes of an envelope. */
 export type Route = (envelope: Envelope) => 'deliver' | 'drop';
-
-interface Member {
-  readonly storage: MemoryStorage;
-  system: System;
-  node: KvNode;
-}
 
 interface ClusterOptions {
   readonly raft?: Partial<RaftSettings>;
@@ -38,15 +24,18 @@ export class Cluster {
   /** May be changed at any time. */
   route: Route = () => 'deliver';
   readonly #options: ClusterOptions;
-  readonly #members = new Map<string, Member>();
-  readonly #network = createMemoryNetwork({
-    route: (envelope, deliver) => {
-      if (this.route(envelope) === 'deliver') queueMicrotask(deliver);
-    },
-  });
+  readonly #nodes = new Map<string, KvNode>();
+  readonly #memory: MemoryNodes;
 
   private constructor(options: ClusterOptions) {
     this.#options = options;
+    this.#memory = new MemoryNodes({
+      clock: options.clock,
+      route: (envelope, deliver) => {
+        if (this.route(envelope) === 'deliver') queueMicrotask(deliver);
+      },
+    });
+    for (const [name, storage] of Object.entries(options.storages ?? {})) this.#memory.storages.set(name, storage);
   }
 
   static async create(options: ClusterOptions = {}): Promise<Cluster> {
@@ -57,61 +46,40 @@ export class Cluster {
 
   /** Starts a node with what it has stored. With `join`, its disk is empty, and it waits to be added. */
   async start(name: string, { join = false } = {}): Promise<KvNode> {
-    const { raft = {}, clock, storages, shards = 1 } = this.#options;
-    const stored = join ? undefined : (this.#members.get(name)?.storage ?? storages?.[name]);
-    const storage = stored ?? createMemoryStorage();
-    const time = clock ? { clock } : {};
-    const seed = Number(name.slice(1)) + (join ? 100 : 0);
-    const system = await createSystem({
-      node: name,
-      transport: this.#network.transport(),
-      storage,
-      seed,
-      log: false,
-      ...time,
-    });
+    const { raft = {}, clock, shards = 1 } = this.#options;
+    if (join) this.#memory.storages.delete(name);
+    const system = await this.#memory.start(name, { seed: Number(name.slice(1)) + (join ? 100 : 0) });
     const peers = ['n1', 'n2', 'n3'].filter((peer) => peer !== name);
-    const options = { system, peers, join, raft, ...time, ...this.#options.node };
+    const options = { system, peers, join, raft, ...(clock && { clock }), ...this.#options.node };
     const node = await (shards > 1 ? createShardedKvNode({ ...options, shards }) : createKvNode(options));
-    this.#members.set(name, { storage, system, node });
+    this.#nodes.set(name, node);
     return node;
   }
 
-  async kill(name: string): Promise<void> {
-    const { system, storage } = this.#member(name);
-    await system.kill();
-    storage.crash();
+  kill(name: string): Promise<void> {
+    return this.#memory.kill(name);
   }
 
   /** A node by name, as `n1`. */
   node(name: string): KvNode {
-    return this.#member(name).node;
+    return this.#nodes.get(name) ?? expect.fail(`${name} was never started`);
   }
 
   system(name: string): System {
-    return this.#member(name).system;
+    return this.#memory.system(name);
   }
 
   get nodes(): KvNode[] {
-    return [...this.#members.values()].map(({ node }) => node);
+    return [...this.#nodes.values()];
   }
 
   /** The name of the leader of the highest term, if all of `names` know it. */
   leader(names: readonly string[] = ['n1', 'n2', 'n3']): string | undefined {
-    const [first, ...others] = names.map((name) => this.node(name).status());
-    const leads = names.some((name) => name === first?.leader && this.node(name).status().role === 'leader');
-    const agree = others.every(({ leader, term }) => leader === first?.leader && term === first?.term);
-    return leads && agree ? (first?.leader ?? undefined) : undefined;
+    return agreedLeader(names.map((name) => this.node(name).status()));
   }
 
-  async stop(): Promise<void> {
-    await Promise.all([...this.#members.values()].map(({ system }) => system.shutdown()));
-  }
-
-  #member(name: string): Member {
-    const member = this.#members.get(name);
-    expect(member, name).toBeDefined();
-    return member as Member;
+  stop(): Promise<void> {
+    return this.#memory.shutdown();
   }
 }
 

@@ -1,16 +1,10 @@
 import type { ShardedKvNode, ShardedKvNodeOptions } from '@synod/kv';
 import { createShardedKvNode } from '@synod/kv';
 import { type Envelope, nodeOf } from '@synod/protocol';
-import {
-  createMemoryNetwork,
-  createMemoryStorage,
-  createSystem,
-  createVirtualClock,
-  type MemoryStorage,
-  type System,
-} from '@synod/runtime';
+import { createVirtualClock, type MemoryStorage, type System } from '@synod/runtime';
 import { expect, onTestFinished } from 'vitest';
 import { randomFrom } from '../../../../runtime/src/random.ts';
+import { MemoryNodes } from '../memory-nodes.ts';
 import { VirtualTime } from '../virtual-time.ts';
 
 interface WorldOptions extends Partial<ShardedKvNodeOptions> {
@@ -24,29 +18,31 @@ export class World extends VirtualTime {
   readonly clock = createVirtualClock();
   readonly random: () => number;
   readonly founders: readonly string[];
-  readonly storages: Map<string, MemoryStorage>;
   /** The nodes that are cut off from the others. */
   isolated: readonly string[] = [];
   /** Whether an envelope is lost, and how long it takes otherwise. */
   loses = (_: Envelope) => false;
   delayMs = () => 1;
   readonly #options: WorldOptions;
-  readonly #running = new Map<string, { readonly system: System; readonly node: ShardedKvNode }>();
+  readonly #running = new Map<string, ShardedKvNode>();
   readonly #crashes: string[] = [];
-  readonly #network = createMemoryNetwork({
+  readonly #memory = new MemoryNodes({
+    clock: this.clock,
+    commitMs: 1,
     serialise: true,
     route: (envelope, deliver) => {
       const isCut = this.isolated.includes(nodeOf(envelope.from)) !== this.isolated.includes(nodeOf(envelope.to));
       if (!isCut && !this.loses(envelope)) this.clock.setTimer(deliver, this.delayMs());
     },
   });
+  readonly storages = this.#memory.storages;
 
   private constructor(options: WorldOptions) {
     super();
     this.#options = options;
     this.random = randomFrom(options.seed ?? 1);
     this.founders = Array.from({ length: options.nodes ?? 3 }, (_, at) => `n${at + 1}`);
-    this.storages = new Map(options.storages);
+    for (const [name, storage] of options.storages ?? []) this.storages.set(name, storage);
   }
 
   /** Starts the founders, and waits until each knows a leader of each shard. The test fails if an actor crashes. */
@@ -63,13 +59,7 @@ export class World extends VirtualTime {
 
   async start(name: string, options: Partial<ShardedKvNodeOptions> = {}): Promise<ShardedKvNode> {
     const { clock } = this;
-    const storage = this.storages.get(name) ?? createMemoryStorage({ commit: (done) => void clock.setTimer(done, 1) });
-    this.storages.set(name, storage);
-    const system = await createSystem({
-      node: name,
-      transport: this.#network.transport(),
-      storage,
-      clock,
+    const system = await this.#memory.start(name, {
       seed: Math.floor(this.random() * 2 ** 32),
       log: ({ level, code, text }) => {
         if (level === 'error' || /INVALID|SERIAL/.test(code)) this.#crashes.push(`${code}: ${text}`);
@@ -78,19 +68,15 @@ export class World extends VirtualTime {
     const peers = this.founders.filter((peer) => peer !== name);
     const given = { shards: 4, peers, join: !this.founders.includes(name), ...this.#options, ...options };
     const node = await this.settle(createShardedKvNode({ ...given, system, clock })).catch(async (error) => {
-      await system.kill();
-      storage.crash();
+      await this.#memory.kill(name);
       throw error;
     });
-    this.#running.set(name, { system, node });
+    this.#running.set(name, node);
     return node;
   }
 
   async kill(name: string): Promise<void> {
-    const running = this.#running.get(name);
-    this.#running.delete(name);
-    await running?.system.kill();
-    this.storages.get(name)?.crash();
+    if (this.#running.delete(name)) await this.#memory.kill(name);
   }
 
   get names(): string[] {
@@ -98,11 +84,11 @@ export class World extends VirtualTime {
   }
 
   node(name: string): ShardedKvNode {
-    return this.#running.get(name)?.node ?? expect.fail(`${name} does not run`);
+    return this.#running.get(name) ?? expect.fail(`${name} does not run`);
   }
 
   system(name: string): System {
-    return this.#running.get(name)?.system ?? expect.fail(`${name} does not run`);
+    return this.#memory.system(name);
   }
 
   pick<T>(items: readonly T[]): T {

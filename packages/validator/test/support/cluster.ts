@@ -1,12 +1,6 @@
 import { type Address, nextRandom, type Protocol, type Specification, type TraceRecord } from '@synod/protocol';
-import {
-  createMemoryNetwork,
-  createMemoryStorage,
-  createSystem,
-  createVirtualClock,
-  type MemoryStorage,
-  type System,
-} from '@synod/runtime';
+import { createVirtualClock, type System } from '@synod/runtime';
+import { MemoryNodes } from '@synod/test-support/memory-nodes';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const CLIENTS = ['c1', 'c2'];
@@ -49,9 +43,7 @@ class Run {
   readonly #server: Protocol;
   readonly #client: Protocol;
   readonly #clock = createVirtualClock();
-  readonly #storages = new Map<string, MemoryStorage>();
-  readonly #systems = new Map<string, System>();
-  readonly #network: ReturnType<typeof createMemoryNetwork>;
+  readonly #nodes: MemoryNodes;
   #random: number;
   #down: string | undefined;
   #late: TraceRecord[] | undefined;
@@ -60,7 +52,9 @@ class Run {
     this.#server = server;
     this.#client = client;
     this.#random = seed;
-    this.#network = createMemoryNetwork({
+    this.#nodes = new MemoryNodes({
+      clock: this.#clock,
+      commitMs: COMMIT_MS,
       serialise: true,
       schedule: (deliver) => void this.#clock.setTimer(deliver, LATENCY_MS),
       route: (_, deliver, drop) => (this.#draw() < 0.02 ? drop('by chance') : deliver()),
@@ -69,7 +63,7 @@ class Run {
 
   async start(): Promise<void> {
     for (const node of NODES) await this.#serve(node);
-    this.#systems.get('n1')?.note('all serve', 'SERVING');
+    this.#nodes.system('n1').note('all serve', 'SERVING');
     for (const node of CLIENTS) {
       const system = await this.#open(node);
       await system.spawn('client', this.#client, { input: { servers, thinkMs: 20, patienceMs: 80 } });
@@ -83,14 +77,13 @@ class Run {
   /** Somebody begins to listen to all who live now. */
   joinLate(late: TraceRecord[]): void {
     this.#late = late;
-    for (const system of this.#systems.values()) system.trace$.subscribe((record) => late.push(record));
+    for (const system of this.#nodes.systems.values()) system.trace$.subscribe((record) => late.push(record));
   }
 
   async kill(): Promise<void> {
     const node = NODES[Math.floor(this.#draw() * NODES.length)] as string;
     this.#down = node;
-    await this.#systems.get(node)?.kill();
-    this.#storages.get(node)?.crash();
+    await this.#nodes.kill(node);
   }
 
   async startAgain(): Promise<void> {
@@ -99,7 +92,7 @@ class Run {
   }
 
   async end(): Promise<void> {
-    for (const system of this.#systems.values()) await system.kill();
+    for (const system of this.#nodes.systems.values()) await system.kill();
   }
 
   async #serve(node: string): Promise<void> {
@@ -112,23 +105,12 @@ class Run {
   }
 
   async #open(node: string): Promise<System> {
-    const storage =
-      this.#storages.get(node) ?? createMemoryStorage({ commit: (done) => void this.#clock.setTimer(done, COMMIT_MS) });
-    this.#storages.set(node, storage);
-    const opened = createSystem({
-      node,
-      storage,
-      clock: this.#clock,
-      transport: this.#network.transport(),
-      seed: 1,
-      log: false,
-    });
+    const opened = this.#nodes.start(node, { seed: 1 });
     await this.#clock.advance(COMMIT_MS * 2);
     const system = await opened;
     system.trace$.subscribe((record) => this.records.push(record));
     const late = this.#late;
     if (late) system.trace$.subscribe((record) => late.push(record));
-    this.#systems.set(node, system);
     return system;
   }
 
