@@ -1,4 +1,5 @@
 import { useSignal } from '@preact/signals';
+import { cut } from '@synod/protocol';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { placeText } from '../../../src/pure/time-text.ts';
 import type { ClientHistory, ClientOperation } from '../../../src/pure/world/verdicts.ts';
@@ -227,7 +228,7 @@ function Operation({
       <rect x={left} y={top} width={width} height={ROW - 10} rx={outcome === 'unknown' ? 0 : 5} />
       {room >= 3 && (
         <text x={left + 7} y={middle + (point ? 0 : 4)}>
-          {text.length <= room ? text : `${text.slice(0, room - 1)}…`}
+          {cut(text, room)}
         </text>
       )}
       {stuck && <path class="no-place" d={crossAt(left + width, middle)} />}

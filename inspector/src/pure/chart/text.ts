@@ -1,3 +1,5 @@
+import { cut } from '@synod/protocol';
+
 // How wide a text is: measured by a canvas in the page, estimated elsewhere. The layout asks and does not care.
 
 /** The fonts of a chart. */
@@ -32,5 +34,4 @@ export const estimate: Measure = (text, font) => {
 };
 
 /** `text` cut to `length` characters: a name is never so long that it spoils the picture. */
-export const clip = (text: string, length = 48): string =>
-  text.length > length ? `${text.slice(0, length - 1)}…` : text;
+export const clip = (text: string, length = 48): string => cut(text, length);

@@ -1,3 +1,4 @@
+import { cut, isObject } from '@synod/protocol';
 import { isFields, listOf } from '../lists.ts';
 
 // Values and sentences in words.
@@ -47,26 +48,24 @@ function within(value: unknown, key: string): unknown {
 export function valueText(value: unknown, named: (text: string) => string, depth = 0): string {
   if (typeof value === 'number') return String(Number.isInteger(value) ? value : Number(value.toFixed(2)));
   if (value === null || value === undefined) return 'none';
-  if (typeof value !== 'object') return cut(named(String(value)) || '""');
+  if (typeof value !== 'object') return shorten(named(String(value)) || '""');
   if (depth > 1) return '…';
   const parts = Object.values(value).slice(0, MAX_ITEMS + 1);
   const texts = parts.map((part, at) => (at < MAX_ITEMS ? valueText(part, named, depth + 1) : '…'));
-  return cut(texts.join(Array.isArray(value) ? ', ' : ' ')) || 'empty';
+  return shorten(texts.join(Array.isArray(value) ? ', ' : ' ')) || 'empty';
 }
 
 /** The same where no sentence says what a value means: numbers keep their names, as in `{n1: 2, n2: 0}`. */
 export function plainValueText(value: unknown, named: (text: string) => string): string {
   const entries = isFields(value) ? Object.entries(value) : [];
   if (entries.length === 0 || entries.some(([, each]) => typeof each !== 'number')) return valueText(value, named);
-  return `{${cut(entries.map(([name, each]) => `${named(name)}: ${valueText(each, named)}`).join(', '))}}`;
+  return `{${shorten(entries.map(([name, each]) => `${named(name)}: ${valueText(each, named)}`).join(', '))}}`;
 }
-
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /** Whether a value has lists or records in it. In few words, it would be a row of numbers and dots. */
 export const isNested = (value: unknown): boolean => isObject(value) && Object.values(value).some(isObject);
 
-const cut = (text: string): string => (text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS - 1)}…` : text);
+const shorten = (text: string): string => cut(text, MAX_CHARACTERS);
 
 /** Fields that a host adds to an event. */
 const OF_HOST = new Set(['type', 'from', 'at', 'entropy']);

@@ -1,4 +1,4 @@
-import { type Chart, faultEventSchema, type TraceRecord } from '@synod/protocol';
+import { type Chart, faultEventSchema, isObject, type TraceRecord } from '@synod/protocol';
 import * as v from 'valibot';
 import { splitLine } from './lines.ts';
 
@@ -43,7 +43,6 @@ type Check = (fields: Fields) => string | undefined;
 
 const isText = (value: unknown): value is string => typeof value === 'string';
 const isKind = (value: unknown): value is Kind => isText(value) && Object.hasOwn(KIND, value);
-const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
 const texts =
   (...names: readonly string[]): Check =>
   (fields) =>

@@ -1,5 +1,5 @@
 import { ASSERTIONS } from '@synod/checker';
-import type { Specification } from '@synod/protocol';
+import { cut, type Specification } from '@synod/protocol';
 import { count, paint, table } from '@synod/terminal/output';
 import { type Job, type JobResult, placeOf } from './jobs.ts';
 import type { Done } from './pool.ts';
@@ -120,7 +120,7 @@ const WIDEST = 60;
 /** The violated property. For a failed assertion of a machine, its message. */
 function brokenBy(finding: Finding): string | undefined {
   const text = finding?.property === ASSERTIONS ? finding.message : finding?.property;
-  return text !== undefined && text.length > WIDEST ? `${text.slice(0, WIDEST - 1)}…` : text;
+  return text && cut(text, WIDEST);
 }
 
 function describeFinding(finding: Finding): string {

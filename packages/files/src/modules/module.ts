@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { SynodError } from '@synod/protocol';
+import { isPlainObject, SynodError } from '@synod/protocol';
 import { compiled } from './compiler.ts';
 import { failureOf } from './failure.ts';
 import { type Reference, referenceOf } from './reference.ts';
@@ -65,7 +65,7 @@ async function native(file: string): Promise<object> {
 /** By name, however the module exports them. */
 function exportsOf(loaded: object): Exports {
   // `module.exports = machine`, or `export = machine` in TypeScript.
-  if (!isNamespace(loaded)) return { default: (loaded as Exports).default ?? loaded };
+  if (!isPlainObject(loaded)) return { default: (loaded as Exports).default ?? loaded };
   const all = { ...loaded } as Record<string, unknown>;
   const whole = all.default;
   delete all['module.exports'];
@@ -74,8 +74,5 @@ function exportsOf(loaded: object): Exports {
   if (typeof whole !== 'object' || whole === null || !('__esModule' in whole)) return all;
   return { ...all, ...(whole as Exports) };
 }
-
-const isNamespace = (loaded: object): boolean =>
-  typeof loaded === 'object' && [Object.prototype, null].includes(Object.getPrototypeOf(loaded));
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;

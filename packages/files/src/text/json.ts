@@ -1,4 +1,4 @@
-import { SynodError } from '@synod/protocol';
+import { cut, SynodError } from '@synod/protocol';
 import { createScanner, type ParseError, parse, printParseErrorCode } from 'jsonc-parser';
 
 /** What is wrong with a JSON text, and where. Lines and columns count from 1. */
@@ -85,10 +85,8 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 const unexpected = (found: string): string =>
   /^[\p{L}\p{N}_$'"‘’“”]/u.test(found)
-    ? `${shortened(found)} is not a value; text needs "double quotes"`
-    : `${shortened(found)} is not expected here`;
-
-const shortened = (text: string): string => (text.length > 40 ? `${text.slice(0, 40)}…` : text);
+    ? `${cut(found, 40)} is not a value; text needs "double quotes"`
+    : `${cut(found, 40)} is not expected here`;
 
 function placeOf(text: string, offset: number): { readonly line: number; readonly column: number } {
   const lines = text.slice(0, offset).split(/\r\n?|\n/);
