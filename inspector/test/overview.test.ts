@@ -34,6 +34,7 @@ describe.each(
   ] as const),
 )('in a room of %d × %d', (width, height) => {
   it.each([...charts])('%s has its states apart, the initial one at the top, and an arrow for each way', (_, chart) => {
+    expect.hasAssertions();
     for (const outline of outlinesOf(chart)) {
       const { room, tiles, arrows, labels } = planOf(outline, width, height);
       const rects = [...tiles.values()];

@@ -30,6 +30,7 @@ describe('every model has the states that are known of it, and breaks what it is
   );
 
   it('is a table of more than nothing', () => {
+    expect.hasAssertions();
     for (const { name, models } of specifications) expect(models.length, name).toBeGreaterThan(0);
   });
 });

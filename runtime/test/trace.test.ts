@@ -64,6 +64,7 @@ describe('the trace', () => {
   });
 
   it('survives its own file format', async () => {
+    expect.hasAssertions();
     for (const record of await run()) expect(decodeTrace(encodeTrace(record))).toEqual(JSON.parse(encodeTrace(record)));
   });
 

@@ -92,9 +92,28 @@ describe('the report on φ', () => {
   });
 });
 
-describe('the reports on gossip and on the real thing', () => {
-  it('are texts', () => {
-    expect(describeGossip({ seed: 1, tables: [], convergence: [] })).toContain('1');
+describe('the report on gossip', () => {
+  it("shows each measured figure beside the paper's, and the fit of each curve", () => {
+    const settings = { response: 'feedback', removal: 'counter', exchange: 'push' } as const;
+    const measured = { residue: 0.16, residueError: 0.002, traffic: 1.74, averageDelay: 11, lastDelay: 16.8 };
+    const rows = [{ k: 1, ...measured, paper: { residue: 0.18, traffic: 1.7 } }];
+    const point = { sites: 100, runs: 3, cycles: 6.5, messagesEach: 2, hops: 0, reached: 0, updatesEach: 0 };
+    const text = describeGossip({
+      seed: 7,
+      tables: [{ table: 1, settings, sites: 1_000, runs: 200, rows }],
+      convergence: [{ way: 'push-pull', rows: [point], cycles: { a: 2, b: 0.5, r2: 1 } }],
+    });
+    expect(text).toMatch(
+      /^Gossip, seed 7\nDemers et al. \(1987\), table 1: feedback, counter, push; 1000 sites, 200 runs/,
+    );
+    expect(text).toMatch(/^ *1 +0\.16 +0\.0020 +0\.18 +1\.74 +1\.7 +11\.0 +16\.8$/m);
+    expect(text).toMatch(/^ *100 +3 +6\.50 +2\.00$/m);
+    expect(text).toContain('cycles = 2.00 + 0.50 ln N');
+  });
+});
+
+describe('the report on real processes', () => {
+  it('shows their share of the CPU, and when all survivors knew of the deaths', () => {
     const usage = { cpuShare: 0.5, rssMb: 100, stallMs: 12, messagesPerMemberSecond: 2, connections: 3 };
     const allDeadMs = { first: 1_000, median: 2_000, last: 3_000 };
     const text = describeReal({

@@ -12,6 +12,7 @@ describe('the rings in npm run bench -- placement', { tags: 'exhaustive' }, () =
   });
 
   it('about K/N keys move, and none between other nodes', () => {
+    expect.hasAssertions();
     for (const { moved, expected, betweenOthers } of movement(options).figures) {
       expect(Math.abs(moved / expected - 1)).toBeLessThan(0.1);
       expect(betweenOthers).toBe(0);
@@ -19,6 +20,7 @@ describe('the rings in npm run bench -- placement', { tags: 'exhaustive' }, () =
   });
 
   it('Chord takes ½·log₂N hops by fingers alone', () => {
+    expect.hasAssertions();
     for (const { hops, expected, lost } of chordPaths(options).figures) {
       expect(hops.mean).toBeCloseTo(expected, 0);
       expect(lost).toBe(0);

@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 
 // What a person does in an empty folder. It needs the registry, and uses the npm and Node that run this test.
 
-/** The README says 94. */
+/** The README promises less than this. */
 const LARGEST_MB = 100;
 
 /** A machine of the app's own, with its own XState. */

@@ -15,6 +15,7 @@ async function typed(folder: string, { text, info }: Block, file: string): Promi
 }
 
 it('the tutorial of the lease does what it says, line by line', { tags: 'exhaustive' }, async () => {
+  expect.hasAssertions();
   const [file, folder] = [await packed(), await emptyDirectory()];
   let last = '';
   for (const block of blocksOf(await readFile(PAGE, 'utf8'))) {

@@ -49,6 +49,7 @@ it.each(PAGES)('$page does what it says, line by line', { tags: 'exhaustive' }, 
   // What people install as `synod` are the packages of this repository.
   const here = (text: string) =>
     text.replaceAll(FOLDER, `packages/examples/${basename(folder)}`).replaceAll("from 'synod/", "from '@synod/");
+  expect.hasAssertions();
   let last = '';
   for (const { language, info, text, line } of blocksOf(await readFile(path, 'utf8'))) {
     const at = `${path}:${line}`;

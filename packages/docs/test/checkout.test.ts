@@ -38,6 +38,7 @@ async function copyOfCheckout(): Promise<string> {
 }
 
 it('a contributor types the commands of npm in a fresh checkout', { tags: 'exhaustive' }, async ({ skip }) => {
+  expect.hasAssertions();
   skip(!existsSync(join(ROOT, '.git')), 'this is no git repository');
   const folder = await copyOfCheckout();
   // That page comes first, because its first command installs.

@@ -36,6 +36,7 @@ describe('the stores side by side', { tags: 'exhaustive' }, () => {
   });
 
   it('pacelc: all answer, and a read or a write waits for the network wherever one order is guaranteed', async () => {
+    expect.hasAssertions();
     const { stores } = await synodJson<PacelcReport>('experiment', 'pacelc', ...options);
     for (const {
       store,

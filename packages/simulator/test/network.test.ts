@@ -103,6 +103,7 @@ describe('a fault on a link', () => {
   });
 
   it('changes the latency of no message that it does not touch', () => {
+    expect.hasAssertions();
     const plain = traffic(link({ reorders: true })).arrivals;
     const dropping = traffic(link({ reorders: true }, [{ kind: 'drop', ...span, chance: 0.5 }])).arrivals;
     for (const [sent, at] of dropping.entries()) if (at >= 0) expect(at).toBe(plain[sent]);

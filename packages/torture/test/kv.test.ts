@@ -194,6 +194,7 @@ describe('the faults of a tortured cluster', () => {
   });
 
   it('change the nodes one at a time, and never leave fewer than at first', () => {
+    expect.hasAssertions();
     let nodes = NODES;
     for (const { act } of planFaults({ seed: 3, nodes, kinds: ['members'], lengthMs: 600_000 })) {
       const next = act.nodes ?? [];
@@ -228,6 +229,7 @@ describe('the faults of a tortured cluster', () => {
   });
 
   it('of one kind do not overlap', () => {
+    expect.hasAssertions();
     const ends = new Map<string, number>();
     for (const { kind, atMs, forMs } of planned(1, 600_000)) {
       expect(atMs).toBeGreaterThan(ends.get(kind) ?? 0);

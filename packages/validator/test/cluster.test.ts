@@ -93,10 +93,8 @@ describe('the trace of a cluster of five under load and faults', () => {
     expect(summary.notJudged).toContain('raft@n1: "raft" is not among the machines');
   });
 
-  it('is refused where the machine is another: a mutant', () => {
-    for (const mutant of specification.mutants.filter(({ name }) =>
-      ['forgets-vote', 'forgets-term', 'commits-by-half'].includes(name),
-    ))
-      expect(judgeFiled(lines, withMutant(specification, mutant)).valid, mutant.name).toBe(false);
+  it.each(['forgets-vote', 'forgets-term', 'commits-by-half'])('is refused by the mutant %s', (name) => {
+    const mutant = specification.mutants.find((each) => each.name === name) ?? expect.fail(`there is no ${name}`);
+    expect(judgeFiled(lines, withMutant(specification, mutant)).valid).toBe(false);
   });
 });

@@ -97,6 +97,7 @@ describe('figure 2: persistent state is updated on stable storage before respond
       (server: Server) => server.fire('electionTimeout'),
     ]) {
       const { sends, after } = act(follower());
+      expect(sends).not.toEqual([]);
       for (const { message } of sends) expect(message).toMatchObject({ term: after.currentTerm });
     }
   });

@@ -95,6 +95,7 @@ it('the mutants of a machine are every change of each kind, in document order, n
 });
 
 it('a mutant is killed by exactly those tests that fail when they are played against it under XState', async () => {
+  expect.hasAssertions();
   const { tests } = generateTests(locker, { coverage: ['pairs'] });
   const recordings = record(createSubject(locker), tests);
   for (const mutant of mutantsOf(locker))
