@@ -1,5 +1,5 @@
 // A process of the built command line that runs one command after another, as its parent asks: to start one for each takes long.
-import { runCommandLine } from '../../dist/program.js';
+import { runCommandLine } from '../../../cli/dist/program.js';
 
 /** Keeps what is written to a stream, until `taken` is called. */
 function kept(stream) {
