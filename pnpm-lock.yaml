@@ -217,9 +217,6 @@ importers:
 
   .:
     dependencies:
-      '@hono/node-server':
-        specifier: ^2.1.8
-        version: 2.1.8(hono@4.13.19)
       '@nats-io/jetstream':
         specifier: ~3.3.1
         version: 3.3.1
@@ -247,12 +244,6 @@ importers:
       acorn:
         specifier: ^8.16.0
         version: 8.16.0
-      cli-progress:
-        specifier: ^3.12.0
-        version: 3.12.0
-      commander:
-        specifier: ^14.0.3
-        version: 14.0.3
       fast-check:
         specifier: ^4.10.2
         version: 4.10.2
@@ -262,18 +253,12 @@ importers:
       get-tsconfig:
         specifier: ^4.14.8
         version: 4.14.8
-      hono:
-        specifier: ^4.13.19
-        version: 4.13.19
       immutable:
         specifier: ^5.2.1
         version: 5.2.1
       jiti:
         specifier: ^2.7.0
         version: 2.7.0
-      jsonc-parser:
-        specifier: ^3.3.1
-        version: 3.3.1
       lmdb:
         specifier: ^3.5.6
         version: 3.5.6
@@ -326,6 +311,9 @@ importers:
       playwright-core:
         specifier: ^1.65.1
         version: 1.65.1
+      rolldown:
+        specifier: ~1.2.18
+        version: 1.2.19
       vitest:
         specifier: ^4.1.12
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))

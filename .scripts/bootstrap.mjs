@@ -1,15 +1,13 @@
 // Makes a checkout ready to use: installs with pnpm, builds the packages and the inspector's page. Does only what is due.
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { PNPM, phase, root, run } from './run.mjs';
+import { filesBelow, NOT_BUILT, packages, parts, SITE } from './workspace.mjs';
 
 const MIN_NODE = [20, 19];
-const SITE = 'packages/docs';
-/** The packages that `tsc -b` leaves out. */
-const NOT_BUILT = [SITE, 'packages/bench', 'packages/test-support'];
 const PAGE_SOURCES = [
   'inspector/page',
   'inspector/src',
@@ -40,6 +38,7 @@ export async function bootstrap({ site = true } = {}) {
     'building the packages',
     () => run('tsc', ['-b'], { quiet: true }),
   );
+  await bundleCheckout();
   await when(
     'page',
     await sources(PAGE_SOURCES),
@@ -51,6 +50,20 @@ export async function bootstrap({ site = true } = {}) {
         // Whoever builds it, a test run for example: it is the page that people get.
         env: { NODE_ENV: 'production' },
       }),
+  );
+}
+
+/** Bundles each package into its own `dist`, if that is due. */
+async function bundleCheckout() {
+  const all = await parts();
+  const inputs = all.flatMap(({ from }) => [`${from}/src`, `${from}/package.json`]);
+  const state = await sources([...inputs, '.scripts/bundle', 'pnpm-lock.yaml']);
+  await alone('bundle.lock', () =>
+    when('bundle', state, ['packages/cli/dist/main.js'], 'bundling the packages', async () => {
+      // Rolldown is there only after the installation.
+      const { bundle } = await import('./bundle/build.mjs');
+      await bundle(all.map((part) => ({ ...part, to: part.from })));
+    }),
   );
 }
 
@@ -128,13 +141,6 @@ async function manifests() {
   return digest(await Promise.all(files.map((file) => readFile(join(root, file), 'utf8'))));
 }
 
-/** The folders of all packages that are compiled. */
-export async function packages() {
-  const nested = await readdir(join(root, 'packages'));
-  const folders = ['machines', 'runtime', 'inspector', ...nested.map((name) => `packages/${name}`)];
-  return folders.filter((folder) => !NOT_BUILT.includes(folder) && existsSync(join(root, folder, 'package.json')));
-}
-
 /** Names, sizes and times of files and of all files below folders. */
 async function sources(inputs) {
   const files = await Promise.all(['tsconfig.base.json', 'tsconfig.json', ...inputs].map(filesBelow));
@@ -143,12 +149,6 @@ async function sources(inputs) {
     return `${path} ${size} ${mtimeMs}`;
   });
   return digest((await Promise.all(lines)).sort());
-}
-
-export async function filesBelow(path) {
-  const entries = await readdir(join(root, path), { recursive: true, withFileTypes: true }).catch(() => undefined);
-  if (!entries) return existsSync(join(root, path)) ? [path] : [];
-  return entries.filter((entry) => entry.isFile()).map((entry) => relative(root, join(entry.parentPath, entry.name)));
 }
 
 const digest = (parts) =>

@@ -2,8 +2,10 @@
 // and in package.json where each subpath is found and what all of them need.
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
-import { filesBelow, packages } from './bootstrap.mjs';
+import { isBundled, isInternal } from './bundle/entries.mjs';
+import { BUNDLED } from './bundle/libraries.mjs';
 import { root } from './run.mjs';
+import { filesBelow, parts as partsHere } from './workspace.mjs';
 
 const OUT = '.package';
 
@@ -11,27 +13,25 @@ const OUT = '.package';
 const publicName = (text) => text.replaceAll('@synod/protocol', 'synod').replaceAll('@synod/', 'synod/');
 
 /** The packages that are for others, with their folders here and in `.package`. */
-async function parts() {
-  const read = async (from) => {
-    const manifest = JSON.parse(await readFile(join(root, from, 'package.json'), 'utf8'));
-    return { from, to: `${OUT}/${manifest.name.slice('@synod/'.length)}`, manifest };
-  };
-  const all = await Promise.all((await packages()).map(read));
-  return all.filter(({ manifest }) => !manifest.private).sort((a, b) => (a.to < b.to ? -1 : 1));
-}
+const parts = async () =>
+  (await partsHere()).map((part) => ({ ...part, to: `${OUT}/${part.manifest.name.slice('@synod/'.length)}` }));
 
-/** Copies what was built. Of the sources, those of the machines come along: they are there to be read. */
+/** Copies declarations and other files, and bundles the code. Of the sources, those of the machines come along: they are there to be read. */
 export async function assemble() {
   await rm(join(root, OUT), { recursive: true, force: true });
   // Tests put folders and files of their own beside what is built: `elements-…`, `readme-example-…`.
-  const isWanted = (path) => !/\.(map|tsbuildinfo)$|^test$|^(elements|readme-example)-/.test(basename(path));
+  const isWanted = (path) =>
+    !/\.(map|tsbuildinfo)$|^test$|^(elements|readme-example)-/.test(basename(path)) && !isBundled(path);
   for (const { from, to, manifest } of await parts())
     for (const file of manifest.files.filter((each) => each !== 'src' || from === 'machines'))
       await cp(join(root, from, file), join(root, to, file), { recursive: true, filter: isWanted });
+  const { bundle } = await import('./bundle/build.mjs');
+  await bundle(await parts(), { forApps: true });
   for (const file of await filesBelow(OUT)) {
     if (!/\.(js|ts)$/.test(file)) continue;
     const text = await readFile(join(root, file), 'utf8');
-    await writeFile(join(root, file), publicName(text).replace(/^\/\/# sourceMappingURL=.*\n?/gm, ''));
+    const changed = publicName(text).replace(/^\/\/# sourceMappingURL=.*\.d\.ts\.map\n?/m, '');
+    if (changed !== text) await writeFile(join(root, file), changed);
   }
   await shareElk(join(root, OUT, 'inspector/dist'));
   await dropUnreachedTypes();
@@ -85,10 +85,13 @@ export async function manifestOfParts() {
   const all = await parts();
   const versions = await catalog();
   const merged = (field) => Object.assign({}, ...all.map(({ manifest }) => manifest[field]));
-  const needed = Object.entries(merged('dependencies')).filter(([name]) => !name.startsWith('@synod/'));
+  // The types of `synod/runtime/wire/node` name ws.
+  const needed = Object.entries(merged('dependencies')).filter(
+    ([name]) => !name.startsWith('@synod/') && (name === 'ws' || !BUNDLED.includes(name)),
+  );
   const exported = all.flatMap(({ to, manifest: { name, exports = {} } }) =>
     Object.entries(exports)
-      .filter(([path]) => path !== './package.json')
+      .filter(([path, target]) => path !== './package.json' && !isInternal(target))
       .map(([path, target]) => [publicName(name + path.slice(1)).replace(/^synod/, '.'), located(target, to)]),
   );
   const command = all.find(({ manifest }) => manifest.bin);

@@ -28,7 +28,13 @@ it('a program written against an earlier version compiles and runs, and no expor
   const names = (await readFile(file('fixtures/released/names.txt'), 'utf8')).trimEnd().split('\n');
   await writeFile(join(directory, 'names.ts'), importing(names));
   await writeFile(join(directory, 'program.ts'), await readFile(file('fixtures/released/program.ts')));
-  const compilerOptions = { composite: false, declaration: false, declarationMap: false, customConditions: [] };
+  const compilerOptions = {
+    composite: false,
+    declaration: false,
+    declarationMap: false,
+    emitDeclarationOnly: false,
+    customConditions: [],
+  };
   const config = { extends: file('../../../tsconfig.base.json'), compilerOptions, files: ['names.ts', 'program.ts'] };
   await writeFile(join(directory, 'tsconfig.json'), JSON.stringify(config));
   const tsc = file('../../../node_modules/typescript/bin/tsc');

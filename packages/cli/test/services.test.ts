@@ -17,7 +17,7 @@ const NPMRC = 'offline=true\naudit=false\ncache=/srv/home/cache\n';
 async function siteWithPackages() {
   const [site, file, scratch] = await Promise.all([createSite(), packed(), emptyDirectory()]);
   const script = `cp ${file} . && tar -xzf ${file} -C ${scratch}
-    sed -i 's/${VERSION}/${NEW}/' ${scratch}/package/package.json ${scratch}/package/.package/cli/dist/version.js
+    sed -i 's/${VERSION}/${NEW}/' ${scratch}/package/package.json ${scratch}/package/.package/terminal/dist/version.chunk.js
     tar -czf synod-${NEW}.tgz -C ${scratch} package
     npm install --cache cache --prefix ${scratch} ${file} xstate@5`;
   await run(site.home, 'bash', '-ec', script);

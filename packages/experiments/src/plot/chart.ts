@@ -3,8 +3,7 @@ import { GraphicComponent, GridComponent, LegendComponent, TitleComponent } from
 import { type EChartsCoreOption, init, use } from 'echarts/core';
 import { SVGRenderer } from 'echarts/renderers';
 
-// What the pictures of experiments and benches share. Other modules import only types from ECharts, because the
-// installed package has no ECharts but what is bundled into this file (.scripts/plot.config.mjs).
+// What the pictures of experiments and benches share.
 
 use([BarChart, LineChart, GraphicComponent, GridComponent, LegendComponent, TitleComponent, SVGRenderer]);
 

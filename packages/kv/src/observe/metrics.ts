@@ -1,5 +1,5 @@
+import { Counter, Gauge, Registry } from 'prom-client';
 import { Durations } from './durations.ts';
-import { Counter, Gauge, Registry } from './prometheus.ts';
 import { READINGS, type Sight } from './readings.ts';
 
 export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';

@@ -2,8 +2,8 @@ import { Moment } from './moment.ts';
 
 const BEGIN = { now: 0 };
 
-/** Frames of a stack that are none of the callers: this folder, as it is and as source maps show it, and what awaits the callers. */
-const OWN = /^(?!\s*at )|^\s*at async |statechart[\\/](?:src|dist)[\\/]ambient[\\/]/;
+/** Frames of a stack that are none of the callers: this folder, as it is bundled and as source maps show it, and what awaits the callers. */
+const OWN = /^(?!\s*at )|^\s*at async |statechart[\\/](?:src[\\/]ambient|dist)[\\/]/;
 /** The compiler takes the time of its work. */
 const COMPILER = /[\\/]jiti[\\/]/;
 const LIBRARY = /[\\/]node_modules[\\/]|node:|<anonymous>\)?$/;

@@ -1,8 +1,10 @@
-import { chmod, cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { chmod, cp, mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
 import { VERSION } from '@synod/terminal/version';
 import { expect } from 'vitest';
 import { ADMIN, createNetwork } from './network.ts';
+import { ROOT } from './packed.ts';
 import { type Begun, beginWith, emptyDirectory, MAIN } from './synod.ts';
 import { blocksOf } from './walkthrough.ts';
 
@@ -23,19 +25,25 @@ export const configOf = (host: number): string =>
     .replace('"n1"', `"n${host}"`)
     .replace(/(?<=: "10\.0\.0\.)1/g, `${host}`);
 
-/** A copy of the built command that calls itself `version`, laid out as npm does it. */
+/** A copy of the built packages that calls itself `version`, with the command where npm puts it. */
 async function install(prefix: string, version: string): Promise<void> {
-  const [built, modules] = [dirname(dirname(MAIN)), join(prefix, 'node_modules')];
-  for (const part of ['dist', 'package.json'])
-    await cp(join(built, part), join(modules, 'synod', part), {
-      recursive: true,
-      filter: (path) => !/\.(map|ts)$/.test(path),
-    });
-  await symlink(join(built, 'node_modules'), join(modules, 'synod/node_modules'));
-  await writeFile(join(modules, 'synod/dist/version.js'), `export const VERSION = '${version}';\n`);
-  await chmod(join(modules, 'synod/dist/main.js'), 0o755);
-  await mkdir(join(modules, '.bin'));
-  await symlink('../synod/dist/main.js', join(modules, '.bin/synod'));
+  const copy = join(prefix, 'node_modules/synod');
+  const nested = (await readdir(join(ROOT, 'packages'))).map((name) => `packages/${name}`);
+  for (const folder of ['machines', 'runtime', 'inspector', ...nested]) {
+    if (!existsSync(join(ROOT, folder, 'dist/.tsbuildinfo'))) continue;
+    for (const part of ['dist', 'package.json'])
+      await cp(join(ROOT, folder, part), join(copy, folder, part), {
+        recursive: true,
+        filter: (path) => !/\.(map|ts)$|dist\/(elements|new-|released-|readme-)/.test(path),
+      });
+    await symlink(join(ROOT, folder, 'node_modules'), join(copy, folder, 'node_modules'));
+  }
+  const file = join(copy, 'packages/terminal/dist/version.chunk.js');
+  await writeFile(file, (await readFile(file, 'utf8')).replace(VERSION, version));
+  const main = join(copy, relative(ROOT, MAIN));
+  await chmod(main, 0o755);
+  await mkdir(join(prefix, 'node_modules/.bin'));
+  await symlink(main, join(prefix, 'node_modules/.bin/synod'));
 }
 
 /** Machines as OPERATE.md sets them up. Each has a network namespace, and a directory in place of its root. */

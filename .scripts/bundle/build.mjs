@@ -1,0 +1,130 @@
+// Bundles the JavaScript of all packages at once, from their sources. `tsc` writes only their declarations.
+import { readFileSync } from 'node:fs';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { rolldown } from 'rolldown';
+import { root } from '../run.mjs';
+import { filesBelow } from '../workspace.mjs';
+import { chunksOf, readsItsPlace } from './chunks.mjs';
+import { entriesOf, isBundled, modulesOf } from './entries.mjs';
+import { licences, pureConstants, smallLibraries } from './for-apps.mjs';
+import { externals, forProduction, partsOfRxjs, requireAsImport } from './libraries.mjs';
+
+/** The package that imports no other. */
+const BASE = 'packages/statechart';
+
+/**
+ * Writes the entries and chunks of `parts`, each a package with its `manifest` and its folder `from`, to `dist` in the folder `to`.
+ * `forApps` adds what only the installed package needs.
+ */
+export async function bundle(parts, { forApps = false } = {}) {
+  const partOf = (id) => parts.find(({ from }) => id.startsWith(`${root}${from}/src/`));
+  /** The file in `dist` that corresponds to a source file, without its ending. */
+  const placeOf = (id) => {
+    const part = partOf(id);
+    return part && join(part.to, 'dist', relative(join(root, part.from, 'src'), id)).replace(/\.ts$/, '');
+  };
+  const entries = (await Promise.all(parts.map(entriesOf))).flat();
+  const chunks = chunksOf({ entries, partOf, placeOf });
+  // In a checkout, tests and benchmarks may import any module from `dist`.
+  const importable = forApps ? entries : (await Promise.all(parts.map(modulesOf))).flat();
+  const commands = entries.filter((id) => readFileSync(id, 'utf8').startsWith('#!'));
+  const build = await rolldown({
+    cwd: root,
+    // Rolldown's helpers for Node import `node:module`, and browsers load them too.
+    platform: 'neutral',
+    tsconfig: 'tsconfig.base.json',
+    resolve: { conditionNames: ['@synod/source', 'node', 'default'], mainFields: ['module', 'main'] },
+    preserveEntrySignatures: 'allow-extension',
+    // Tools parse the text of guards and actions, so functions stay as they are written.
+    optimization: { inlineConst: false },
+    checks: { pluginTimings: false },
+    // ws tries to load these accelerators, and works without them.
+    external: ['bufferutil', 'utf-8-validate'],
+    plugins: [
+      exactEntries(importable, placeOf),
+      requireAsImport(),
+      externals(parts, partOf),
+      await partsOfRxjs(),
+      forProduction(),
+      chunks.plugin,
+      keepsPlaces(placeOf),
+      withoutEmptyChunks(),
+      ...(forApps ? [pureConstants(), smallLibraries(), licences()] : []),
+    ],
+  });
+  const { output } = await build.generate({
+    dir: root,
+    format: 'esm',
+    minify: false,
+    postBanner: ({ facadeModuleId }) => (commands.includes(facadeModuleId) ? '#!/usr/bin/env node' : ''),
+    keepNames: true,
+    minifyInternalExports: false,
+    comments: { jsdoc: false },
+    sourcemap: true,
+    // The texts of the sources would add 4 MB to the package.
+    sourcemapExcludeSources: true,
+    sourcemapPathTransform(path, map) {
+      const id = join(dirname(map), path);
+      return partOf(id)
+        ? relative(dirname(map), id.replace(`${root}${partOf(id).from}`, join(root, partOf(id).to)))
+        : path;
+    },
+    codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: chunks.nameOf, debugName: 'parts' }] },
+    chunkFileNames: ({ name, facadeModuleId }) => {
+      if (name.endsWith('.chunk')) return `${name}.js`;
+      // Rolldown's own helpers belong to no package, and import nothing.
+      return `${placeOf(facadeModuleId ?? '') ?? `${parts.find(({ from }) => from === BASE).to}/dist/${name}`}.js`;
+    },
+  });
+  await build.close();
+  await write(output, parts);
+}
+
+/** Each entry exports what its source does, and nothing that only other chunks need. */
+const exactEntries = (entries, placeOf) => ({
+  name: 'exact-entries',
+  buildStart() {
+    for (const id of entries)
+      this.emitFile({ type: 'chunk', id, fileName: `${placeOf(id)}.js`, preserveSignature: 'strict' });
+  },
+});
+
+/** Fails if `import.meta` of a module would name another folder than that of its source. */
+const keepsPlaces = (placeOf) => ({
+  name: 'keeps-places',
+  renderChunk(_, { fileName, moduleIds }) {
+    for (const id of moduleIds.filter(placeOf))
+      if (readsItsPlace(this.getModuleInfo(id)) && dirname(placeOf(id)) !== dirname(fileName))
+        this.error(`${id} uses import.meta, but is bundled into another folder, as ${fileName}.`);
+  },
+});
+
+/** A module that only re-exports leaves an empty chunk, which its entry would load. */
+const withoutEmptyChunks = () => ({
+  name: 'without-empty-chunks',
+  generateBundle(_, files) {
+    const chunks = Object.values(files).filter(({ type }) => type === 'chunk');
+    const isEmpty = ({ fileName, code }) =>
+      fileName.endsWith('.chunk.js') && code.replace(/^\/\/.*|^export \{\s*\};/gm, '').trim() === '';
+    const empty = new Set(chunks.filter(isEmpty).map(({ fileName }) => fileName));
+    for (const chunk of chunks.filter(({ imports }) => imports.some((file) => empty.has(file))))
+      chunk.code = chunk.code.replace(/^import "(.*)";$/gm, (line, path) =>
+        empty.has(join(dirname(chunk.fileName), path)) ? '' : line,
+      );
+    for (const file of empty) for (const name of [file, `${file}.map`]) delete files[name];
+  },
+});
+
+/** Writes the files that changed, and removes those of earlier bundles. Other processes may be running the rest. */
+async function write(output, parts) {
+  const files = new Map(output.map(({ fileName, code, source }) => [fileName, code ?? source]));
+  for (const [file, text] of files) {
+    if (text === (await readFile(join(root, file), 'utf8').catch(() => undefined))) continue;
+    await mkdir(dirname(join(root, file)), { recursive: true });
+    await writeFile(join(root, file), text);
+  }
+  const built = (await Promise.all(parts.map(({ to }) => filesBelow(`${to}/dist`)))).flat();
+  const isStale = (file) => isBundled(file) && !files.has(file);
+  await Promise.all(built.filter(isStale).map((file) => rm(join(root, file), { force: true })));
+}

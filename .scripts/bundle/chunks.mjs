@@ -1,0 +1,80 @@
+// Decides which modules share a file. Rolldown's own choice would mix packages, and would split each into dozens of files.
+//
+// Modules share a chunk if they have the same package, the same entries of that package import them, and they have the same needs: the
+// libraries that they import, directly or not. Along an import the entries only grow and the needs only shrink, so chunks form no cycles.
+import { libraryOf } from './libraries.mjs';
+
+/** Libraries that nearly every module needs, and that run everywhere. */
+const COMMON = /^(xstate|valibot)$/;
+
+/** Such a module counts as a need. So a chunk has at most one, and can stand in its folder. */
+export const readsItsPlace = ({ code }) => /import\.meta\.(url|dirname|filename)/.test(code ?? '');
+
+/** A plugin that reads the graph of modules, and `nameOf`, which then gives each module's chunk as a path without ending. */
+export function chunksOf({ entries, partOf, placeOf }) {
+  const names = new Map();
+  function buildEnd(error) {
+    if (error) return;
+    const modules = new Map([...this.getModuleIds()].sort().map((id) => [id, this.getModuleInfo(id)]));
+    const needsOf = needs(modules, partOf);
+    const chunks = new Map();
+    for (const [id, importers] of entriesByModule(entries, modules, partOf)) {
+      // What no module imports stays in its own entry.
+      if (modules.get(id).importers.length === 0) continue;
+      const key = JSON.stringify([importers, needsOf(id)]);
+      chunks.set(key, [...(chunks.get(key) ?? []), id]);
+    }
+    for (const ids of chunks.values()) {
+      const first = ids.find((id) => readsItsPlace(modules.get(id))) ?? ids[0];
+      for (const id of ids) names.set(id, `${placeOf(first)}.chunk`);
+    }
+    nameLibraries(modules, partOf, names);
+  }
+  return { plugin: { name: 'chunks', buildEnd }, nameOf: (id) => names.get(id) ?? null };
+}
+
+/** For each module, the entries of its own package that import it. The target of an `import()` or of another package is an entry too. */
+function entriesByModule(entries, modules, partOf) {
+  const found = new Map();
+  for (const [entry, { importers, dynamicImporters }] of modules) {
+    const isImported = dynamicImporters.length > 0 || importers.some((id) => partOf(id) !== partOf(entry));
+    if (!partOf(entry) || !(isImported || importers.length === 0 || entries.includes(entry))) continue;
+    // A set visits what is added while it is iterated.
+    const reached = new Set([entry]);
+    for (const id of reached) {
+      found.set(id, [...(found.get(id) ?? []), entry]);
+      for (const next of modules.get(id).importedIds) if (partOf(next) === partOf(entry)) reached.add(next);
+    }
+  }
+  return found;
+}
+
+function needs(modules, partOf) {
+  const known = new Map();
+  return function needsOf(id) {
+    if (!partOf(id)) return COMMON.test(id) ? [] : [libraryOf(id)];
+    if (!known.has(id)) {
+      const info = modules.get(id);
+      const all = [...(readsItsPlace(info) ? [id] : []), ...info.importedIds.flatMap(needsOf)];
+      known.set(id, [...new Set(all)].sort());
+    }
+    return known.get(id);
+  };
+}
+
+/** Gives each bundled library a chunk, together with the libraries that it needs, in the first package that imports it. */
+function nameLibraries(modules, partOf, names) {
+  const isBundled = (id) => !partOf(id) && typeof modules.get(id)?.code === 'string';
+  const name = (id, chunk) => {
+    if (names.has(id) || !isBundled(id)) return;
+    names.set(id, chunk);
+    for (const next of modules.get(id).importedIds) name(next, chunk);
+  };
+  const homes = new Map();
+  for (const [importer, { importedIds }] of [...modules].filter(([id]) => partOf(id)))
+    for (const id of importedIds.filter(isBundled)) {
+      const library = libraryOf(id);
+      if (!homes.has(library)) homes.set(library, partOf(importer).to);
+      name(id, `${homes.get(library)}/dist/libraries/${library.replace('@', '').replace('/', '-')}.chunk`);
+    }
+}

@@ -1,0 +1,67 @@
+// Plugins that only the installed package needs.
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { RolldownMagicString } from 'rolldown';
+import { minifySync } from 'rolldown/utils';
+import { root } from '../run.mjs';
+import { isLibrary } from './libraries.mjs';
+
+/** Bundlers can drop these as they are; functions and classes take their names from the constant. */
+const PLAIN = /Function|Class|^Literal$|^Identifier$/;
+
+/**
+ * An app's bundler drops an unused file of a package without side effects, but keeps an unused `const x = f()` in a file that it needs. A chunk
+ * has many modules, so this marks their constants as pure.
+ */
+export const pureConstants = () => ({
+  name: 'pure-constants',
+  renderChunk(code, { fileName }) {
+    // A library may keep the result of a call that it makes for its effect.
+    if (isLibrary(fileName)) return null;
+    const text = new RolldownMagicString(code);
+    const { body } = this.parse(code);
+    for (const { expression, start } of body)
+      if (expression?.callee?.name === '__name') text.appendLeft(start, '/* @__PURE__ */ ');
+    for (const { id, init } of body.flatMap(({ declarations = [] }) => declarations)) {
+      if (id.type !== 'Identifier' || !init || PLAIN.test(init.type)) continue;
+      if (/\bawait\b/.test(code.slice(init.start, init.end))) continue;
+      text.appendLeft(id.end + ' = '.length, '/* @__PURE__ */ (() => (').appendLeft(init.end, '))()');
+    }
+    // Each line stays where it is, so the source map still holds.
+    return { code: text.toString(), map: null };
+  },
+});
+
+/** Libraries get no source maps. ECharts is minified, which saves 0.6 MB. */
+export const smallLibraries = () => ({
+  name: 'small-libraries',
+  generateBundle(_, files) {
+    for (const [name, file] of Object.entries(files).filter(([name]) => isLibrary(name))) {
+      if (file.type !== 'chunk') delete files[name];
+      else if (name.includes('echarts')) file.code = minifySync(name, file.code, { module: true }).code;
+      else file.code = file.code.replace(/^\/\/# sourceMappingURL=.*/m, '');
+    }
+  },
+});
+
+/** Writes the licences and notices of all bundled libraries into one file. */
+export const licences = () => ({
+  name: 'licences',
+  async generateBundle(_, files) {
+    const ids = Object.values(files).flatMap(({ moduleIds = [] }) => moduleIds);
+    const folders = new Set(
+      ids.flatMap((id) => /^.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(id.replace(root, ''))?.[0] ?? []),
+    );
+    const sections = await Promise.all([...folders].sort().map((folder) => licenceOf(join(root, folder))));
+    this.emitFile({ type: 'asset', fileName: '.package/LICENSES.md', source: sections.join('\n\n') });
+  },
+});
+
+async function licenceOf(folder) {
+  const { name, version, license } = JSON.parse(await readFile(join(folder, 'package.json'), 'utf8'));
+  const all = await readdir(folder, { recursive: true });
+  const files = all.filter((file) => /^(licenses\/)?(licen[cs]e(?!s$)|notice)[^/]*$/i.test(file)).sort();
+  if (files.length === 0) throw new Error(`${name} is bundled, but has no file with its licence.`);
+  const texts = await Promise.all(files.map((file) => readFile(join(folder, file), 'utf8')));
+  return [`# ${name} ${version}${license ? ` (${license})` : ''}`, ...texts].join('\n\n');
+}

@@ -1,0 +1,86 @@
+// Plugins for other people's code in the bundle.
+import { readFile } from 'node:fs/promises';
+import { isBuiltin } from 'node:module';
+import { join } from 'node:path';
+import { root } from '../run.mjs';
+
+/**
+ * The libraries that are copied into the bundle. Each is large, slow to load or hard for an app to bundle, and Synod gives an app no
+ * instance of their classes. All other libraries stay dependencies, so that an app shares its own copy with Synod.
+ */
+export const BUNDLED = [
+  '@hono/node-server',
+  'cli-progress',
+  'commander',
+  'echarts',
+  'hono',
+  'jsonc-parser',
+  'prom-client',
+  'ws',
+];
+
+/** The package of a file or an import. All of Node's modules count as one. */
+export const libraryOf = (id) => /^(?:.*\/node_modules\/)?(node:|(?:@[^/]+\/)?[^/]+)/.exec(id)?.[1] ?? id;
+
+export const isLibrary = (file) => file.includes('/dist/libraries/');
+
+/** Leaves imports of other libraries as they are. So it does with an import such as `#platform`, whose target depends on the platform. */
+export function externals(parts, partOf) {
+  const bundled = new Set([...BUNDLED, ...parts.map(({ manifest }) => manifest.name)]);
+  const isLeft = (id, { manifest: { imports } }) =>
+    id.startsWith('#') ? 'browser' in imports[id] || 'node' in imports[id] : !bundled.has(libraryOf(id));
+  const handler = (id, importer = '') =>
+    isBuiltin(id) || (partOf(importer) && isLeft(id, partOf(importer)))
+      ? { id, external: true, moduleSideEffects: false }
+      : null;
+  return { name: 'externals', resolveId: { filter: { id: /^[^./]/ }, handler } };
+}
+
+/**
+ * Turns `require` of Node's modules and of OpenTelemetry into imports, which apps' bundlers can follow. Rolldown's own plugin shares these
+ * imports among libraries, so that one library would load another.
+ */
+export function requireAsImport() {
+  const resolveId = (id, importer, { kind }) => {
+    if (importer?.startsWith('\0require ')) return { id, external: true };
+    if (kind !== 'require-call' || !(isBuiltin(id) || id === '@opentelemetry/api')) return null;
+    return `\0require ${isBuiltin(id) ? id.replace(/^(node:)?/, 'node:') : id} in ${libraryOf(importer)}`;
+  };
+  const load = (id) => {
+    const [, name] = id.split(' ');
+    return `import ${isBuiltin(name) ? '' : '* as '}all from '${name}'; module.exports = all;`;
+  };
+  return {
+    name: 'require-as-import',
+    resolveId: { filter: { id: /^[^./]/ }, handler: resolveId },
+    load: { filter: { id: /^.require / }, handler: load },
+  };
+}
+
+/**
+ * Imports each name of RxJS from its own file: the index loads 223. RxJS exports these files, and they are the same that its index loads, so
+ * Synod's observables are instances of the app's `Observable`.
+ */
+export async function partsOfRxjs() {
+  const index = await readFile(join(root, 'runtime/node_modules/rxjs/dist/esm/index.js'), 'utf8');
+  const exported = [...index.matchAll(/^export \{(.*)\} from '\.\/(.*)';$/gm)];
+  const files = new Map(exported.flatMap(([, names, file]) => names.split(',').map((name) => [name.trim(), file])));
+  const importOf = (name) => {
+    const file = files.get(name.split(' ')[0]);
+    return `import { ${name} } from '${file ? `rxjs/${file}` : 'rxjs'}';`;
+  };
+  // Each line stays where it is, for the source map.
+  const split = (_, names) =>
+    names.replace(/(\w[\w ]*\w) *,?/g, (_, name) => (/^type /.test(name) ? '' : importOf(name)));
+  const handler = (code) => ({ code: code.replace(/^import \{([^}]*)\} from 'rxjs';/gm, split), map: null });
+  return { name: 'parts-of-rxjs', transform: { filter: { code: "from 'rxjs'" }, handler } };
+}
+
+/** Leaves out what bundled libraries check only during development. */
+export const forProduction = () => ({
+  name: 'for-production',
+  transform: {
+    filter: { id: /\/node_modules\/\.pnpm\//, code: 'process.env.NODE_ENV' },
+    handler: (code) => ({ code: code.replaceAll('process.env.NODE_ENV', '"production"'), map: null }),
+  },
+});

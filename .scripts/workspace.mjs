@@ -1,0 +1,32 @@
+// The packages of this workspace, and their files.
+import { existsSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { root } from './run.mjs';
+
+export const SITE = 'packages/docs';
+/** The packages that `tsc -b` leaves out. */
+export const NOT_BUILT = [SITE, 'packages/bench', 'packages/test-support'];
+
+/** The folders of all packages that are compiled. */
+export async function packages() {
+  const nested = await readdir(join(root, 'packages'));
+  const folders = ['machines', 'runtime', 'inspector', ...nested.map((name) => `packages/${name}`)];
+  return folders.filter((folder) => !NOT_BUILT.includes(folder) && existsSync(join(root, folder, 'package.json')));
+}
+
+/** The packages that people install: each with its folder `from` and its `manifest`, in the order of their names. */
+export async function parts() {
+  const read = async (from) => ({
+    from,
+    manifest: JSON.parse(await readFile(join(root, from, 'package.json'), 'utf8')),
+  });
+  const all = await Promise.all((await packages()).map(read));
+  return all.filter(({ manifest }) => !manifest.private).sort((a, b) => (a.manifest.name < b.manifest.name ? -1 : 1));
+}
+
+export async function filesBelow(path) {
+  const entries = await readdir(join(root, path), { recursive: true, withFileTypes: true }).catch(() => undefined);
+  if (!entries) return existsSync(join(root, path)) ? [path] : [];
+  return entries.filter((entry) => entry.isFile()).map((entry) => relative(root, join(entry.parentPath, entry.name)));
+}
