@@ -7,14 +7,14 @@ import {
   refusal,
   type StateMachine,
 } from '../_shared/replicated/index.ts';
-import { answerBatches, redirected } from './batches.ts';
 import type { RaftContext } from './context.ts';
+import { answerBatches, redirected } from './extensions/batches.ts';
+import { answersLeave } from './extensions/parallel-writes.ts';
+import { redirectedReads } from './extensions/reads.ts';
+import { bytesOf } from './extensions/snapshots.ts';
 import { lastIndex } from './log.ts';
 import type { Entry } from './messages.ts';
-import { answersLeave } from './parallel.ts';
-import { redirectedReads } from './reads.ts';
 import { act, guard } from './rules.ts';
-import { bytesOf } from './snapshots.ts';
 
 // Clients (§8 of the paper, chapter 6 of the dissertation).
 

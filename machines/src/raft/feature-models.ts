@@ -12,8 +12,8 @@ import {
   upTo,
 } from '@synod/protocol';
 import type { RaftContext } from './context.ts';
+import { isEligible } from './extensions/members.ts';
 import { isUpToDate, lastIndex, lastTerm, termAt } from './log.ts';
-import { isEligible } from './membership.ts';
 import { extensionProperties } from './oracles.ts';
 import { isLeader, serverProperties } from './properties.ts';
 import { isMajority } from './rules.ts';

@@ -1,16 +1,16 @@
 import { forgetting, type Mutant, replacing } from '@synod/protocol';
 import { keyValue, type StateMachine } from '../_shared/replicated/index.ts';
 import { configurationOf, knownIn, votesIn } from './configuration.ts';
-import { preVoteReplyTo, preVoteRequest } from './connection.ts';
 import type { RaftContext } from './context.ts';
+import { membershipActions, membershipGuards } from './extensions/members.ts';
+import { preVoteReplyTo, preVoteRequest } from './extensions/pre-vote.ts';
+import { compacted } from './extensions/snapshots.ts';
 import { NEXT_LEADER } from './feature-models.ts';
 import { isOutdated } from './identity.ts';
 import { isConflict } from './leader.ts';
 import { isUpToDate } from './log.ts';
-import { membershipActions, membershipGuards } from './membership.ts';
 import { act, actions, grantsVote, guard, isCurrent, leaderUnknown } from './rules.ts';
 import { PROGRESS } from './simulation.ts';
-import { compacted } from './snapshots.ts';
 import { MAJORITY_PROGRESS } from './swarm.ts';
 
 // Mistakes that show only where features meet. The swarm simulation finds those that name no model for the checker.

@@ -2,12 +2,12 @@ import { type Address, assert, type Received } from '@synod/protocol';
 import type { StateMachine } from '../_shared/replicated/index.ts';
 import { agreedIn, configurationOf } from './configuration.ts';
 import type { RaftContext } from './context.ts';
+import { answerOwn, entriesLeave, ownMatchIndex } from './extensions/parallel-writes.ts';
+import { bytesOf, lacksCompacted, nextPart } from './extensions/snapshots.ts';
 import { entriesFrom, lastIndex, lastIndexOfTerm, termAt } from './log.ts';
 import type { AppendEntriesReply, Entry } from './messages.ts';
-import { answerOwn, entriesLeave, ownMatchIndex } from './parallel.ts';
 import { proceed } from './progress.ts';
 import { act, guard, isCurrent, isRecognised } from './rules.ts';
-import { bytesOf, lacksCompacted, nextPart } from './snapshots.ts';
 
 // Figure 2, "Rules for Servers": leaders (§5.3, §5.4).
 

@@ -1,20 +1,20 @@
 import { setup } from 'xstate';
 import type { StateMachine } from '../_shared/replicated/index.ts';
-import { batchActions, batchGuards } from './batches.ts';
 import { clientActions, clientGuards } from './clients.ts';
-import { connectionActions, connectionGuards } from './connection.ts';
 import { initialContext } from './context.ts';
-import { diskActions, diskGuards } from './disk.ts';
+import { batchActions, batchGuards } from './extensions/batches.ts';
+import { diskActions, diskGuards } from './extensions/full-disks.ts';
+import { recognitionActions, recognitionGuards } from './extensions/identities.ts';
+import { leaseActions, leaseGuards } from './extensions/leases.ts';
+import { membershipActions, membershipGuards } from './extensions/members.ts';
+import { parallelActions, parallelGuards } from './extensions/parallel-writes.ts';
+import { connectionActions, connectionGuards } from './extensions/pre-vote.ts';
+import { readActions, readGuards } from './extensions/reads.ts';
+import { snapshotActions, snapshotGuards } from './extensions/snapshots.ts';
+import { transferActions, transferGuards } from './extensions/transfer.ts';
 import * as more from './extensions.ts';
 import { leaderActions, leaderGuards } from './leader.ts';
-import { leaseActions, leaseGuards } from './lease.ts';
-import { membershipActions, membershipGuards } from './membership.ts';
-import { parallelActions, parallelGuards } from './parallel.ts';
-import { readActions, readGuards } from './reads.ts';
-import { recognitionActions, recognitionGuards } from './recognition.ts';
 import { actions, delays, guards, types } from './rules.ts';
-import { snapshotActions, snapshotGuards } from './snapshots.ts';
-import { transferActions, transferGuards } from './transfer.ts';
 
 /**
  * A server of a Raft cluster that replicates `stateMachine`: figure 2, "Rules for Servers", as a statechart.

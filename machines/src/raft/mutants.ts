@@ -10,9 +10,9 @@ import {
 } from '../_shared/replicated/index.ts';
 import { agreedIn, configurationOf } from './configuration.ts';
 import type { RaftContext } from './context.ts';
-import { endOfLease } from './lease.ts';
+import { endOfLease } from './extensions/leases.ts';
+import { answerTo } from './extensions/reads.ts';
 import { isUpToDate, lastIndex } from './log.ts';
-import { answerTo } from './reads.ts';
 import { act, appendEntries, appended, guard, isCurrent, seesHigherTerm } from './rules.ts';
 import { PROGRESS, PROGRESS_WHILE_DEAF } from './simulation.ts';
 

@@ -1,9 +1,9 @@
 import type { Received } from '@synod/protocol';
-import { configurationOf, otherVotersIn } from './configuration.ts';
-import type { RaftContext } from './context.ts';
-import { isUpToDate, lastIndex, lastTerm } from './log.ts';
-import type { PreVote } from './messages.ts';
-import { act, guard, isMajority, isVoter, leaderUnknown, mayLead, refusedIdentity, shownBy } from './rules.ts';
+import { configurationOf, otherVotersIn } from '../configuration.ts';
+import type { RaftContext } from '../context.ts';
+import { isUpToDate, lastIndex, lastTerm } from '../log.ts';
+import type { PreVote } from '../messages.ts';
+import { act, guard, isMajority, isVoter, leaderUnknown, mayLead, refusedIdentity, shownBy } from '../rules.ts';
 
 // Servers that lose contact to some others leave the rest alone: what the dissertation adds to figure 2 in §4.2.3, §6.2 and §9.6.
 

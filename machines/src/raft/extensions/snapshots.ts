@@ -1,12 +1,12 @@
 import { type Address, assert, type Received, Sequence } from '@synod/protocol';
-import { restore, type SnapshotPart, type StateMachine, save } from '../_shared/replicated/index.ts';
-import { type Configured, configurationOf, othersIn } from './configuration.ts';
-import type { Installation, RaftContext, Snapshot } from './context.ts';
-import { fitsSnapshot, hasFullDisk } from './disk.ts';
-import { configurationsForSnapshot, included, type Log, termAt } from './log.ts';
-import type { Entry, InstallSnapshot, InstallSnapshotReply } from './messages.ts';
-import { proceed } from './progress.ts';
-import { act, guard, isCurrent, isRecognised, shownBy } from './rules.ts';
+import { restore, type SnapshotPart, type StateMachine, save } from '../../_shared/replicated/index.ts';
+import { type Configured, configurationOf, othersIn } from '../configuration.ts';
+import type { Installation, RaftContext, Snapshot } from '../context.ts';
+import { configurationsForSnapshot, included, type Log, termAt } from '../log.ts';
+import type { Entry, InstallSnapshot, InstallSnapshotReply } from '../messages.ts';
+import { proceed } from '../progress.ts';
+import { act, guard, isCurrent, isRecognised, shownBy } from '../rules.ts';
+import { fitsSnapshot, hasFullDisk } from './full-disks.ts';
 
 // Log compaction (§7): a snapshot of the replicated state takes the place of the entries that led to it.
 

@@ -1,9 +1,9 @@
 import type { Address } from '@synod/protocol';
-import type { StateMachine } from '../_shared/replicated/index.ts';
-import { agreedIn, configurationOf } from './configuration.ts';
-import type { RaftContext } from './context.ts';
+import type { StateMachine } from '../../_shared/replicated/index.ts';
+import { agreedIn, configurationOf } from '../configuration.ts';
+import type { RaftContext } from '../context.ts';
+import { act, guard, isRecognised, shownBy } from '../rules.ts';
 import { confirmedRound, readIndex } from './reads.ts';
-import { act, guard, isRecognised, shownBy } from './rules.ts';
 
 // Reads without a message (dissertation §6.4.1). A server that hears the leader grants it a lease: it promises to vote for no other one for its
 // shortest election timeout, and tells the leader how long that is. While a majority keeps this promise, there is no other leader, and this one

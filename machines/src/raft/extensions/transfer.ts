@@ -1,8 +1,8 @@
 import type { Address } from '@synod/protocol';
-import { configurationOf, votesIn } from './configuration.ts';
-import type { RaftContext } from './context.ts';
-import { lastIndex } from './log.ts';
-import { act, guard } from './rules.ts';
+import { configurationOf, votesIn } from '../configuration.ts';
+import type { RaftContext } from '../context.ts';
+import { lastIndex } from '../log.ts';
+import { act, guard } from '../rules.ts';
 
 // Leadership transfer (dissertation §3.10): a leader that is about to stop lets another server take over without an election timeout.
 

@@ -1,7 +1,7 @@
-import { configurationOf } from './configuration.ts';
-import type { RaftContext } from './context.ts';
-import { lastIndex } from './log.ts';
-import { act, guard, isCurrent } from './rules.ts';
+import { configurationOf } from '../configuration.ts';
+import type { RaftContext } from '../context.ts';
+import { lastIndex } from '../log.ts';
+import { act, guard, isCurrent } from '../rules.ts';
 
 // Writing to the leader's disk in parallel (dissertation §10.2.1): AppendEntries leave while the leader writes the entries that they carry. It counts
 // itself once it has written them. With the setting `writesInParallel`.

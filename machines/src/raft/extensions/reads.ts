@@ -1,13 +1,13 @@
 import type { Address } from '@synod/protocol';
-import { applyCommand, type StateMachine } from '../_shared/replicated/index.ts';
-import { agreedIn, configurationOf } from './configuration.ts';
-import type { Asked, RaftContext, Read } from './context.ts';
-import type { RaftEvent } from './events.ts';
-import { replicate } from './leader.ts';
-import { agreesAt, firstIndexOfTerm, lastIndex, termAt } from './log.ts';
-import type { RaftMessage } from './messages.ts';
-import { answersLeave } from './parallel.ts';
-import { act, guard, isCurrent, isMajority, isVoter, shownBy } from './rules.ts';
+import { applyCommand, type StateMachine } from '../../_shared/replicated/index.ts';
+import { agreedIn, configurationOf } from '../configuration.ts';
+import type { Asked, RaftContext, Read } from '../context.ts';
+import type { RaftEvent } from '../events.ts';
+import { replicate } from '../leader.ts';
+import { agreesAt, firstIndexOfTerm, lastIndex, termAt } from '../log.ts';
+import type { RaftMessage } from '../messages.ts';
+import { act, guard, isCurrent, isMajority, isVoter, shownBy } from '../rules.ts';
+import { answersLeave } from './parallel-writes.ts';
 
 // Reads without a log entry (dissertation §6.4). A leader answers once a majority has confirmed that it still leads, which it asks with a round of
 // AppendEntries. Reads that come during a round share the next one. Clients may also read from any other server: it asks the leader for the read

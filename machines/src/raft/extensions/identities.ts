@@ -1,7 +1,7 @@
-import { configurationOf, knownIn } from './configuration.ts';
-import type { RaftContext } from './context.ts';
-import { drawIdentity, type Identity, isOutdated, nextIdentity } from './identity.ts';
-import { act, guard, isCurrent, isRecognised, refusedIdentity, shownBy } from './rules.ts';
+import { configurationOf, knownIn } from '../configuration.ts';
+import type { RaftContext } from '../context.ts';
+import { drawIdentity, type Identity, isOutdated, nextIdentity } from '../identity.ts';
+import { act, guard, isCurrent, isRecognised, refusedIdentity, shownBy } from '../rules.ts';
 
 // The rules by which servers recognise each other's disks (no paper). identity.ts explains the identities.
 

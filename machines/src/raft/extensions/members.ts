@@ -1,15 +1,15 @@
 import type { Address } from '@synod/protocol';
-import type { StateMachine } from '../_shared/replicated/index.ts';
-import { addressesIn, type Configuration, configurationOf, knownIn, othersIn, votesIn } from './configuration.ts';
-import type { RaftContext } from './context.ts';
-import { type Identity, isSameDisk } from './identity.ts';
-import { replicate } from './leader.ts';
-import { configurationsAfter, isUpToDate, lastIndex, termAt } from './log.ts';
-import type { ChangeMembersReply, Entry } from './messages.ts';
-import { answerOwn } from './parallel.ts';
-import type { ProgressState } from './progress.ts';
-import { unrecordedIdentity } from './recognition.ts';
-import { act, guard, isCurrent, isRecognised, shownBy } from './rules.ts';
+import type { StateMachine } from '../../_shared/replicated/index.ts';
+import { addressesIn, type Configuration, configurationOf, knownIn, othersIn, votesIn } from '../configuration.ts';
+import type { RaftContext } from '../context.ts';
+import { type Identity, isSameDisk } from '../identity.ts';
+import { replicate } from '../leader.ts';
+import { configurationsAfter, isUpToDate, lastIndex, termAt } from '../log.ts';
+import type { ChangeMembersReply, Entry } from '../messages.ts';
+import type { ProgressState } from '../progress.ts';
+import { act, guard, isCurrent, isRecognised, shownBy } from '../rules.ts';
+import { unrecordedIdentity } from './identities.ts';
+import { answerOwn } from './parallel-writes.ts';
 
 // Membership changes by joint consensus (§6), with learners (dissertation §4.2.1). The rules about disks are in recognition.ts.
 

@@ -1,10 +1,10 @@
 import type { Address } from '@synod/protocol';
-import type { Applied, ClientReplies, StateMachine } from '../_shared/replicated/index.ts';
-import type { Batch } from './context.ts';
-import { lacksRoom } from './disk.ts';
-import { lastIndex } from './log.ts';
-import type { Entry } from './messages.ts';
-import { act, guard } from './rules.ts';
+import type { Applied, ClientReplies, StateMachine } from '../../_shared/replicated/index.ts';
+import type { Batch } from '../context.ts';
+import { lastIndex } from '../log.ts';
+import type { Entry } from '../messages.ts';
+import { act, guard } from '../rules.ts';
+import { lacksRoom } from './full-disks.ts';
 import { bytesOf } from './snapshots.ts';
 
 // Commands that a client sends together (no paper). Each gets a log entry of its own, but all of them travel in one message, to the leader as to

@@ -1,9 +1,9 @@
 import { type Address, nodeOf } from '@synod/protocol';
-import { entryOf, refusal, type StateMachine } from '../_shared/replicated/index.ts';
-import type { FullDisks, RaftContext } from './context.ts';
-import { lastIndex } from './log.ts';
-import { proceed } from './progress.ts';
-import { act, guard, isMajority } from './rules.ts';
+import { entryOf, refusal, type StateMachine } from '../../_shared/replicated/index.ts';
+import type { FullDisks, RaftContext } from '../context.ts';
+import { lastIndex } from '../log.ts';
+import { proceed } from '../progress.ts';
+import { act, guard, isMajority } from '../rules.ts';
 
 // Full disks, which the paper does not treat. The host says when the disk of this server is full, as long as there is still room for what keeps the
 // server alive: terms, votes, removals and snapshots.
