@@ -1,20 +1,13 @@
 import { Map as immutableMap } from 'immutable';
-import {
-  applyEntries,
-  type ClientRequest,
-  entryOf,
-  type Replicated,
-  refusal,
-  type StateMachine,
-} from '../_shared/replicated/index.ts';
-import type { RaftContext } from './context.ts';
+import { applyEntries, entryOf, type Replicated, refusal, type StateMachine } from '../_shared/replicated/index.ts';
 import { answerBatches, redirected } from './extensions/batches.ts';
 import { answersLeave } from './extensions/parallel-writes.ts';
 import { redirectedReads } from './extensions/reads.ts';
+import { keyOf, withoutApplied } from './extensions/retries.ts';
 import { bytesOf } from './extensions/snapshots.ts';
 import { lastIndex } from './log.ts';
 import type { Entry } from './messages.ts';
-import { act, guard } from './rules.ts';
+import { act } from './rules.ts';
 
 // Clients (§8 of the paper, chapter 6 of the dissertation).
 
@@ -23,25 +16,9 @@ const SLICE = 4_096;
 
 const request = ['RegisterClient', 'ClientRequest'] as const;
 
-const keyOf = ({ clientId, sequenceNum }: Pick<ClientRequest, 'clientId' | 'sequenceNum'>) =>
-  `${clientId}/${sequenceNum}`;
-
-export const clientGuards = {
-  /** A copy of the command is in the log and not applied yet. */
-  isPending: guard('ClientRequest', ({ pending }, event) => pending.has(keyOf(event))),
-};
-
-const without = (pending: RaftContext['pending'], applied: readonly Entry[]): RaftContext['pending'] =>
-  pending.isEmpty()
-    ? pending
-    : pending.deleteAll(applied.flatMap((entry) => (entry.kind === 'command' ? keyOf(entry) : [])));
-
 export const clientActions = (stateMachine: StateMachine) => ({
   /** Dissertation §6.2: a server that is not leader refuses, and says who it thinks is. */
   redirect: act(request, ({ leader }, event) => ({ reply: refusal(entryOf(event), leader) })),
-
-  /** Whoever asks tries again: the next leader is not known yet, or too much is uncommitted. */
-  refuseRequest: act(request, (_, event) => ({ reply: refusal(entryOf(event), null) })),
 
   /** §5.3: append entry to local log. Who asked waits until it is applied. */
   appendRequest: act(request, (server, event) => {
@@ -61,11 +38,6 @@ export const clientActions = (stateMachine: StateMachine) => ({
     };
   }),
 
-  /** Whoever asks last gets the answer. With a further entry for each retry, a slow cluster would only become slower. */
-  awaitPending: act('ClientRequest', ({ waiting, pending }, event) => ({
-    change: { waiting: waiting.set(pending.get(keyOf(event)) as number, event.from) },
-  })),
-
   /** A leader that steps down sends those who wait elsewhere; their sessions make it safe to ask again. */
   redirectWaiting: act(({ waiting, batches, log, reads }) => ({
     change: { waiting: waiting.clear(), pending: immutableMap(), batches: [], reads: [], uncommitted: 0 },
@@ -79,6 +51,7 @@ export const clientActions = (stateMachine: StateMachine) => ({
     ],
   })),
 
+  /** Many committed entries are applied in slices, one in each step. */
   applyMore: act(() => ({ change: { appliesLater: false } })),
 
   /** Figure 2, all servers: while commitIndex > lastApplied, apply log[lastApplied] to the state machine (§5.3). */
@@ -100,7 +73,7 @@ export const clientActions = (stateMachine: StateMachine) => ({
         sinceSnapshot: server.sinceSnapshot + bytes,
         garbage: Math.max(0, server.garbage + bytes - growth),
         appliesLater: last < commitIndex,
-        pending: without(server.pending, committed),
+        pending: withoutApplied(server.pending, committed),
         ...(answered && { batches: answered.batches }),
       },
       send: [...send, ...(answered?.send ?? [])].map(({ to, message }) => ({ to, message, ...leave })),

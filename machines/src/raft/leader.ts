@@ -7,7 +7,8 @@ import { bytesOf, lacksCompacted, nextPart } from './extensions/snapshots.ts';
 import { entriesFrom, lastIndex, lastIndexOfTerm, termAt } from './log.ts';
 import type { AppendEntriesReply, Entry } from './messages.ts';
 import { proceed } from './progress.ts';
-import { act, guard, isCurrent, isRecognised } from './rules.ts';
+import { isRecognised } from './recognition.ts';
+import { act, guard, isCurrent } from './rules.ts';
 
 // Figure 2, "Rules for Servers": leaders (§5.3, §5.4).
 

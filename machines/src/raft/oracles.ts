@@ -6,7 +6,8 @@ import type { RaftEvent } from './events.ts';
 import { type Identity, isSameDisk } from './identity.ts';
 import type { RaftMessage } from './messages.ts';
 import { isLeader } from './properties.ts';
-import { isMajority, isRecognised, shownBy } from './rules.ts';
+import { isRecognised, shownBy } from './recognition.ts';
+import { isMajority } from './rules.ts';
 
 // Checks beyond figure 3. They fail at the step that makes a mistake, even if no client would have noticed it in this run.
 

@@ -1,14 +1,15 @@
-import { type Address, assert, nodeOf, type Received, rulesFor } from '@synod/protocol';
+import { type Address, assert, type Received, rulesFor } from '@synod/protocol';
 import type * as replicated from '../_shared/replicated/index.ts';
-import { agreedIn, configurationOf, knownIn, othersIn, otherVotersIn, votesIn } from './configuration.ts';
-import { drawElectionTimeout, drawHaste, type RaftContext, type RaftInput } from './context.ts';
+import { agreedIn, configurationOf, othersIn, otherVotersIn } from './configuration.ts';
+import { drawElectionTimeout, type RaftContext, type RaftInput } from './context.ts';
 import type { RaftEvent } from './events.ts';
-import { type Identity, isOutdated, isSameDisk } from './identity.ts';
 import { agreesAt, configurationsAfter, firstIndexOfTerm, isUpToDate, lastIndex, lastTerm, termAt } from './log.ts';
 import type { AppendEntries, AppendEntriesReply, Entry, RaftMessage, RequestVote } from './messages.ts';
+import { isVoter, mayLead, refusedIdentity, shownBy } from './recognition.ts';
 import { untilHeartbeat } from './settings.ts';
 
 // Figure 2, "Rules for Servers" and the receivers' parts of its RPCs. What a leader does for its followers is in leader.ts.
+// The extended server runs the same rules, so some of them also keep fields of extensions up to date.
 
 export type AppliedEntry = replicated.AppliedEntry<Entry>;
 
@@ -34,37 +35,6 @@ export const { types, guard, act, delay } = rulesFor<{
 /** Whether the servers for which `isIn` holds are a majority: in a joint configuration, of the old and of the new voters (§6). */
 export const isMajority = (server: RaftContext, isIn: (server: Address) => boolean): boolean =>
   agreedIn(configurationOf(server), (each) => (isIn(each) ? 1 : 0)) === 1;
-
-type Shown = { readonly from: Address; readonly identity?: Identity };
-
-/** What this server tells of its disk. */
-export const shownBy = ({ identity, settings }: RaftContext): { readonly identity?: Identity } =>
-  identity && settings.identities ? { identity } : {};
-
-/** Whether the sender has the disk that the members know, and has forgotten nothing. */
-export function isRecognised(server: RaftContext, { from, identity }: Shown): boolean {
-  const known = knownIn(configurationOf(server), from);
-  return isSameDisk(known, identity) && !isOutdated(identity, known);
-}
-
-/** Tells a server that its disk has forgotten something. */
-export function refusedIdentity(server: RaftContext, { from, identity }: Shown) {
-  const known = knownIn(configurationOf(server), from);
-  return known && isOutdated(identity, known)
-    ? { send: { to: from, message: { type: 'IdentityRefused', known } as const } }
-    : {};
-}
-
-/** Whether a vote of the sender counts. */
-export const isVoter = (server: RaftContext, reply: Shown): boolean =>
-  votesIn(configurationOf(server), reply.from) && isRecognised(server, reply);
-
-/**
- * Whether the sender may have this server's vote: its disk has forgotten nothing. Neither has to be in this server's configuration, which may be
- * out of date or empty (dissertation §4.1).
- */
-export const mayLead = (server: RaftContext, { from, identity }: Shown): boolean =>
-  !isOutdated(identity, knownIn(configurationOf(server), from));
 
 /** §5.1: the message is of a term this server has not seen. */
 export const seesHigherTerm = ({ currentTerm }: RaftContext, event: RaftEvent): boolean =>
@@ -145,9 +115,6 @@ export const appended = (server: RaftContext, event: Received<AppendEntries>): A
 /** A candidate hears no leader, even if one has just asked it to take over, and keeps nothing that belongs to the term before. */
 const BEFORE_ELECTION = { leader: null, hearsLeader: false, isNeeded: false, incoming: null, shown: {} } as const;
 
-/** The timer of an election that was brought forward. */
-const HASTE = 'haste';
-
 export const delays = {
   electionTimeout: delay((server) => server.electionTimeoutMs),
   heartbeatInterval: delay((server, event) => untilHeartbeat(server.settings, 'at' in event ? event.at : 0)),
@@ -169,11 +136,6 @@ export const guards = {
     'AppendEntries',
     (server, event) => isCurrent(server, event) && agreesAt(server.log, event.prevLogIndex, event.prevLogTerm),
   ),
-  isItsLeader: guard(
-    'detector.suspected',
-    ({ leader, settings }, { node }) => settings.leases === null && leader !== null && nodeOf(leader) === node,
-  ),
-  isHasty: guard(({ hasty }) => hasty),
 
   // Candidates.
   isVote: guard(
@@ -197,14 +159,6 @@ export const actions = {
 
   // Followers.
   drawElectionTimeout: act((server) => ({ change: drawElectionTimeout(server) })),
-  hastenElection: act((server) => {
-    const { delayMs, change } = drawHaste(server);
-    return {
-      change: { ...change, hearsLeader: false },
-      cancel: HASTE,
-      set: { id: HASTE, delayMs, event: { type: 'election.due' } },
-    };
-  }),
   grantVote: act('RequestVote', (server, { from }) => {
     const { currentTerm: term, votedFor } = server;
     assert(votedFor === null || votedFor === from, '§5.2: at most one vote a term');

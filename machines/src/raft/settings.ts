@@ -52,6 +52,9 @@ export interface RaftSettings {
   readonly maxSessions: number;
 }
 
+/** The settings that figure 2 requires, because it has no transitions for the alternatives. */
+export const AS_IN_THE_PAPER = { preVote: false, identities: false, leases: null, writesInParallel: false } as const;
+
 /** The settings with their defaults. */
 export function settingsOf(input: Partial<RaftSettings>): RaftSettings {
   const settings: RaftSettings = {

@@ -1,14 +1,39 @@
 import type { Address } from '@synod/protocol';
 import type { Applied, ClientReplies, StateMachine } from '../../_shared/replicated/index.ts';
-import type { Batch } from '../context.ts';
+import type { Extension } from '../extend.ts';
 import { lastIndex } from '../log.ts';
 import type { Entry } from '../messages.ts';
 import { act, guard } from '../rules.ts';
 import { lacksRoom } from './full-disks.ts';
 import { bytesOf } from './snapshots.ts';
+import type { Batch } from './state.ts';
 
 // Commands that a client sends together (no paper). Each gets a log entry of its own, but all of them travel in one message, to the leader as to
 // each follower, and reach the disk in one write. A leader that cannot answer all of them answers none, and the client sends each by itself.
+
+export const batchExtension = (stateMachine: StateMachine) =>
+  ({
+    guards: batchGuards(stateMachine),
+    actions: batchActions(stateMachine),
+    prepend: {
+      on: { ClientRequests: { actions: 'refuseBatch' } },
+      states: {
+        leader: {
+          on: {
+            ClientRequests: [
+              { guard: 'refusesRequests', actions: 'refuseBatch' },
+              { guard: 'refusesBatch', actions: 'refuseBatch' },
+              {
+                target: '.idle',
+                actions: ['appendRequests', 'replicate', 'advanceCommitIndex'],
+                description: 'Several commands at once',
+              },
+            ],
+          },
+        },
+      },
+    },
+  }) as const satisfies Extension;
 
 /** What to tell clients of a leader that steps down. */
 export const redirected = (batches: readonly Batch[]) =>
@@ -39,7 +64,7 @@ export function answerBatches(batches: readonly Batch[], outcomes: readonly Appl
   return { batches: waiting, send };
 }
 
-export const batchGuards = (stateMachine: StateMachine) => ({
+const batchGuards = (stateMachine: StateMachine) => ({
   /** Whether each command has to be looked at by itself. */
   refusesBatch: guard(
     'ClientRequests',
@@ -48,7 +73,7 @@ export const batchGuards = (stateMachine: StateMachine) => ({
   ),
 });
 
-export const batchActions = (stateMachine: StateMachine) => ({
+const batchActions = (stateMachine: StateMachine) => ({
   refuseBatch: act('ClientRequests', (_, { sequenceNum }) => ({
     reply: { type: 'ClientReplies', status: 'NOT_TAKEN', sequenceNum },
   })),

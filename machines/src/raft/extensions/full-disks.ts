@@ -1,12 +1,41 @@
 import { type Address, nodeOf } from '@synod/protocol';
 import { entryOf, refusal, type StateMachine } from '../../_shared/replicated/index.ts';
-import type { FullDisks, RaftContext } from '../context.ts';
+import type { RaftContext } from '../context.ts';
+import type { Extension } from '../extend.ts';
 import { lastIndex } from '../log.ts';
 import { proceed } from '../progress.ts';
 import { act, guard, isMajority } from '../rules.ts';
+import type { FullDisks } from './state.ts';
 
 // Full disks, which the paper does not treat. The host says when the disk of this server is full, as long as there is still room for what keeps the
 // server alive: terms, votes, removals and snapshots.
+
+export const fullDiskExtension = (stateMachine: StateMachine) =>
+  ({
+    guards: diskGuards(stateMachine),
+    actions: diskActions,
+    prepend: {
+      on: {
+        'storage.full': { actions: 'noteFullDisk' },
+        'storage.room': { actions: 'noteRoom' },
+      },
+      states: {
+        leader: {
+          on: {
+            ClientRequest: {
+              guard: 'lacksRoom',
+              actions: 'refuseGrowth',
+              description: 'A full disk or the quota allows no more',
+            },
+          },
+        },
+      },
+    },
+    insert: [
+      { action: 'noteFollowersDisk', on: ['AppendEntriesReply'], after: ['recordMatch'] },
+      { action: 'rememberHeard', on: ['quorum.due'], before: ['awaitMajority'] },
+    ],
+  }) as const satisfies Extension;
 
 const isFull = ({ disks }: RaftContext, server: Address): boolean => disks !== null && server in disks.full;
 
@@ -45,7 +74,7 @@ export const lacksRoom = (stateMachine: StateMachine, server: RaftContext): bool
   (server.disks !== null && (!majorityHasRoom(server) || isFull(server, server.self))) ||
   isOverQuota(stateMachine, server);
 
-export const diskGuards = (stateMachine: StateMachine) => ({
+const diskGuards = (stateMachine: StateMachine) => ({
   /** Removals are always taken, as they lead to more room. */
   lacksRoom: guard(
     'ClientRequest',
@@ -53,7 +82,7 @@ export const diskGuards = (stateMachine: StateMachine) => ({
   ),
 });
 
-export const diskActions = {
+const diskActions = {
   /** Entries that a snapshot includes are only kept for followers that are a little behind. */
   noteFullDisk: act('storage.full', (server, { where, room }) => {
     const { self, log, lastIncludedIndex } = server;

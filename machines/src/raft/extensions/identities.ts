@@ -1,9 +1,52 @@
 import { configurationOf, knownIn } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
+import type { Extension } from '../extend.ts';
 import { drawIdentity, type Identity, isOutdated, nextIdentity } from '../identity.ts';
-import { act, guard, isCurrent, isRecognised, refusedIdentity, shownBy } from '../rules.ts';
+import { isRecognised, refusedIdentity, shownBy } from '../recognition.ts';
+import { act, guard, isCurrent } from '../rules.ts';
 
 // The rules by which servers recognise each other's disks (no paper). identity.ts explains the identities.
+
+export const identityExtension = () =>
+  ({
+    guards: identityGuards,
+    actions: identityActions,
+    prepend: {
+      on: {
+        IdentityRefused: {
+          guard: 'hasForgotten',
+          target: '.follower',
+          actions: ['takeNewIdentity', 'abdicate'],
+          description: 'Its disk is older than what others remember of it: it is a server that they do not know',
+        },
+      },
+      states: {
+        leader: {
+          on: {
+            AppendEntriesReply: { guard: 'isUnrecognised', actions: ['refuseIdentity', 'noteIdentity'] },
+            InstallSnapshotReply: {
+              guard: 'isUnrecognised',
+              actions: ['refuseIdentity', 'noteIdentity', 'askForIdentity'],
+            },
+          },
+        },
+      },
+    },
+    append: {
+      always: {
+        guard: 'mayRenewIdentity',
+        actions: 'renewIdentity',
+        description: 'This start gets an identity of its own',
+      },
+    },
+    insert: [
+      {
+        action: 'noteIdentity',
+        on: ['RequestVoteReply', 'AppendEntriesReply'],
+        before: ['countVote', 'recordMatch', 'goBack'],
+      },
+    ],
+  }) as const satisfies Extension;
 
 const replies = ['AppendEntriesReply', 'InstallSnapshotReply'] as const;
 
@@ -15,7 +58,7 @@ export function unrecordedIdentity(server: RaftContext): Identity | undefined {
   return known === undefined || known?.starts === identity.starts ? undefined : identity;
 }
 
-export const recognitionGuards = {
+const identityGuards = {
   /** The identity of an earlier start is committed, so this start can have the next one. */
   mayRenewIdentity: guard(({ inheritsIdentity, identity, self, configurations, commitIndex }) => {
     const committed = inheritsIdentity ? configurations.findLast(({ index }) => index <= commitIndex) : undefined;
@@ -30,7 +73,7 @@ export const recognitionGuards = {
   ),
 };
 
-export const recognitionActions = {
+const identityActions = {
   renewIdentity: act((server) => {
     const [identity, random] = nextIdentity(server.identity as Identity, server.random);
     return { change: { identity, random, inheritsIdentity: false } };

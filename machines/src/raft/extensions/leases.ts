@@ -2,12 +2,42 @@ import type { Address } from '@synod/protocol';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import { agreedIn, configurationOf } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
-import { act, guard, isRecognised, shownBy } from '../rules.ts';
+import type { Extension } from '../extend.ts';
+import { isRecognised, shownBy } from '../recognition.ts';
+import { act, guard } from '../rules.ts';
 import { confirmedRound, readIndex } from './reads.ts';
 
 // Reads without a message (dissertation §6.4.1). A server that hears the leader grants it a lease: it promises to vote for no other one for its
 // shortest election timeout, and tells the leader how long that is. While a majority keeps this promise, there is no other leader, and this one
 // answers reads at once. Each round of AppendEntries renews the lease, which counts from the beginning of the round.
+
+export const leaseExtension = (stateMachine: StateMachine) =>
+  ({
+    guards: leaseGuards(stateMachine),
+    actions: leaseActions,
+    prepend: {
+      entry: 'honourLease',
+      on: { 'lease.over': { actions: 'endLease' } },
+      states: {
+        leader: {
+          on: {
+            LeaseGranted: { guard: 'isCurrent', actions: 'recordGrant' },
+            ClientRequest: {
+              guard: 'hasLease',
+              actions: 'answerRead',
+              description: 'There is no other leader (dissertation §6.4.1)',
+            },
+            ReadRequest: { guard: 'hasLease', actions: 'answerRead' },
+            ReadIndex: { guard: 'hasLease', actions: 'answerRead' },
+          },
+        },
+      },
+    },
+    insert: [
+      { action: 'grantLease', on: ['AppendEntries', 'InstallSnapshot'], after: ['followSender'] },
+      { action: 'renewLease', on: ['ClientRequest', 'ClientRequests', 'heartbeatInterval'], before: ['replicate'] },
+    ],
+  }) as const satisfies Extension;
 
 /** The timer that ends the lease that this server has granted. */
 const LEASE = 'lease';
@@ -22,7 +52,7 @@ export function endOfLease(server: RaftContext): number {
 
 const promiseTimer = (delayMs: number) => ({ id: LEASE, delayMs, event: { type: 'lease.over' } }) as const;
 
-export const leaseGuards = (stateMachine: StateMachine) => ({
+const leaseGuards = (stateMachine: StateMachine) => ({
   hasLease: guard(
     ['ClientRequest', 'ReadRequest', 'ReadIndex'],
     (server, event) =>
@@ -32,7 +62,7 @@ export const leaseGuards = (stateMachine: StateMachine) => ({
   ),
 });
 
-export const leaseActions = {
+const leaseActions = {
   /** A server that restarts does not know when it made its promise, so it keeps it from now on. */
   honourLease: act(({ promisedMs }) => (promisedMs > 0 ? { set: promiseTimer(promisedMs) } : {})),
   /** A promise from before a restart may be longer than the present settings say. It is never shortened. */

@@ -2,16 +2,56 @@ import type { Address } from '@synod/protocol';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import { addressesIn, type Configuration, configurationOf, knownIn, othersIn, votesIn } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
+import type { Extension } from '../extend.ts';
 import { type Identity, isSameDisk } from '../identity.ts';
 import { replicate } from '../leader.ts';
 import { configurationsAfter, isUpToDate, lastIndex, termAt } from '../log.ts';
 import type { ChangeMembersReply, Entry } from '../messages.ts';
 import type { ProgressState } from '../progress.ts';
-import { act, guard, isCurrent, isRecognised, shownBy } from '../rules.ts';
+import { isRecognised, shownBy } from '../recognition.ts';
+import { act, guard } from '../rules.ts';
 import { unrecordedIdentity } from './identities.ts';
 import { answerOwn } from './parallel-writes.ts';
 
-// Membership changes by joint consensus (§6), with learners (dissertation §4.2.1). The rules about disks are in recognition.ts.
+// Membership changes by joint consensus (§6), with learners (dissertation §4.2.1). The rules about disks are in identities.ts.
+
+const stayFollower = { guard: 'mayNotStand', target: 'follower', actions: 'abdicate' } as const;
+
+export const memberExtension = (stateMachine: StateMachine) =>
+  ({
+    guards: membershipGuards(),
+    actions: membershipActions(stateMachine),
+    prepend: {
+      on: { ChangeMembers: { actions: 'redirectChange' } },
+      states: {
+        follower: {
+          after: {
+            electionTimeout: { ...stayFollower, reenter: true, description: 'It may not stand for election (§6)' },
+          },
+        },
+        candidate: { after: { electionTimeout: stayFollower } },
+        leader: {
+          always: [
+            {
+              guard: 'mayReconfigure',
+              actions: ['reconfigure', 'advanceCommitIndex'],
+              description: 'C_old,new is committed, a learner has caught up, or a server has another disk (§6)',
+            },
+            {
+              guard: 'isRemoved',
+              target: 'follower',
+              actions: ['leaveToOthers', 'abdicate'],
+              description: 'The leader is not in C_new, which is committed: step down (§6)',
+            },
+          ],
+          on: {
+            ChangeMembers: { actions: ['changeMembers', 'advanceCommitIndex'], description: 'C_old,new first (§6)' },
+          },
+        },
+      },
+    },
+    insert: [{ action: 'noteCandidate', on: ['RequestVote', 'PreVote'], after: ['refuseVote', 'replyPreVote'] }],
+  }) as const satisfies Extension;
 
 const isEmpty = (record: object): boolean => {
   for (const _ in record) return false;
@@ -82,8 +122,6 @@ export const membershipGuards = (isReady = hasCaughtUp) => ({
    * that were removed stand only if a candidate has needed their vote (dissertation §4.2.2).
    */
   mayNotStand: guard((server) => server.promisedMs > 0 || !isEligible(server)),
-  /** The leader has given up its lease, so a promise does not matter. */
-  mayTakeOver: guard('TimeoutNow', (server, event) => isCurrent(server, event) && isEligible(server)),
   mayReconfigure: guard((server) => {
     const { oldVoters, learners } = configurationOf(server);
     const isDue =

@@ -1,10 +1,30 @@
 import { configurationOf } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
+import type { Extension } from '../extend.ts';
 import { lastIndex } from '../log.ts';
 import { act, guard, isCurrent } from '../rules.ts';
 
 // Writing to the leader's disk in parallel (dissertation §10.2.1): AppendEntries leave while the leader writes the entries that they carry. It counts
 // itself once it has written them. With the setting `writesInParallel`.
+
+export const parallelWriteExtension = () =>
+  ({
+    guards: parallelGuards,
+    actions: parallelActions,
+    append: {
+      states: {
+        leader: {
+          on: {
+            AppendEntriesReply: {
+              guard: 'isOwnSuccess',
+              actions: ['recordOwnMatch', 'advanceCommitIndex'],
+              description: 'Its own disk has the entries that it sent early (dissertation §10.2.1)',
+            },
+          },
+        },
+      },
+    },
+  }) as const satisfies Extension;
 
 const EARLY = { early: true } as const;
 
@@ -38,14 +58,14 @@ export function answerOwn(server: RaftContext) {
   return [{ to: self, message }];
 }
 
-export const parallelGuards = {
+const parallelGuards = {
   isOwnSuccess: guard(
     'AppendEntriesReply',
     (server, reply) => reply.from === server.self && isCurrent(server, reply) && reply.success,
   ),
 };
 
-export const parallelActions = {
+const parallelActions = {
   recordOwnMatch: act('AppendEntriesReply', ({ written }, reply) =>
     reply.success ? { change: { written: Math.max(written, reply.matchIndex) } } : {},
   ),

@@ -1,11 +1,71 @@
 import type { Received } from '@synod/protocol';
 import { configurationOf, otherVotersIn } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
+import type { Extension } from '../extend.ts';
 import { isUpToDate, lastIndex, lastTerm } from '../log.ts';
 import type { PreVote } from '../messages.ts';
-import { act, guard, isMajority, isVoter, leaderUnknown, mayLead, refusedIdentity, shownBy } from '../rules.ts';
+import { isVoter, mayLead, refusedIdentity, shownBy } from '../recognition.ts';
+import { act, guard, isMajority, leaderUnknown } from '../rules.ts';
 
 // Servers that lose contact to some others leave the rest alone: what the dissertation adds to figure 2 in §4.2.3, §6.2 and §9.6.
+
+const disregard = { guard: 'disregards', description: 'Disregarded: there is a leader (dissertation §4.2.3)' } as const;
+
+export const preVoteExtension = () =>
+  ({
+    guards: preVoteGuards,
+    actions: preVoteActions,
+    prepend: {
+      on: {
+        PreVote: { actions: 'replyPreVote', description: 'Say whether it would get the vote (dissertation §9.6)' },
+      },
+      states: {
+        follower: {
+          after: {
+            electionTimeout: {
+              guard: 'asksFirst',
+              target: 'preCandidate',
+              description: 'Ask first who would vote (dissertation §9.6)',
+            },
+          },
+          on: { RequestVote: disregard, 'leader.silent': { actions: 'missLeader' } },
+        },
+        preCandidate: {
+          description: 'Asks who would vote for it',
+          entry: 'requestPreVotes',
+          always: { guard: 'hasMajority', target: 'candidate', description: 'A majority would vote for it' },
+          after: { heartbeatInterval: { target: 'preCandidate', reenter: true, description: 'Ask again' } },
+          on: {
+            PreVoteReply: { guard: 'isPreVote', actions: 'countVote' },
+            RequestVote: { guard: 'grantsVote', target: 'follower', actions: 'grantVote' },
+            AppendEntries: { guard: 'isCurrent', target: 'follower', actions: 'handleAgain' },
+          },
+        },
+        candidate: { after: { electionTimeout: { guard: 'asksFirst', target: 'preCandidate' } } },
+        leader: {
+          on: {
+            RequestVote: disregard,
+            'quorum.due': [
+              { guard: 'heardMajority', actions: 'awaitMajority' },
+              {
+                target: 'follower',
+                actions: 'abdicate',
+                description: 'No word from a majority for an election timeout: step down (dissertation §6.2)',
+              },
+            ],
+          },
+        },
+      },
+    },
+    append: { states: { leader: { entry: 'awaitMajority', exit: 'leaveLeadership' } } },
+    insert: [
+      {
+        action: 'hearFollower',
+        on: ['AppendEntriesReply', 'InstallSnapshotReply'],
+        before: ['recordMatch', 'goBack', 'finishInstallation', 'sendNextPart'],
+      },
+    ],
+  }) as const satisfies Extension;
 
 /** The timer of a leader's next check for a majority. */
 const QUORUM = 'quorum';
@@ -27,10 +87,9 @@ export function preVoteReplyTo(server: RaftContext, question: Received<PreVote>)
   return { reply, ...refusedIdentity(server, question) };
 }
 
-export const connectionGuards = {
+const preVoteGuards = {
   /** §9.6: a server asks before it starts an election. */
   asksFirst: guard(({ settings }) => settings.preVote),
-  isHastyAndAsksFirst: guard(({ hasty, settings }) => hasty && settings.preVote),
   /** §4.2.3: a server that is in touch with a leader disregards candidates. */
   disregards: guard('RequestVote', ({ hearsLeader }, { isTransfer }) => hearsLeader && !isTransfer),
   /** §9.6: a vote that the sender would grant in the next term. */
@@ -44,7 +103,7 @@ export const connectionGuards = {
   ),
 };
 
-export const connectionActions = {
+const preVoteActions = {
   requestPreVotes: act((server) => ({
     change: { votesGranted: [server.self], leader: null, hearsLeader: false },
     emit: leaderUnknown(server, server.currentTerm),

@@ -1,17 +1,64 @@
 import type { Address } from '@synod/protocol';
 import { applyCommand, type StateMachine } from '../../_shared/replicated/index.ts';
 import { agreedIn, configurationOf } from '../configuration.ts';
-import type { Asked, RaftContext, Read } from '../context.ts';
+import type { RaftContext } from '../context.ts';
 import type { RaftEvent } from '../events.ts';
+import type { Extension } from '../extend.ts';
 import { replicate } from '../leader.ts';
 import { agreesAt, firstIndexOfTerm, lastIndex, termAt } from '../log.ts';
 import type { RaftMessage } from '../messages.ts';
-import { act, guard, isCurrent, isMajority, isVoter, shownBy } from '../rules.ts';
+import { isVoter, shownBy } from '../recognition.ts';
+import { act, guard, isCurrent, isMajority } from '../rules.ts';
 import { answersLeave } from './parallel-writes.ts';
+import type { Asked, Read } from './state.ts';
 
 // Reads without a log entry (dissertation §6.4). A leader answers once a majority has confirmed that it still leads, which it asks with a round of
 // AppendEntries. Reads that come during a round share the next one. Clients may also read from any other server: it asks the leader for the read
 // index, and answers when it has applied that much.
+
+export const readExtension = (stateMachine: StateMachine) =>
+  ({
+    guards: readGuards(stateMachine),
+    actions: readActions(stateMachine),
+    prepend: {
+      on: {
+        ReadRequest: [
+          { guard: 'knowsLeader', actions: 'askReadIndex', description: 'Any server serves reads (dissertation §6.4)' },
+          { actions: 'refuseRead' },
+        ],
+        ReadIndex: { guard: 'seesNoHigherTerm', actions: 'redirectRead' },
+        ReadIndexReply: { actions: 'awaitReadIndex' },
+      },
+      states: {
+        leader: {
+          on: {
+            ClientRequest: {
+              guard: 'isRead',
+              actions: 'awaitRead',
+              description: 'A read needs no log entry (§8, dissertation §6.4)',
+            },
+            ReadRequest: { actions: 'awaitRead' },
+            ReadIndex: [
+              {
+                guard: 'isConfirmedBySender',
+                actions: 'answerRead',
+                description: 'A majority has confirmed it already',
+              },
+              { guard: 'seesNoHigherTerm', actions: 'awaitRead' },
+            ],
+          },
+        },
+      },
+    },
+    append: {
+      always: {
+        guard: 'canAnswerReads',
+        actions: 'answerReads',
+        description: 'It is up to date, and its leader confirmed',
+      },
+    },
+    insert: [{ action: 'confirmRound', on: ['AppendEntriesReply'], before: ['recordMatch', 'goBack'] }],
+  }) as const satisfies Extension;
 
 /** Reads that a follower keeps while it lags. Whoever asked before them has given up. */
 const MAX_READS = 1_024;
@@ -57,7 +104,7 @@ const isReady = (server: RaftContext) => {
   return ({ index, round }: Read): boolean => index <= server.lastApplied && round <= confirmed;
 };
 
-export const readGuards = (stateMachine: StateMachine) => ({
+const readGuards = (stateMachine: StateMachine) => ({
   isRead: guard('ClientRequest', (_, { command }) => stateMachine.isRead?.(command) ?? false),
   canAnswerReads: guard((server) => server.reads.length > 0 && server.reads.some(isReady(server))),
   knowsLeader: guard(({ leader }) => leader !== null),
@@ -82,7 +129,7 @@ function askedIn(question: Question): Asked {
     : { type, sequenceNum: question.sequenceNum, command: question.command };
 }
 
-export const readActions = (stateMachine: StateMachine) => {
+const readActions = (stateMachine: StateMachine) => {
   const beginRound = (server: RaftContext) => {
     const { change, send } = replicate(stateMachine, { ...server, round: server.round + 1 }, server.peers);
     return { change: { ...change, round: server.round + 1 }, send };

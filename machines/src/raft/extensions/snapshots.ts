@@ -1,14 +1,58 @@
 import { type Address, assert, type Received, Sequence } from '@synod/protocol';
 import { restore, type SnapshotPart, type StateMachine, save } from '../../_shared/replicated/index.ts';
 import { type Configured, configurationOf, othersIn } from '../configuration.ts';
-import type { Installation, RaftContext, Snapshot } from '../context.ts';
+import type { RaftContext } from '../context.ts';
+import type { Extension } from '../extend.ts';
 import { configurationsForSnapshot, included, type Log, termAt } from '../log.ts';
 import type { Entry, InstallSnapshot, InstallSnapshotReply } from '../messages.ts';
 import { proceed } from '../progress.ts';
-import { act, guard, isCurrent, isRecognised, shownBy } from '../rules.ts';
+import { isRecognised, shownBy } from '../recognition.ts';
+import { act, guard, isCurrent } from '../rules.ts';
 import { fitsSnapshot, hasFullDisk } from './full-disks.ts';
+import type { Installation, Snapshot } from './state.ts';
 
 // Log compaction (§7): a snapshot of the replicated state takes the place of the entries that led to it.
+
+const followLeader = { guard: 'isCurrent', target: 'follower', actions: 'handleAgain' } as const;
+
+export const snapshotExtension = (stateMachine: StateMachine) =>
+  ({
+    guards: snapshotGuards(stateMachine),
+    actions: snapshotActions(stateMachine),
+    prepend: {
+      on: { InstallSnapshot: { guard: 'isStale', actions: 'refuseSnapshot' } },
+      states: {
+        follower: {
+          on: {
+            InstallSnapshot: {
+              guard: 'isCurrent',
+              target: 'follower',
+              reenter: true,
+              actions: ['followSender', 'installSnapshot'],
+              description: 'The leader has no longer the entries that this server lacks (§7, figure 13)',
+            },
+          },
+        },
+        preCandidate: { on: { InstallSnapshot: followLeader } },
+        candidate: { on: { InstallSnapshot: followLeader } },
+        leader: {
+          on: {
+            InstallSnapshotReply: [
+              { guard: 'hasInstalled', actions: ['finishInstallation', 'replicateToSender'] },
+              { guard: 'isInstalling', actions: 'sendNextPart' },
+            ],
+          },
+        },
+      },
+    },
+    append: {
+      always: {
+        guard: 'logIsLong',
+        actions: 'takeSnapshot',
+        description: 'The log has grown: a snapshot takes the place of what is applied (§7)',
+      },
+    },
+  }) as const satisfies Extension;
 
 /** Parts of a snapshot that weigh as much as `snapshotBytes` of entries, so that a larger state is saved less often. */
 const PARTS = 16;
@@ -61,7 +105,7 @@ const isInstalling = (server: RaftContext, reply: Received<InstallSnapshotReply>
   server.installing[reply.from]?.lastIncludedIndex === reply.lastIncludedIndex &&
   isRecognised(server, reply);
 
-export const snapshotGuards = (stateMachine: StateMachine) => ({
+const snapshotGuards = (stateMachine: StateMachine) => ({
   logIsLong: guard((server) => stateMachine.snapshots !== undefined && isSnapshotDue(stateMachine, server)),
   isInstalling: guard('InstallSnapshotReply', isInstalling),
   hasInstalled: guard('InstallSnapshotReply', (server, reply) => isInstalling(server, reply) && reply.done),
@@ -114,7 +158,7 @@ const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snap
   };
 };
 
-export const snapshotActions = (stateMachine: StateMachine) => ({
+const snapshotActions = (stateMachine: StateMachine) => ({
   takeSnapshot: act((server) => ({
     change: { ...compacted(stateMachine, server), configurations: configurationsForSnapshot(server) },
   })),

@@ -1,10 +1,49 @@
 import type { Address } from '@synod/protocol';
+import { entryOf, refusal } from '../../_shared/replicated/index.ts';
 import { configurationOf, votesIn } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
+import type { Extension } from '../extend.ts';
 import { lastIndex } from '../log.ts';
-import { act, guard } from '../rules.ts';
+import { act, guard, isCurrent } from '../rules.ts';
+import { isEligible } from './members.ts';
 
 // Leadership transfer (dissertation §3.10): a leader that is about to stop lets another server take over without an election timeout.
+
+export const transferExtension = () =>
+  ({
+    guards: transferGuards,
+    actions: transferActions,
+    prepend: {
+      states: {
+        follower: {
+          on: {
+            TimeoutNow: {
+              guard: 'mayTakeOver',
+              target: 'candidate',
+              description: 'The leader lets this server take over (dissertation §3.10)',
+            },
+          },
+        },
+        leader: {
+          always: {
+            guard: 'isSuccessorReady',
+            actions: 'urgeSuccessor',
+            description: 'The successor has the whole log',
+          },
+          on: {
+            'leadership.transfer': {
+              actions: 'chooseSuccessor',
+              description: 'Another server is to take over (dissertation §3.10)',
+            },
+            'transfer.due': { actions: 'endTransfer' },
+            RegisterClient: { guard: 'refusesRequests', actions: 'refuseRequest' },
+            ClientRequest: { guard: 'refusesRequests', actions: 'refuseRequest' },
+          },
+        },
+      },
+    },
+    append: { states: { leader: { exit: 'endTransfer' } } },
+  }) as const satisfies Extension;
 
 /** The timer after which a leader gives up a transfer and serves clients again. */
 const TRANSFER = 'transfer';
@@ -15,29 +54,31 @@ const isReady = ({ matchIndex, log }: RaftContext, peer: Address): boolean => ma
 function mostUpToDate(server: RaftContext): Address | undefined {
   const { peers, matchIndex, heardFrom } = server;
   const matchOf = (peer: Address) => matchIndex[peer] ?? 0;
-  const heard = heardFrom.filter((peer) => mayTakeOver(server, peer));
-  const candidates = heard.length > 0 ? heard : peers.filter((peer) => mayTakeOver(server, peer));
+  const heard = heardFrom.filter((peer) => isOtherVoter(server, peer));
+  const candidates = heard.length > 0 ? heard : peers.filter((peer) => isOtherVoter(server, peer));
   const [best] = candidates.toSorted((a, b) => matchOf(b) - matchOf(a));
   return best;
 }
 
-const mayTakeOver = (server: RaftContext, peer: Address): boolean =>
+const isOtherVoter = (server: RaftContext, peer: Address): boolean =>
   server.peers.includes(peer) && votesIn(configurationOf(server), peer);
 
-export const transferGuards = {
+const transferGuards = {
   /** Step 1. A leader that waits for its majority takes no more than it can hold, either. */
   refusesRequests: guard(
     ({ successor, uncommitted, settings }) => successor !== null || uncommitted >= settings.maxUncommittedBytes,
   ),
+  /** The leader has given up its lease, so a promise does not matter. */
+  mayTakeOver: guard('TimeoutNow', (server, event) => isCurrent(server, event) && isEligible(server)),
   isSuccessorReady: guard(
     (server) => server.successor !== null && !server.isUrged && isReady(server, server.successor),
   ),
 };
 
-export const transferActions = {
+const transferActions = {
   /** Step 1: the leader takes no more requests. Step 2 is that the successor gets what it lacks, as every follower does. */
   chooseSuccessor: act('leadership.transfer', (server, { to }) => {
-    const successor = to !== undefined && mayTakeOver(server, to) ? to : mostUpToDate(server);
+    const successor = to !== undefined && isOtherVoter(server, to) ? to : mostUpToDate(server);
     if (successor === undefined) return {};
     const set = {
       id: TRANSFER,
@@ -46,6 +87,8 @@ export const transferActions = {
     } as const;
     return { change: { successor, isUrged: false }, set };
   }),
+  /** Whoever asks tries again: the next leader is not known yet, or too much is uncommitted. */
+  refuseRequest: act(['RegisterClient', 'ClientRequest'], (_, event) => ({ reply: refusal(entryOf(event), null) })),
   /** Step 3. The successor will be elected in spite of the leader's lease, perhaps much later (§6.4.1). */
   urgeSuccessor: act(({ successor, currentTerm: term }) => ({
     change: { isUrged: true, lease: 'givenUp' },

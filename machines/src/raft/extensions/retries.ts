@@ -1,0 +1,48 @@
+import type { ClientRequest } from '../../_shared/replicated/index.ts';
+import type { RaftContext } from '../context.ts';
+import type { Extension } from '../extend.ts';
+import type { Entry } from '../messages.ts';
+import { act, guard } from '../rules.ts';
+
+// Retries within a client session (no paper): a command that is in the leader's log, but not applied yet, gets no second entry. The sessions
+// themselves are part of the replicated state (§8).
+
+export const retryExtension = () =>
+  ({
+    guards: retryGuards,
+    actions: retryActions,
+    prepend: {
+      states: {
+        leader: {
+          on: {
+            ClientRequest: {
+              guard: 'isPending',
+              actions: 'awaitPending',
+              description: 'A retry of what is in the log already',
+            },
+          },
+        },
+      },
+    },
+  }) as const satisfies Extension;
+
+/** The key of a command in `pending`. */
+export const keyOf = ({ clientId, sequenceNum }: Pick<ClientRequest, 'clientId' | 'sequenceNum'>) =>
+  `${clientId}/${sequenceNum}`;
+
+export const withoutApplied = (pending: RaftContext['pending'], applied: readonly Entry[]): RaftContext['pending'] =>
+  pending.isEmpty()
+    ? pending
+    : pending.deleteAll(applied.flatMap((entry) => (entry.kind === 'command' ? keyOf(entry) : [])));
+
+const retryGuards = {
+  /** A copy of the command is in the log and not applied yet. */
+  isPending: guard('ClientRequest', ({ pending }, event) => pending.has(keyOf(event))),
+};
+
+const retryActions = {
+  /** Whoever asks last gets the answer. With a further entry for each retry, a slow cluster would only become slower. */
+  awaitPending: act('ClientRequest', ({ waiting, pending }, event) => ({
+    change: { waiting: waiting.set(pending.get(keyOf(event)) as number, event.from) },
+  })),
+};

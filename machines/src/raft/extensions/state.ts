@@ -1,0 +1,280 @@
+import { type Address, peerAddresses, type RandomState, Sequence } from '@synod/protocol';
+import { type Map as ImmutableMap, Map as immutableMap } from 'immutable';
+import type { ClientRequest, SnapshotPart } from '../../_shared/replicated/index.ts';
+import { type Configured, foundedBy } from '../configuration.ts';
+import { drawIdentity, type Identity } from '../identity.ts';
+import type { ReadIndex, ReadRequest } from '../messages.ts';
+import type { RaftSettings } from '../settings.ts';
+
+// The fields that each extension adds to the context, and their initial values. They cannot be in the files of the extensions, whose rules import
+// the type of the whole context.
+
+export interface ExtensionState
+  extends RetryState,
+    TransferState,
+    IdentityState,
+    MemberState,
+    PreVoteState,
+    DetectorState,
+    LeaseState,
+    ReadState,
+    SnapshotState,
+    FullDiskState,
+    BatchState,
+    ParallelWriteState {}
+
+/** The fields of extensions that survive a crash. */
+export type DurableExtensionState = Pick<
+  ExtensionState,
+  'lastIncludedIndex' | 'snapshot' | 'configurations' | 'identity' | 'promisedMs'
+>;
+
+/** What a server starts from. */
+interface Start {
+  readonly self: Address;
+  readonly peers: readonly string[];
+  readonly seed: RandomState;
+  readonly settings: RaftSettings;
+  /** Undefined if the disk is empty. */
+  readonly recovered: Partial<DurableExtensionState> | undefined;
+  /** Whether the server waits to be added to a cluster. */
+  readonly joins: boolean;
+}
+
+/** The initial fields of all extensions, and the random generator after they have drawn from it. */
+export const initialExtensionState = (start: Start): ExtensionState & { readonly random: RandomState } => ({
+  ...retries,
+  ...transfer,
+  ...identities(start),
+  ...members(start),
+  ...preVote,
+  ...detector,
+  ...leases(start),
+  ...reads,
+  ...snapshots(start),
+  ...fullDisks,
+  ...batches,
+  ...parallelWrites,
+});
+
+// --- retries.ts ------------------------------------------------------------------------------------------------------
+
+interface RetryState {
+  /** Leader only: by client and sequence number, the log index of each command that is not applied yet. */
+  readonly pending: ImmutableMap<string, number>;
+}
+
+const retries: RetryState = { pending: immutableMap() };
+
+// --- transfer.ts -----------------------------------------------------------------------------------------------------
+
+interface TransferState {
+  /** Leader only: the server that it lets take over (dissertation §3.10); null: it stays. */
+  readonly successor: Address | null;
+  /** Leader only: whether the successor was told to start an election. */
+  readonly isUrged: boolean;
+  /** Leader only: size of the entries of its term that are not committed yet, in bytes. */
+  readonly uncommitted: number;
+}
+
+const transfer: TransferState = { successor: null, isUrged: false, uncommitted: 0 };
+
+// --- identities.ts ---------------------------------------------------------------------------------------------------
+
+interface IdentityState {
+  /** Which disk this server has; null if it never had the setting `identities`. */
+  readonly identity: Identity | null;
+  /** Whether the identity is still that of an earlier start. */
+  readonly inheritsIdentity: boolean;
+  /** Leader only: by server, an identity that the configuration does not have yet. */
+  readonly shown: Readonly<Record<Address, Identity>>;
+  /** Leader only: the round that it began when it last recorded another disk of a server. A reply to an earlier one may come from the old disk. */
+  readonly diskRound: number;
+}
+
+function identities({ recovered, settings, seed, joins }: Start): IdentityState & { readonly random: RandomState } {
+  const before = recovered?.identity ?? null;
+  const [identity, random] = before || !settings.identities ? [before, seed] : drawIdentity(seed, joins);
+  return { identity, inheritsIdentity: settings.identities && before !== null, shown: {}, diskRound: 0, random };
+}
+
+// --- members.ts ------------------------------------------------------------------------------------------------------
+
+interface MemberState {
+  /**
+   * The latest cluster configuration in the log (§6), and earlier ones as long as a snapshot or a cut of the log may need them. Invariant: never
+   * empty.
+   */
+  readonly configurations: readonly Configured[];
+  /** Whether this server, which has no vote in its own configuration, had to refuse a candidate whose log is behind. It then stands itself. */
+  readonly isNeeded: boolean;
+  /** Leader only: the last log index when it last checked for a majority; 0 if it never does. */
+  readonly checkpoint: number;
+}
+
+function members({ recovered, joins, self, peers }: Start): MemberState {
+  const founders = [self, ...peerAddresses(peers, self)];
+  const configurations = recovered?.configurations ?? [foundedBy(joins ? [] : founders)];
+  return { configurations, isNeeded: false, checkpoint: 0 };
+}
+
+// --- pre-vote.ts -----------------------------------------------------------------------------------------------------
+
+interface PreVoteState {
+  /** Whether this server is in touch with a leader, and therefore disregards candidates (dissertation §4.2.3). */
+  readonly hearsLeader: boolean;
+  /** Leader only: the servers that have replied since it last checked for a majority (dissertation §6.2). */
+  readonly heardFrom: readonly Address[];
+}
+
+const preVote: PreVoteState = { hearsLeader: false, heardFrom: [] };
+
+// --- detector.ts -----------------------------------------------------------------------------------------------------
+
+interface DetectorState {
+  /** Follower only: whether the leader is suspected, with no message from it and no granted vote since. */
+  readonly hasty: boolean;
+}
+
+const detector: DetectorState = { hasty: false };
+
+// --- leases.ts -------------------------------------------------------------------------------------------------------
+
+/** A leader's lease. Times are those of its own clock. */
+export interface Lease {
+  /** By server, the end of its promise. */
+  readonly until: Readonly<Record<Address, number>>;
+  /** The round that renews the promises. */
+  readonly round: number;
+  readonly begunAt: number;
+}
+
+interface LeaseState {
+  /** The length of the promise to vote for nobody, on which a leader's lease may rely, in milliseconds; 0: there is none (dissertation §6.4.1). */
+  readonly promisedMs: number;
+  /** Leader only: the time in which it answers reads at once (dissertation §6.4.1). Given up for the rest of the term once another server may take over. */
+  readonly lease: Lease | 'givenUp' | null;
+}
+
+function leases({ recovered, settings }: Start): LeaseState {
+  // Earlier releases did not store their promise.
+  const assumedMs = settings.leases !== null && recovered ? settings.electionTimeoutMs[0] : 0;
+  return { promisedMs: recovered?.promisedMs ?? assumedMs, lease: null };
+}
+
+// --- reads.ts --------------------------------------------------------------------------------------------------------
+
+/** A command that reads, a client's question whether a server is up to date, or a server's question on behalf of a client. */
+export type Asked =
+  | Pick<ClientRequest, 'type' | 'sequenceNum' | 'command'>
+  | ReadRequest
+  | Pick<ReadIndex, 'type' | 'client'>;
+
+/** A read that waits. */
+export interface Read {
+  readonly from: Address;
+  readonly asked: Asked;
+  /** The read index: entries up to it are applied before the answer. */
+  readonly index: number;
+  /** The round of AppendEntries that must confirm the leader; 0: it is confirmed. */
+  readonly round: number;
+}
+
+interface ReadState {
+  /** Reads that wait, the oldest first (dissertation §6.4). */
+  readonly reads: readonly Read[];
+  /** Leader only: number of the last round of AppendEntries that it began for reads. */
+  readonly round: number;
+  /** Leader only: for each other server, the last such round that it has answered. */
+  readonly confirmed: Readonly<Record<Address, number>>;
+}
+
+const reads: ReadState = { reads: [], round: 0, confirmed: {} };
+
+// --- snapshots.ts ----------------------------------------------------------------------------------------------------
+
+/** A snapshot, as far as a server has it. */
+export interface Snapshot {
+  readonly lastIncludedIndex: number;
+  readonly lastIncludedTerm: number;
+  /** The cluster configuration of its last entry. */
+  readonly lastConfig: Configured;
+  readonly parts: Sequence<SnapshotPart>;
+}
+
+/** A snapshot that a leader sends, and how many parts of it have arrived. The follower gets this one to its end, also when there is a newer one. */
+export interface Installation extends Snapshot {
+  readonly offset: number;
+}
+
+interface SnapshotState {
+  /** The snapshot replaces all entries up through this index (§7); 0 without a snapshot. */
+  readonly lastIncludedIndex: number;
+  /** The replicated state after `lastIncludedIndex` entries, in parts. */
+  readonly snapshot: Sequence<SnapshotPart>;
+  /** Size of the entries applied since the last snapshot, in bytes. */
+  readonly sinceSnapshot: number;
+  /** What a snapshot would free, in bytes: entries applied since the last one, less what they added to the state. */
+  readonly garbage: number;
+  /** Follower only: the parts of a snapshot that have arrived so far in the current term. */
+  readonly incoming: Snapshot | null;
+  /** Leader only: the snapshots that followers are sent. */
+  readonly installing: Readonly<Record<Address, Installation>>;
+}
+
+const snapshots = ({ recovered }: Start): SnapshotState => ({
+  lastIncludedIndex: recovered?.lastIncludedIndex ?? 0,
+  snapshot: recovered?.snapshot ?? Sequence.empty(),
+  sinceSnapshot: 0,
+  garbage: 0,
+  incoming: null,
+  installing: {},
+});
+
+// --- full-disks.ts ---------------------------------------------------------------------------------------------------
+
+/** What a server knows of full disks. */
+export interface FullDisks {
+  /** By server, the directory on the disk: this server, and on a leader the followers that say so. */
+  readonly full: Readonly<Record<Address, string>>;
+  /** What a snapshot may take on the disk of this server, in bytes. */
+  readonly room: number;
+  /** Leader only: the servers that had replied when it last checked for a majority. */
+  readonly heard: readonly Address[];
+}
+
+interface FullDiskState {
+  /** Servers whose disk is full; null: none that this server knows of. */
+  readonly disks: FullDisks | null;
+}
+
+const fullDisks: FullDiskState = { disks: null };
+
+// --- batches.ts ------------------------------------------------------------------------------------------------------
+
+/** Who waits for the answers to several commands, which have successive numbers and log entries. */
+export interface Batch {
+  readonly from: Address;
+  readonly sequenceNum: number;
+  /** The log indices of the first command and of the last one. */
+  readonly first: number;
+  readonly last: number;
+  /** The answers so far. */
+  readonly responses: readonly unknown[];
+}
+
+interface BatchState {
+  /** Leader only: clients that wait for the answers to several commands, in the order of the log. */
+  readonly batches: readonly Batch[];
+}
+
+const batches: BatchState = { batches: [] };
+
+// --- parallel-writes.ts ----------------------------------------------------------------------------------------------
+
+interface ParallelWriteState {
+  /** Leader only, with `writesInParallel`: the highest index up to which its log is known to be on its own disk. */
+  readonly written: number;
+}
+
+const parallelWrites: ParallelWriteState = { written: 0 };
