@@ -8,92 +8,10 @@ import {
   nodeOf,
   type Property,
   Sequence,
-  upTo,
 } from '@synod/protocol';
-import type { RaftContext } from './context.ts';
-import { raftProperties, serverProperties } from './properties.ts';
+import { cluster, elections, preVotes, rivals, stale, type Timer } from './model-clusters.ts';
+import { serverProperties } from './properties.ts';
 import { question, type ReaderContext } from './reader.ts';
-import type { RaftSettings } from './settings.ts';
-
-const servers = (nodes: readonly NodeView[]) => inRole<RaftContext>(nodes, 'server');
-
-const cluster = (count: number, preVote = false) => {
-  const all = upTo(count).map((node) => address('raft', `n${node}`));
-  return {
-    members: all.map((self) => ({
-      address: self,
-      role: 'server',
-      input: { peers: all.filter((peer) => peer !== self), preVote, identities: false },
-    })),
-    properties: [
-      ...raftProperties,
-      {
-        name: 'A leader is elected',
-        source: '§5.2',
-        kind: 'sometimes' as const,
-        holds: (nodes: readonly NodeView[]) => servers(nodes).some(({ value }) => typeof value === 'object'),
-      },
-    ],
-    symmetry: {
-      nodes: all.map(nodeOf),
-      sets: ['peers', 'votesGranted', 'heardFrom'],
-    },
-    stale,
-    // What is drawn only tells how long a timer runs, and here any armed timer may end at any time.
-    ignored: ['random', 'electionTimeoutMs'],
-  };
-};
-
-/**
- * Answers that come too late: of a term that is over, and votes for who is no candidate any more. In its term a server is a candidate
- * once at most, as the term is durable.
- */
-const stale = (actor: NodeView, message: Message): boolean => {
-  const { type, term = 0, nextTerm = 0 } = message as Message & { readonly term?: number; readonly nextTerm?: number };
-  const { currentTerm } = actor.context as RaftContext;
-  if (type === 'AppendEntriesReply' || type === 'InstallSnapshotReply') return term < currentTerm;
-  if (type === 'PreVoteReply') return Math.max(term, nextTerm) <= currentTerm;
-  return type === 'RequestVoteReply' && (term < currentTerm || (term === currentTerm && actor.value !== 'candidate'));
-};
-
-const lossy = { order: 'unordered', lossy: true, capacity: 1 } as const;
-
-type Timer = { readonly actor: Address; readonly id: string };
-
-const isElection = ({ id }: Timer): boolean => id.startsWith('xstate.after.electionTimeout.');
-
-const termOf = (actor: Address, nodes: readonly NodeView[]): number =>
-  servers(nodes).find((server) => server.actor === actor)?.context.currentTerm ?? 0;
-
-/** Elections up to term 2. Beyond it nobody asks for votes, and heartbeats only repeat what is sent anyway. */
-const elections = (count: number, preVote = false) => ({
-  ...cluster(count, preVote),
-  network: lossy,
-  timerMayFire: (timer: Timer, nodes: readonly NodeView[]) =>
-    (isElection(timer) || timer.id === 'haste') && termOf(timer.actor, nodes) < 2,
-});
-
-/** The same where servers ask before they stand. To ask again only repeats what the network may lose. */
-const preVotes = (count: number) => ({
-  ...elections(count, true),
-  timerMayFire: (timer: Timer, nodes: readonly NodeView[]) =>
-    timer.id === 'silence' || timer.id === 'quorum' || (isElection(timer) && termOf(timer.actor, nodes) < 2),
-});
-
-/** A cluster in which the first server stands in odd terms and the last one in even ones, up to a last term. */
-const rivals = (count: number, lastTerm: number, settings: Partial<RaftSettings> = {}) => {
-  const { members, symmetry: _, ...rest } = cluster(count);
-  const [first, last] = [members[0]?.address, members.at(-1)?.address];
-  return {
-    ...rest,
-    members: members.map((member) => ({ ...member, input: { ...member.input, maxEntries: 1, ...settings } })),
-    network: lossy,
-    timerMayFire: (timer: Timer, nodes: readonly NodeView[]) => {
-      const next = 1 + termOf(timer.actor, nodes);
-      return isElection(timer) && next <= lastTerm && timer.actor === (next % 2 === 1 ? first : last);
-    },
-  };
-};
 
 /** The log index of the write that a client reads. */
 const WRITTEN = 3;

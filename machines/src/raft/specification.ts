@@ -2,6 +2,7 @@ import { defineSpecification, type Protocol } from '@synod/protocol';
 import { client, keyValue, register } from '../_shared/replicated/index.ts';
 import { administrator } from './administrator.ts';
 import { serverCases } from './cases.ts';
+import { extensionMutants } from './extension-mutants.ts';
 import { featureModels } from './feature-models.ts';
 import { featureMutants } from './feature-mutants.ts';
 import { raftModels } from './model.ts';
@@ -27,7 +28,7 @@ export const specification = defineSpecification({
   },
   models: [...raftModels, ...featureModels],
   simulations: [...raftSimulations, swarm],
-  mutants: [...raftMutants, ...featureMutants],
+  mutants: [...raftMutants, ...extensionMutants, ...featureMutants],
   cases: { server: serverCases },
   charts: { progress: progressMachine },
 });

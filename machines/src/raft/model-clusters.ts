@@ -1,0 +1,86 @@
+import { type Address, address, inRole, type Message, type NodeView, nodeOf, upTo } from '@synod/protocol';
+import type { RaftContext } from './context.ts';
+import { raftProperties } from './properties.ts';
+import type { RaftSettings } from './settings.ts';
+
+// The clusters, networks and bounds from which the models are built.
+
+const servers = (nodes: readonly NodeView[]) => inRole<RaftContext>(nodes, 'server');
+
+export const cluster = (count: number, preVote = false) => {
+  const all = upTo(count).map((node) => address('raft', `n${node}`));
+  return {
+    members: all.map((self) => ({
+      address: self,
+      role: 'server',
+      input: { peers: all.filter((peer) => peer !== self), preVote, identities: false },
+    })),
+    properties: [
+      ...raftProperties,
+      {
+        name: 'A leader is elected',
+        source: '§5.2',
+        kind: 'sometimes' as const,
+        holds: (nodes: readonly NodeView[]) => servers(nodes).some(({ value }) => typeof value === 'object'),
+      },
+    ],
+    symmetry: {
+      nodes: all.map(nodeOf),
+      sets: ['peers', 'votesGranted', 'heardFrom'],
+    },
+    stale,
+    // What is drawn only tells how long a timer runs, and here any armed timer may end at any time.
+    ignored: ['random', 'electionTimeoutMs'],
+  };
+};
+
+/**
+ * Answers that come too late: of a term that is over, and votes for who is no candidate any more. In its term a server is a candidate
+ * once at most, as the term is durable.
+ */
+export const stale = (actor: NodeView, message: Message): boolean => {
+  const { type, term = 0, nextTerm = 0 } = message as Message & { readonly term?: number; readonly nextTerm?: number };
+  const { currentTerm } = actor.context as RaftContext;
+  if (type === 'AppendEntriesReply' || type === 'InstallSnapshotReply') return term < currentTerm;
+  if (type === 'PreVoteReply') return Math.max(term, nextTerm) <= currentTerm;
+  return type === 'RequestVoteReply' && (term < currentTerm || (term === currentTerm && actor.value !== 'candidate'));
+};
+
+const lossy = { order: 'unordered', lossy: true, capacity: 1 } as const;
+
+export type Timer = { readonly actor: Address; readonly id: string };
+
+const isElection = ({ id }: Timer): boolean => id.startsWith('xstate.after.electionTimeout.');
+
+const termOf = (actor: Address, nodes: readonly NodeView[]): number =>
+  servers(nodes).find((server) => server.actor === actor)?.context.currentTerm ?? 0;
+
+/** Elections up to term 2. Beyond it nobody asks for votes, and heartbeats only repeat what is sent anyway. */
+export const elections = (count: number, preVote = false) => ({
+  ...cluster(count, preVote),
+  network: lossy,
+  timerMayFire: (timer: Timer, nodes: readonly NodeView[]) =>
+    (isElection(timer) || timer.id === 'haste') && termOf(timer.actor, nodes) < 2,
+});
+
+/** The same where servers ask before they stand. To ask again only repeats what the network may lose. */
+export const preVotes = (count: number) => ({
+  ...elections(count, true),
+  timerMayFire: (timer: Timer, nodes: readonly NodeView[]) =>
+    timer.id === 'silence' || timer.id === 'quorum' || (isElection(timer) && termOf(timer.actor, nodes) < 2),
+});
+
+/** A cluster in which the first server stands in odd terms and the last one in even ones, up to a last term. */
+export const rivals = (count: number, lastTerm: number, settings: Partial<RaftSettings> = {}) => {
+  const { members, symmetry: _, ...rest } = cluster(count);
+  const [first, last] = [members[0]?.address, members.at(-1)?.address];
+  return {
+    ...rest,
+    members: members.map((member) => ({ ...member, input: { ...member.input, maxEntries: 1, ...settings } })),
+    network: lossy,
+    timerMayFire: (timer: Timer, nodes: readonly NodeView[]) => {
+      const next = 1 + termOf(timer.actor, nodes);
+      return isElection(timer) && next <= lastTerm && timer.actor === (next % 2 === 1 ? first : last);
+    },
+  };
+};
