@@ -1,11 +1,12 @@
-import { type Address, address, inRole, type Message, type NodeView, nodeOf, upTo } from '@synod/protocol';
+import { type Address, address, type Message, type NodeView, nodeOf, upTo } from '@synod/protocol';
 import type { RaftContext } from './context.ts';
 import { raftProperties } from './properties.ts';
 import type { RaftSettings } from './settings.ts';
 
 // The clusters, networks and bounds from which the models are built.
 
-const servers = (nodes: readonly NodeView[]) => inRole<RaftContext>(nodes, 'server');
+const servers = (nodes: readonly NodeView[]) =>
+  nodes.filter(({ role }) => role === 'server' || role === 'figure2') as readonly NodeView<RaftContext>[];
 
 export const cluster = (count: number, preVote = false) => {
   const all = upTo(count).map((node) => address('raft', `n${node}`));

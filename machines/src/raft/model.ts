@@ -9,6 +9,7 @@ import {
   type Property,
   Sequence,
 } from '@synod/protocol';
+import type { RaftContext } from './context.ts';
 import { cluster, elections, preVotes, rivals, stale, type Timer } from './model-clusters.ts';
 import { serverProperties } from './properties.ts';
 import { question, type ReaderContext } from './reader.ts';
@@ -235,3 +236,35 @@ export const raftModels: readonly Model[] = [
     expected: [{ nodes: 3, distinct: 272_926, depth: 36 }],
   },
 ];
+
+const clientEntryIsApplied: Property = {
+  name: "Every server applies a client's entry",
+  source: '§5.3',
+  kind: 'sometimes',
+  holds: (nodes: readonly NodeView[]) =>
+    inRole<RaftContext>(nodes, 'figure2').every(({ context: { log, lastApplied } }) =>
+      log.slice(0, lastApplied).some(({ kind }) => kind === 'session'),
+    ),
+};
+
+/** The model of figure2.ts. All other models run the server with its extensions. */
+export const figure2Model: Model = {
+  name: 'figure-2',
+  about: "Figure 2 without extensions. Two successive leaders replicate a client's request, and one server crashes.",
+  nodes: { default: 3, min: 2, max: 3 },
+  configure: (count) => {
+    // Without `stale`: the checker cannot retrace a run that needs the room of a stale message in a full inbox.
+    const { members, properties, requests, stale: _, ...rest } = registrations(rivals(count, 2));
+    return {
+      ...rest,
+      members: members.map((member) => ({ ...member, role: 'figure2' })),
+      properties: [...properties, clientEntryIsApplied],
+      requests: requests.slice(0, 1),
+      faults: { crashes: 1 },
+    };
+  },
+  expected: [
+    { nodes: 2, distinct: 1_099, depth: 16 },
+    { nodes: 3, distinct: 293_939, depth: 28 },
+  ],
+};

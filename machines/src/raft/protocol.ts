@@ -1,6 +1,7 @@
 import { defineProtocol } from '@synod/protocol';
 import * as v from 'valibot';
 import { clientRequest, clientRequests, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
+import { figure2Machine } from './figure2.ts';
 import { raftMachine } from './machine.ts';
 import * as messages from './messages.ts';
 import { raftProperties } from './properties.ts';
@@ -63,4 +64,21 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
       health: { missing: 'No leader', states: ['leader'], title: 'the leader', majority: true },
       story,
     },
+  });
+
+/** Creates the protocol of figure 2 alone, without extensions. */
+export const figure2 = <State, Command, Response>(stateMachine: StateMachine<State, Command, Response>) =>
+  defineProtocol({
+    name: 'raft-figure-2',
+    machine: figure2Machine(stateMachine as unknown as StateMachine),
+    messages: {
+      RequestVote: messages.requestVote,
+      RequestVoteReply: messages.requestVoteReply,
+      AppendEntries: messages.appendEntries,
+      AppendEntriesReply: messages.appendEntriesReply,
+      RegisterClient: registerClient,
+      ClientRequest: clientRequest(stateMachine.command),
+    },
+    durable: ['currentTerm', 'votedFor', 'log'],
+    properties: raftProperties,
   });

@@ -5,10 +5,10 @@ import { serverCases } from './cases.ts';
 import { extensionMutants } from './extension-mutants.ts';
 import { featureModels } from './feature-models.ts';
 import { featureMutants } from './feature-mutants.ts';
-import { raftModels } from './model.ts';
+import { figure2Model, raftModels } from './model.ts';
 import { raftMutants } from './mutants.ts';
 import { progressMachine } from './progress.ts';
-import { raft } from './protocol.ts';
+import { figure2, raft } from './protocol.ts';
 import { reader } from './reader.ts';
 import { raftSimulations } from './simulation.ts';
 import { swarm } from './swarm.ts';
@@ -25,8 +25,9 @@ export const specification = defineSpecification({
     client: client as unknown as Protocol,
     administrator: administrator as unknown as Protocol,
     reader: reader as unknown as Protocol,
+    figure2: figure2(keyValue) as unknown as Protocol,
   },
-  models: [...raftModels, ...featureModels],
+  models: [...raftModels, ...featureModels, figure2Model],
   simulations: [...raftSimulations, swarm],
   mutants: [...raftMutants, ...extensionMutants, ...featureMutants],
   cases: { server: serverCases },

@@ -1,0 +1,64 @@
+import { chartOf } from '@synod/protocol';
+import { describe, expect, it } from 'vitest';
+import { register } from '../../_shared/replicated/index.ts';
+import { type Extension, extend, type Part, rulesOf } from '../extend.ts';
+import { raftMachine } from '../machine.ts';
+import { guard } from '../rules.ts';
+
+const figure: Part = {
+  on: { RequestVote: { guard: 'figure', actions: 'vote' }, AppendEntries: { actions: 'vote' } },
+  states: { leader: { entry: 'lead' } },
+};
+
+const extension = (parts: Partial<Extension>): Extension => ({ guards: {}, actions: {}, ...parts });
+
+describe('extensions of a chart', () => {
+  it('add transitions before and after those of the figure, in the order of the list', () => {
+    const asks = (name: string): Part => ({ on: { RequestVote: { guard: name } } });
+    const { on } = extend(figure, [
+      extension({ prepend: asks('a'), append: asks('c') }),
+      extension({ prepend: asks('b'), append: asks('d') }),
+    ]);
+    expect(on?.RequestVote).toMatchObject(['a', 'b', 'figure', 'c', 'd'].map((name) => ({ guard: name })));
+  });
+
+  it('add states and entry actions', () => {
+    const append: Part = { states: { leader: { entry: 'wait' }, preCandidate: { entry: 'ask' } } };
+    expect(extend(figure, [extension({ append })]).states).toMatchObject({
+      leader: { entry: ['lead', 'wait'] },
+      preCandidate: { entry: ['ask'] },
+    });
+  });
+
+  it('insert actions only for the given events, in the order of the list', () => {
+    const around = (action: string) =>
+      extension({ insert: [{ action, on: ['RequestVote'], before: ['vote'], after: ['vote'] }] });
+    expect(extend(figure, [around('a'), around('b')]).on).toMatchObject({
+      RequestVote: [{ actions: ['a', 'b', 'vote', 'a', 'b'] }],
+      AppendEntries: [{ actions: ['vote'] }],
+    });
+  });
+
+  it('are refused if an inserted action has no place', () => {
+    const inserting = (insert: NonNullable<Extension['insert']>) => () => extend(figure, [extension({ insert })]);
+    expect(inserting([{ action: 'a', on: ['RequestVote'], before: ['vote', 'lead'] }])).toThrow('a before lead');
+    expect(inserting([{ action: 'a', on: ['RequestVote', 'PreVote'], after: ['vote'] }])).toThrow('a on PreVote');
+  });
+
+  it('are refused if two of their rules have the same name', () => {
+    const one = extension({ guards: { isReady: guard(() => true) } });
+    expect(() => rulesOf([one, one], 'guards')).toThrow('distinct names');
+  });
+});
+
+describe('the extended leader', () => {
+  const leader = chartOf(raftMachine(register as never)).root.states.find(({ key }) => key === 'leader');
+
+  it.each([
+    ['ClientRequest', ['isPending', 'refusesRequests', 'hasLease', 'isRead', 'lacksRoom', undefined]],
+    ['ReadIndex', ['hasLease', 'isConfirmedBySender', 'seesNoHigherTerm']],
+    ['AppendEntriesReply', ['isUnrecognised', 'isSuccess', 'isConflict', 'isOwnSuccess']],
+  ])('tries the guards of %s in this order: %j', (type, guards) => {
+    expect(leader?.transitions.filter(({ event }) => event === type).map((each) => each.guard)).toEqual(guards);
+  });
+});
