@@ -36,6 +36,16 @@ async function started(options: Partial<SystemOptions> = {}) {
 }
 
 describe('a machine of XState', () => {
+  it('gets an input without a prototype unchanged, if it runs as an actor of XState', async () => {
+    const { system } = await started();
+    const input = Object.assign(Object.create(null), { tea: 2 });
+    const stock = createMachine({
+      context: ({ input }) => ({ items: Object.keys(input as object) }),
+      invoke: { src: fromCallback(() => {}) },
+    });
+    expect((await system.spawn('stock', stock, { input })).getSnapshot().context.items).toEqual(['tea']);
+  });
+
   it('invokes a promise with its input, and takes its output', async () => {
     const order = setup({
       types: { context: {} as { cart: string[]; receipt?: string }, input: {} as { cart: string[] } },

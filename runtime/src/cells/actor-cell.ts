@@ -6,7 +6,7 @@ import {
   type DurableState,
   emitted,
   inspected,
-  isPlainObject,
+  isObject,
   LiveActor,
   type Message,
   nodeOf,
@@ -143,7 +143,9 @@ export class ActorCell extends Cell {
   /** The host's fields are added to an object, as for every machine. Any other input is the author's own. */
   #input(seed: number): unknown {
     const input: unknown = this.#options.input;
-    if (input !== undefined && !isPlainObject(input)) return input;
+    // An object without a prototype is usually a dictionary, in which the host's fields would count as entries.
+    const isLiteral = isObject(input) && Object.getPrototypeOf(input) === Object.prototype;
+    if (input !== undefined && !isLiteral) return input;
     return Stepper.input(this.address, seed, undefined, input);
   }
 
