@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isSynodError } from '@synod/protocol';
-import { open, type RootDatabase } from 'lmdb';
+import type { open, RootDatabase } from 'lmdb';
 import { Reserve, renameDurably, syncDirectory, Witness } from './data-file.ts';
 import { checkDataFile } from './lmdb-check.ts';
 import { Damage, PAGE_SIZE } from './lmdb-pages.ts';
@@ -17,7 +17,14 @@ import {
   seal,
 } from './records.ts';
 import { createRedoLog, type Redo, RedoLog, readRedoLog } from './redo-log.ts';
-import { errnoOf, storageCorrupt, storageForeign, storageUnavailable, storageVersion } from './storage-errors.ts';
+import {
+  errnoOf,
+  storageBinaryMissing,
+  storageCorrupt,
+  storageForeign,
+  storageUnavailable,
+  storageVersion,
+} from './storage-errors.ts';
 
 export type Database = RootDatabase<Buffer, Buffer>;
 
@@ -31,6 +38,18 @@ export interface OpenFile {
   readonly log: RedoLog;
   /** What the log holds that the data file may lack. */
   readonly redo: Redo;
+}
+
+/**
+ * Loads LMDB with its native binary, which a program without a storage on disk does not need.
+ * @throws SynodError `STORAGE_BINARY_MISSING`.
+ */
+export async function loadLmdb(): Promise<{ readonly open: typeof open }> {
+  try {
+    return await import('lmdb');
+  } catch (error) {
+    throw storageBinaryMissing(error);
+  }
 }
 
 /**
@@ -94,7 +113,7 @@ export async function openDataFile(
     closers.push(() => reserve.close());
     const log = new RedoLog(logPath, identity.log ?? createRedoLog(logPath), maxBytes);
     closers.push(() => log.close());
-    return { path, database: openDatabase(path), reserve, witness, identity, log, redo };
+    return { path, database: await openDatabase(path), reserve, witness, identity, log, redo };
   } catch (error) {
     for (const close of closers.reverse()) await close();
     if (isSynodError(error)) throw error;
@@ -135,7 +154,7 @@ function checkIdentity(path: string, found: Identity, expected: { readonly clust
 async function createDataFile(directory: string, path: string, identity: Identity): Promise<void> {
   const fresh = join(directory, 'new.mdb');
   rmSync(fresh, { force: true });
-  const database = openDatabase(fresh);
+  const database = await openDatabase(fresh);
   await database.put(IDENTITY_KEY, seal(IDENTITY_KEY, encodeRecord(identity)));
   await database.close();
   renameDurably(fresh, path, directory);
@@ -151,8 +170,9 @@ async function createDataFile(directory: string, path: string, identity: Identit
  * `eventTurnBatching: false`: all writes are in batches. With lmdb-js's default, each turn of the event loop has one more, and nobody handles the
  * rejection of its promise when a commit fails.
  */
-function openDatabase(path: string): Database {
-  return open<Buffer, Buffer>({
+async function openDatabase(path: string): Promise<Database> {
+  const lmdb = await loadLmdb();
+  return lmdb.open<Buffer, Buffer>({
     path,
     noSubdir: true,
     overlappingSync: false,

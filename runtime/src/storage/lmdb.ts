@@ -4,7 +4,7 @@ import { erasure, readActor, readHeads } from './actor-records.ts';
 import { type DirectoryLock, lockDirectory } from './directory-lock.ts';
 import { fieldWrites, type Operation, unchanged } from './field-writes.ts';
 import { GroupCommit, type Work } from './group-commit.ts';
-import { makeDirectory, openDataFile } from './lmdb-open.ts';
+import { loadLmdb, makeDirectory, openDataFile } from './lmdb-open.ts';
 import { LoggedFile } from './logged-file.ts';
 import { type Head, RecordError } from './records.ts';
 import type { Storage, StorageCondition } from './storage.ts';
@@ -109,6 +109,7 @@ class OnDisk implements LmdbStorage {
 
   async #open(node: string): Promise<{ readonly incarnation: number }> {
     await this.#closing;
+    await loadLmdb();
     makeDirectory(this.#directory);
     const lock = await lockDirectory(this.#directory).catch((error: unknown) => {
       throw isSynodError(error) ? error : storageUnavailable(this.#directory, error);

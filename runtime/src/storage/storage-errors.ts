@@ -47,6 +47,13 @@ export const storageUnavailable = (where: string, cause: unknown): SynodError =>
         { cause, details: { where } },
       );
 
+export const storageBinaryMissing = (cause: unknown): SynodError =>
+  new SynodError(
+    'STORAGE_BINARY_MISSING',
+    `Cannot load LMDB, which a storage on disk needs (${describeError(cause).split('\n')[0]}); install the packages on this machine, with their optional dependencies. In a bundle, keep "lmdb" external.`,
+    { cause },
+  );
+
 /** Nothing of the write took effect. */
 export const storageFull = (where: string, cause?: unknown): SynodError =>
   new SynodError('STORAGE_FULL', `No space left for ${where}; free some space on the disk.`, {

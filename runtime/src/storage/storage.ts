@@ -18,7 +18,7 @@ export interface Storage {
    * Opens the storage of `node`.
    * @returns `incarnation`: how often this storage has been opened, including this time; starts at 1.
    * @throws SynodError `STORAGE_FOREIGN`, `STORAGE_VERSION`, `STORAGE_LOCKED`, `STORAGE_CORRUPT`,
-   * `STORAGE_UNAVAILABLE` or `STORAGE_FULL`.
+   * `STORAGE_BINARY_MISSING`, `STORAGE_UNAVAILABLE` or `STORAGE_FULL`.
    */
   open(node: string): Promise<{ readonly incarnation: number }>;
   /**

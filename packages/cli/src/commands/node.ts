@@ -35,7 +35,7 @@ Exit status:
 /** Failures of a node that may pass, though those of other commands count as invalid input. */
 const PASSING = /^(PORT_IN_USE|HOST_UNAVAILABLE)$/;
 /** Failures that only a person can end, besides invalid input. */
-const LASTING = /^(HANDSHAKE_|TLS_|TRUST_|KV_USERS_|NODE_WITHOUT_|STORAGE_(CORRUPT|VERSION)$)/;
+const LASTING = /^(HANDSHAKE_|TLS_|TRUST_|KV_USERS_|NODE_WITHOUT_|STORAGE_(BINARY_MISSING|CORRUPT|VERSION)$)/;
 
 /** node, init. */
 export function addNodeCommands(program: Command): void {
