@@ -1,8 +1,18 @@
 #!/usr/bin/env node
+import type { SynodError } from '@synod/protocol';
 import { isSupervised, supervise } from './supervise.ts';
 
 /** Commands that compute with a person's machine in their own thread. A signal is not heard until a step of the machine is over. */
 const COMPUTING = ['generate', 'mutate', 'property'];
 
 if (COMPUTING.includes(process.argv[2] ?? '') && !isSupervised()) await supervise();
-else await import('./command.ts');
+else await import('./command.ts').catch(reportUnsupportedXState);
+
+/** With an unsupported XState, the modules that report errors cannot be loaded either. */
+function reportUnsupportedXState(error: SynodError): void {
+  if (error?.code !== 'XSTATE_UNSUPPORTED') throw error;
+  const { code, message, definite, docs } = error;
+  const json = JSON.stringify({ error: { code, message, definite, docs } });
+  process.stderr.write(`${process.argv.includes('--json') ? json : `error ${code}: ${message}`}\n`);
+  process.exitCode = 2;
+}

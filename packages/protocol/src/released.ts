@@ -1,14 +1,13 @@
 import { enact } from '@synod/statechart';
-import {
-  type ActionFunction,
-  type AnyEventObject,
-  type AnyStateMachine,
-  type EventObject,
-  emit,
-  enqueueActions,
-  type MachineContext,
-  type ParameterizedObject,
+import type {
+  ActionFunction,
+  AnyEventObject,
+  AnyStateMachine,
+  EventObject,
+  MachineContext,
+  ParameterizedObject,
 } from 'xstate';
+import * as xstate from 'xstate';
 import type { Protocol } from './protocol.ts';
 
 // Functions of earlier releases for rules and mutants, kept for existing programs. New code uses `rulesFor` and `replacing`.
@@ -33,7 +32,7 @@ export const send = <
     params: TParams,
   ) => Omit<Extract<TEmitted, { readonly type: 'send' }>, 'type'>,
 ): ActionFunction<TContext, TExpressionEvent, TEvent, TParams, never, never, never, never, TEmitted> =>
-  emit<TContext, TExpressionEvent, TParams, TEvent, TEmitted>(
+  xstate.emit<TContext, TExpressionEvent, TParams, TEvent, TEmitted>(
     (args, params) => ({ type: 'send', ...what(args, params) }) as unknown as TEmitted,
   );
 
@@ -56,7 +55,7 @@ export const perform = <
   rule: (args: RuleArguments<TContext, TExpressionEvent>, params: TParams) => Outcome<TContext, TEmitted>,
 ): ActionFunction<TContext, TExpressionEvent, TEvent, TParams, never, never, never, never, TEmitted> =>
   Object.assign(
-    enqueueActions<TContext, TExpressionEvent, TParams, TEvent, never, never, never, never, TEmitted>(
+    xstate.enqueueActions<TContext, TExpressionEvent, TParams, TEvent, never, never, never, never, TEmitted>(
       ({ context, event, enqueue }, params) =>
         enact(enqueue as never, event, rule({ context, event }, params) as never),
     ),

@@ -1,5 +1,6 @@
 import { type Address, assert, type Message } from '@synod/statechart';
-import { type ActionFunction, type EventObject, emit, type MachineContext } from 'xstate';
+import type { ActionFunction, EventObject, MachineContext } from 'xstate';
+import * as xstate from 'xstate';
 import type { Received } from './envelope.ts';
 
 interface Arguments<TContext, TEvent extends EventObject> {
@@ -25,7 +26,7 @@ export function sendToActor<
   message: Expression<M, TContext, TExpressionEvent>,
 ): ActionFunction<TContext, TExpressionEvent, TEvent, undefined, never, never, never, never, never> {
   // Plain XState emits it as well, so that a test sees it with `actor.on('send', …)`.
-  const action = emit((given: unknown) => {
+  const action = xstate.emit((given: unknown) => {
     const args = given as Arguments<TContext, TExpressionEvent>;
     const receiver = typeof to === 'function' ? to(args) : to;
     assert(

@@ -1,5 +1,5 @@
-import { spawnChild } from 'xstate';
 import { SynodError } from './errors.ts';
+import { spawnChild } from './xstate.ts';
 
 const { type } = spawnChild('' as never) as unknown as { readonly type: string };
 

@@ -1,8 +1,8 @@
-import { type EventObject, enqueueActions, type MachineContext } from 'xstate';
-
+import type { EventObject, MachineContext } from 'xstate';
 import { assert } from './assert.ts';
 import type { SendEvent } from './effects.ts';
 import type { Address, Message } from './message.ts';
+import { enqueueActions } from './xstate.ts';
 
 // Guards and actions of a protocol's chart: each a rule of the paper, bound to the event that it is about.
 

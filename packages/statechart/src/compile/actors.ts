@@ -1,13 +1,11 @@
+import type { AnyActorRef, AnyMachineSnapshot, EventObject } from 'xstate';
 import {
-  type AnyActorRef,
-  type AnyMachineSnapshot,
-  type EventObject,
   assign as xstateAssign,
   sendParent as xstateSendParent,
   sendTo as xstateSendTo,
   spawnChild as xstateSpawnChild,
   stopChild as xstateStopChild,
-} from 'xstate';
+} from '../xstate.ts';
 import { hand } from './builtins.ts';
 import { argsOf, type Frame, type Spawn } from './frame.ts';
 import type { Instruction } from './instruction.ts';

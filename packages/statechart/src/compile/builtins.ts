@@ -1,6 +1,7 @@
-import { type EventObject, cancel as xstateCancel, emit as xstateEmit, raise as xstateRaise } from 'xstate';
+import type { EventObject } from 'xstate';
 import { assert } from '../assert.ts';
 import { emitted } from '../effects.ts';
+import { cancel as xstateCancel, emit as xstateEmit, raise as xstateRaise } from '../xstate.ts';
 import { argsOf, type Frame, type Spawn } from './frame.ts';
 import type { Code } from './nodes.ts';
 

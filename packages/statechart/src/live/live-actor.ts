@@ -1,15 +1,8 @@
-import {
-  type AnyActorRef,
-  type AnyMachineSnapshot,
-  type AnyStateMachine,
-  createActor,
-  type EventObject,
-  type InspectionEvent,
-  type Snapshot,
-} from 'xstate';
+import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
 import { nameUnnamed } from '../actor.ts';
 import { assert } from '../assert.ts';
 import { MAX_MICROSTEPS } from '../step.ts';
+import { createActor } from '../xstate.ts';
 
 /** Events between the actors of one machine that may follow from one event. More are taken for a loop without end. */
 const MAX_RELAYED = 100_000;

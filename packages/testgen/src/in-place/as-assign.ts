@@ -1,5 +1,6 @@
 import { assignmentOf, collectorOf, functionsOf, rebuildMachine } from '@synod/statechart';
-import { type AnyStateMachine, assign, enqueueActions } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
+import * as xstate from 'xstate';
 import { remembering } from '../remembering.ts';
 import { Image } from './image.ts';
 import { mayChange, writesContext } from './writes.ts';
@@ -59,7 +60,7 @@ function replaced(action: unknown): unknown {
 }
 
 const assigning = (assignment: object) =>
-  assign((args: { readonly context: object }, params: unknown) => {
+  xstate.assign((args: { readonly context: object }, params: unknown) => {
     const resolved = (part: unknown) => (isFunction(part) ? part(args, params) : part);
     const image = isWatched ? NOTHING : new Image(args.context);
     const values = undoneOnError(image, () =>
@@ -71,7 +72,7 @@ const assigning = (assignment: object) =>
   });
 
 const enqueuing = (collect: Custom) =>
-  enqueueActions((args, params) => {
+  xstate.enqueueActions((args, params) => {
     const image = new Image(args.context);
     const enqueue = Object.assign((action: never) => args.enqueue(action), args.enqueue, {
       assign: (assignment: object) => args.enqueue(assigning(assignment) as never),

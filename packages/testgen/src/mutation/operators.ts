@@ -6,7 +6,8 @@ import {
   type TransitionPlace,
   type TransitionRef,
 } from '@synod/protocol';
-import { type AnyStateMachine, not } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
+import * as xstate from 'xstate';
 import { type ChartIndex, type IndexedState, nameOf } from '../targets/chart-index.ts';
 import { transitionTitle } from '../targets/titles.ts';
 
@@ -79,7 +80,7 @@ function ofTransition(config: TransitionConfig, place: TransitionPlace, index: C
   const found: Mutation[] = [at('drop-transition', 'is gone', () => undefined)];
   if (config.guard !== undefined)
     found.push(
-      at('negate-guard', 'its guard is turned round', (each) => ({ ...each, guard: not(each.guard as never) })),
+      at('negate-guard', 'its guard is turned round', (each) => ({ ...each, guard: xstate.not(each.guard as never) })),
     );
   const [target, ...others] = indexed?.transition.targets ?? [];
   const other = target === undefined ? undefined : elsewhere(index.states.get(target));

@@ -1,0 +1,23 @@
+// The functions of XState that this package calls. A named import of one that the installed version lacks would fail before any code runs,
+// with a SyntaxError that does not name the cause.
+import * as xstate from 'xstate';
+import { SynodError } from './errors.ts';
+
+if (typeof xstate.spawnChild !== 'function') {
+  const installed = typeof xstate.createActor === 'function' ? '6 or later' : '4 or earlier';
+  throw new SynodError(
+    'XSTATE_UNSUPPORTED',
+    `XState ${installed} is installed, but Synod needs XState 5, from 5.19 on; run: npm install xstate@5`,
+  );
+}
+
+export const assign = xstate.assign;
+export const cancel = xstate.cancel;
+export const createActor = xstate.createActor;
+export const emit = xstate.emit;
+export const enqueueActions = xstate.enqueueActions;
+export const raise = xstate.raise;
+export const sendParent = xstate.sendParent;
+export const sendTo = xstate.sendTo;
+export const spawnChild = xstate.spawnChild;
+export const stopChild = xstate.stopChild;
