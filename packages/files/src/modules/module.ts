@@ -65,7 +65,7 @@ async function native(file: string): Promise<object> {
 /** By name, however the module exports them. */
 function exportsOf(loaded: object): Exports {
   // `module.exports = machine`, or `export = machine` in TypeScript.
-  if (!isPlainObject(loaded)) return { default: (loaded as Exports).default ?? loaded };
+  if (!isNamespace(loaded)) return { default: (loaded as Exports).default ?? loaded };
   const all = { ...loaded } as Record<string, unknown>;
   const whole = all.default;
   delete all['module.exports'];
@@ -74,5 +74,9 @@ function exportsOf(loaded: object): Exports {
   if (typeof whole !== 'object' || whole === null || !('__esModule' in whole)) return all;
   return { ...all, ...(whole as Exports) };
 }
+
+/** Bun's modules have a prototype of their own, so only their tag tells what they are. */
+const isNamespace = (loaded: object): boolean =>
+  Object.prototype.toString.call(loaded) === '[object Module]' || isPlainObject(loaded);
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
