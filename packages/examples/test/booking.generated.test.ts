@@ -5,7 +5,7 @@
  *
  * Covered: 4 of 4 states, 8 of 8 transitions, 10 of 10 guards, 1 of 1 delays.
  */
-import { type Expectation, inVirtualTime, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, inVirtualTime, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 
 // The module asks for the time, the time zone or random numbers as it is loaded.

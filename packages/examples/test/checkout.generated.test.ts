@@ -5,7 +5,7 @@
  *
  * Covered: 11 of 11 states, 16 of 16 transitions, 4 of 4 guards, 2 of 2 delays.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { checkoutMachine } from '../src/checkout.ts';
 

@@ -5,7 +5,7 @@
  *
  * Covered: 9 of 9 states, 12 of 12 transitions, 20 of 20 guards.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { creditCardFormMachine } from '../src/credit-card-form.ts';
 

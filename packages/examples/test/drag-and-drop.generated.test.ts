@@ -5,7 +5,7 @@
  *
  * Covered: 6 of 6 states, 11 of 11 transitions, 16 of 16 guards.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { dragAndDropMachine } from '../src/drag-and-drop.ts';
 

@@ -5,7 +5,7 @@
  *
  * Covered: 7 of 7 states, 15 of 15 transitions, 12 of 12 guards, 4 of 4 delays.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { elevatorMachine } from '../src/elevator.ts';
 

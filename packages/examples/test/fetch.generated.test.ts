@@ -5,7 +5,7 @@
  *
  * Covered: 7 of 7 states, 15 of 15 transitions, 2 of 2 guards, 3 of 3 delays.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { fetchMachine } from '../src/fetch.ts';
 

@@ -5,7 +5,7 @@
  *
  * Covered: 13 of 13 states, 20 of 20 transitions, 12 of 12 guards, 1 of 1 delays.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { gameMachine } from '../src/game.ts';
 

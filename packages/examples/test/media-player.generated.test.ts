@@ -5,7 +5,7 @@
  *
  * Covered: 10 of 10 states, 12 of 12 transitions, 6 of 6 guards, 6 of 6 regions.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { mediaPlayerMachine } from '../src/media-player.ts';
 

@@ -5,7 +5,7 @@
  *
  * Covered: 3 of 3 states, 5 of 5 transitions, 10 of 10 guards.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { ticTacToeMachine } from '../src/tic-tac-toe.ts';
 

@@ -12,7 +12,7 @@
  * - working.cars.yellow with working.pedestrians.walk: they did not coincide in the 17 worlds that these values lead to.
  * - working.cars.red with working.pedestrians.stop: they did not coincide in the 17 worlds that these values lead to.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { trafficLightMachine } from '../src/traffic-light.ts';
 

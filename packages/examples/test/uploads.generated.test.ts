@@ -5,7 +5,7 @@
  *
  * Covered: 2 of 2 states, 7 of 7 transitions, 8 of 8 guards.
  */
-import { type Expectation, machineAdapter, play } from '@synod/testgen';
+import { type Expectation, machineAdapter, play } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 import { uploadsMachine } from '../src/uploads.ts';
 

@@ -88,7 +88,8 @@ export {
   recordPropertyReplay,
   replayProperty,
 } from './property/replay.ts';
-export { casesOf, machineOf, type ProtocolCases } from './protocols/cases.ts';
+export { casesOf, type ProtocolCases } from './protocols/cases.ts';
+export { machineOf } from './protocols/role.ts';
 export { type Bounds, DEFAULT_BOUNDS } from './search/bounds.ts';
 export type { Thrown } from './search/notes.ts';
 export type { ReasonCode, Unreached } from './search/reasons.ts';

@@ -38,7 +38,7 @@ export function writeClusterTests(generated: GeneratedCluster, options: ClusterF
   const tested = { from: options.module, text: '{ specification }' };
   const parts = [
     headerOf(generated, source.leftOut, options.command),
-    importsText('ClusterStart', ['clusterOf', 'playCluster'], [tested], source),
+    importsText('play-cluster', 'ClusterStart', ['clusterOf', 'playCluster'], [tested], source),
     blocks.join('\n'),
   ];
   return { source: parts.join('\n'), leftOut: source.leftOut };

@@ -5,11 +5,10 @@ import {
   isSynodError,
   type Protocol,
   type Specification,
-  SynodError,
   validateMessage,
   viewOf,
 } from '@synod/protocol';
-import type { AnyStateMachine, EventObject } from 'xstate';
+import type { EventObject } from 'xstate';
 import { createPayloads } from '../payloads/create.ts';
 import { distinct } from '../payloads/plainness.ts';
 import { remembering } from '../remembering.ts';
@@ -18,6 +17,7 @@ import type { Sometimes } from '../targets/tracker.ts';
 import { createSubject } from '../world/subject.ts';
 import { type Harvest, harvest, shapeOf } from './harvest.ts';
 import { type Candidate, nearest, poolOf, textsOf } from './pool.ts';
+import { protocolOf } from './role.ts';
 
 /** Inputs to start from: of each kind of member one, and of those that recover some. */
 const MOST_INPUTS = 4;
@@ -35,23 +35,6 @@ export interface ProtocolCases {
   readonly payloads: Payloads;
   /** The protocol's `sometimes` properties, as far as one machine alone can show them. */
   readonly sometimes: readonly Sometimes[];
-}
-
-/**
- * The machine of a role.
- * @throws SynodError `ROLE_UNKNOWN`.
- */
-export function machineOf(specification: Specification, role: string): AnyStateMachine {
-  return protocolOf(specification, role).machine;
-}
-
-function protocolOf({ name, roles }: Specification, role: string): Protocol {
-  const protocol = roles[role];
-  if (protocol) return protocol;
-  throw new SynodError(
-    'ROLE_UNKNOWN',
-    `${name} has no role "${role}"; choose one of ${Object.keys(roles).join(', ')}.`,
-  );
 }
 
 /**

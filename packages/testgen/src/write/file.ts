@@ -45,15 +45,16 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
   if (blocks.length === 0) return { source: `${header}\n${NO_TESTS}`, leftOut: source.leftOut };
   const { imported, machine, loadedBy, before = [] } = testedBy(options);
   const values = ['machineAdapter', 'play', ...(options.role === undefined ? [] : ['machineOf'])];
-  if (loadedBy !== undefined) values.push(loadedBy);
   const tested = imported === undefined ? [] : [{ from: options.module, text: imported }];
+  if (loadedBy === 'inVirtualTime') values.push(loadedBy);
+  if (loadedBy === 'loadMachine') tested.push({ from: '@synod/testgen', text: `{ ${loadedBy} }` });
   const type = shared.usesExpectation ? 'Expectation' : undefined;
   const tests = [...shared.declarations.map((text) => `${text}\n`), blocks.join('\n')].join('\n');
   const mocks = tests.includes("''") ? mocksOf(options.empty) : [];
   const parts = [
     header,
     ...(options.setup === undefined ? [] : [`import ${quoted(options.setup)};`]),
-    importsText(type, values, tested, source, mocks.length === 0 ? [] : ['vi']),
+    importsText('play', type, values, tested, source, mocks.length === 0 ? [] : ['vi']),
     ...mocks,
     ...before,
     '// The one line to replace to run these tests against something else: a class, a service, a page.',

@@ -1,14 +1,15 @@
 import { quoted } from './literal.ts';
 import type { Source } from './steps.ts';
 
-/** What a generated file imports from one module: `{ play }` from `@synod/testgen`. */
+/** What a generated file imports from one module: `{ play }` from `@synod/testgen/play`. */
 interface Import {
   readonly from: string;
   readonly text: string;
 }
 
-/** The imports of a generated file: of this package these types and values beside the helpers of `source`, what is tested, and `more` of Vitest. */
+/** The imports of a generated file: of this package's `entry` these types and values beside the helpers of `source`, what is tested, and `more` of Vitest. */
 export function importsText(
+  entry: 'play' | 'play-cluster',
   type: string | undefined,
   values: readonly string[],
   tested: readonly Import[],
@@ -18,7 +19,7 @@ export function importsText(
   const own = [...helpers].filter((helper) => helper !== 'Sequence' && helper !== 'immutable');
   const names = [...(type === undefined ? [] : [`type ${type}`]), ...[...values, ...own].sort()];
   const imports = [
-    { from: '@synod/testgen', text: `{ ${names.join(', ')} }` },
+    { from: `@synod/testgen/${entry}`, text: `{ ${names.join(', ')} }` },
     { from: 'vitest', text: `{ ${['describe', 'it', ...more].join(', ')} }` },
     ...tested,
     ...(helpers.has('Sequence') ? [{ from: '@synod/protocol', text: '{ Sequence }' }] : []),

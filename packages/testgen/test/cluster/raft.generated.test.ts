@@ -113,7 +113,7 @@
  * - server starts again with promisedMs: No server starts again in what was explored.
  */
 import { specification } from '@synod/machines/raft';
-import { type ClusterStart, clusterOf, instance, playCluster } from '@synod/testgen';
+import { type ClusterStart, clusterOf, instance, playCluster } from '@synod/testgen/play-cluster';
 import { describe, it } from 'vitest';
 
 describe('Raft, election of 2', () => {

@@ -8,7 +8,8 @@ import { generateTests } from '../../src/generate.ts';
 import type { Implementation } from '../../src/implementation.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';
-import { casesOf, machineOf } from '../../src/protocols/cases.ts';
+import { casesOf } from '../../src/protocols/cases.ts';
+import { machineOf } from '../../src/protocols/role.ts';
 import { writeTests } from '../../src/write/file.ts';
 
 /** All roles take a minute; by default some that differ most. */

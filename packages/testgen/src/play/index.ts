@@ -1,0 +1,10 @@
+// `synod/testgen/play`: what the generated tests of one machine import. It loads neither the generator nor the runtime.
+export { inVirtualTime } from '@synod/protocol';
+export type { Adapter, Implementation } from '../implementation.ts';
+export { machineOf } from '../protocols/role.ts';
+export type { ActorPath, AnyEvent, Expectation, Stimulus, TestCase, TestStep } from '../test-case.ts';
+export { actor, anything, instance } from '../write/instance.ts';
+export { returns } from '../write/returns.ts';
+export { StepFailed } from './failure.ts';
+export { type MachineAdapterOptions, machineAdapter } from './machine-adapter.ts';
+export { type Played, play } from './play.ts';

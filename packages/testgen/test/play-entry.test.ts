@@ -1,0 +1,36 @@
+import { execFileSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+
+/** The URLs of the modules that Node loads for an import of the built package, and of their packages' entries if those are CommonJS. */
+function loadedBy(specifier: string): string {
+  const hook = `import { writeSync } from 'node:fs';
+    export const load = (url, context, next) => (writeSync(1, url + '\\n'), next(url, context));`;
+  const program = `import { register } from 'node:module';
+    register(${JSON.stringify(`data:text/javascript,${encodeURIComponent(hook)}`)});
+    await import('${specifier}');`;
+  return execFileSync(process.execPath, ['--input-type=module', '-e', program], {
+    cwd: import.meta.dirname,
+    encoding: 'utf8',
+  });
+}
+
+const packagesOf = (urls: string): string[] =>
+  [...new Set(urls.match(/[^/\n]+(?=\/dist\/)|(?<=node_modules\/)\w[^/]*/g))].sort();
+
+it('the generated tests of a machine load neither runtime nor generator', () => {
+  expect(packagesOf(loadedBy('@synod/testgen/play'))).toEqual([
+    'acorn',
+    'protocol',
+    'statechart',
+    'testgen',
+    'valibot',
+    'xstate',
+  ]);
+});
+
+it('the generated tests of a cluster load the runtime, but neither LMDB nor generator', () => {
+  const loaded = packagesOf(loadedBy('@synod/testgen/play-cluster'));
+  expect(loaded).toContain('runtime');
+  for (const name of ['checker', 'simulator', 'fast-check', 'jiti', 'lmdb', 'tinypool'])
+    expect(loaded).not.toContain(name);
+});
