@@ -49,6 +49,8 @@ export async function swarm(reference: SpecificationReference, given: SwarmOptio
   const size = chunk ?? Math.max(1, Math.min(50, Math.ceil((to - from + 1) / (workers * 4))));
   return swarmBy({ seeds, chunk: size, ...(onProgress && { onProgress }) }, async (shares, add) => {
     const pool = new Tinypool({
+      // Under Deno, a worker that waits with Atomics never gets its task.
+      useAtomics: !process.versions.deno,
       filename: fileURLToPath(WORKER),
       name: 'runTask',
       runtime: 'worker_threads',

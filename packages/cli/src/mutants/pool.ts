@@ -43,6 +43,8 @@ export async function doJobs(jobs: readonly Job[], options: PoolOptions): Promis
 
 async function inThreads(jobs: readonly Job[], threads: number, signal: AbortSignal, add: Add): Promise<void> {
   const pool = new Tinypool({
+    // Under Deno, a worker that waits with Atomics never gets its task.
+    useAtomics: !process.versions.deno,
     filename: WORKER,
     name: 'doJob',
     runtime: 'worker_threads',

@@ -33,6 +33,8 @@ export async function runWorker(
   // Containers may share both host name and process id.
   const worker = `${hostname()}/${process.pid}/${randomBytes(2).toString('hex')}`;
   const pool = new Tinypool({
+    // Under Deno, a worker that waits with Atomics never gets its task.
+    useAtomics: !process.versions.deno,
     filename: fileURLToPath(THREAD),
     name: 'runTask',
     runtime: 'worker_threads',

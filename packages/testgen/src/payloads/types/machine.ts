@@ -43,8 +43,10 @@ export async function loadTypes(text: string, machine?: AnyStateMachine): Promis
       api.close();
     }
   } catch (cause) {
+    const isNode = !process.versions.bun && !process.versions.deno;
+    const why = isNode ? describeError(cause).split('\n')[0] : "TypeScript's API needs Node, not Bun or Deno";
     found.notes.push(
-      `The types of ${file} could not be read (${describeError(cause).split('\n')[0]}); values are inferred from the machine's functions.`,
+      `The types of ${file} could not be read (${why}); values are inferred from the machine's functions.`,
     );
   }
   return found;
