@@ -45,7 +45,7 @@ function protocolTable(protocols) {
     if (!problem || !paper)
       throw new Error(`${name}/README.md: begin with "**Problem.** …" and "**Paper.** …, _title_"`);
     const linked = problem.replaceAll('](../', '](src/');
-    const cells = [`[${title}](src/${name}/README.md)`, `\`@synod/machines/${name}\``, linked, paper];
+    const cells = [`[${title}](src/${name}/README.md)`, `\`synod/machines/${name}\``, linked, paper];
     return `| ${cells.join(' | ').replaceAll('\n', ' ')} |`;
   });
   return ['| protocol | import | problem | paper |', '| --- | --- | --- | --- |', ...rows].join('\n');

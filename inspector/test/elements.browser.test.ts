@@ -323,5 +323,5 @@ it('they can be loaded on a server, where there is no document', async () => {
 it('the README has the code of the examples', async () => {
   const readme = await readFile(fileURLToPath(new URL('../README.md', import.meta.url)), 'utf8');
   for (const name of ['plain.html', 'plain.ts', 'react.tsx'])
-    expect(readme.includes((await example(name)).trim()), name).toBe(true);
+    expect(readme.includes((await example(name)).trim().replaceAll('@synod/', 'synod/')), name).toBe(true);
 });

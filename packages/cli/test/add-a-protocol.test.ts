@@ -21,7 +21,7 @@ it('embeds the protocol in a program that runs', () => {
   const program = page.match(/```js\n([\s\S]*?)```/)?.[1];
   const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '-'], {
     cwd: fileURLToPath(new URL('packages/cli', ROOT)),
-    input: program,
+    input: program?.replaceAll("from 'synod/", "from '@synod/"),
     encoding: 'utf8',
   });
   expect({ stdout, stderr }).toEqual({

@@ -10,7 +10,6 @@ const FOLDER = 'packages/examples/mine';
 
 /** What a reader types, in the words of this machine. */
 const COMMANDS: Readonly<Record<string, readonly string[]>> = {
-  synod: [process.execPath, join(root, 'packages/cli/dist/main.js')],
   'npx synod': [process.execPath, join(root, 'packages/cli/dist/main.js')],
   'npx vitest': [process.execPath, join(root, 'node_modules/vitest/vitest.mjs')],
 };
@@ -34,30 +33,25 @@ async function run(
   return { status, output: await readFile(log, 'utf8') };
 }
 
-/** Pages of testgen, and whether their commands run in the reader's project or in this one. */
-const PAGES = [
-  { page: 'TUTORIAL.md', inProject: false },
-  { page: 'FROM-XSTATE-GRAPH.md', inProject: true },
-];
+const PAGES = ['TUTORIAL.md', 'FROM-XSTATE-GRAPH.md'];
 
-it.each(PAGES)('$page does what it says, line by line', { tags: 'exhaustive' }, async ({ page, inProject }) => {
+it.each(PAGES)('%s does what it says, line by line', { tags: 'exhaustive' }, async (page) => {
   const path = join(root, 'packages/testgen', page);
   const folder = await mkdtemp(join(root, `${FOLDER}-`));
   onTestFinished(() => rm(folder, { recursive: true }));
   // Without a configuration of its own, Vitest takes the one of this repository.
-  if (inProject) await writeFile(join(folder, 'vitest.config.ts'), 'export default {};\n');
+  await writeFile(join(folder, 'vitest.config.ts'), 'export default {};\n');
   // What people install as `synod` are the packages of this repository.
-  const here = (text: string) =>
-    text.replaceAll(FOLDER, `packages/examples/${basename(folder)}`).replaceAll("from 'synod/", "from '@synod/");
+  const here = (text: string) => text.replaceAll("from 'synod/", "from '@synod/");
   expect.hasAssertions();
   let last = '';
   for (const { language, info, text, line } of blocksOf(await readFile(path, 'utf8'))) {
     const at = `${path}:${line}`;
     const file = join(folder, basename(info));
     if (language === 'ts') await writeFile(file, here(text));
-    else if (language === 'diff') await writeFile(file, patched(await readFile(file, 'utf8'), text));
+    else if (language === 'diff') await writeFile(file, patched(await readFile(file, 'utf8'), here(text)));
     else if (language === 'sh') {
-      const { status, output } = await run(here(text.trim()), inProject ? folder : root, join(folder, 'shown.log'));
+      const { status, output } = await run(text.trim(), folder, join(folder, 'shown.log'));
       expect({ at, isFine: status === 0, output: status === 0 ? '' : output }).toEqual({
         at,
         isFine: info !== 'fails',

@@ -29,9 +29,9 @@ function included(file: string, part?: string): string | undefined {
   return code && fenced(`${languageOf(file)} ${file}`, code);
 }
 
-/** A page for who installs Synod: its title is the name to import, and its commands have the address of the repository. */
+/** A page for who installs Synod: its commands have the address of the repository. */
 export const asInstalled = (page: string, repository = 'URL'): string =>
-  page.replace(/^# @synod\//, '# synod/').replace(/(?<=git\+|git (?:clone|ls-remote) )URL\b/g, () => repository);
+  page.replace(/(?<=git\+|git (?:clone|ls-remote) )URL\b/g, () => repository);
 
 export const isImage = (file: string): boolean => /\.(svg|png)$/.test(file);
 const isFolder = (file: string): boolean => statSync(join(ROOT, file)).isDirectory();

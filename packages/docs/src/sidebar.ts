@@ -45,7 +45,7 @@ export function sidebarOf(pages: Pages): DefaultTheme.SidebarMulti {
 
 const key = (file: string): string => addressOf(file).replace(/(synod)?\.html$/, '');
 
-const titleOf = (page: string): string => headingsOf(page)[0]?.text.replace(/[`\\]|@(?=synod)/g, '') ?? '';
+const titleOf = (page: string): string => headingsOf(page)[0]?.text.replace(/[`\\]/g, '') ?? '';
 
 /** The pages of a folder, in the order and by the words of the links in its `index.md`. A link that begins a row may lead elsewhere. */
 function listedIn(folder: string, pages: Pages): Item[] {

@@ -4,7 +4,8 @@ import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 import { brokenLinks } from '../src/links.ts';
 import { declarationOf, sectionOf } from '../src/markdown.ts';
-import { asInstalled, withAddresses, withIncludes } from '../src/pages.ts';
+import { asInstalled, read, withAddresses, withIncludes } from '../src/pages.ts';
+import { pageFiles } from '../src/paths.ts';
 
 it('gives links of the repository the addresses of the site, and leaves code alone', () => {
   const linked = new Set<string>();
@@ -23,11 +24,19 @@ it('includes a section with links that are right in their new place', () => {
   expect(() => include('gone')).toThrow(/nothing to include/);
 });
 
-it('has the name to import as the title, and the address of the repository in commands', () => {
-  const page = '# @synod/rpc\n`git clone URL`, `git+URL#v1`, a URL';
+it('has the address of the repository in commands', () => {
+  const page = '# synod/rpc\n`git clone URL`, `git+URL#v1`, a URL';
   expect(asInstalled(page, 'https://a.example/b')).toBe(
     '# synod/rpc\n`git clone https://a.example/b`, `git+https://a.example/b#v1`, a URL',
   );
+});
+
+it('pages name imports as an app has them, never as the workspace does', () => {
+  const explainBothNames = ['ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md'];
+  const wrong = pageFiles().filter((file) =>
+    (explainBothNames.includes(file) ? /from '@synod\// : /@synod\//).test(read(file)),
+  );
+  expect(wrong).toEqual([]);
 });
 
 it('takes a section with its subsections, and a declaration with its comment', () => {

@@ -8,7 +8,7 @@ import { fileOf, modulePage } from './api-page.ts';
 const INTRODUCTION = `# API
 
 One page for each import of the package, made from its declarations. The [manual](../../../README.md) explains how the
-parts work together. There, \`@synod/runtime\` is the repository's name for \`synod/runtime\`.
+parts work together.
 `;
 
 /** What people can import, each with the file of its declarations. */
