@@ -18,8 +18,8 @@ function replaceIn(patterns, before, after) {
 const [version = ''] = process.argv.slice(2);
 const old = JSON.parse(read('package.json')).version;
 const [, notes] = /^## Unreleased\n(.*?)^## /ms.exec(read('CHANGELOG.md')) ?? [];
-if (!/^\d+\.\d+\.\d+$/.test(version) || version.localeCompare(old, 'en', { numeric: true }) <= 0)
-  refuse(`Give a version after ${old}: npm run release -- MAJOR.MINOR.PATCH`);
+if (!/^\d+\.\d+\.\d+$/.test(version) || version.localeCompare(old, 'en', { numeric: true }) < 0)
+  refuse(`Give the version ${old} or a later one: npm run release -- MAJOR.MINOR.PATCH`);
 if (git('status', '--porcelain') !== '') refuse('There are changes that are not committed; commit them first.');
 if (git('tag', '--list', `v${version}`) !== '') refuse(`The tag v${version} exists; choose another version.`);
 if (!notes?.trim())

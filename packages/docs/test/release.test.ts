@@ -24,13 +24,21 @@ it('a release sets the version everywhere, closes the changelog, and is tagged',
   git('add', '.');
   expect(release('99.0.0').stderr).toMatch(/not committed/);
   git('commit', '-m', 'Start');
-  expect(release('0.0.9').stderr).toMatch(/Give a version after/);
+  expect(release('0.0.9').stderr).toMatch(/or a later one/);
 
   expect(release('99.0.0')).toMatchObject({ status: 0, stderr: '' });
   for (const file of versioned) expect(git('show', `v99.0.0:${file}`), file).toContain('99.0.0');
   expect(git('cat-file', 'tag', 'v99.0.0')).toContain('### Added\n\n- Locks.');
   expect(await readFile(join(cwd, 'CHANGELOG.md'), 'utf8')).toMatch(/^## Unreleased\n\n## 99\.0\.0\n\n### Added/);
   expect(release('99.1.0').stderr).toMatch(/nothing under "## Unreleased"/);
+
+  expect(release('99.0.0').stderr).toMatch(/The tag v99.0.0 exists/);
+
+  // package.json may have the version before it is released.
+  git('tag', '--delete', 'v99.0.0');
+  git('checkout', 'HEAD~', '--', 'CHANGELOG.md');
+  git('commit', '-m', 'Open the changelog again');
+  expect(release('99.0.0')).toMatchObject({ status: 0, stderr: '' });
 
   const origin = await emptyDirectory();
   git('init', '--bare', origin);

@@ -50,12 +50,12 @@ async function install(prefix: string, version: string): Promise<void> {
 export async function createSite() {
   const home = await emptyDirectory();
   const network = await createNetwork();
-  const versions = { '0.1.0': VERSION, NEW: `${VERSION}-next` };
+  const versions = { OLD: VERSION, NEW: `${VERSION}-next` };
   for (const [name, version] of Object.entries(versions)) await install(join(home, name), version);
   const rooted = (host: number, text: string) =>
     text.replace(/^sudo (-u synod )?/gm, '').replace(/\/(etc|opt|var\/lib)\/synod/g, `${home}/n${host}$&`);
   const shell = (host: number, script: string) => {
-    const path = `PATH=${home}/0.1.0/node_modules/.bin:${dirname(process.execPath)}:$PATH`;
+    const path = `PATH=${home}/OLD/node_modules/.bin:${dirname(process.execPath)}:$PATH`;
     const direct = 'unset https_proxy HTTPS_PROXY all_proxy ALL_PROXY';
     return beginWith('ip', network.on(host, 'bash', '-ec', [path, direct, rooted(host, script)].join('\n')), '', home);
   };
@@ -89,7 +89,7 @@ export async function createSite() {
       const script = [
         'mkdir -p /opt/synod /etc/synod/certs /var/lib/synod',
         ...links,
-        'ln -sfn /opt/synod/0.1.0 /opt/synod/current',
+        'ln -sfn /opt/synod/OLD /opt/synod/current',
         'cp users.json /etc/synod',
         `cp certs/ca.pem certs/n${host}.pem certs/n${host}-key.pem /etc/synod/certs`,
       ];
