@@ -5,7 +5,7 @@ import { mean, quantile } from 'simple-statistics';
 import { figure, table } from '../membership/table.ts';
 import type { PartOptions } from './part.ts';
 
-// §V of Stoica et al. 2003, with the machine `chord` in the simulator. All nodes are founders, so the ring starts stable.
+// Lookups of the machine `chord` in the simulator. All nodes are founders, so the ring starts stable.
 
 interface Trial {
   readonly seed: number;
@@ -16,7 +16,7 @@ interface Trial {
   readonly failed: number;
 }
 
-/** Longer than a run: as in the paper, nothing repairs the ring. */
+/** Longer than a run: nothing repairs the ring. */
 const NEVER_MS = 1e9;
 
 /** The answers that name the first live node at or after their key. */
@@ -72,7 +72,7 @@ function measure(trial: Trial) {
   };
 }
 
-/** Figure 10: the path by fingers alone. */
+/** The path by fingers alone, beside ½·log₂N. */
 export function chordPaths({ seed, quick, progress }: PartOptions) {
   const lookups = quick ? 300 : 5_000;
   const figures = upTo(quick ? 7 : 14)
@@ -88,7 +88,7 @@ export function chordPaths({ seed, quick, progress }: PartOptions) {
   return { figures, text: `${title}\n${table(['nodes', 'hops', '½·log₂N', 'lost'], rows)}` };
 }
 
-/** Table II: the path after many nodes have crashed at once. */
+/** The path after many nodes have crashed at once. */
 export function chordFailures({ seed, quick, progress }: PartOptions) {
   const lookups = quick ? 500 : 10_000;
   const figures = (quick ? [0, 0.5] : [0, 0.1, 0.2, 0.3, 0.4, 0.5]).map((failed) => {
@@ -96,6 +96,6 @@ export function chordFailures({ seed, quick, progress }: PartOptions) {
     return { failed, ...measure({ seed, nodes: 1_000, listLength: 20, lookups, failed }) };
   });
   const rows = figures.map(({ failed, hops, timeouts, lost }) => [`${failed}`, told(hops), told(timeouts), `${lost}`]);
-  const title = `Chord with 1000 nodes and 20 successors: mean (1st, 99th percentile) of ${lookups} lookups`;
+  const title = `Chord with 1000 nodes (½·log₂N = 4.98) and 20 successors: mean (1st, 99th percentile) of ${lookups} lookups`;
   return { figures, text: `${title}\n${table(['failed', 'hops', 'timeouts', 'lost'], rows)}` };
 }
