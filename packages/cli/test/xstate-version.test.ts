@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { MAIN } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
-import { MAIN } from './support/synod.ts';
 
 /** What each version has of the exports that Synod imports from XState 5: 6.0.0-alpha.52, and 4.38.3. */
 const EXPORTS = {
