@@ -22,6 +22,9 @@ export async function bootstrap({ site = true } = {}) {
     process.stderr.write(`Synod needs Node ${MIN_NODE.join('.')} or newer; this is ${process.versions.node}.\n`);
     process.exit(1);
   }
+  // pnpm refuses a partial install into a folder that was made without the links of `publicHoistPattern`.
+  if (existsSync(join(STAMPS, 'install')) && !existsSync(join(root, 'node_modules/@synod')))
+    await rm(join(root, 'node_modules'), { recursive: true });
   const [tools, filter] = site ? [[`${SITE}/node_modules/vitepress`], []] : [[], ['--filter', `!./${SITE}`]];
   await when('install', await manifests(), tools, `installing dependencies with ${PNPM}`, () =>
     // Without scripts: `prepare` is what calls this.
