@@ -43,3 +43,5 @@ export const serverCases: Cases = {
     { type: 'IdentityRefused', from: 'raft@n2', known: { ...identity, starts: 3 } },
   ],
 };
+
+export const figure2Cases: Cases = { inputs: [alone] };

@@ -1,7 +1,7 @@
 import { defineSpecification, type Protocol } from '@synod/protocol';
 import { client, keyValue, register } from '../_shared/replicated/index.ts';
 import { administrator } from './administrator.ts';
-import { serverCases } from './cases.ts';
+import { figure2Cases, serverCases } from './cases.ts';
 import { extensionMutants } from './extension-mutants.ts';
 import { featureModels } from './feature-models.ts';
 import { featureMutants } from './feature-mutants.ts';
@@ -30,6 +30,6 @@ export const specification = defineSpecification({
   models: [...raftModels, ...featureModels, figure2Model],
   simulations: [...raftSimulations, swarm],
   mutants: [...raftMutants, ...extensionMutants, ...featureMutants],
-  cases: { server: serverCases },
+  cases: { server: serverCases, figure2: figure2Cases },
   charts: { progress: progressMachine },
 });
