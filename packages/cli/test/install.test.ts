@@ -109,6 +109,16 @@ describe('an empty folder', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await works(await app(`git+file://${clone}#v99.0.0`, '--allow-git=root'));
   });
 
+  it.runIf(isRelease)('installs the packed package with the command for pnpm that the guide has', async () => {
+    const guide = await readFile(join(ROOT, 'packages/docs/guides/install.md'), 'utf8');
+    const [, command = ''] = /^pnpm (add .*)$/m.exec(guide) ?? [];
+    const file = await packed();
+    const folder = await emptyDirectory();
+    await writeFile(join(folder, 'package.json'), '{}');
+    await run(folder, 'npx', '--yes', 'pnpm@12', ...command.split(' ').map((arg) => (arg.endsWith('.tgz') ? file : arg)));
+    expect(JSON.parse(await run(folder, 'npx', 'synod', 'check', '2pc', '--json'))).toMatchObject({ distinct: 288 });
+  });
+
   it('gets a package in which publint and arethetypeswrong find nothing', async () => {
     const file = await packed();
     const folder = await emptyDirectory();

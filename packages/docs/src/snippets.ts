@@ -56,7 +56,8 @@ function classified(file: string, block: Block): Snippet[] {
     const rule = rules.find(([files, parts]) => files.test(file) && parts.test(`${language} ${info}\n${part}`));
     return rule && as('elsewhere', rule[2], part);
   };
-  if (isPlayed(file) && /^npm install.*\n$/.test(text)) return [as('elsewhere', 'packages/cli/test/install.test.ts')];
+  if (isPlayed(file) && /^(npm install|pnpm add).*\n$/.test(text))
+    return [as('elsewhere', 'packages/cli/test/install.test.ts')];
   if (isPlayed(file)) return [as(info !== '' || language === 'sh' || language === 'text' ? 'played' : 'untested')];
   const exception = excepted(ELSEWHERE, text);
   if (exception) return [exception];

@@ -45,7 +45,7 @@ export async function play(file: string, blocks: readonly Block[]): Promise<void
   for (const { language, info, text, line } of blocks) {
     const [at, path] = [`${file}:${line}`, join(folder, info)];
     if (language === 'sh') {
-      const command = shell(folder, text.replace(/^npm (install|init)\b.*$/gm, ''));
+      const command = shell(folder, text.replace(/^(npm install|npm init|pnpm add)\b.*$/gm, ''));
       [last, isRunning] = [command, info === 'background'];
       if (!isRunning) expect((await command.status) !== 0, `${at} fails\n${command.output}`).toBe(info === 'fails');
     } else if (language === 'diff') await writeFile(path, patched(await readFile(path, 'utf8'), text));
