@@ -21,7 +21,7 @@ const options = argumentsOf({
     heap: {
       type: 'string',
       is: 'NUMBER',
-      default: '0',
+      default: '16',
       about: 'megabytes of objects that each thread holds, as an app does',
     },
     ms: { type: 'string', is: 'NUMBER', default: '200', about: 'milliseconds of a round' },

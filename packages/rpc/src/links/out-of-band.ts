@@ -8,16 +8,6 @@ export const LARGE_BYTES = 16_384;
 
 const NONE = new Uint8Array(0);
 
-const FILLER = Buffer.alloc(65_536);
-
-/**
- * V8 frees dead buffers when its young generation is full, in less than a millisecond. Buffers do not fill it, so after some 40 MB of them V8
- * collects the whole heap instead, which takes longer than all their calls. Garbage of their size lets the cheap way come first.
- */
-function pace(bytes: number): void {
-  for (let rest = bytes; rest > 0; rest -= FILLER.length) FILLER.toString('latin1', 0, rest);
-}
-
 /**
  * Passes large bytes beside the ring, as the out-of-band segments of LRPC do: the sender copies them once, and the receiver gets that copy.
  * In the ring, no bytes stand for the next message of the port. Bytes that really are none therefore take this way too.
@@ -40,9 +30,7 @@ export class OutOfBand {
     if (view.length > 0) return this.#marshaller.lend(view);
     const posted = receiveMessageOnPort(this.#port);
     assert(posted, 'bytes are posted before their record is committed');
-    const bytes = new Uint8Array(posted.message);
-    pace(bytes.length);
-    return bytes;
+    return new Uint8Array(posted.message);
   };
 
   close(): void {
