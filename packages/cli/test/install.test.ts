@@ -115,7 +115,13 @@ describe('an empty folder', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     const file = await packed();
     const folder = await emptyDirectory();
     await writeFile(join(folder, 'package.json'), '{}');
-    await run(folder, 'npx', '--yes', 'pnpm@12', ...command.split(' ').map((arg) => (arg.endsWith('.tgz') ? file : arg)));
+    await run(
+      folder,
+      'npx',
+      '--yes',
+      'pnpm@12',
+      ...command.split(' ').map((arg) => (arg.endsWith('.tgz') ? file : arg)),
+    );
     expect(JSON.parse(await run(folder, 'npx', 'synod', 'check', '2pc', '--json'))).toMatchObject({ distinct: 288 });
   });
 
