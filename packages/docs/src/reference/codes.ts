@@ -12,7 +12,7 @@ const CODE = /^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$|^[A-Z]{5,}$/;
 
 /** Words in capitals that are no codes: of Node, ELK and HTTP, variables, and types of messages. */
 const NO_CODE = /^(SIG[A-Z]+|ENOSPC|EAI_AGAIN|FAULT_OVER|(WS_)?ERR_\w+|HPE_\w+|SYNOD_\w+|KRB_(\w+_RE[PQ]|ERROR))$/;
-const NO_CODES_IN = /^(packages\/(docs|examples)|inspector\/src\/chart)\//;
+const NO_CODES_IN = /^(packages\/(docs|examples)|inspector\/src\/pure\/chart)\//;
 
 /** Every code in the source, as a string in capitals. One without `_` counts only as the code of an error. */
 export function codesInSource(): Map<string, Use[]> {
