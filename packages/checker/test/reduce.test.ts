@@ -182,6 +182,17 @@ describe('stale messages', () => {
     expect([whole.distinct, part.distinct]).toEqual([81, 48]);
   });
 
+  it('are lost in a counterexample that needs their room in an inbox', () => {
+    const configuration = {
+      ...model((number, last) => number <= last),
+      network: { order: 'unordered', lossy: true, capacity: 2 } as const,
+      properties: [property('always', 'not 4', (nodes) => heard(nodes) !== '4')],
+    };
+    const [result] = check(configuration, roles).properties;
+    expect(result?.verdict).toBe('violated');
+    expect(result?.trace?.trace.filter(({ type }) => type === 'drop')).toHaveLength(1);
+  });
+
   it.each([
     [
       'that still changes the actor',

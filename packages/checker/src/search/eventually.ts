@@ -5,7 +5,7 @@ import type { PropertyResult } from '../result.ts';
 import { eventOfFair } from '../world/action.ts';
 import type { World } from '../world/world.ts';
 import { findLasso, type Lasso, type LassoOptions } from './liveness.ts';
-import { NotRepeatable, type Path, retrace } from './path.ts';
+import { NotRepeatable, type Path, type Retraced, retrace } from './path.ts';
 import { isFair, ROUNDS } from './repeat.ts';
 import type { Search } from './search.ts';
 
@@ -32,7 +32,13 @@ export function judgeEventually(
     }
     const message =
       lasso.cycle.length > 0 ? 'a circle of states avoids it for ever' : 'it never comes, and nothing more must happen';
-    return { name, kind, verdict: 'violated', message, trace: tell(search.world, path, lasso.stem.length - 1) };
+    return {
+      name,
+      kind,
+      verdict: 'violated',
+      message,
+      trace: tell(search.world, path, path.places[lasso.stem.length - 1]),
+    };
   }
   return {
     name,
@@ -43,15 +49,17 @@ export function judgeEventually(
 }
 
 /** A run of the machines along a lasso. Where worlds only count as the same, it is run several times round, and must stay fair. */
-function realise(search: Search, { stem, cycle }: Lasso, normaliser: Normaliser): Path | undefined {
+function realise(search: Search, { stem, cycle }: Lasso, normaliser: Normaliser): Retraced | undefined {
   const { normalise } = normaliser;
   if (!normaliser.isOrdered || cycle.length === 0) return retrace(search, [...stem, ...cycle], normalise);
   try {
     const rounds = Array.from({ length: ROUNDS }, () => cycle).flat();
     const path = retrace(search, [...stem, ...rounds], normalise);
+    // With lost stale messages between its steps, the rounds are not alike.
+    if (path.rows.length > path.places.length) return undefined;
     if (!isFair(search.world, path, stem.length - 1, cycle.length)) return undefined;
     const end = stem.length - 1 + cycle.length;
-    return { rows: path.rows.slice(0, end + 1), actions: path.actions.slice(0, end) };
+    return { ...path, rows: path.rows.slice(0, end + 1), actions: path.actions.slice(0, end) };
   } catch (error) {
     if (error instanceof NotRepeatable) return undefined;
     throw error;

@@ -22,6 +22,11 @@ export interface Path {
   readonly actions: readonly Action[];
 }
 
+export interface Retraced extends Path {
+  /** For each of the worlds that were found, its index in `rows`. */
+  readonly places: readonly number[];
+}
+
 /** The numbers of the worlds on the way to `number`, the first world's first. */
 export function ancestry(search: Search, number: number): number[] {
   const numbers: number[] = [];
@@ -36,26 +41,33 @@ export class NotRepeatable extends Error {}
  * A real run through these worlds. Where worlds stand for others that count as the same, the run's own worlds are those that come
  * of its own actions, each counting as the one that was found.
  */
-export function retrace(search: Search, numbers: readonly number[], normalise: Normalise | undefined): Path {
-  const { world } = search;
-  const expansion = new Expansion(world);
+export function retrace(search: Search, numbers: readonly number[], normalise: Normalise | undefined): Retraced {
+  const expansion = new Expansion(search.world);
   const rows: Row[] = [search.first.slice()];
   const actions: Action[] = [];
-  for (const number of numbers.slice(1)) {
+  const places = [0];
+  /** Appends an action that leads to the world of this number, if there is one. */
+  const goTo = (number: number, kind?: ActionKind): boolean => {
+    const { length } = rows;
     const before = rows.at(-1) as Row;
-    const wanted = [search.visited.low(number), search.visited.high(number)];
-    let found: { readonly row: Row; readonly action: Action } | undefined;
     expansion.each(before, () => {
-      if (found || expansion.outcome?.failure !== undefined) return;
+      if (rows.length > length || expansion.outcome?.failure !== undefined || (kind && expansion.kind !== kind)) return;
       const row = successor(before, expansion);
       const [low, high] = fingerprint(normalised(row, normalise));
-      if (low === wanted[0] && high === wanted[1]) found = { row, action: actionOf(expansion) };
+      if (low !== search.visited.low(number) || high !== search.visited.high(number)) return;
+      rows.push(row);
+      actions.push(actionOf(expansion));
     });
-    if (!found) throw new NotRepeatable('a step that was taken before cannot be taken again');
-    rows.push(found.row);
-    actions.push(found.action);
+    return rows.length > length;
+  };
+  for (const [index, number] of numbers.slice(1).entries()) {
+    // The search removed stale messages. In the real run they may fill an inbox, so the network loses them.
+    while (!goTo(number))
+      if (!goTo(numbers[index] as number, 'drop'))
+        throw new NotRepeatable('a step that was taken before cannot be taken again');
+    places.push(actions.length);
   }
-  return { rows, actions };
+  return { rows, actions, places };
 }
 
 /** The run with the step that breaks something at its end. */
