@@ -1,5 +1,5 @@
-// `npm run release -- VERSION`: sets the version, closes the changelog's section, commits and tags. It pushes nothing.
-import { execFileSync } from 'node:child_process';
+// `npm run release -- VERSION`: runs `npm run test:release`, sets the version, closes the changelog's section, commits and tags. It pushes nothing.
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 
 const git = (...args) => execFileSync('git', args, { encoding: 'utf8' }).trim();
@@ -24,6 +24,8 @@ if (git('status', '--porcelain') !== '') refuse('There are changes that are not 
 if (git('tag', '--list', `v${version}`) !== '') refuse(`The tag v${version} exists; choose another version.`);
 if (!notes?.trim())
   refuse('CHANGELOG.md has nothing under "## Unreleased"; write what this release changes for users.');
+if (spawnSync('npm', ['run', '--silent', 'test:release'], { stdio: 'inherit' }).status !== 0)
+  refuse('npm run test:release failed; nothing was released.');
 
 replaceIn(['package.json', '*/package.json', ':!**/fixtures/**'], `"version": "${old}"`, `"version": "${version}"`);
 replaceIn(['packages/terminal/src/version.ts'], `'${old}'`, `'${version}'`);

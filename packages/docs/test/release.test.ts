@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cp, readFile, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
@@ -9,10 +9,13 @@ it('a release sets the version everywhere, closes the changelog, and is tagged',
   const cwd = await emptyDirectory();
   const versioned = ['package.json', 'runtime/package.json', 'packages/terminal/src/version.ts', 'README.md'];
   for (const file of versioned) await cp(join(ROOT, file), join(cwd, file));
+  await mkdir(join(cwd, '.scripts'));
+  await writeFile(join(cwd, '.scripts/test.mjs'), 'process.exitCode = Number(process.env.STATUS_OF_TESTS);');
   await writeFile(join(cwd, 'CHANGELOG.md'), '## Unreleased\n\n### Added\n\n- Locks.\n\n## 0.0.1\n');
   const env = {
     PATH: process.env.PATH,
-    HOME: cwd,
+    HOME: await emptyDirectory(),
+    STATUS_OF_TESTS: '1',
     GIT_AUTHOR_NAME: 'test',
     GIT_COMMITTER_NAME: 'test',
     EMAIL: 'test@localhost',
@@ -25,6 +28,9 @@ it('a release sets the version everywhere, closes the changelog, and is tagged',
   expect(release('99.0.0').stderr).toMatch(/not committed/);
   git('commit', '-m', 'Start');
   expect(release('0.0.9').stderr).toMatch(/or a later one/);
+  expect(release('99.0.0').stderr).toMatch(/test:release failed/);
+  expect(git('tag') + git('status', '--porcelain')).toBe('');
+  env.STATUS_OF_TESTS = '0';
 
   expect(release('99.0.0')).toMatchObject({ status: 0, stderr: '' });
   for (const file of versioned) expect(git('show', `v99.0.0:${file}`), file).toContain('99.0.0');

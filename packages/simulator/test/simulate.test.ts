@@ -1,5 +1,3 @@
-/** @module-tag exhaustive */
-
 import { AssertionError, type NodeView, type Property, type Simulation } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';

@@ -1,0 +1,29 @@
+import { SynodError } from '@synod/protocol';
+import { expect, it } from 'vitest';
+import { counted, EXIT, exitCode, shell, table } from '../src/output.ts';
+
+it('the exit status tells invalid input, a failure, an unknown outcome and a missing cluster apart', () => {
+  const errors = [
+    new SynodError('PORT_IN_USE', ''),
+    new SynodError('KV_REVISION_MISMATCH', ''),
+    new SynodError('KV_NO_LEADER', '', { definite: false }),
+    new SynodError('KV_NO_LEADER', ''),
+  ];
+  expect(errors.map(exitCode)).toEqual([EXIT.usage, EXIT.failed, EXIT.unknown, EXIT.unreachable]);
+});
+
+it('a table aligns its columns, without trailing spaces', () => {
+  const rows = [
+    ['node', 'role'],
+    ['n1', 'follower'],
+  ];
+  expect(table(rows, () => undefined)).toBe('node  role\nn1    follower');
+});
+
+it('counts have a plural and thousands separators', () => {
+  expect([counted(1, 'test'), counted(1_200, 'test')]).toEqual(['1 test', '1,200 tests']);
+});
+
+it('a word is quoted if a shell would interpret it', () => {
+  expect(['app.ts#door', '$HOME', "it's"].map(shell)).toEqual(['app.ts#door', "'$HOME'", "'it'\\''s'"]);
+});
