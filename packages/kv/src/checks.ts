@@ -4,7 +4,7 @@ import { type Refusal, type Transaction, transaction } from './commands.ts';
 import { leaseFull, leaseNotFound, requestInvalid, transactionTooLarge } from './errors.ts';
 import { MAX_DELETED_KEYS, MAX_OPERATIONS, MAX_TRANSACTION_BYTES, prefixProblem, utf8Length } from './limits.ts';
 import { lifetime } from './schemas.ts';
-import { unitsOf } from './transactions.ts';
+import { unitsOf } from './units.ts';
 
 // What callers give is checked before it is sent: a leader drops an invalid command without an answer.
 

@@ -5,7 +5,8 @@ import { applyToLeases, keysOfLease } from './leases.ts';
 import { deletePrefix, keysWith, list } from './prefixes.ts';
 import { snapshots } from './snapshots.ts';
 import { type KvState, storedBytes, withEntry } from './state.ts';
-import { entryOf, keysOf, refusalOf, transact, unitsOf } from './transactions.ts';
+import { entryOf, keysOf, refusalOf, transact } from './transactions.ts';
+import { unitsOf } from './units.ts';
 
 export { type KvCommand, type KvResponse, kvCommand, kvResponses } from './commands.ts';
 export { type KvEntry, type KvState, storedBytes } from './state.ts';

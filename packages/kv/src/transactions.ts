@@ -25,13 +25,6 @@ export const keysOf = ({ compare, success, failure }: Transaction): string[] => 
   ...new Set([...compare, ...success, ...failure].map(({ key }) => key)),
 ];
 
-/** The size of all keys and values in a transaction; by default in characters, which costs nothing. */
-export const unitsOf = ({ compare, success, failure }: Transaction, sizeOf = (text: string) => text.length): number =>
-  [...compare, ...success, ...failure].reduce(
-    (sum, each) => sum + sizeOf(each.key) + ('value' in each ? sizeOf(each.value) : 0),
-    0,
-  );
-
 /** Why the operations cannot be done, if so. */
 export function refusalOf(state: KvState, operations: readonly KvOperation[]): Refusal | undefined {
   const added = new Map<number, number>();

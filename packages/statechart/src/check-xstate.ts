@@ -1,7 +1,7 @@
 import { SynodError } from './errors.ts';
 import { spawnChild } from './xstate.ts';
 
-const { type } = spawnChild('' as never) as unknown as { readonly type: string };
+const type = (spawnChild('' as never) as unknown as { readonly type: string }).type;
 
 /**
  * Checks the XState version. XState lets its host execute actions since 5.19, which also introduced this type name. With older versions, actors

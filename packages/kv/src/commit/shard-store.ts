@@ -6,7 +6,7 @@ import { count } from '../schemas.ts';
 import { snapshots as keySnapshots } from '../snapshots.ts';
 import { storedBytes } from '../state.ts';
 import { kvStore } from '../store.ts';
-import { unitsOf } from '../transactions.ts';
+import { unitsOf } from '../units.ts';
 import { isCommitCommand, type Part, type ShardCommand, type ShardResponse, shardCommand } from './commands.ts';
 import { Entry, progressOf } from './entry.ts';
 import { isBlocked } from './locks.ts';

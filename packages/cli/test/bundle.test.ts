@@ -1,0 +1,45 @@
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, it } from 'vitest';
+
+/** Runs a module with the bundles of this checkout. Returns what it prints. */
+async function printed(program: string): Promise<string> {
+  const options = { cwd: fileURLToPath(new URL('..', import.meta.url)), env: { ...process.env, NODE_OPTIONS: '' } };
+  return (await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], options)).stdout;
+}
+
+const HOOK = `import { writeSync } from 'node:fs';
+export const load = (url, context, next) => (writeSync(1, url + ' '), next(url, context));`;
+
+const HEAVY = ['@nats-io', 'echarts', 'fast-check', 'hono', 'jiti', 'prom-client', 'tinypool', 'typescript', 'ws'];
+
+it.each([
+  ['@synod/protocol', []],
+  ['@synod/kv/client', []],
+  ['@synod/replicated', []],
+  ['@synod/validator', []],
+  ['@synod/runtime', ['ws']],
+  ['@synod/nats', ['@nats-io']],
+  ['@synod/kv', ['hono', 'prom-client']],
+  ['./dist/program.js', []],
+])('the bundle of %s loads of the large libraries only %j', async (entry, needed) => {
+  const loaded = await printed(`import { register } from 'node:module';
+    register(${JSON.stringify(`data:text/javascript,${encodeURIComponent(HOOK)}`)});
+    await import('${entry}');`);
+  expect(loaded).toContain('/dist/');
+  const isLoaded = (name: string) =>
+    [`/node_modules/${name}/`, `/libraries/${name}.`].some((part) => loaded.includes(part));
+  expect(HEAVY.filter(isLoaded)).toEqual(needed);
+});
+
+it("the bundles share Synod's classes with each other, and those of RxJS with the app", async () => {
+  const text = await printed(`import { SynodError } from '@synod/protocol';
+    import { createSystem } from '@synod/runtime';
+    import { Observable } from 'rxjs';
+    const system = await createSystem({ node: 'a' });
+    const error = await createSystem({ node: 'no name' }).catch((error) => error);
+    console.log(error instanceof SynodError, error.constructor.name, system.trace$ instanceof Observable);
+    await system.shutdown();`);
+  expect(text).toBe('true SynodError true\n');
+});
