@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GIT, packed, ROOT, run } from '@synod/test-support/command/packed';
 import { begin, emptyDirectory, PATIENTLY } from '@synod/test-support/command/synod';
@@ -63,6 +63,27 @@ async function megabytes(folder: string): Promise<number> {
   return (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0) / 1e6;
 }
 
+/** Follows the guide to bundling. Each bundle then runs in a folder that has no package but LMDB. */
+async function bundles(folder: string): Promise<void> {
+  await run(folder, 'npm', 'install', 'esbuild@0.28', 'vite@8');
+  const guide = blocksOf(await readFile(join(ROOT, 'packages/docs/guides/bundle.md'), 'utf8'));
+  for (const { language, info, text } of guide)
+    await (language === 'sh' ? run(folder, 'sh', '-ec', text) : writeFile(join(folder, info), text));
+  for (const file of ['server.cjs', 'server.mjs', 'vite/server.js']) {
+    const deployed = await emptyDirectory();
+    await cp(join(folder, 'out'), deployed, { recursive: true });
+    await writeFile(join(deployed, 'package.json'), JSON.stringify({ type: 'module' }));
+    await mkdir(join(deployed, 'node_modules'));
+    await symlink(join(folder, 'node_modules/lmdb'), join(deployed, 'node_modules/lmdb'));
+    expect(await run(deployed, 'node', file), file).toBe('red\n');
+  }
+  // A page gets only the code that it uses.
+  await writeFile(join(folder, 'page.js'), "export { createKvClient } from 'synod/kv/client';");
+  const page = await run(folder, 'npx', 'esbuild', 'page.js', '--bundle', '--format=esm');
+  expect(page).toContain('createKvClient');
+  expect(page.match(/node_modules\/(immutable|xstate)\/.*|function defineProtocol/g)).toBeNull();
+}
+
 describe('an empty folder', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
   const works = async (folder: string) => {
     expect(JSON.parse(await run(folder, 'npx', 'synod', 'check', '2pc', '--json'))).toMatchObject({ distinct: 288 });
@@ -98,8 +119,10 @@ describe('an empty folder', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await run(folder, 'npx', 'synod', 'stop');
   };
 
-  it('installs the packed package, runs the command, and compiles and runs the example of the README', async () => {
-    await works(await app(await packed()));
+  it('installs the packed package, runs the command and the example of the README, and bundles a server', async () => {
+    const folder = await app(await packed());
+    await works(folder);
+    await bundles(folder);
   });
 
   it.runIf(isRelease && isRepository)('does the same with a tag of the git repository', async () => {

@@ -10,6 +10,7 @@ export const CHECKOUT = 'packages/docs/test/checkout.test.ts';
 /** Blocks that another test runs, or compares with tested source. */
 export const ELSEWHERE: readonly Rule[] = [
   [/^README/, /^ts.*createMemoryNetwork|^ts.*synod\/rpc|npm pack/s, 'packages/cli/test/install.test.ts'],
+  [/^packages\/docs\/guides\/bundle/, ALL, 'packages/cli/test/install.test.ts'],
   [/^README/, /-- run swim/, 'packages/cli/test/members.test.ts'],
   [/^README|MUTUAL-EXCLUSION/, /^sh \n(.*(run mutex|status).*\n)+$/, 'packages/cli/test/mutex.test.ts'],
   [/^packages\/cli\/README/, /^sh \nsynod torture kv --shards/, 'packages/torture/test/bank.test.ts'],

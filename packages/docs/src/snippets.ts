@@ -58,9 +58,9 @@ function classified(file: string, block: Block): Snippet[] {
   };
   if (isPlayed(file) && /^(npm install|pnpm add).*\n$/.test(text))
     return [as('elsewhere', 'packages/cli/test/install.test.ts')];
-  if (isPlayed(file)) return [as(info !== '' || language === 'sh' || language === 'text' ? 'played' : 'untested')];
   const exception = excepted(ELSEWHERE, text);
   if (exception) return [exception];
+  if (isPlayed(file)) return [as(info !== '' || language === 'sh' || language === 'text' ? 'played' : 'untested')];
   // A block with a name is a file, or a script, that the commands of its page need.
   if (info !== '') return [as(FOR_CLUSTER.test(info) ? 'cluster' : 'command')];
   if (language === 'ts' || language === 'js') return [as('evaluated')];
