@@ -42,6 +42,12 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
     for (const name of ['xstate', 'actor', 'ratio', 'actors', 'raft']) expect(report[name], name).toBeGreaterThan(0);
   });
 
+  it('imports compares each case with an empty Node', async () => {
+    const rows: { what: string; ratio: number }[] = await bench('imports', '--runs', '1');
+    expect(rows.map(({ what }) => what)).toContain('synod/runtime');
+    for (const { what, ratio } of rows) expect(ratio, what).toBeGreaterThan(0);
+  });
+
   it('storage times an entry more for a short and a long log', async () => {
     const { lengths, rows } = await bench('storage');
     expect([lengths, rows.length > 1]).toEqual([[1_000, 1_000_000], true]);
