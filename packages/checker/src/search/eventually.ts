@@ -5,7 +5,7 @@ import type { PropertyResult } from '../result.ts';
 import { eventOfFair } from '../world/action.ts';
 import type { World } from '../world/world.ts';
 import { findLasso, type Lasso, type LassoOptions } from './liveness.ts';
-import { NotRepeatable, type Path, type Retraced, retrace } from './path.ts';
+import { NotRepeatable, type Retraced, retrace } from './path.ts';
 import { isFair, ROUNDS } from './repeat.ts';
 import type { Search } from './search.ts';
 
