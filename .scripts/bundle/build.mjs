@@ -50,7 +50,8 @@ export async function bundle(parts, { forApps = false } = {}) {
       chunks.plugin,
       keepsPlaces(placeOf),
       withoutEmptyChunks(),
-      ...(forApps ? [pureConstants(), smallLibraries(), licences()] : []),
+      pureConstants(),
+      ...(forApps ? [smallLibraries(), licences()] : []),
     ],
   });
   const { output } = await build.generate({

@@ -1,4 +1,4 @@
-// Plugins that only the installed package needs.
+// Plugins for the sake of apps: their bundles, the size of their installation, and licences.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RolldownMagicString } from 'rolldown';
