@@ -19,6 +19,9 @@ class LongestFirst extends BaseSequencer {
 /** Only `npm run test:release` runs these files: they take long, and mostly check systemd, Docker and npm. */
 export const RELEASE_ONLY = ['packages/cli/test/services.test.ts', 'packages/docs/test/checkout.test.ts'];
 
+/** `.synod` has the build of an earlier commit, with its tests. */
+export const NO_TESTS = ['**/node_modules/**', '.synod/**'];
+
 export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions, externalConditions: conditions } },
@@ -34,7 +37,7 @@ export default defineConfig({
       },
     ],
     include: ['{packages/*,machines,runtime,inspector}/{test,src/**/test}/**/*.test.ts'],
-    exclude: ['**/node_modules/**', ...RELEASE_ONLY],
+    exclude: [...NO_TESTS, ...RELEASE_ONLY],
     ...(process.env.CI && { reporters: ['./.scripts/slowest-files.mjs', 'default'] }),
     pool: 'forks',
     // Test files share modules, a browser and a process for commands: to load them again for each file costs a minute.

@@ -1,6 +1,6 @@
 // `npm run test:release`: the checks of other people's software, and the long versions of some tests.
 import { defineConfig } from 'vitest/config';
-import config, { RELEASE_ONLY } from './vitest.config.ts';
+import config, { NO_TESTS, RELEASE_ONLY } from './vitest.config.ts';
 
 /** The files that do more if `isRelease` of `@synod/test-support/few` is true. */
 const LONGER = [
@@ -15,7 +15,7 @@ export default defineConfig({
   test: {
     ...config.test,
     include: [...RELEASE_ONLY, ...LONGER],
-    exclude: ['**/node_modules/**'],
+    exclude: NO_TESTS,
     provide: { isRelease: true },
     isolate: true,
     maxWorkers: 2,

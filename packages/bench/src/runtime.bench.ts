@@ -10,13 +10,9 @@ import { argumentsOf, JSON_OPTION } from './arguments.ts';
 // Overhead of the runtime: events per second of one actor, and messages per second between two, compared with a plain XState actor, and writes per
 // second of a Raft cluster in one process. Each case runs in a separate process. Run: npm run bench -- runtime [--json]
 
-const EVENTS = 500_000;
 /** Well below the capacity of a mailbox. */
 const BATCH = 5_000;
 const CLIENTS = 32;
-const WRITES = 500;
-/** The two kinds of actors are measured in turn so often; the medians count. */
-const ROUNDS = 5;
 
 const counter = setup({
   types: { context: {} as { count: number }, events: {} as { type: 'increment' } },
@@ -118,21 +114,32 @@ async function raft(): Promise<number> {
 
 const cases = { xstate, actor, actors, raft };
 
-const { json, only } = argumentsOf({
+const { json, only, ...sizes } = argumentsOf({
   name: 'runtime',
   about:
     'Measures events per second of one actor compared with a plain XState actor, and writes per second of five Raft servers.',
   options: {
     json: JSON_OPTION,
+    rounds: { type: 'string', is: 'NUMBER', default: '5', about: 'number of rounds, whose median counts' },
+    events: { type: 'string', is: 'NUMBER', default: '500000', about: 'events in a round' },
     only: { type: 'string', is: Object.keys(cases), about: 'run only this case and print its number' },
   },
 });
+const ROUNDS = Math.max(1, Number(sizes.rounds));
+const EVENTS = Math.max(1, Math.round(Number(sizes.events) / BATCH)) * BATCH;
+/** The writes of each client. */
+const WRITES = EVENTS / 1_000;
+
 if (only) {
   process.stdout.write(`${await cases[only as keyof typeof cases]()}\n`);
   process.exit(0);
 }
 const alone = (name: keyof typeof cases): number =>
-  Number(execFileSync(process.execPath, [fileURLToPath(import.meta.url), '--only', name], { encoding: 'utf8' }));
+  Number(
+    execFileSync(process.execPath, [fileURLToPath(import.meta.url), '--only', name, '--events', sizes.events], {
+      encoding: 'utf8',
+    }),
+  );
 const rounds = Array.from({ length: ROUNDS }, () => ({
   plain: alone('xstate'),
   hosted: alone('actor'),

@@ -7,8 +7,6 @@ import { argumentsOf, JSON_OPTION } from './arguments.ts';
 
 // Cost of appending one entry to a short and to a long log, in memory and on disk. Run: npm run bench -- storage [--json]
 
-const LENGTHS = [1_000, 1_000_000] as const;
-const ROUNDS = 7;
 const STEPS = 20_000;
 const WRITES = 200;
 /** Writes that are not counted, because the disk is still busy with the initial log. */
@@ -116,11 +114,17 @@ async function costs(count: number, work: () => Promise<void>): Promise<Cost> {
   return { us: median(times), cpuUs: (user + system) / count };
 }
 
-const { json } = argumentsOf({
+const { json, ...sizes } = argumentsOf({
   name: 'storage',
   about: 'Measures the cost of appending one entry to a short and to a long log, in memory and on disk.',
-  options: { json: JSON_OPTION },
+  options: {
+    json: JSON_OPTION,
+    rounds: { type: 'string', is: 'NUMBER', default: '7', about: 'number of rounds, whose median counts' },
+    entries: { type: 'string', is: 'NUMBER', default: '1000000', about: 'length of the long log' },
+  },
 });
+const ROUNDS = Math.max(1, Number(sizes.rounds));
+const LENGTHS = [1_000, Math.max(1_000, Math.round(Number(sizes.entries)))] as const;
 const rows: Row[] = [];
 for (const length of LENGTHS) {
   const log = Sequence.from(Array.from({ length }, (_, index) => entry(index)));
@@ -137,7 +141,7 @@ const table = whats.map((what) => {
 if (json) process.stdout.write(`${JSON.stringify({ unit: 'microseconds, median', lengths: LENGTHS, rows: table })}\n`);
 else {
   process.stdout.write(
-    `${'µs per step (median)'.padEnd(34)}${'10³ entries'.padStart(14)}${'10⁶ entries'.padStart(14)}${'ratio'.padStart(8)}\n`,
+    `${'median µs per step; entries:'.padEnd(34)}${LENGTHS.map((length) => length.toLocaleString('en-US').padStart(14)).join('')}${'ratio'.padStart(8)}\n`,
   );
   for (const { what, small, large, ratio } of table) {
     process.stdout.write(

@@ -38,7 +38,7 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
   });
 
   it('runtime counts the events of actors and the writes of Raft', async () => {
-    const report = await bench('runtime');
+    const report = await bench('runtime', '--rounds', '1', '--events', '10000');
     for (const name of ['xstate', 'actor', 'ratio', 'actors', 'raft']) expect(report[name], name).toBeGreaterThan(0);
   });
 
@@ -49,8 +49,8 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
   });
 
   it('storage times an entry more for a short and a long log', async () => {
-    const { lengths, rows } = await bench('storage');
-    expect([lengths, rows.length > 1]).toEqual([[1_000, 1_000_000], true]);
+    const { lengths, rows } = await bench('storage', '--rounds', '1', '--entries', '5000');
+    expect([lengths, rows.length > 1]).toEqual([[1_000, 5_000], true]);
     for (const { what, small, large } of rows) expect(Math.min(small, large), what).toBeGreaterThan(0);
   });
 
@@ -83,7 +83,7 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
   ])('kv measures $store', async ({ store, drivers }, { skip }) => {
     skip(store === 'etcd' && !hasEtcd, 'there is no etcd on the PATH');
     const cases = ['--cases', 'put:2,get:2:1024'];
-    const report = await bench('kv', '--store', store, '--rounds', '1', '--seconds', '0.3', ...cases);
+    const report = await bench('kv', '--store', store, '--rounds', '1', '--seconds', '0.1', ...cases);
     const results = Object.fromEntries(drivers.map((driver) => [driver, measured]));
     expect(report).toEqual({
       requests: {

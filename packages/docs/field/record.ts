@@ -2,7 +2,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { labOfModel } from '@synod/cli/dist/inspect/labs.js';
-import { recordingIn } from '@synod/cli/dist/inspect.js';
+import { recordingIn } from '@synod/cli/dist/inspect/run.js';
 import { createProgram } from '@synod/cli/dist/program.js';
 import { loadSpecification } from '@synod/cli/dist/specifications.js';
 import type { Recording } from '@synod/inspector';

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 const START = fileURLToPath(new URL('../start.mjs', import.meta.url));
+const MODULES = fileURLToPath(new URL('../../../node_modules', import.meta.url));
 const APPS = fileURLToPath(new URL('../apps', import.meta.url));
 
 /** What each app prints once it works. */
@@ -22,7 +23,7 @@ const SIGNS: Record<string, RegExp> = {
 const COMPILER = [
   ...['--noEmit', '--strict', '--skipLibCheck', '--allowImportingTsExtensions', '--noUncheckedIndexedAccess'],
   ...['--module', 'esnext', '--moduleResolution', 'bundler', '--target', 'es2023', '--jsx', 'react-jsx'],
-  ...['--lib', 'es2023,esnext.disposable,dom,dom.iterable', '--types', 'node'],
+  ...['--lib', 'es2023,esnext.disposable,dom,dom.iterable', '--types', 'node', '--typeRoots', join(MODULES, '@types')],
 ];
 
 /** Without what Vitest sets for its own process. */
@@ -76,14 +77,11 @@ describe('an app, in an empty folder', { tags: 'exhaustive' }, () => {
       if (name === 'nightly') await greetsEverywhere(folder, printed);
       const run = promisify(execFile);
       const options = { cwd: folder, env: environment() };
-      await run(
-        'npm',
-        ['install', '--no-save', '--no-audit', '--no-fund', 'typescript@5.9', '@types/node@20'],
-        options,
-      );
       const files = (await readdir(folder)).filter((file) => /\.tsx?$/.test(file));
-      const { stdout } = await run('npx', ['tsc', ...COMPILER, ...files], options).catch((error) => error);
-      expect(stdout).toBe('');
+      const { stdout, code } = await run(join(MODULES, '.bin/tsc'), [...COMPILER, ...files], options).catch(
+        (error) => error,
+      );
+      expect([stdout, code]).toEqual(['', undefined]);
     },
   );
 

@@ -2,7 +2,13 @@ import { existsSync } from 'node:fs';
 import { type Browser, type ConsoleMessage, chromium, type Locator, type Page } from 'playwright-core';
 import { beforeAll, expect, type TestContext } from 'vitest';
 
-const CANDIDATES = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
+/** The headless shell is Chromium without its own user interface, and needs less CPU time. */
+const CANDIDATES = [
+  '/usr/bin/chromium-headless-shell',
+  '/usr/bin/chromium',
+  '/usr/bin/chromium-browser',
+  '/usr/bin/google-chrome',
+];
 const ARGUMENTS = [
   '--headless',
   '--no-sandbox',
@@ -40,7 +46,7 @@ export function useBrowser() {
   beforeAll(async () => {
     if (executablePath === undefined) {
       process.stderr.write(
-        `\n*** NO CHROMIUM: the browser tests are SKIPPED. Install it (Debian: apt-get install chromium), or name one in CHROMIUM.\n\n`,
+        `\n*** NO CHROMIUM: the browser tests are SKIPPED. Install it (Debian: apt-get install chromium-headless-shell), or name one in CHROMIUM.\n\n`,
       );
       expect(process.env.CI, 'with CI=true a missing browser is a failure').not.toBe('true');
       return;
