@@ -21,7 +21,14 @@ const SIGNS: Record<string, RegExp> = {
 };
 
 const COMPILER = [
-  ...['--noEmit', '--strict', '--skipLibCheck', '--allowImportingTsExtensions', '--noUncheckedIndexedAccess'],
+  ...[
+    '--ignoreConfig',
+    '--noEmit',
+    '--strict',
+    '--skipLibCheck',
+    '--allowImportingTsExtensions',
+    '--noUncheckedIndexedAccess',
+  ],
   ...['--module', 'esnext', '--moduleResolution', 'bundler', '--target', 'es2023', '--jsx', 'react-jsx'],
   ...['--lib', 'es2023,esnext.disposable,dom,dom.iterable', '--types', 'node', '--typeRoots', join(MODULES, '@types')],
 ];
