@@ -9,16 +9,20 @@ export function verdictsOfSimulation(configuration: SimulationConfiguration, hel
   const { result, marks, choices, reached } = held;
   const trace = result.trace ?? [];
   const { violations } = result;
-  const [violation] = violations;
   const history = clientHistory(trace, configuration.object);
   const end: Span = [marks.at(-1) ?? 0, trace.length];
   const run: Run = { violations, isOver: choices === undefined, end, reached, marks };
-  const properties = [
+  const declared = [
     ...configuration.properties.map((property) => judged(property, run)),
-    ...(violation?.kind === 'assertion' ? [broken(violation.property, 'assertion', violation, end)] : []),
     ...(configuration.progress ? [progress(configuration.progress.about, run)] : []),
-    ...(history && configuration.object ? [linearizable(history)] : []),
   ];
+  // Assertions, oracles and forks have no entry until they fail.
+  const others = violations.flatMap((violation) => {
+    const { property, kind } = violation;
+    const isDeclared = declared.some((each) => each.name === property && each.kind === kind);
+    return isDeclared || kind === 'history' ? [] : [broken(property, kind, violation, end)];
+  });
+  const properties = [...declared, ...others, ...(history && configuration.object ? [linearizable(history)] : [])];
   return withBlame({ properties, ...(history && { history }) }, trace, configuration);
 }
 
@@ -57,7 +61,7 @@ const atTheEnd = ({ isOver, violations }: Run): Pick<JudgedProperty, 'verdict' |
     : { verdict: 'open', message: 'not checked: the run stops too early' };
 
 function progress(name: string, run: Run): JudgedProperty {
-  const violation = run.violations.find(({ kind }) => kind === 'progress');
+  const violation = run.violations.find(({ kind, property }) => kind === 'progress' && property === name);
   return violation ? broken(name, 'progress', violation, run.end) : { name, kind: 'progress', ...atTheEnd(run) };
 }
 
