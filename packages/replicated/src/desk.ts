@@ -34,7 +34,9 @@ const machine = setup({
 /** The protocol of a desk that takes these questions. */
 export function deskProtocol(question: v.GenericSchema = v.unknown()) {
   const messages = { Question: v.strictObject({ type: v.literal('Question'), question }) };
-  return defineProtocol({ name: 'desk', machine, messages });
+  // The inspector's narrator treats these questions as routine.
+  const view = { story: { steps: { pass: '' }, emits: { asked: '' } } };
+  return defineProtocol({ name: 'desk', machine, messages, view });
 }
 
 /** Starts the actor `name`, whose valid questions `answer` gets. */
