@@ -121,9 +121,12 @@ module.exports = {
     },
     {
       name: 'runs-in-browsers',
-      comment: 'machines and what they need have no Node code, so that a browser can run them',
+      comment: "machines, what they need, and what the inspector's page needs have no Node code",
       severity: 'error',
-      from: { path: '^(machines|packages/(protocol|statechart|clocks|quorum|compiler))/src/', pathNot: '/test/' },
+      from: {
+        path: '^((machines|packages/(protocol|statechart|clocks|quorum|compiler))/src|inspector/src/pure|packages/files/src/text)/',
+        pathNot: '/test/',
+      },
       to: { dependencyTypes: ['core'] },
     },
     {
@@ -141,10 +144,10 @@ module.exports = {
     },
     {
       name: 'page-code-is-pure',
-      comment: "the inspector's pure code runs in the page, so it imports neither Node nor the server",
+      comment: "the inspector's pure code runs in the page, so it does not import the server",
       severity: 'error',
       from: { path: '^inspector/src/pure/' },
-      to: { path: '^(inspector/src/(?!pure/)|[a-z_]+(/promises)?$)' },
+      to: { path: '^inspector/src/(?!pure/)' },
     },
     {
       name: 'resolved',

@@ -81,7 +81,7 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
     { store: 'synod', drivers: ['synod'] },
     { store: 'etcd', drivers: ['etcd', 'grpc'] },
   ])('kv measures $store', async ({ store, drivers }, { skip }) => {
-    skip(store === 'etcd' && !hasEtcd, 'there is no etcd on the PATH');
+    skip(store === 'etcd' && !hasEtcd && !process.env.CI, 'there is no etcd on the PATH');
     const cases = ['--cases', 'put:2,get:2:1024'];
     const report = await bench('kv', '--store', store, '--rounds', '1', '--seconds', '0.1', ...cases);
     const results = Object.fromEntries(drivers.map((driver) => [driver, measured]));

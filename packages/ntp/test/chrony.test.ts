@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { ahead, fastClock, started } from '@synod/test-support/ntp';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-const lack = spawnSync('chronyd', ['--version']).error && 'there is no chronyd';
+const lack = !process.env.CI && spawnSync('chronyd', ['--version']).error && 'there is no chronyd';
 
 /** Starts chronyd in a folder of its own, which it returns. With `-x`, it leaves the computer's clock alone. */
 async function chronyd(...lines: readonly string[]): Promise<string> {
