@@ -22,7 +22,7 @@ export function chunksOf({ entries, partOf, placeOf }) {
     const needsOf = needs(modules, partOf);
     const chunks = new Map();
     for (const [id, importers] of entriesByModule(entries, modules, partOf)) {
-      // What no module imports stays in its own entry.
+      // A module that nothing imports stays in its own entry.
       if (modules.get(id).importers.length === 0) continue;
       const key = JSON.stringify([importers, needsOf(id)]);
       chunks.set(key, [...(chunks.get(key) ?? []), id]);

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { root } from '../run.mjs';
 import { filesBelow } from '../workspace.mjs';
 
-/** How a module names the file of a worker thread or of a process. */
+/** Matches the URL by which a module starts a worker thread or a process. */
 const STARTED = /new URL\([^()]*'(\.\.?\/[^']+)\.js',\s*import\.meta\.url\)/g;
 
 /** A package that exports each of its modules does so for the other packages, and not for apps. */

@@ -22,9 +22,9 @@ describe('the checker refutes each seeded mistake that a small world can show', 
     const model = specification.models.find(({ name }) => name === mutant.check?.model);
     const configuration = model?.configure(mutant.check?.nodes ?? model.nodes.default);
     const { roles } = withMutant(specification, mutant);
-    // What a sound machine ignores for good, a mistaken one may not.
+    // No reduction: a mutant may react to a message that the correct machine ignores as stale.
     const { properties } = check(configuration as never, roles, { stopAtFirst: true, reduction: false });
-    // What a model refutes on purpose says nothing of a mutant.
+    // A property that the correct protocol violates too does not count as a detection.
     const refuted = model?.expected.flatMap(({ violates = [] }) => violates) ?? [];
     const violated = properties.filter(({ verdict, name }) => verdict === 'violated' && !refuted.includes(name));
     expect(violated.length).toBeGreaterThan(0);

@@ -30,7 +30,7 @@ export const cluster = (count: number, preVote = false) => {
       sets: ['peers', 'votesGranted', 'heardFrom'],
     },
     stale,
-    // What is drawn only tells how long a timer runs, and here any armed timer may end at any time.
+    // Random numbers only set the lengths of timers, and the checker may fire any timer at any time.
     ignored: ['random', 'electionTimeoutMs'],
   };
 };

@@ -7,7 +7,7 @@ import { type Identity, isOutdated, isSameDisk } from './identity.ts';
 
 type Shown = { readonly from: Address; readonly identity?: Identity };
 
-/** What this server tells of its disk. */
+/** The identity of this server's disk, as a field of its messages. Empty if identities are off. */
 export const shownBy = ({ identity, settings }: RaftContext): { readonly identity?: Identity } =>
   identity && settings.identities ? { identity } : {};
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { MAIN } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 
-/** What each version has of the exports that Synod imports from XState 5: 6.0.0-alpha.52, and 4.38.3. */
+/** The exports that XState 6.0.0-alpha.52 and 4.38.3 have, of those that Synod imports from XState 5. */
 const EXPORTS = {
   6: 'createActor, createMachine, matchesState, setup',
   4: 'assign, createMachine, matchesState, raise, sendParent, sendTo',

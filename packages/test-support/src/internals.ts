@@ -1,4 +1,4 @@
-// What tests need of another package, although that package does not export it.
+// Functions that the tests of one package need from another, which does not export them.
 export { unpacked } from '../../../inspector/src/pure/saved-page.ts';
 export {
   Application,

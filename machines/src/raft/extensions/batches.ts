@@ -35,7 +35,7 @@ export const batchExtension = (stateMachine: StateMachine) =>
     },
   }) as const satisfies Extension;
 
-/** What to tell clients of a leader that steps down. */
+/** The replies that redirect waiting batches when the leader steps down. */
 export const redirected = (batches: readonly Batch[]) =>
   batches.map(({ from, sequenceNum }) => ({
     to: from,

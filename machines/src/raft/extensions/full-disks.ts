@@ -53,7 +53,7 @@ function majorityHasRoom(server: RaftContext): boolean {
   return isMajority(server, (each) => isUp(each) && !isFull(server, each));
 }
 
-/** What is known after `server` has said that its disk `where` is full, or that it has room. Null if all have room. */
+/** The full disks after `server` has reported that its disk `where` is full, or has room again. Null if all have room. */
 function noted(
   { disks, peers }: RaftContext,
   server: Address,
@@ -123,7 +123,7 @@ const diskActions = {
     return { change: { disks }, ...(isReady && { raise: { type: 'leadership.transfer', to: from } as const }) };
   }),
 
-  /** Who was heard since the last check for a majority counts as up until the next one. */
+  /** Counts the servers that replied since the last check for a majority as up, until the next check. */
   rememberHeard: act(({ disks, heardFrom }) =>
     disks === null ? {} : { change: { disks: { ...disks, heard: heardFrom } } },
   ),

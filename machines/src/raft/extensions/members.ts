@@ -183,7 +183,7 @@ export const membershipActions = (stateMachine: StateMachine, isReady = hasCaugh
       return enter(server, present.oldVoters ? { voters, learners } : jointly(present, revised(server, isReady)));
     }),
 
-    /** Whoever asks repeats the request until all is done. */
+    /** Takes the next step of a change of members. The client repeats its request until the change is complete. */
     changeMembers: act('ChangeMembers', (server, { add, remove }) => {
       const reply = (status: 'OK' | 'PENDING' | 'INVALID'): ChangeMembersReply => ({
         type: 'ChangeMembersReply',

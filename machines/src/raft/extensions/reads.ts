@@ -67,7 +67,7 @@ const MAX_READS = 1_024;
 export const confirmedRound = (server: RaftContext): number =>
   agreedIn(configurationOf(server), (each) => (each === server.self ? server.round : (server.confirmed[each] ?? 0)));
 
-/** What is committed by now must be applied before a read is answered, and at least the first entry of the leader's own term. */
+/** The index that must be applied before a read is answered: the commit index, but at least the first entry of the leader's term. */
 export const readIndex = ({ commitIndex, log, currentTerm }: RaftContext): number =>
   Math.max(commitIndex, firstIndexOfTerm(log, currentTerm));
 
@@ -89,7 +89,7 @@ export function answerTo(
 
 const refused = { type: 'ReadReply', status: 'NOT_LEADER', leaderHint: null } as const;
 
-/** What to tell whoever waits for a leader that steps down. */
+/** The replies that redirect waiting reads when the leader steps down. */
 export const redirectedReads = (reads: readonly Read[]): { to: Address; message: RaftMessage }[] =>
   reads.map(({ from, asked }) => {
     if (asked.type === 'ClientRequest') {
@@ -120,7 +120,7 @@ const readGuards = (stateMachine: StateMachine) => ({
 const read = ['ClientRequest', 'ReadRequest', 'ReadIndex'] as const;
 type Question = Extract<RaftEvent, { readonly type: (typeof read)[number] }>;
 
-/** What of a question is needed for its answer. */
+/** The fields of a read request that its answer needs. */
 function askedIn(question: Question): Asked {
   const { type } = question;
   if (type === 'ReadRequest') return { type };

@@ -41,7 +41,7 @@ const retryGuards = {
 };
 
 const retryActions = {
-  /** Whoever asks last gets the answer. With a further entry for each retry, a slow cluster would only become slower. */
+  /** Answers the sender of the latest retry, and appends nothing: an entry for each retry would slow a slow cluster further. */
   awaitPending: act('ClientRequest', ({ waiting, pending }, event) => ({
     change: { waiting: waiting.set(pending.get(keyOf(event)) as number, event.from) },
   })),

@@ -57,7 +57,7 @@ export const snapshotExtension = (stateMachine: StateMachine) =>
 /** Parts of a snapshot that weigh as much as `snapshotBytes` of entries, so that a larger state is saved less often. */
 const PARTS = 16;
 
-/** What an entry takes beside its command, in bytes. */
+/** The size of an entry without its command, in bytes. */
 const ENTRY_BYTES = 64;
 
 export const bytesOf = (stateMachine: StateMachine, entry: Entry): number =>

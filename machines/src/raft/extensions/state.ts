@@ -29,7 +29,7 @@ export type DurableExtensionState = Pick<
   'lastIncludedIndex' | 'snapshot' | 'configurations' | 'identity' | 'promisedMs'
 >;
 
-/** What a server starts from. */
+/** The inputs from which the extensions compute their initial state. */
 interface Start {
   readonly self: Address;
   readonly peers: readonly string[];
@@ -214,7 +214,7 @@ interface SnapshotState {
   readonly snapshot: Sequence<SnapshotPart>;
   /** Size of the entries applied since the last snapshot, in bytes. */
   readonly sinceSnapshot: number;
-  /** What a snapshot would free, in bytes: entries applied since the last one, less what they added to the state. */
+  /** The bytes that a snapshot would free: the size of the entries applied since the last one, minus the growth of the state. */
   readonly garbage: number;
   /** Follower only: the parts of a snapshot that have arrived so far in the current term. */
   readonly incoming: Snapshot | null;
@@ -233,11 +233,11 @@ const snapshots = ({ recovered }: Start): SnapshotState => ({
 
 // --- full-disks.ts ---------------------------------------------------------------------------------------------------
 
-/** What a server knows of full disks. */
+/** The full disks that a server knows of. */
 export interface FullDisks {
   /** By server, the directory on the disk: this server, and on a leader the followers that say so. */
   readonly full: Readonly<Record<Address, string>>;
-  /** What a snapshot may take on the disk of this server, in bytes. */
+  /** The free space for a snapshot on the disk of this server, in bytes. */
   readonly room: number;
   /** Leader only: the servers that had replied when it last checked for a majority. */
   readonly heard: readonly Address[];
@@ -252,7 +252,7 @@ const fullDisks: FullDiskState = { disks: null };
 
 // --- batches.ts ------------------------------------------------------------------------------------------------------
 
-/** Who waits for the answers to several commands, which have successive numbers and log entries. */
+/** A client's batch of commands that awaits its reply. The commands have consecutive sequence numbers and log entries. */
 export interface Batch {
   readonly from: Address;
   readonly sequenceNum: number;

@@ -87,7 +87,7 @@ const transferActions = {
     } as const;
     return { change: { successor, isUrged: false }, set };
   }),
-  /** Whoever asks tries again: the next leader is not known yet, or too much is uncommitted. */
+  /** Makes the client try again, because the next leader is not known yet or too much is uncommitted. */
   refuseRequest: act(['RegisterClient', 'ClientRequest'], (_, event) => ({ reply: refusal(entryOf(event), null) })),
   /** Step 3. The successor will be elected in spite of the leader's lease, perhaps much later (§6.4.1). */
   urgeSuccessor: act(({ successor, currentTerm: term }) => ({

@@ -1,4 +1,4 @@
-/** What may happen in a world. `cutShort`: an actor takes up an event and its node crashes before all is said. `write`: a slow disk has the next step. */
+/** The kinds of steps in a model. `cutShort`: a node crashes before a step has sent all its messages. `write`: a slow disk finishes a write. */
 export type ActionKind =
   | 'deliver'
   | 'timer'

@@ -3,7 +3,7 @@ import { GraphicComponent, GridComponent, LegendComponent, TitleComponent } from
 import { type EChartsCoreOption, init, use } from 'echarts/core';
 import { SVGRenderer } from 'echarts/renderers';
 
-// What the pictures of experiments and benches share.
+// Colours, axes and SVG output for the plots of experiments and benchmarks.
 
 use([BarChart, LineChart, GraphicComponent, GridComponent, LegendComponent, TitleComponent, SVGRenderer]);
 

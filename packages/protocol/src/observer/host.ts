@@ -2,7 +2,7 @@ import type { EventObject } from 'xstate';
 import type { TraceEvent } from '../trace.ts';
 import type { Observed, Waiting } from './observed.ts';
 
-/** Who wants to know what actors do. */
+/** The receiver of the records that an observer makes of actors. */
 export interface ObserverHost {
   /** Whether anybody listens. */
   readonly watched: boolean;

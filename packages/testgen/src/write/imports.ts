@@ -1,7 +1,7 @@
 import { quoted } from './literal.ts';
 import type { Source } from './steps.ts';
 
-/** What a generated file imports from one module: `{ play }` from `@synod/testgen/play`. */
+/** The names that a generated file imports from one module: `{ play }` from `@synod/testgen/play`. */
 interface Import {
   readonly from: string;
   readonly text: string;
