@@ -110,13 +110,41 @@ function afterInterruptedPromotion(): readonly Member[] {
   ];
 }
 
+/** The leader n1 has replaced n2 by n4, and failed. n2 has no pre-vote, and never heard of it. n4 has the newest log. */
+function afterUnnoticedRemoval(): readonly Member[] {
+  const [n1, n2, n3, n4] = upTo(4).map((node) => address('raft', `n${node}`)) as [Address, Address, Address, Address];
+  const members = { voters: { [n1]: null, [n3]: null, [n4]: null }, learners: {} };
+  const voter = (self: Address, entries: readonly object[]): Member => {
+    const log = Sequence.from([{ kind: 'configuration', term: 1, ...members }, ...entries]);
+    const recovered = { currentTerm: 1, log, configurations: [{ index: 1, ...members }] };
+    return { address: self, role: 'server', input: { peers: [], identities: false, recovered } };
+  };
+  return [
+    { address: n2, role: 'server', input: { peers: [n1, n3], identities: false, preVote: false } },
+    voter(n3, []),
+    voter(n4, [{ kind: 'noop', term: 1 }]),
+  ];
+}
+
+/** The removed server stands up to this term. */
+const LAST_DISTURBED_TERM = 6;
+
+/** The election timeout of the removed server is shorter than that of the voter with the newest log, so it always elapses first. */
+const removedServerIsFaster: CheckConfiguration['timerMayFire'] = ({ actor, id }, nodes, { inFlight }) => {
+  if (inFlight.length > 0 || laterLeaderCommits(nodes) || id.includes('heartbeatInterval')) return false;
+  const [removed, , newest] = running(nodes) as [Server, Server, Server];
+  const isAhead = removed.context.currentTerm > newest.context.currentTerm;
+  if (actor === removed.actor) return !isAhead && removed.context.currentTerm < LAST_DISTURBED_TERM;
+  return actor !== newest.actor || isAhead;
+};
+
 export const featureModels: readonly Model[] = [
   {
     name: 'leader-leaves',
     about: 'The leader removes itself, while a message is lost. A later leader must commit.',
     nodes: { default: 2, min: 2, max: 2 },
     configure: (count) => configuration(founders(count), [changeMembers([], [first])], { drops: 1 }),
-    expected: [{ nodes: 2, distinct: 1_462, depth: 31 }],
+    expected: [{ nodes: 2, distinct: 1_427, depth: 31 }],
   },
   {
     name: 'second-server',
@@ -131,7 +159,7 @@ export const featureModels: readonly Model[] = [
         drops: 1,
       });
     },
-    expected: [{ nodes: 2, distinct: 13_225, depth: 49 }],
+    expected: [{ nodes: 2, distinct: 12_809, depth: 49 }],
   },
   {
     name: 'failed-transfer',
@@ -143,7 +171,7 @@ export const featureModels: readonly Model[] = [
         [{ type: 'leadership.transfer' }, changeMembers([address('raft', 'n4')], [])],
         { crashes: 1, restarts: false },
       ),
-    expected: [{ nodes: 3, distinct: 628_839, depth: 65 }],
+    expected: [{ nodes: 3, distinct: 1_075_574, depth: 77 }],
   },
   {
     name: 'needed-learner',
@@ -151,7 +179,14 @@ export const featureModels: readonly Model[] = [
       'A learner has the newest log, and is a voter for the only candidate that could win. A later leader must commit.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: () => configuration(afterInterruptedPromotion(), [], { drops: 1 }),
-    expected: [{ nodes: 3, distinct: 4_815, depth: 54 }],
+    expected: [{ nodes: 3, distinct: 4_675, depth: 54 }],
+  },
+  {
+    name: 'removed-server',
+    about: 'A removed server without pre-vote keeps raising the term of one voter. A later leader must commit.',
+    nodes: { default: 3, min: 3, max: 3 },
+    configure: () => ({ ...configuration(afterUnnoticedRemoval(), [], {}), timerMayFire: removedServerIsFaster }),
+    expected: [{ nodes: 3, distinct: 48, depth: 21 }],
   },
   {
     name: 'lost-successor',

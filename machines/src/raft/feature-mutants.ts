@@ -156,6 +156,16 @@ export const featureMutants: readonly Mutant[] = [
     },
   ),
   mutant(
+    'asks-a-term-behind',
+    'A pre-candidate that learns a higher term waits for another election timeout, while a removed server raises the term again.',
+    'dissertation §4.2.3 and §9.6',
+    {
+      mutate: replacing({ askedInOldTerm: guard(() => false) }),
+      violates: LIVENESS,
+      check: { model: 'removed-server' },
+    },
+  ),
+  mutant(
     'spoils-transfer',
     'A leader appends a configuration after it has asked its successor to take over, whose log is then behind.',
     'dissertation §3.10: the leader stops accepting requests',

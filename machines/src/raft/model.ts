@@ -110,8 +110,8 @@ export const raftModels: readonly Model[] = [
     nodes: { default: 3, min: 2, max: 3 },
     configure: (count) => preVotes(count),
     expected: [
-      { nodes: 2, distinct: 740, depth: 22 },
-      { nodes: 3, distinct: 718_185, depth: 35 },
+      { nodes: 2, distinct: 873, depth: 27 },
+      { nodes: 3, distinct: 1_328_939, depth: 45 },
     ],
   },
   {

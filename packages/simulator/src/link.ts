@@ -58,6 +58,8 @@ export class Link {
   /** When the message arrives that `send` was last asked about; when its copy does, or -1. */
   arrival: Micros = -1;
   copy: Micros = -1;
+  /** When the line has taken all messages that queue for its bandwidth. */
+  free: Micros = 0;
   readonly #kind: LinkKind;
   readonly #latencies: RandomStream;
   readonly #troubleSeed: RandomState;
@@ -65,8 +67,6 @@ export class Link {
   #troubles: RandomStream | undefined;
   /** When the last message that kept its turn arrives. */
   #last: Micros = 0;
-  /** When the line is free. */
-  #free: Micros = 0;
 
   /** What is drawn for each message comes of `latencySeed`, what only faults need of `troubleSeed`. */
   constructor(kind: LinkKind, latencySeed: RandomState, troubleSeed: RandomState) {
@@ -123,8 +123,8 @@ export class Link {
 
   /** When the line has taken the message. */
   #queue(now: Micros, message: object, bytesPerSecond: number): Micros {
-    this.#free = Math.max(now, this.#free) + Math.ceil((estimateBytes(message) * 1e6) / bytesPerSecond);
-    return this.#free;
+    this.free = Math.max(now, this.free) + Math.ceil((estimateBytes(message) * 1e6) / bytesPerSecond);
+    return this.free;
   }
 }
 

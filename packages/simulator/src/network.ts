@@ -58,6 +58,11 @@ export class Network {
     return link.send(now, message, this.#faultsOn(from, to), this.isCut(from, to)) ? link : undefined;
   }
 
+  /** When all messages that now queue for the bandwidth of a link have been sent. */
+  drainedAt(): Micros {
+    return this.#links.flatMap(Object.values<Link>).reduce((last, { free }) => Math.max(last, free), 0);
+  }
+
   /** Whether a partition keeps what `from` sends from `to`. */
   isCut(from: number, to: number): boolean {
     if (this.#cuts.length === 0) return false;

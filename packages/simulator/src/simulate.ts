@@ -142,7 +142,8 @@ class Run {
       name: progress?.about ?? 'progress',
       reached: (now) => progress?.holds(now, healed, this.#history.returned - before) ?? true,
     });
-    const end = this.#world.now + micros(progress?.withinMs ?? HEALED_MS);
+    // The queue of a slow link outlives its fault.
+    const end = Math.max(this.#world.now, this.#world.network.drainedAt()) + micros(progress?.withinMs ?? HEALED_MS);
     this.#isHealed = true;
     while (this.#goesOn && this.#world.now < end && !this.#allCame()) {
       this.#world.run(Math.min(end, this.#world.now + micros(GLANCE_MS)));

@@ -154,6 +154,12 @@ describe('the healed cluster', () => {
     expect(heard.length).toBeGreaterThan(10);
   });
 
+  it('gets its full time after the queue of a slow link has drained', () => {
+    const schedule: Schedule = [{ kind: 'delay', atMs: 0, forMs: 1_000, addMs: [0, 0], bytesPerSecond: 5 }];
+    const { violations } = simulate(toys, { simulation: 'registers', seconds: 1, schedule });
+    expect(violations).toEqual([]);
+  });
+
   it('must bring about what is promised to come about', () => {
     const never: Property = { name: 'Never', source: 'test', kind: 'eventually', holds: () => false };
     const { violations } = simulate(only({ ticker }, alone, { properties: [never] }), second);

@@ -5,7 +5,7 @@ import type { Extension } from '../extend.ts';
 import { isUpToDate, lastIndex, lastTerm } from '../log.ts';
 import type { PreVote } from '../messages.ts';
 import { isVoter, mayLead, refusedIdentity, shownBy } from '../recognition.ts';
-import { act, guard, isMajority, leaderUnknown } from '../rules.ts';
+import { act, guard, isMajority, leaderUnknown, seesHigherTerm } from '../rules.ts';
 
 // Servers that lose contact to some others leave the rest alone: what the dissertation adds to figure 2 in §4.2.3, §6.2 and §9.6.
 
@@ -36,7 +36,16 @@ export const preVoteExtension = () =>
           always: { guard: 'hasMajority', target: 'candidate', description: 'A majority would vote for it' },
           after: { heartbeatInterval: { target: 'preCandidate', reenter: true, description: 'Ask again' } },
           on: {
-            PreVoteReply: { guard: 'isPreVote', actions: 'countVote' },
+            PreVoteReply: [
+              { guard: 'isPreVote', actions: 'countVote' },
+              {
+                guard: 'askedInOldTerm',
+                target: 'preCandidate',
+                reenter: true,
+                actions: 'adoptTerm',
+                description: 'A higher term: ask again at once, before the term rises again',
+              },
+            ],
             RequestVote: { guard: 'grantsVote', target: 'follower', actions: 'grantVote' },
             AppendEntries: { guard: 'isCurrent', target: 'follower', actions: 'handleAgain' },
           },
@@ -97,6 +106,8 @@ const preVoteGuards = {
     'PreVoteReply',
     (server, reply) => reply.voteGranted && reply.nextTerm === server.currentTerm + 1 && isVoter(server, reply),
   ),
+  /** A server without pre-vote may raise terms more often than this one's election timeout elapses. */
+  askedInOldTerm: guard(seesHigherTerm),
   /** §6.2: a majority, the leader included, has replied since the last check. */
   heardMajority: guard((server) =>
     isMajority(server, (each) => each === server.self || server.heardFrom.includes(each)),

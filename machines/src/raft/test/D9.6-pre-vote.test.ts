@@ -50,12 +50,20 @@ describe('D9.6: a server asks before it starts an election', () => {
     expect(server.role).toBe('preCandidate');
   });
 
-  it('returns to follower when there is a leader, or when its term is over', () => {
-    for (const message of [append(1), append(0), preVoteReply(3, 1, false)]) {
+  it('returns to follower when there is a leader', () => {
+    for (const message of [append(1), append(0)]) {
       const server = preCandidate();
       server.deliver(n2, message);
       expect(server.role).toBe('follower');
     }
+  });
+
+  it('asks again at once if a refusal shows a higher term', () => {
+    const server = preCandidate();
+    const outcome = server.deliver(n2, preVoteReply(3, 1, false));
+    expect(server.role).toBe('preCandidate');
+    expect(server.context.currentTerm).toBe(3);
+    expect(outcome.sends).toEqual([n2, n3].map((to) => ({ to, message: preVote(4) })));
   });
 
   it('votes for another that is a step ahead', () => {
