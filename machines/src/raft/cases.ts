@@ -1,7 +1,14 @@
-import type { Cases } from '@synod/protocol';
+import { type Cases, Sequence } from '@synod/protocol';
 
 /** A cluster of one. It is its own majority (§5.2), so it leads after one timeout and short tests reach the rules of leaders. */
 const alone = { self: 'raft@n1', seed: 1, peers: [] };
+
+/** This leader commits an old entry with its first one, and applies them in two steps. */
+const appliesInSlices = {
+  ...alone,
+  maxApplied: 1,
+  recovered: { currentTerm: 1, log: Sequence.from([{ kind: 'noop', term: 1 }]) },
+};
 
 const client = 'client@c1';
 
@@ -25,6 +32,7 @@ export const serverCases: Cases = {
     // Entries stay uncommitted until this leader gets its own reply.
     { ...alone, writesInParallel: true },
     { ...alone, recovered },
+    appliesInSlices,
   ],
   events: [
     { type: 'ReadIndex', from: 'raft@n2', term: 1, client },
@@ -44,4 +52,4 @@ export const serverCases: Cases = {
   ],
 };
 
-export const figure2Cases: Cases = { inputs: [alone] };
+export const figure2Cases: Cases = { inputs: [alone, appliesInSlices] };

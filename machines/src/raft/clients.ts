@@ -8,11 +8,9 @@ import { bytesOf } from './extensions/snapshots.ts';
 import { lastIndex } from './log.ts';
 import type { Entry } from './messages.ts';
 import { act } from './rules.ts';
+import { maxAppliedOf } from './settings.ts';
 
 // Clients (§8 of the paper, chapter 6 of the dissertation).
-
-/** Entries that are applied in one step. After a restart there may be many. */
-const SLICE = 4_096;
 
 const request = ['RegisterClient', 'ClientRequest'] as const;
 
@@ -57,7 +55,7 @@ export const clientActions = (stateMachine: StateMachine) => ({
   /** Figure 2, all servers: while commitIndex > lastApplied, apply log[lastApplied] to the state machine (§5.3). */
   applyCommitted: act((server) => {
     const { log, lastApplied, commitIndex } = server;
-    const last = Math.min(commitIndex, lastApplied + SLICE);
+    const last = Math.min(commitIndex, lastApplied + maxAppliedOf(server.settings));
     const committed = log.slice(lastApplied, last);
     const { change, send, applied: entries, outcomes } = applyEntries(stateMachine, server, committed, lastApplied + 1);
     const answered = server.batches.length > 0 ? answerBatches(server.batches, outcomes, lastApplied + 1) : undefined;

@@ -105,7 +105,7 @@ export const featureMutants: readonly Mutant[] = [
           (server, reply) => isConflict(server, reply) && reply.prevLogIndex !== server.matchIndex[reply.from],
         ),
       }),
-      violates: LIVENESS,
+      violates: ['Lost Entries Are Noticed', ...LIVENESS],
     },
   ),
   mutant(
@@ -206,7 +206,7 @@ export const featureMutants: readonly Mutant[] = [
           return { change: { lease: { ...lease, until: { ...lease.until, [from]: end } } } };
         }),
       }),
-      violates: READS,
+      violates: ['Leases End In Time', ...READS],
     },
   ),
   mutant(

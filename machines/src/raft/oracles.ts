@@ -3,6 +3,7 @@ import { type KeyValueCommand, sameStateAtSameIndex } from '../_shared/replicate
 import { configurationOf, knownIn, othersIn, votesIn } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import type { RaftEvent } from './events.ts';
+import { endOfLease } from './extensions/leases.ts';
 import { type Identity, isSameDisk } from './identity.ts';
 import type { RaftMessage } from './messages.ts';
 import { isLeader } from './properties.ts';
@@ -34,12 +35,15 @@ class ReadLog {
   #committed = 0;
   #term = 0;
 
-  /** Records a step of a server. Returns whether its answers to reads are justified. */
+  /** Records a step of a server. Returns whether its lease and its answers to reads are justified. */
   add({ number, before, after, event, sentAfter, sent }: ObservedStep): boolean {
     const [old, server] = [(before ?? after) as Server, after as Server];
     this.#servers.set(server.actor, server.context);
     if (event) this.#note(number, old, event as RaftEvent, sentAfter);
     if (isLeader(server)) this.#term = Math.max(this.#term, server.context.currentTerm);
+    // A read could have arrived in place of this event.
+    const hasLease = isLeader(old) && event && 'at' in event && (event.at as number) < endOfLease(old.context);
+    if (hasLease && !this.#isPromised(old.context)) return false;
     return sent.every(({ to, message }) => this.#isJustified(old, server, to, message as RaftMessage));
   }
 
@@ -74,9 +78,14 @@ class ReadLog {
     if (currentTerm < question.term) return false;
     const confirms = (each: Address) =>
       each === self || (this.#heard.get(`${self} ${each} ${currentTerm}`) ?? 0) >= question.step;
-    const promises = (each: Address) => each === self || this.#cannotVote(each, after.context);
-    const reasons = settings.leases === null ? [confirms] : [confirms, promises];
-    return reasons.some((reason) => isMajority(before.context, reason) || isMajority(after.context, reason));
+    return [before, after].some(
+      ({ context }) => isMajority(context, confirms) || (settings.leases !== null && this.#isPromised(context)),
+    );
+  }
+
+  /** Whether a majority cannot vote for another leader. */
+  #isPromised(leader: RaftContext): boolean {
+    return isMajority(leader, (each) => each === leader.self || this.#cannotVote(each, leader));
   }
 
   /** Whether a server is bound by a promise, or has a disk whose vote does not count. */
@@ -145,7 +154,44 @@ const snapshotsHaveConfiguration: Oracle = {
   },
 };
 
-export const raftOracles: readonly Oracle[] = [readsAreConfirmed, copiesAreRefused, snapshotsHaveConfiguration];
+/** An oracle for the steps in which a leader takes an event and stays the leader. */
+const atLeaders = (
+  name: string,
+  source: string,
+  holds: (before: RaftContext, event: RaftEvent, after: RaftContext) => boolean,
+): Oracle => ({
+  name,
+  source,
+  observe: () => (step) => {
+    const [before, after] = [step.before as Server | undefined, step.after as Server];
+    if (after.role !== 'server' || !before || !step.event || !isLeader(before) || !isLeader(after)) return true;
+    return holds(before.context, step.event as RaftEvent, after.context);
+  },
+});
+
+/** A grant extends the lease by no more than its sender has promised. */
+const leasesEndInTime = atLeaders(
+  'Leases End In Time',
+  'dissertation §6.4.1',
+  (before, event, after) =>
+    event.type !== 'LeaseGranted' || endOfLease(after) <= Math.max(endOfLease(before), event.at + event.forMs),
+);
+
+/** A leader stops counting an acknowledgement when the follower refuses that entry. */
+const lostEntriesAreNoticed = atLeaders('Lost Entries Are Noticed', '§5.3', (before, event, after) => {
+  if (event.type !== 'AppendEntriesReply' || event.success || event.term !== after.currentTerm) return true;
+  return (
+    !isRecognised(before, event) || event.prevLogIndex === 0 || event.prevLogIndex !== after.matchIndex[event.from]
+  );
+});
+
+export const raftOracles: readonly Oracle[] = [
+  readsAreConfirmed,
+  copiesAreRefused,
+  snapshotsHaveConfiguration,
+  leasesEndInTime,
+  lostEntriesAreNoticed,
+];
 
 /** A candidate counts its own vote only if it has the disk that its configuration names. */
 const lostDisksDoNotVote: Property = {

@@ -37,6 +37,8 @@ export interface RaftSettings {
   readonly maxEntries: number;
   /** Maximum size of the commands in one AppendEntries, in bytes; one entry is always sent. A state machine may cut its snapshots by it too. Default 1 MiB. */
   readonly maxBytes: number;
+  /** Maximum number of entries that one step applies. The server handles messages between these steps. Default 4,096. */
+  readonly maxApplied?: number;
   /**
    * Size of the applied entries after which a server replaces them by a snapshot, in bytes; more if the state is larger than that. Default 4 MiB.
    */
@@ -68,6 +70,7 @@ export function settingsOf(input: Partial<RaftSettings>): RaftSettings {
     writesInParallel: input.writesInParallel ?? false,
     maxEntries: input.maxEntries ?? 256,
     maxBytes: input.maxBytes ?? 1_048_576,
+    ...(input.maxApplied !== undefined && { maxApplied: input.maxApplied }),
     snapshotBytes: input.snapshotBytes ?? 4_194_304,
     maxUncommittedBytes: input.maxUncommittedBytes ?? 67_108_864,
     maxStateBytes: input.maxStateBytes ?? null,
@@ -80,8 +83,12 @@ export function settingsOf(input: Partial<RaftSettings>): RaftSettings {
   );
   assert(settings.leases === null || settings.leases.clockDriftBound > 1, 'clockDriftBound is more than 1');
   assert(settings.maxEntries >= 1 && settings.maxSessions >= 1, 'maxEntries and maxSessions are 1 at least');
+  assert(maxAppliedOf(settings) >= 1, 'maxApplied is 1 at least');
   return settings;
 }
+
+/** The setting `maxApplied`, or its default. The default is not in the context, because recorded traces do not have it. */
+export const maxAppliedOf = ({ maxApplied = 4_096 }: RaftSettings): number => maxApplied;
 
 /** The time from `at` until the next heartbeat. A timer may fire a little early, so an aligned beat that is very near counts as sent. */
 export function untilHeartbeat({ heartbeatIntervalMs: ms, alignsHeartbeats }: RaftSettings, at: number): number {

@@ -42,6 +42,7 @@ const CHOICES = {
   writesInParallel: [false, true],
   maxEntries: [1, 3, 256],
   maxBytes: [1, 1, 40, 1_048_576],
+  maxApplied: [1, 3, 4_096],
   snapshotBytes: [1, 300, 1_000, 4_194_304, 4_194_304],
   maxUncommittedBytes: [150, 67_108_864, 67_108_864],
 } as const satisfies Partial<Record<keyof RaftSettings, readonly unknown[]>>;

@@ -1,9 +1,13 @@
 import { type RandomStream, streamOf } from '@synod/protocol';
 import type { FaultOf } from './faults.ts';
 import type { Happening } from './queue.ts';
+import type { Micros } from './time.ts';
 
 /** Messages of one type that are kept for each receiver. Beyond that, every second one is forgotten, so some of every age remain. */
 const MAX_KEPT = 1_024;
+
+/** Echoes in one simulated second. The answers to an echo cause further echoes, so their number could grow exponentially. */
+const MAX_PER_SECOND = 1_000;
 
 /** A message between two nodes. `target` is the index of an actor, `source` that of a node. */
 export type SentMessage = Pick<Happening, 'target' | 'source' | 'from' | 'message' | 'envelope' | 'sentAfter'>;
@@ -21,6 +25,8 @@ export class Echoes {
   /** By receiver and type, so that a rare message is picked as often as a heartbeat. */
   readonly #kept: Map<string, SentMessage[]>[] = [];
   #faults: readonly ActiveFault[] = [];
+  /** The end of the current second, and `count` at its start. */
+  #second = { end: 0, count: 0 };
 
   constructor(seed: number) {
     this.#stream = streamOf(seed, 'echoes');
@@ -36,13 +42,15 @@ export class Echoes {
   }
 
   /** Keeps a message that is being sent. Returns an old message to the same receiver, if one is to be delivered now. */
-  record(sent: SentMessage): SentMessage | undefined {
+  record(sent: SentMessage, now: Micros): SentMessage | undefined {
     const type = sent.message?.type ?? '';
     const byType = this.#kept[sent.target] ?? new Map<string, SentMessage[]>();
     this.#kept[sent.target] = byType;
     const kept = byType.get(type) ?? [];
     kept.push(sent);
     byType.set(type, kept.length > MAX_KEPT ? kept.filter((_, index) => index % 2 === 0) : kept);
+    if (now >= this.#second.end) this.#second = { end: now + 1e6, count: this.count };
+    if (this.count - this.#second.count >= MAX_PER_SECOND) return undefined;
     const fault = this.#faults.find(({ chance }) => this.#stream.chance(chance));
     const old = fault && this.#pick(this.#stream.pick([...byType.values()]));
     if (!old || !fault.affects(old)) return undefined;

@@ -230,7 +230,7 @@ export class World implements Host {
       sentAfter: this.steps,
     };
     if (target === from) return this.#post(this.now + 1, sent);
-    const echo = this.echoes?.record(sent);
+    const echo = this.echoes?.record(sent, this.now);
     if (echo) this.#post(this.now + 1, echo);
     const link = this.network.send(from, target, this.now, message);
     if (!link) return this.#drop(envelope, 'fault');

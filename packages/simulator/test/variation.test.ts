@@ -58,6 +58,12 @@ it('echoes deliver messages of any age again', () => {
   expect(coverage.faults['echoed message']).toBeGreaterThan(5);
 });
 
+it('echoes are limited, since the answers to an echo cause further echoes', () => {
+  const schedule: Schedule = [{ kind: 'duplicate', echoes: true, chance: 1, atMs: 0, forMs: 1_900 }];
+  const { coverage } = simulate(toys, { simulation: 'registers', seconds: 2, schedule });
+  expect(coverage.faults['echoed message']).toBe(2_000);
+});
+
 describe('a restored disk', () => {
   const schedule: Schedule = [{ kind: 'disk', mode: 'restored', nodes: ['n1'], copiedAtMs: 200, atMs: 600, forMs: 10 }];
 

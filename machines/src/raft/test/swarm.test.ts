@@ -13,6 +13,6 @@ it(`the swarm finds nothing in ${SEEDS} seeds, which inject every fault and use 
   expect(coverage.checks.forks).toBeGreaterThan(3 * SEEDS);
   expect(coverage.checks.progress).toBeGreaterThan(0.9 * SEEDS);
   const taken = coverage.transitions.server?.taken.join();
-  for (const event of ['TimeoutNow', 'ChangeMembers', 'InstallSnapshot', 'LeaseGranted', 'ReadIndex', 'ClientRequests'])
-    expect(taken).toContain(`#${event}[`);
+  const messages = ['TimeoutNow', 'ChangeMembers', 'InstallSnapshot', 'LeaseGranted', 'ReadIndex', 'ClientRequests'];
+  for (const event of [...messages, 'apply.due']) expect(taken).toContain(`#${event}[`);
 });

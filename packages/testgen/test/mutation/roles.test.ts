@@ -31,8 +31,6 @@ const SURVIVORS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'raft figure2': {
     'figure2 → follower on any event when seesHigherTerm: does not adoptTerm':
       'equivalent: the message is handled again by the follower, which adopts the term',
-    'figure2 stays on apply.due: is gone': 'the event matters only when more than 4,096 entries are committed at once',
-    'figure2 stays on apply.due: does not applyMore': 'the same',
   },
   'three-phase-commit participant': {
     'preCommit.judging → abort always when areAllUncertain: is gone':
