@@ -60,7 +60,7 @@ it('echoes deliver messages of any age again', () => {
 
 it('echoes are limited, since the answers to an echo cause further echoes', () => {
   const schedule: Schedule = [{ kind: 'duplicate', echoes: true, chance: 1, atMs: 0, forMs: 1_900 }];
-  const { coverage } = simulate(toys, { simulation: 'registers', seconds: 2, schedule });
+  const { coverage } = simulate(toys, { simulation: 'registers', clients: 9, seconds: 2, schedule });
   expect(coverage.faults['echoed message']).toBe(2_000);
 });
 

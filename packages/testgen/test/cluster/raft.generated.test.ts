@@ -3,7 +3,7 @@
  *
  *   synod generate raft --cluster --model election --nodes 2 --max-worlds 1000 --out raft.generated.test.ts
  *
- * Covered: 15 of 85 transitions, 10 of 72 messages, 0 of 8 restarts, 1 of 1 sometimes. 4 of 30 traces: the fewest that
+ * Covered: 15 of 86 transitions, 10 of 72 messages, 0 of 8 restarts, 1 of 1 sometimes. 4 of 30 traces: the fewest that
  * do.
  *
  * Explored: election of 2 (176 worlds, all there are); election of 2 with any timer at any time (5000 worlds).
@@ -41,6 +41,7 @@
  * - server raft.follower#xstate.after.electionTimeout.raft.follower[1]: Not within the bounds of the search through
  *   election of 2.
  * - server raft.preCandidate#PreVoteReply[0]: No PreVoteReply comes to a server in what was explored.
+ * - server raft.preCandidate#PreVoteReply[1]: No PreVoteReply comes to a server in what was explored.
  * - server raft.preCandidate#RequestVote[0]: Not within the bounds of the search through election of 2.
  * - server raft.preCandidate#AppendEntries[0]: Not within the bounds of the search through election of 2.
  * - server raft.preCandidate#InstallSnapshot[0]: No InstallSnapshot comes to a server in what was explored.
@@ -54,8 +55,7 @@
  * - server raft.candidate#xstate.after.electionTimeout.raft.candidate[1]: Not within the bounds of the search through
  *   election of 2.
  * - server raft.leader#quorum.due[0]: No quorum.due comes to a server in what was explored.
- * - server raft.leader#quorum.due[1]: No quorum.due comes to a server in what was explored.
- * - and 30 more, which synod generate --cluster --json lists.
+ * - and 31 more, which synod generate --cluster --json lists.
  *
  * Not covered, messages:
  *
