@@ -1,8 +1,21 @@
-import { defineConfig } from 'vitest/config';
+import { existsSync } from 'node:fs';
+import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-// Workspace packages resolve to their sources, so a test needs no build. `import` and `require` are added by how a module is asked for.
-const conditions = ['@synod/source', 'node'];
+/** Benchmarks and examples are not in the bundle. Tests replace exports of `coordination`, which needs Vite's transform. */
+const FROM_SOURCE = /\/packages\/(bench|examples|replicated\/src\/coordination)\//;
+
+/** Tests import a source file and get its built module. Node loads that itself, which is faster than Vite's transform. */
+const builtModules: Plugin = {
+  name: 'built-modules',
+  enforce: 'pre',
+  async resolveId(source, importer, options) {
+    const resolved = await this.resolve(source, importer, options);
+    if (!resolved || FROM_SOURCE.test(resolved.id)) return resolved;
+    const built = resolved.id.replace(/^(.*)\/src\/(.*)\.ts$/, '$1/dist/$2.js');
+    return built !== resolved.id && existsSync(built) ? built : resolved;
+  },
+};
 
 /** Begins with the files that take by far the longest: a fresh checkout does not know, and would end with them, on one core. */
 class LongestFirst extends BaseSequencer {
@@ -23,8 +36,7 @@ export const RELEASE_ONLY = ['packages/cli/test/services.test.ts', 'packages/doc
 export const NO_TESTS = ['**/node_modules/**', '.synod/**'];
 
 export default defineConfig({
-  resolve: { conditions },
-  ssr: { resolve: { conditions, externalConditions: conditions } },
+  plugins: [builtModules],
   test: {
     globalSetup: ['./vitest.global.ts'],
     setupFiles: ['./vitest.setup.ts'],
@@ -39,6 +51,7 @@ export default defineConfig({
     include: ['{packages/*,machines,runtime,inspector}/{test,src/**/test}/**/*.test.ts'],
     exclude: [...NO_TESTS, ...RELEASE_ONLY],
     ...(process.env.CI && { reporters: ['./.scripts/slowest-files.mjs', 'default'] }),
+    server: { deps: { external: [/\/dist\/.*\.js$/] } },
     pool: 'forks',
     // Test files share modules, a browser and a process for commands: to load them again for each file costs a minute.
     isolate: false,

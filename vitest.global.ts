@@ -1,2 +1,2 @@
-// Tests that start processes start what is built, and browser tests open the page that is built.
+// Tests run the built modules, and browser tests open the built page.
 export { bootstrap as default } from './.scripts/bootstrap.mjs';

@@ -29,9 +29,7 @@ export interface SwarmResult extends SwarmProgress {
   readonly complete: boolean;
 }
 
-/** The worker is plain JavaScript: beside the sources, which only a tool can load, it is the one that was built. */
-const FROM_SOURCE = import.meta.url.endsWith('.ts');
-const WORKER = new URL(FROM_SOURCE ? '../dist/worker.js' : './worker.js', import.meta.url);
+const WORKER = new URL('./worker.js', import.meta.url);
 
 /**
  * Runs a range of seeds in worker threads. Apart from `wallSeconds`, the result does not depend on their number.
@@ -56,8 +54,6 @@ export async function swarm(reference: SpecificationReference, given: SwarmOptio
       runtime: 'worker_threads',
       minThreads: workers,
       maxThreads: workers,
-      // The tool's own conditions would lead the worker back to the sources.
-      ...(FROM_SOURCE ? { execArgv: [] } : {}),
     });
     // A loop that is left ends the shares for all.
     const work = async (): Promise<void> => {
