@@ -133,7 +133,7 @@ async function when(name, inputs, outputs, text, work) {
   await writeFile(stamp, inputs);
 }
 
-/** What an installation depends on: the lock file, the manifests, the version of Node for native modules. */
+/** What an installation depends on: the lock file and the manifests. The native modules work with every version of Node. */
 async function manifests() {
   const files = [
     'pnpm-lock.yaml',
@@ -154,7 +154,4 @@ async function sources(inputs) {
   return digest((await Promise.all(lines)).sort());
 }
 
-const digest = (parts) =>
-  createHash('sha256')
-    .update(`${process.version}\n${parts.join('\n')}`)
-    .digest('hex');
+const digest = (parts) => createHash('sha256').update(parts.join('\n')).digest('hex');

@@ -11,6 +11,8 @@ const SIZE = 1_000_000_000;
 
 /** Why this machine cannot have such a disk, if so. */
 export function forgetfulDiskLacks(): string | undefined {
+  // CI skips nothing.
+  if (process.env.CI) return undefined;
   if (spawnSync('unshare', ['--mount', 'true']).status !== 0) return 'only root on Linux may mount a disk';
   if (spawnSync('mkfs.ext4', ['-V']).error) return 'there is no mkfs.ext4 (Debian: e2fsprogs)';
   if (spawnSync('xfs_io', ['-V']).error) return 'there is no xfs_io (Debian: xfsprogs)';

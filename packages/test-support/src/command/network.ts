@@ -9,6 +9,8 @@ const uniqueName = (): string => `synod-${randomBytes(4).toString('hex')}`;
 
 /** Why this machine cannot have networks of a test's own; undefined if it can. */
 export function networkLacks(): string | undefined {
+  // CI skips nothing.
+  if (process.env.CI) return undefined;
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'network namespaces need Linux and root';
   const script = 'ip link add bridge type bridge && ip link add one type veth peer name other';
   const { status, stderr } = spawnSync('unshare', ['--net', 'sh', '-c', script], { encoding: 'utf8' });
