@@ -19,6 +19,8 @@ it.each([
   ['@synod/kv/client', []],
   ['@synod/replicated', []],
   ['@synod/validator', []],
+  ['@synod/simulator/run', []],
+  ['@synod/testgen/load', ['jiti']],
   ['@synod/runtime', ['ws']],
   ['@synod/nats', ['@nats-io']],
   ['@synod/kv', ['hono', 'prom-client']],

@@ -19,7 +19,7 @@ export function asTest(file: ReplayFile, { module = `@synod/machines/${file.prot
   const expectation = !mustFail
     ? `expect(violations).toEqual([]);`
     : `expect(violations.map(({ property }) => property)).toContain(${quoted(property)});`;
-  return `import { simulate } from '@synod/simulator';
+  return `import { simulate } from '@synod/simulator/run';
 import { expect, it } from 'vitest';
 import { specification } from ${quoted(module)};
 

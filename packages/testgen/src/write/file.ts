@@ -47,7 +47,7 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
   const values = ['machineAdapter', 'play', ...(options.role === undefined ? [] : ['machineOf'])];
   const tested = imported === undefined ? [] : [{ from: options.module, text: imported }];
   if (loadedBy === 'inVirtualTime') values.push(loadedBy);
-  if (loadedBy === 'loadMachine') tested.push({ from: '@synod/testgen', text: `{ ${loadedBy} }` });
+  if (loadedBy === 'loadMachine') tested.push({ from: '@synod/testgen/load', text: `{ ${loadedBy} }` });
   const type = shared.usesExpectation ? 'Expectation' : undefined;
   const tests = [...shared.declarations.map((text) => `${text}\n`), blocks.join('\n')].join('\n');
   const mocks = tests.includes("''") ? mocksOf(options.empty) : [];
