@@ -81,7 +81,7 @@ describe('synod replay', () => {
 
   it('writes a regression test, to a file or to the output', async () => {
     const printed = await replay(await saved(), '--as-test');
-    expect(printed.out).toMatch(/^import \{ simulate \} from '@synod\/simulator';/);
+    expect(printed.out).toMatch(/^import \{ simulate \} from '@synod\/simulator\/run';/);
     expect(printed.out).toContain("it('keeps Mutual Exclusion with seed 1'");
     const file = join(await emptyDirectory(), 'seed-1.test.ts');
     expect((await replay(await saved(), '--as-test', file)).code).toBe(0);
