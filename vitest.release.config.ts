@@ -6,7 +6,7 @@ import config, { NO_TESTS, RELEASE_ONLY } from './vitest.config.ts';
 const LONGER = [
   'inspector/test/export/{long,mermaid.browser}.test.ts',
   'packages/cli/test/{install,validate}.test.ts',
-  'packages/testgen/test/{cluster/suites,generate/roles,mutation/roles}.test.ts',
+  'packages/testgen/test/{generate/roles,mutation/roles}.test.ts',
   'packages/validator/test/simulated.test.ts',
 ];
 
