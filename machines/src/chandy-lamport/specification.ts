@@ -12,6 +12,7 @@ import {
   upTo,
 } from '@synod/protocol';
 import { type Account, bank } from './bank.ts';
+import { recorderCases } from './cases.ts';
 import type { Transfer } from './messages.ts';
 import { recorder } from './recorder.ts';
 import { act, type RecorderContext, type Recording } from './rules.ts';
@@ -114,6 +115,7 @@ export const specification = defineSpecification({
   name: 'chandy-lamport',
   title: "Chandy and Lamport's snapshots",
   roles: { process: bank, recorder },
+  cases: { recorder: recorderCases },
   models: [
     {
       name: 'bank',

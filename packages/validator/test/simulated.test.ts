@@ -59,6 +59,8 @@ const withSimulations = specifications.filter(({ simulations }) => simulations.l
 
 describe.each(withSimulations)('a simulated trace of $name, under all faults', (specification) => {
   it('is valid, in the process and from a file', async () => {
+    // One seed of a swarm may draw only a few steps.
+    let judged = 0;
     for (const seed of SEEDS) {
       const trace = simulated(specification, seed, SECONDS);
       expect(judgeLive(trace, specification, { transport: SIMULATED }).misfit).toBeUndefined();
@@ -70,11 +72,12 @@ describe.each(withSimulations)('a simulated trace of $name, under all faults', (
       expect(misfit).toBeUndefined();
       if (Object.values(specification.roles).some(({ secrets }) => secrets)) {
         expect(summary.notJudged).toEqual(summary.withSecrets?.map(() => expect.stringContaining('hides its secrets')));
-        expect(summary.messages).toBeGreaterThan(5);
+        judged += summary.messages;
       } else {
         expect(summary.notJudged).toEqual([]);
-        expect(summary.steps).toBeGreaterThan(5);
+        judged += summary.steps;
       }
     }
+    expect(judged).toBeGreaterThan(5 * SEEDS.length);
   });
 });

@@ -17,6 +17,9 @@ const BOUNDS = isRelease ? { worlds: 3_000, patience: 1_500 } : { worlds: 200, p
 
 const DEFAULT = ['raft server', 'paxos acceptor', 'three-phase-commit participant', 'heartbeat-detector detector'];
 
+/** By role, the number of transitions that only a late timer takes. The timers of generated tests are on time. */
+const NEED_LATE_TIMERS: Record<string, number> = { 'phi-accrual detector': 2 };
+
 const specificationOf = (name: string): Specification =>
   specifications.find((each) => each.name === name) as Specification;
 
@@ -43,7 +46,8 @@ describe('tests of a role of a protocol', () => {
       );
       for (const { reason } of unreached) expect(reason).not.toBe('');
       // Nothing that a chart of ours can do is out of reach of more than a few tests.
-      expect(transitions?.covered ?? 0).toBeGreaterThan(0.75 * (transitions?.total ?? 0));
+      const reachable = (transitions?.total ?? 0) - (NEED_LATE_TIMERS[`${name} ${role}`] ?? 0);
+      expect(transitions?.covered ?? 0).toBeGreaterThan(0.75 * reachable);
       for (const test of tests) await play(machineAdapter(subject.machine, { hosted: true }), test);
       const { leftOut, source } = writeTests(
         { tests, coverage, unreached, thrown: rest.thrown },

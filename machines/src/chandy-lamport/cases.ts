@@ -1,0 +1,15 @@
+import type { Cases } from '@synod/protocol';
+
+const [self, peer] = ['recorder@n1', 'recorder@n2'];
+const snapshot = { snapshot: 'first', members: [self, peer] };
+
+/** Inputs and events for generated tests. Only the runtime hosts the recorder, so no model or simulation supplies them. */
+export const recorderCases: Cases = {
+  inputs: [{ self, seed: 1 }],
+  events: [
+    { type: 'snapshot.begin', ...snapshot },
+    { type: 'Marker', from: peer, ...snapshot },
+    { type: 'snapshot.message', peer, message: { type: 'Note' } },
+    { type: 'snapshot.end', snapshot: 'first' },
+  ],
+};
