@@ -1,4 +1,4 @@
-import { once } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { assert, SynodError } from '@synod/protocol';
@@ -81,6 +81,8 @@ export function createKvServer(options: KvServerOptions): KvServer {
   const { maxRequests = 256, maxWatches = 1_024, heartbeatMs = 15_000, onError = () => {} } = options;
   const { maxConnections = connectionsWithin(maxWatches + 4 * maxRequests) } = options;
   const stopping = new AbortController();
+  // Each watch listens.
+  setMaxListeners(0, stopping.signal);
   const access = new Access({ ...options, isLoopback: LOOPBACK.test(bracketed(host)) });
   const hosts = new Set([host, ...allowedHosts].map((name) => bracketed(name).toLowerCase()));
   const observer = new Observer(node, options.observe);

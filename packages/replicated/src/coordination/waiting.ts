@@ -1,5 +1,25 @@
 import type { Clock } from '@synod/runtime';
 
+const waiters = new WeakMap<AbortSignal, Set<() => void>>();
+
+function notifyWaiters(this: AbortSignal): void {
+  for (const waiter of waiters.get(this) ?? []) waiter();
+}
+
+/**
+ * Calls `waiter` when `signal` is aborted. Returns the function that cancels this. All waiters of a signal share one listener, because Node warns
+ * of a leak from eleven on.
+ */
+function onAbort(signal: AbortSignal, waiter: () => void): () => void {
+  const all = waiters.get(signal) ?? new Set();
+  waiters.set(signal, all.add(waiter));
+  signal.addEventListener('abort', notifyWaiters, { once: true });
+  return () => {
+    all.delete(waiter);
+    if (all.size === 0) signal.removeEventListener('abort', notifyWaiters);
+  };
+}
+
 /** Resolves after `ms` milliseconds, or before when `signal` is aborted or the function that `wake` gets is called. */
 export const pause = (
   clock: Clock,
@@ -9,11 +29,11 @@ export const pause = (
   new Promise((resolve) => {
     const end = () => {
       timer.cancel();
-      signal?.removeEventListener('abort', end);
+      cancel?.();
       resolve();
     };
     const timer = clock.setTimer(end, Math.max(0, ms));
-    signal?.addEventListener('abort', end, { once: true });
+    const cancel = signal && onAbort(signal, end);
     wake?.(end);
   });
 
@@ -22,8 +42,7 @@ export function orAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<
   return new Promise((resolve, reject) => {
     const end = () => reject(signal.reason);
     if (signal.aborted) end();
-    signal.addEventListener('abort', end, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', end));
+    promise.then(resolve, reject).finally(onAbort(signal, end));
   });
 }
 
@@ -35,12 +54,12 @@ export function firstOf(signals: readonly (AbortSignal | undefined)[]): { signal
   const controller = new AbortController();
   const sources = signals.filter((signal) => signal !== undefined);
   const end = () => controller.abort(sources.find(({ aborted }) => aborted)?.reason);
-  for (const source of sources) source.addEventListener('abort', end, { once: true });
+  const cancels = sources.map((source) => onAbort(source, end));
   if (sources.some(({ aborted }) => aborted)) end();
   return {
     signal: controller.signal,
     done: () => {
-      for (const source of sources) source.removeEventListener('abort', end);
+      for (const cancel of cancels) cancel();
     },
   };
 }

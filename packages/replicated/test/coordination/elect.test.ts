@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { LEASE_MS, World } from './world.ts';
 
@@ -10,6 +11,21 @@ function job<T = string>() {
 }
 
 describe('an election', () => {
+  it('shares one listener with all that wait for the same signal, so Node warns of no leak', async () => {
+    const world = new World();
+    const [a, b] = [world.node('a').coordinator, world.node('b').coordinator];
+    const names = Array.from({ length: 24 }, (_, index) => `job-${index}`);
+    for (const name of names) void a.elect(name, job().run);
+    await world.clock.advance(100);
+    const stop = new AbortController();
+    const calls = names.map((name) => b.elect(name, job().run, { signal: stop.signal }).catch((reason) => reason));
+    await world.clock.advance(100);
+    expect(getEventListeners(stop.signal, 'abort')).toHaveLength(1);
+    stop.abort('enough');
+    await world.clock.advance(100);
+    expect(await Promise.all(calls)).toEqual(names.map(() => 'enough'));
+  });
+
   it('runs a job on one node, and answers the calls of the others when it is done', async () => {
     const world = new World();
     const { run, runs } = job();
