@@ -1,22 +1,16 @@
 import { assert, VirtualTimers } from '@synod/protocol';
+import { afterMicrotasks } from '#platform';
 import type { Clock } from './clock.ts';
 
 /** A clock that only advances on request, for tests and reproducible runs. */
 export interface VirtualClock extends Clock {
   /**
-   * Advances the time by `ms` milliseconds and fires the timers that become due, ordered by time and then by when they were set. Promises
-   * settle before each timer. A timer of 10 ms that sets itself again fires ten times within `advance(100)`.
+   * Advances the time by `ms` milliseconds and fires the timers that become due, ordered by time and then by when they were set. All messages
+   * and promises that need neither time nor I/O settle before each timer. A timer of 10 ms that sets itself again fires ten times within `advance(100)`.
    */
   advance(ms: number): Promise<void>;
   /** Number of timers that are set. */
   readonly pending: number;
-}
-
-/** Number of microtask turns before time advances, so that promise chains (a storage commit, the release of a step) can finish. */
-const SETTLE_TURNS = 16;
-
-async function settle(): Promise<void> {
-  for (let turn = 0; turn < SETTLE_TURNS; turn++) await undefined;
 }
 
 export function createVirtualClock(start = 0): VirtualClock {
@@ -33,7 +27,7 @@ export function createVirtualClock(start = 0): VirtualClock {
     async advance(ms) {
       assert(ms >= 0, 'time does not run backwards');
       const end = timers.now + ms;
-      do await settle();
+      do await afterMicrotasks();
       while (timers.fireNext(end));
       timers.now = end;
     },

@@ -1,5 +1,7 @@
+import { sendToActor } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { createVirtualClock } from '../src/index.ts';
+import { assign, createMachine } from 'xstate';
+import { createMemoryNetwork, createVirtualClock } from '../src/index.ts';
 import { counter, traced } from './support.ts';
 
 describe('the virtual clock', () => {
@@ -22,6 +24,46 @@ describe('the virtual clock', () => {
     await clock.advance(100);
     expect(actor.getSnapshot().context.seen).toBe(10);
     await system.shutdown();
+  });
+
+  it('lets a long chain of promises settle before a timer fires', async () => {
+    const clock = createVirtualClock();
+    let [links, seen] = [0, -1];
+    clock.setTimer(() => (seen = links), 1);
+    const chain = async () => {
+      for (; links < 1_000; links++) await undefined;
+    };
+    await Promise.all([chain(), clock.advance(1)]);
+    expect(seen).toBe(1_000);
+  });
+
+  it.each([4, 2_500])('lets %i round trips between two nodes end before a timeout', async (trips) => {
+    const [clock, network] = [createVirtualClock(), createMemoryNetwork()];
+    const start = async (node: string) => (await traced({ node, clock, transport: network.transport() })).system;
+    const [a, b] = [await start('a'), await start('b')];
+    await b.spawn('echo', createMachine({ on: { Ping: { actions: sendToActor('caller@a', { type: 'Pong' }) } } }));
+    const machine = createMachine({
+      context: { left: trips },
+      initial: 'calling',
+      states: {
+        calling: {
+          entry: [assign({ left: ({ context }) => context.left - 1 }), sendToActor('echo@b', { type: 'Ping' })],
+          after: { 1: 'late' },
+          on: {
+            Pong: [
+              { guard: ({ context }) => context.left === 0, target: 'done' },
+              { target: 'calling', reenter: true },
+            ],
+          },
+        },
+        done: {},
+        late: {},
+      },
+    });
+    const caller = await a.spawn('caller', machine, { persist: true });
+    await clock.advance(3_600_000);
+    expect(caller.getSnapshot().value).toBe('done');
+    await Promise.all([a.shutdown(), b.shutdown()]);
   });
 
   it('runs timers by time, then in the order of setting, and none that was cancelled', async () => {

@@ -48,3 +48,5 @@ export function nextTurn(callback: () => void): unknown {
 export const cancelTurn = (turn: unknown): void => {
   (turn as Turn).callback = undefined;
 };
+
+export const afterMicrotasks = (): Promise<void> => new Promise((resolve) => void nextTurn(resolve));
