@@ -1,6 +1,6 @@
 import type { Address, Message } from '@synod/protocol';
 import type { Observable, Subscription } from 'rxjs';
-import type { AnyStateMachine, EmittedFrom, SnapshotFrom, Subscribable } from 'xstate';
+import type { AnyStateMachine, EmittedFrom, Observer, SnapshotFrom, Subscribable } from 'xstate';
 import type { Cell } from './cell.ts';
 import type { EventOf, On, Untyped } from './typing.ts';
 
@@ -33,7 +33,16 @@ export function actorHandle<TMachine extends AnyStateMachine>(
   send: (event: Message) => void,
 ): Actor<TMachine> {
   const { changes$ } = cell.snapshots;
-  const subscribe = (...observer: Parameters<typeof changes$.subscribe>) => detachable(changes$.subscribe(...observer));
+  const subscribe = (
+    next?: Observer<unknown> | Observer<unknown>['next'],
+    error?: (error: unknown) => void,
+    complete?: () => void,
+  ) => {
+    const observer = next && typeof next === 'object' ? next : { next, error, complete };
+    // Without a handler for errors, a subscriber sees only the end. The log has the failure.
+    const end = () => (cell.failure && observer.error ? observer.error(cell.failure.error) : observer.complete?.());
+    return detachable(changes$.subscribe({ next: (snapshot) => observer.next?.(snapshot), complete: end }));
+  };
   const on = (type: string, handler: (event: never) => void) =>
     detachable(
       cell.emitted$.subscribe((event) => {

@@ -10,7 +10,6 @@ import {
   madeDurable,
   type Output,
   type Protocol,
-  SynodError,
   type TraceEvent,
   type Validated,
 } from '@synod/protocol';
@@ -23,6 +22,7 @@ import { type Arrived, type Letter, Mailbox, type MailboxOptions } from './mailb
 import { Outbox } from './outbox.ts';
 import { Snapshots } from './snapshots.ts';
 import { type Supervision, Supervisor } from './supervision.ts';
+import { actorCrashed, actorEnded, starting } from './system-errors.ts';
 import { Timers } from './timers.ts';
 
 /** Steps an actor may take before others get their turn. */
@@ -66,7 +66,11 @@ export abstract class Cell {
   readonly protocol: Protocol;
   readonly emitted$ = new Subject<EventObject>();
   readonly snapshots = new Snapshots();
+  /** Set once a failure has ended the actor. */
+  failure: { readonly error: unknown } | undefined;
 
+  /** A protocol treats a failure as a crash: its waiting messages are lost, and its callers learn nothing. An app's machine does not. */
+  protected readonly isProtocol: boolean = true;
   protected readonly host: Host;
   protected readonly timers: Timers;
   protected phase: Phase = 'starting';
@@ -80,6 +84,8 @@ export abstract class Cell {
   #lives = 0;
   /** Of the step that is being taken. */
   #span: SpanOfStep | undefined;
+  /** The sender of the message that is being taken. */
+  #sender: Address | undefined;
 
   constructor(host: Host, address: Address, protocol: Protocol, isDurable: boolean, options: CellOptions) {
     this.host = host;
@@ -151,7 +157,8 @@ export abstract class Cell {
 
   /** Ends the actor after the outputs of the steps it has taken. */
   stop(): Promise<void> {
-    if (this.phase === 'ended') return Promise.resolve();
+    if (this.phase === 'ended')
+      return new Promise((complete) => (this.#outbox.length > 0 ? this.emitted$.subscribe({ complete }) : complete()));
     this.#halt();
     return new Promise((resolve) => {
       this.#outbox.whenEmpty(() => {
@@ -164,7 +171,7 @@ export abstract class Cell {
 
   /** Ends the actor at once, as a crash of the node does. */
   kill(): void {
-    this.#halt();
+    this.#halt({ tellsCallers: false });
     this.#outbox.close();
   }
 
@@ -194,41 +201,46 @@ export abstract class Cell {
     this.#outbox.push(() => {}, this.host.storage.write(actorOf(this.address), changes));
   }
 
-  /** The machine threw, or its storage failed: nothing of the present life can be relied on. */
+  /** The machine threw, or its storage failed: the actor restarts or ends, after the outputs of the steps that are still stored. */
   protected fail(error: unknown): void {
     assert(this.phase !== 'ended', 'an ended actor cannot fail');
     this.#span?.end(error);
     this.#span = undefined;
-    this.#outbox.close();
-    this.#outbox = this.#newOutbox();
+    if (this.isProtocol) this.#replaceOutbox();
+    else if (this.#sender) this.host.failRequest(this.#sender, actorCrashed(this.address, error));
     this.timers.clear();
     this.host.tracer.record({ type: 'crash', actor: this.address, reason: describeError(error) });
     const verdict = this.#supervisor.decide(error, this.host.clock.now());
     this.host.crashed(this.address, error, verdict.directive);
     if (verdict.directive !== 'restart') {
       this.#halt();
-      this.#end(describeError(error));
-      if (verdict.directive === 'escalate') this.host.escalate(error);
-      return;
+      return this.#outbox.whenEmpty(() => {
+        this.failure = { error };
+        this.#end(describeError(error));
+        if (verdict.directive === 'escalate') this.host.escalate(error);
+      });
     }
     this.phase = 'backingOff';
     this.release();
-    this.host.clock.setTimer(() => {
-      if (this.phase !== 'backingOff') return;
-      this.host.tracer.record({ type: 'restart', actor: this.address, attempt: verdict.attempt });
-      this.start().catch((cause: unknown) => {
-        if (this.phase !== 'ended') this.fail(cause);
-      });
-    }, verdict.delayMs);
+    this.#outbox.whenEmpty(() => this.host.clock.setTimer(() => this.#restart(verdict.attempt), verdict.delayMs));
   }
 
-  #halt(): void {
+  #restart(attempt: number): void {
+    if (this.phase !== 'backingOff') return;
+    this.host.tracer.record({ type: 'restart', actor: this.address, attempt });
+    this.start().catch((cause: unknown) => {
+      if (this.phase !== 'ended') this.fail(cause);
+    });
+  }
+
+  #halt({ tellsCallers = !this.isProtocol } = {}): void {
     this.phase = 'ended';
     this.timers.clear();
     this.release();
     const { tracer } = this.host;
     for (const { id, from, to, message } of this.#mailbox.drain()) {
       tracer.record({ type: 'drop', reason: 'stopped', id: tracer.idOf(id), from, to, message: message.type });
+      if (tellsCallers) this.host.failRequest(from, actorEnded(to));
     }
   }
 
@@ -255,7 +267,9 @@ export abstract class Cell {
   #takeMessage(letter: Arrived): void {
     const { traceparent, from, to, message } = letter;
     if (traceparent !== undefined) this.#span = this.host.instruments.spans?.taking(traceparent, from, to, message);
+    this.#sender = from;
     this.take(letter);
+    this.#sender = undefined;
   }
 
   #release(outputs: readonly Output[], span: SpanOfStep | undefined): void {
@@ -271,8 +285,15 @@ export abstract class Cell {
 
   #newOutbox(): Outbox {
     return new Outbox((error) => {
-      if (this.phase !== 'ended') this.fail(error);
+      if (this.phase === 'ended') return;
+      this.#replaceOutbox();
+      this.fail(error);
     });
+  }
+
+  #replaceOutbox(): void {
+    this.#outbox.close();
+    this.#outbox = this.#newOutbox();
   }
 
   #end(reason: string): void {
@@ -281,6 +302,3 @@ export abstract class Cell {
     this.host.terminated(actorOf(this.address), reason);
   }
 }
-
-const starting = (actor: Address): SynodError =>
-  new SynodError('SNAPSHOT_REFUSED', `The actor ${actor} is starting; take the snapshot once it runs.`);

@@ -1,4 +1,4 @@
-import type { Address, Message } from '@synod/protocol';
+import type { Address, Message, SynodError } from '@synod/protocol';
 import type { RecordedActor } from './cells/recorded-actor.ts';
 import type { Clock } from './clock.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';
@@ -24,6 +24,8 @@ export interface Host {
   soon(turn: () => void): void;
   /** Sends from an actor on this node. */
   send(from: Address, to: Address, message: Message, step?: SpanOfStep): void;
+  /** Rejects the `ask` that has the address `from`, on any node. Does nothing for other senders. */
+  failRequest(from: Address, error: SynodError): void;
   /** The actor has begun a life. */
   started(actor: string): void;
   /** The actor's machine threw, or its storage failed; its supervisor has decided. */

@@ -8,6 +8,7 @@ import {
   isName,
   isSynodError,
   type Message,
+  nodeOf,
   type Protocol,
   type SnapshotEvent,
   type SnapshotRecipe,
@@ -122,6 +123,9 @@ export class NodeSystem implements System {
       recorded: (actor) => resumed?.stateOf(actor),
       random: randomFrom(seedFrom(`${seed}/${node}/${incarnation}`)),
       seed: (actor, life) => seedFrom(`${seed}/${actor}@${node}/${incarnation}/${life}`),
+      // While the system stops, its own requests fail with SYSTEM_STOPPED.
+      failRequest: (from, error) =>
+        void ((this.#stopping && nodeOf(from) === node) || this.post.failRequest(from, error)),
       started: (actor) => this.#diskNews.tell(actor),
       crashed: (actor, error, directive) => reporter.crashed(actor, error, directive),
       terminated: (actor, reason) => this.#terminated(actor, reason),

@@ -121,6 +121,16 @@ export class PostOffice {
     } else if (!this.#parts.resumed?.keep(letter)) this.#refuse(letter, 'dead-letter', actorUnknown(to));
   }
 
+  /** Rejects the `ask` that has the address `from`, here or on another node. False if `from` is no such request. */
+  failRequest(from: Address, error: SynodError): boolean {
+    const { node, asks } = this.#parts;
+    if (nodeOf(from) === node) return asks.fail(from, error);
+    if (!isAskName(actorOf(from))) return false;
+    const refusal = refusalOf(from, error);
+    this.send(address(SYSTEM_ACTOR, node), refusal.to, refusal.message);
+    return true;
+  }
+
   /** A message does not reach its actor here. The trace tells of it, and the request that waits for its answer, here or on another node, or the log. */
   #refuse(
     { id, from, to, message }: Omit<Arrived, 'kind'>,
@@ -128,14 +138,10 @@ export class PostOffice {
     error: SynodError,
     detail?: string,
   ): void {
-    const { node, tracer, asks, reporter } = this.#parts;
+    const { tracer, reporter } = this.#parts;
     const why = detail === undefined ? {} : { detail };
     tracer.record({ type: 'drop', reason, id: tracer.idOf(id), from, to, message: message.type, ...why });
-    if (asks.fail(from, error)) return;
-    if (isAskName(actorOf(from)) && nodeOf(from) !== node) {
-      const refusal = refusalOf(from, error);
-      this.send(address(SYSTEM_ACTOR, node), refusal.to, refusal.message);
-    } else if (expects(to) && reason !== 'forbidden')
+    if (!this.failRequest(from, error) && expects(to) && reason !== 'forbidden')
       reporter.lost(error.code, `${error.message} ${message.type.slice(0, 100)} from ${from} to ${to} was lost.`, {
         from,
         to,

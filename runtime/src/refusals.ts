@@ -9,15 +9,21 @@ const refused = v.strictObject({
   request: v.pipe(v.string(), v.check(isName)),
   code: v.pipe(v.string(), v.regex(/^[A-Z][A-Z0-9_]{0,63}$/)),
   text: v.pipe(v.string(), v.maxLength(1_000)),
+  // Nodes of 0.2.0 ignore a refusal with this field, and wait for their timeout. They would take it for definite.
+  definite: v.optional(v.literal(false)),
 });
 
 /** What to send, and where, when a message of the request `from` was refused. */
-export const refusalOf = (from: Address, { code, message }: SynodError): { to: Address; message: Message } => {
+export const refusalOf = (
+  from: Address,
+  { code, message, definite }: SynodError,
+): { to: Address; message: Message } => {
   const refusal: v.InferOutput<typeof refused> = {
     type: 'Refused',
     request: actorOf(from),
     code,
-    text: message.slice(0, 1_000),
+    text: message.slice(0, 1_000).toWellFormed(),
+    ...(!definite && { definite }),
   };
   return { to: address(SYSTEM_ACTOR, nodeOf(from)), message: refusal };
 };
@@ -27,7 +33,7 @@ export function takeRefusal(asks: Asks, node: string, from: Address, message: Me
   if (message.type !== 'Refused' || actorOf(from) !== SYSTEM_ACTOR) return false;
   const parsed = v.safeParse(refused, message);
   if (!parsed.success || !isAskName(parsed.output.request)) return false;
-  const { request, code, text } = parsed.output;
-  asks.refuse(address(request, node), nodeOf(from), new SynodError(code, text));
+  const { request, code, text, definite = true } = parsed.output;
+  asks.refuse(address(request, node), nodeOf(from), new SynodError(code, text, { definite }));
   return true;
 }

@@ -104,7 +104,7 @@ export interface System {
   /**
    * Sends a message and waits for the first reply.
    * @throws SynodError `ASK_TIMEOUT` (the receiver may have processed the message), `ACTOR_UNKNOWN`, `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`,
-   * `SYSTEM_STOPPED`.
+   * `ACTOR_CRASHED`, `SYSTEM_STOPPED`.
    */
   ask<TReply extends Message = Message, TMessage extends Message = AnyMessage>(
     to: Address,

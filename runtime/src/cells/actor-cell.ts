@@ -37,6 +37,7 @@ const SAID = { depth: 5, items: 20, characters: 1_000, values: 200 };
 
 /** Runs any machine as XState's own actor, with the actors that it invokes and spawns. */
 export class ActorCell extends Cell {
+  protected override readonly isProtocol = false;
   readonly #machine: AnyStateMachine;
   readonly #options: CellOptions;
   readonly #alarms = new Map<string, () => void>();

@@ -6,6 +6,8 @@ import { ProtocolCell } from './protocol-cell.ts';
 
 /** Runs a machine that is no protocol, and that asks for nothing that a pure function cannot do. */
 export class MachineCell extends ProtocolCell {
+  protected override readonly isProtocol = false;
+
   constructor(host: Host, address: Address, machine: AnyStateMachine, options: CellOptions) {
     super(host, address, bare(machine), options);
   }
