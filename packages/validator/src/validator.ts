@@ -245,9 +245,9 @@ export class Validator {
     }
     const { id } = record;
     if (id !== undefined && record.from !== undefined) checkId(id, record.from);
-    // The requests of a simulation are not sent by any member.
+    // The requests of a simulation have no envelope, although their events may name a member as the sender.
     const { from } = record.event as { readonly from?: Address };
-    const isRequest = this.#scene.promises.byReference && from !== undefined && !this.#actors.has(from);
+    const isRequest = this.#scene.promises.byReference && from !== undefined && record.from === undefined;
     actor.receive(record, id === undefined ? isRequest : this.#mayBeUnseen(id) !== undefined);
   }
 

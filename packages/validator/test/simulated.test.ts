@@ -52,6 +52,13 @@ it('may be of a swarm, with requests, echoes, and disks that are replaced and re
   }
 });
 
+it('may have requests that name a member as their sender', async () => {
+  const specification = await specificationOf('replicated-commit');
+  const trace = simulated(specification, 6, 1);
+  expect(trace.some((each) => each.type === 'receive' && each.event.type === 'Ack' && !each.id)).toBe(true);
+  expect(judgeLive(trace, specification, { transport: SIMULATED }).misfit).toBeUndefined();
+});
+
 const withoutDelays = <T>(chart: T): T =>
   JSON.parse(JSON.stringify(chart, (key, value: unknown) => (key === 'delayMs' ? undefined : value))) as T;
 
