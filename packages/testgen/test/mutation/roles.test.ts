@@ -38,10 +38,6 @@ const SURVIVORS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'init → abort always when hasAborted: is gone':
       'one that aborted before its PreCommit aborts again, since it had started; it takes one that aborted after it',
   },
-  'swim member': {
-    'member.detector.probing.indirect → member.detector.probing.answered always when isAnswered: leads to member.detector.probing.direct':
-      'equivalent: direct goes on to answered by the same guard',
-  },
   'gossip replica': {
     'gossiping → gossiping after gossipInterval: leads to alone':
       'equivalent: alone goes on to gossiping, since it has peers',
