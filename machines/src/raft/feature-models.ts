@@ -20,7 +20,7 @@ import { isMajority } from './rules.ts';
 import type { RaftSettings } from './settings.ts';
 
 // Models in which features meet. The first server is elected and gets some requests. Whatever comes of them and of the
-// faults, its term ends, and a later leader must commit. The last model checks safety only.
+// faults, its term ends, and a later leader must commit. The last two models check safety only.
 
 type Server = NodeView<RaftContext>;
 
@@ -138,6 +138,30 @@ const removedServerIsFaster: CheckConfiguration['timerMayFire'] = ({ actor, id }
   return actor !== newest.actor || isAhead;
 };
 
+/** All servers have recorded the second start of n1. The disk that n1 may get in place of its own is a copy from its first start. */
+function withOldCopy(count: number): readonly Member[] {
+  const members = founders(count, { preVote: false });
+  const identityOf = (node: number, starts: number) => ({ id: node, starts: node === 0 ? starts : 1, nonce: 0 });
+  const diskOf = (node: number, starts: number) => {
+    const recorded = upTo(starts).map((start) => ({
+      voters: Object.fromEntries(members.map((member, at) => [member.address, identityOf(at, start)])),
+      learners: {},
+    }));
+    return {
+      currentTerm: FIRST_TERM,
+      identity: identityOf(node, starts),
+      log: Sequence.from(recorded.map((each) => ({ kind: 'configuration', term: FIRST_TERM, ...each }))),
+      configurations: recorded.map((each, at) => ({ index: at + 1, ...each })),
+    };
+  };
+  return members.map((member, node) => ({
+    ...member,
+    stable: node > 0,
+    input: { ...member.input, recovered: diskOf(node, 2) },
+    inputOnNewDisk: { ...member.input, recovered: diskOf(node, 1) },
+  }));
+}
+
 export const featureModels: readonly Model[] = [
   {
     name: 'leader-leaves',
@@ -211,5 +235,21 @@ export const featureModels: readonly Model[] = [
       ignored: ['random', 'electionTimeoutMs'],
     }),
     expected: [{ nodes: 2, distinct: 895_594, depth: 47 }],
+  },
+  {
+    name: 'old-copy',
+    about: 'The disk of a candidate is replaced by an older copy at any time. Messages are reordered or lost.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure: (count) => ({
+      members: withOldCopy(count),
+      properties: [...serverProperties, ...extensionProperties],
+      network: { order: 'unordered', lossy: true, capacity: 2 },
+      faults: { lostDisks: 1, duplicates: 1 },
+      // Each disk of the first server stands once.
+      timerMayFire: ({ actor }, nodes) =>
+        actor === first && running(nodes).some((own) => own.actor === first && own.context.currentTerm === FIRST_TERM),
+      ignored: ['random', 'electionTimeoutMs'],
+    }),
+    expected: [{ nodes: 2, distinct: 1_039, depth: 20 }],
   },
 ];

@@ -95,6 +95,16 @@ export const featureMutants: readonly Mutant[] = [
     },
   ),
   mutant(
+    'inherits-votes',
+    'An old copy of a disk stands in the same term as the disk that it replaced, and counts the late votes for that disk.',
+    '§5.4.1: the voter denies its vote if its own log is more up-to-date',
+    {
+      mutate: replacing({ mayBeForOtherDisk: guard(() => false) }),
+      violates: ['Leader Completeness', 'Log Matching'],
+      check: { model: 'old-copy' },
+    },
+  ),
+  mutant(
     'trusts-match-index',
     'A leader ignores a follower that refuses an entry which it has acknowledged, so a restored copy never catches up.',
     '§5.3: the leader retries until the logs match',

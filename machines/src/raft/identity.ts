@@ -33,7 +33,8 @@ export function nextIdentity(before: Identity, random: RandomState): readonly [I
   return [{ ...before, starts: before.starts + 1, nonce }, next];
 }
 
-function drawNonce(random: RandomState): readonly [number, RandomState] {
+/** A random number of 32 bits. */
+export function drawNonce(random: RandomState): readonly [number, RandomState] {
   const [value, next] = nextRandom(random);
   return [Math.floor(value * 2 ** 32), next];
 }

@@ -4,7 +4,15 @@ import { agreedIn, configurationOf, othersIn, otherVotersIn } from './configurat
 import { drawElectionTimeout, type RaftContext, type RaftInput } from './context.ts';
 import type { RaftEvent } from './events.ts';
 import { agreesAt, configurationsAfter, firstIndexOfTerm, isUpToDate, lastIndex, lastTerm, termAt } from './log.ts';
-import type { AppendEntries, AppendEntriesReply, Entry, RaftMessage, RequestVote } from './messages.ts';
+import type {
+  AppendEntries,
+  AppendEntriesReply,
+  Entry,
+  PreVoteReply,
+  RaftMessage,
+  RequestVote,
+  RequestVoteReply,
+} from './messages.ts';
 import { isVoter, mayLead, refusedIdentity, shownBy } from './recognition.ts';
 import { untilHeartbeat } from './settings.ts';
 
@@ -50,6 +58,10 @@ export const grantsVote = (server: RaftContext, vote: Received<RequestVote>): bo
   (server.promisedMs === 0 || vote.isTransfer === true) &&
   mayLead(server, vote) &&
   isUpToDate(server.log, vote.lastLogIndex, vote.lastLogTerm);
+
+/** Whether the reply grants the vote of a voter in the current term. */
+export const isVote = (server: RaftContext, reply: Received<RequestVoteReply | PreVoteReply>): boolean =>
+  isCurrent(server, reply) && reply.voteGranted && isVoter(server, reply);
 
 /** A new term begins without a leader. */
 export const leaderUnknown = ({ leader }: RaftContext, term: number): RaftEmitted[] =>
@@ -138,10 +150,7 @@ export const guards = {
   ),
 
   // Candidates.
-  isVote: guard(
-    'RequestVoteReply',
-    (server, reply) => isCurrent(server, reply) && reply.voteGranted && isVoter(server, reply),
-  ),
+  isVote: guard('RequestVoteReply', isVote),
   /** If votes received from majority of servers: become leader. */
   hasMajority: guard((server) => isMajority(server, (each) => server.votesGranted.includes(each))),
 };

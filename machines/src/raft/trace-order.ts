@@ -3,7 +3,7 @@
 
 const FIELDS = `currentTerm votedFor log commitIndex lastApplied lastIncludedIndex snapshot configurations identity promisedMs
   replicated sinceSnapshot garbage appliesLater incoming installing nextIndex matchIndex written progress shown diskRound
-  inheritsIdentity isNeeded checkpoint uncommitted successor isUrged reads round confirmed lease waiting pending batches
+  inheritsIdentity challenge isNeeded checkpoint uncommitted successor isUrged reads round confirmed lease waiting pending batches
   votesGranted self peers leader hasty hearsLeader heardFrom disks electionTimeoutMs random settings`;
 
 const STATES = 'follower preCandidate candidate leader';

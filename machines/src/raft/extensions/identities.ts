@@ -3,7 +3,8 @@ import type { RaftContext } from '../context.ts';
 import type { Extension } from '../extend.ts';
 import { drawIdentity, type Identity, isOutdated, nextIdentity } from '../identity.ts';
 import { isRecognised, refusedIdentity, shownBy } from '../recognition.ts';
-import { act, guard, isCurrent } from '../rules.ts';
+import { act, guard, isCurrent, isVote } from '../rules.ts';
+import { preVoteRequest } from './pre-vote.ts';
 
 // The rules by which servers recognise each other's disks (no paper). identity.ts explains the identities.
 
@@ -21,6 +22,16 @@ export const identityExtension = () =>
         },
       },
       states: {
+        candidate: {
+          on: {
+            RequestVoteReply: {
+              guard: 'mayBeForOtherDisk',
+              actions: ['noteIdentity', 'challengeVoter'],
+              description: 'The vote may be for another disk with this address: ask the voter to confirm it',
+            },
+            PreVoteReply: { guard: 'confirmsVote', actions: 'countVote' },
+          },
+        },
         leader: {
           on: {
             AppendEntriesReply: { guard: 'isUnrecognised', actions: ['refuseIdentity', 'noteIdentity'] },
@@ -58,13 +69,32 @@ export function unrecordedIdentity(server: RaftContext): Identity | undefined {
   return known === undefined || known?.starts === identity.starts ? undefined : identity;
 }
 
+/** Whether the latest committed configuration has this server's identity. */
+function isIdentityCommitted({ identity, self, configurations, commitIndex }: RaftContext): boolean {
+  const committed = configurations.findLast(({ index }) => index <= commitIndex);
+  const known = committed && knownIn(committed, self);
+  return !!known && known.id === identity?.id && known.starts === identity.starts && known.nonce === identity.nonce;
+}
+
+/** The `nextTerm` of a challenge. No other start and no other election has asked for it. */
+const challengedTerm = ({ currentTerm, challenge }: RaftContext): number => currentTerm + challenge;
+
 const identityGuards = {
   /** The identity of an earlier start is committed, so this start can have the next one. */
-  mayRenewIdentity: guard(({ inheritsIdentity, identity, self, configurations, commitIndex }) => {
-    const committed = inheritsIdentity ? configurations.findLast(({ index }) => index <= commitIndex) : undefined;
-    const known = committed && knownIn(committed, self);
-    return !!known && known.id === identity?.id && known.starts === identity.starts && known.nonce === identity.nonce;
-  }),
+  mayRenewIdentity: guard((server) => server.inheritsIdentity && isIdentityCommitted(server)),
+  /**
+   * The disk that this one replaced may have stood in the same term, with a newer log. Once an identity of this start is committed, this log is
+   * the newer one, so a vote for that disk is valid for this one too.
+   */
+  mayBeForOtherDisk: guard(
+    'RequestVoteReply',
+    (server, reply) =>
+      server.challenge > 0 && isVote(server, reply) && (server.inheritsIdentity || !isIdentityCommitted(server)),
+  ),
+  confirmsVote: guard(
+    'PreVoteReply',
+    (server, reply) => server.challenge > 0 && reply.nextTerm === challengedTerm(server) && isVote(server, reply),
+  ),
   /** The members know a later start with this server's disk. */
   hasForgotten: guard('IdentityRefused', (server, { known }) => isOutdated(shownBy(server).identity, known)),
   isUnrecognised: guard(
@@ -89,6 +119,10 @@ const identityActions = {
     if (known && known.id !== identity.id && (round ?? 0) < server.diskRound) return {};
     return { change: { shown: { ...server.shown, [from]: identity } } };
   }),
+  /** A PreVote makes the voter check this disk and this log, and its reply repeats `nextTerm`. Servers of earlier releases answer it too. */
+  challengeVoter: act('RequestVoteReply', (server) => ({
+    reply: { ...preVoteRequest(server).message, nextTerm: challengedTerm(server) },
+  })),
   refuseIdentity: act(replies, refusedIdentity),
   /** InstallSnapshotReply repeats no round, so it may be late. The answer to an empty AppendEntries shows which disk the server has now. */
   askForIdentity: act('InstallSnapshotReply', ({ currentTerm: term, round }) => ({

@@ -2,7 +2,7 @@ import { type Address, peerAddresses, type RandomState, Sequence } from '@synod/
 import { type Map as ImmutableMap, Map as immutableMap } from 'immutable';
 import type { ClientRequest, SnapshotPart } from '../../_shared/replicated/index.ts';
 import { type Configured, foundedBy } from '../configuration.ts';
-import { drawIdentity, type Identity } from '../identity.ts';
+import { drawIdentity, drawNonce, type Identity } from '../identity.ts';
 import type { ReadIndex, ReadRequest } from '../messages.ts';
 import type { RaftSettings } from '../settings.ts';
 
@@ -86,6 +86,8 @@ interface IdentityState {
   readonly identity: Identity | null;
   /** Whether the identity is still that of an earlier start. */
   readonly inheritsIdentity: boolean;
+  /** A random number of this start, with which a candidate has its votes confirmed. 0 if no other disk can have had this address. */
+  readonly challenge: number;
   /** Leader only: by server, an identity that the configuration does not have yet. */
   readonly shown: Readonly<Record<Address, Identity>>;
   /** Leader only: the round that it began when it last recorded another disk of a server. A reply to an earlier one may come from the old disk. */
@@ -95,7 +97,10 @@ interface IdentityState {
 function identities({ recovered, settings, seed, joins }: Start): IdentityState & { readonly random: RandomState } {
   const before = recovered?.identity ?? null;
   const [identity, random] = before || !settings.identities ? [before, seed] : drawIdentity(seed, joins);
-  return { identity, inheritsIdentity: settings.identities && before !== null, shown: {}, diskRound: 0, random };
+  const inheritsIdentity = settings.identities && before !== null;
+  // From 2, because an ordinary PreVote asks for the next term.
+  const challenge = inheritsIdentity || (settings.identities && joins) ? 2 + drawNonce(seed)[0] : 0;
+  return { identity, inheritsIdentity, challenge, shown: {}, diskRound: 0, random };
 }
 
 // --- members.ts ------------------------------------------------------------------------------------------------------

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { configurationOf, votesIn } from '../configuration.ts';
 import { append, success } from './builders.ts';
 import { Cluster, Historian } from './cluster.ts';
-import { at, follower } from './support.ts';
+import { at, follower, type Outcome } from './support.ts';
 
 // What the paper assumes is that a disk forgets nothing. Here, disks are replaced with empty ones, and with copies of themselves.
 
@@ -87,6 +87,29 @@ describe('a server with another disk', () => {
     meet();
     expect(all.server('n2').context.identity?.id).not.toBe(before?.id);
     expect(votes('n2')).toBe(true);
+  });
+
+  it('does not count the votes and confirmations for the disk that it has replaced', () => {
+    const { all, meet } = cluster();
+    meet();
+    const copy = all.diskOf('n2');
+    all.restart('n2');
+    meet();
+    const voter = all.server('n3');
+    const answer = (outcome: Outcome) =>
+      voter.deliver(at('n2'), outcome.sends[0]?.message as never).sends[0]?.message as never;
+    const restarted = follower({ self: at('n2'), identities: true, seed: 7, recovered: all.diskOf('n2') });
+    const vote = answer(restarted.fire('electionTimeout'));
+    const confirmation = answer(restarted.deliver(at('n3'), vote));
+    restarted.deliver(at('n3'), confirmation);
+    expect(restarted.role).toBe('leader');
+
+    const restored = follower({ self: at('n2'), identities: true, seed: 8, recovered: copy });
+    restored.fire('electionTimeout');
+    expect(restored.context.currentTerm).toBe(restarted.context.currentTerm);
+    const refusal = answer(restored.deliver(at('n3'), vote));
+    for (const reply of [confirmation, refusal]) restored.deliver(at('n3'), reply);
+    expect(restored.role).toBe('candidate');
   });
 
   it('gets its entries again if it is a copy from the same start, which no identity shows', () => {
