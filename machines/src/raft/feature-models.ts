@@ -183,7 +183,7 @@ export const featureModels: readonly Model[] = [
         drops: 1,
       });
     },
-    expected: [{ nodes: 2, distinct: 12_809, depth: 49 }],
+    expected: [{ nodes: 2, distinct: 13_127, depth: 51 }],
   },
   {
     name: 'failed-transfer',

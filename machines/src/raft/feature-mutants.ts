@@ -100,7 +100,7 @@ export const featureMutants: readonly Mutant[] = [
     '§5.4.1: the voter denies its vote if its own log is more up-to-date',
     {
       mutate: replacing({ mayBeForOtherDisk: guard(() => false) }),
-      violates: ['Leader Completeness', 'Log Matching'],
+      violates: ['Leader Completeness', 'Log Matching', 'State Machine Safety'],
       check: { model: 'old-copy' },
     },
   ),
