@@ -110,33 +110,35 @@ function afterInterruptedPromotion(): readonly Member[] {
   ];
 }
 
-/** The leader n1 has replaced n2 by n4, and failed. n2 has no pre-vote, and never heard of it. n4 has the newest log. */
-function afterUnnoticedRemoval(): readonly Member[] {
+/** The leader n1 has replaced n2 by n4, and failed. n2 has no pre-vote, and never heard of it. n4 has the newest log, and `settings`. */
+function afterUnnoticedRemoval(settings: Partial<RaftSettings> = {}): readonly Member[] {
   const [n1, n2, n3, n4] = upTo(4).map((node) => address('raft', `n${node}`)) as [Address, Address, Address, Address];
   const members = { voters: { [n1]: null, [n3]: null, [n4]: null }, learners: {} };
-  const voter = (self: Address, entries: readonly object[]): Member => {
+  const voter = (self: Address, entries: readonly object[], own = {}): Member => {
     const log = Sequence.from([{ kind: 'configuration', term: 1, ...members }, ...entries]);
     const recovered = { currentTerm: 1, log, configurations: [{ index: 1, ...members }] };
-    return { address: self, role: 'server', input: { peers: [], identities: false, recovered } };
+    return { address: self, role: 'server', input: { peers: [], identities: false, recovered, ...own } };
   };
   return [
     { address: n2, role: 'server', input: { peers: [n1, n3], identities: false, preVote: false } },
     voter(n3, []),
-    voter(n4, [{ kind: 'noop', term: 1 }]),
+    voter(n4, [{ kind: 'noop', term: 1 }], settings),
   ];
 }
 
 /** The removed server stands up to this term. */
 const LAST_DISTURBED_TERM = 6;
 
-/** The election timeout of the removed server is shorter than that of the voter with the newest log, so it always elapses first. */
-const removedServerIsFaster: CheckConfiguration['timerMayFire'] = ({ actor, id }, nodes, { inFlight }) => {
-  if (inFlight.length > 0 || laterLeaderCommits(nodes) || id.includes('heartbeatInterval')) return false;
-  const [removed, , newest] = running(nodes) as [Server, Server, Server];
-  const isAhead = removed.context.currentTerm > newest.context.currentTerm;
-  if (actor === removed.actor) return !isAhead && removed.context.currentTerm < LAST_DISTURBED_TERM;
-  return actor !== newest.actor || isAhead;
-};
+/** The election timeout of the removed server is shorter than that of the voter with the newest log, so it gets `terms` ahead. */
+const removedServerIsFaster =
+  (terms: number): NonNullable<CheckConfiguration['timerMayFire']> =>
+  ({ actor, id }, nodes, { inFlight }) => {
+    if (inFlight.length > 0 || laterLeaderCommits(nodes) || id.includes('heartbeatInterval')) return false;
+    const [removed, , newest] = running(nodes) as [Server, Server, Server];
+    const isAhead = removed.context.currentTerm >= newest.context.currentTerm + terms;
+    if (actor === removed.actor) return !isAhead && removed.context.currentTerm < LAST_DISTURBED_TERM;
+    return actor !== newest.actor || isAhead;
+  };
 
 /** All servers have recorded the second start of n1. The disk that n1 may get in place of its own is a copy from its first start. */
 function withOldCopy(count: number): readonly Member[] {
@@ -209,8 +211,18 @@ export const featureModels: readonly Model[] = [
     name: 'removed-server',
     about: 'A removed server without pre-vote keeps raising the term of one voter. A later leader must commit.',
     nodes: { default: 3, min: 3, max: 3 },
-    configure: () => ({ ...configuration(afterUnnoticedRemoval(), [], {}), timerMayFire: removedServerIsFaster }),
+    configure: () => ({ ...configuration(afterUnnoticedRemoval(), [], {}), timerMayFire: removedServerIsFaster(1) }),
     expected: [{ nodes: 3, distinct: 48, depth: 21 }],
+  },
+  {
+    name: 'slow-candidate',
+    about: 'As removed-server, but the only voter that can win has no pre-vote either. A later leader must commit.',
+    nodes: { default: 3, min: 3, max: 3 },
+    configure: () => ({
+      ...configuration(afterUnnoticedRemoval({ preVote: false }), [], {}),
+      timerMayFire: removedServerIsFaster(2),
+    }),
+    expected: [{ nodes: 3, distinct: 58, depth: 24 }],
   },
   {
     name: 'lost-successor',

@@ -176,6 +176,16 @@ export const featureMutants: readonly Mutant[] = [
     },
   ),
   mutant(
+    'stands-a-term-behind',
+    'A candidate without pre-vote that learns a higher term waits for another election timeout, while a server that does not know it raises the term again.',
+    'dissertation §4.2.3',
+    {
+      mutate: replacing({ stoodInOldTerm: guard(() => false) }),
+      violates: LIVENESS,
+      check: { model: 'slow-candidate' },
+    },
+  ),
+  mutant(
     'spoils-transfer',
     'A leader appends a configuration after it has asked its successor to take over, whose log is then behind.',
     'dissertation §3.10: the leader stops accepting requests',

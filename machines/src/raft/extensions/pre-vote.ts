@@ -50,7 +50,17 @@ export const preVoteExtension = () =>
             AppendEntries: { guard: 'isCurrent', target: 'follower', actions: 'handleAgain' },
           },
         },
-        candidate: { after: { electionTimeout: { guard: 'asksFirst', target: 'preCandidate' } } },
+        candidate: {
+          after: { electionTimeout: { guard: 'asksFirst', target: 'preCandidate' } },
+          on: {
+            RequestVoteReply: {
+              guard: 'stoodInOldTerm',
+              target: 'preCandidate',
+              actions: 'adoptTerm',
+              description: 'A higher term, perhaps of a server that does not know this one: ask at once',
+            },
+          },
+        },
         leader: {
           on: {
             RequestVote: disregard,
@@ -108,6 +118,17 @@ const preVoteGuards = {
   ),
   /** A server without pre-vote may raise terms more often than this one's election timeout elapses. */
   askedInOldTerm: guard(seesHigherTerm),
+  /**
+   * After a change of members, a server with an older configuration raises terms without telling this one. Without `preVote`, this one would then
+   * stand in a term that is over, each time. A successor that is bound by a promise does not ask.
+   */
+  stoodInOldTerm: guard(
+    (server, reply) =>
+      seesHigherTerm(server, reply) &&
+      !server.settings.preVote &&
+      server.promisedMs === 0 &&
+      configurationOf(server).index > 0,
+  ),
   /** §6.2: a majority, the leader included, has replied since the last check. */
   heardMajority: guard((server) =>
     isMajority(server, (each) => each === server.self || server.heardFrom.includes(each)),
