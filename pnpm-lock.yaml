@@ -1256,6 +1256,9 @@ importers:
       '@synod/protocol':
         specifier: workspace:^
         version: link:../packages/protocol
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../packages/statechart
       lmdb:
         specifier: 'catalog:'
         version: 3.5.6

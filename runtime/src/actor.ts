@@ -1,12 +1,25 @@
-import type { Address, Message } from '@synod/protocol';
+import { type Address, actorOf, type Message } from '@synod/protocol';
 import type { Observable, Subscription } from 'rxjs';
-import type { AnyStateMachine, EmittedFrom, Observer, SnapshotFrom, Subscribable } from 'xstate';
+import type {
+  AnyActorRef,
+  AnyMachineSnapshot,
+  AnyStateMachine,
+  EmittedFrom,
+  InteropObservable,
+  Observer,
+  Snapshot,
+  SnapshotFrom,
+  Subscribable,
+} from 'xstate';
+import * as xstate from 'xstate';
 import type { Cell } from './cell.ts';
+import type { Receipt } from './mailbox.ts';
 import type { EventOf, On, Untyped } from './typing.ts';
 
-/** A running actor, as its embedder uses it. `subscribe`, `on` and `getSnapshot` are those of XState's actors, so `@xstate/react` takes it. */
+/** A running actor, as its embedder uses it. It is an `ActorRef` of XState, so `waitFor`, `toPromise`, `sendTo` and `@xstate/react` take it. */
 export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
-  extends Subscribable<SnapshotFrom<TMachine>> {
+  extends Subscribable<SnapshotFrom<TMachine>>,
+    InteropObservable<SnapshotFrom<TMachine>> {
   readonly address: Address;
   /** Emits the current snapshot, then each new one. A snapshot may not be durable yet; messages and emitted events wait until it is. */
   readonly snapshots$: Observable<SnapshotFrom<TMachine>>;
@@ -17,46 +30,143 @@ export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
   readonly on: On<TMachine>;
   /** Sends a message whose type is only known at run time. */
   send<const TMessage extends Message>(event: Untyped<TMessage>): void;
-  /** Sends the actor an event from the embedder, for example `client.propose`. `from` is the node's `system` address. */
+  /** Sends the actor an event from the embedder, for example `client.propose`. Its sender is the node's `system` address. */
   // The last one, because the compiler reports its errors.
   send(event: EventOf<TMachine>): void;
+  /**
+   * Sends an event, and resolves with the resulting snapshot once that is stored. It does not wait for invoked promises.
+   * @throws SynodError `EVENT_REFUSED`, `ACTOR_CRASHED`, `ACTOR_PARKED`, `ACTOR_UNKNOWN`, `MAILBOX_FULL`, `SYSTEM_STOPPED`.
+   */
+  dispatch<const TMessage extends Message>(event: Untyped<TMessage>): Promise<SnapshotFrom<TMachine>>;
+  dispatch(event: EventOf<TMachine>): Promise<SnapshotFrom<TMachine>>;
   /** Stops the actor gracefully. */
   stop(): Promise<void>;
+  /** The actor's name. */
+  readonly id: string;
+  /** The actor's address. */
+  readonly sessionId: string;
+  readonly src: AnyStateMachine;
+  /** XState's system of the machine: `system.get(systemId)` finds its children. */
+  readonly system: AnyActorRef['system'];
+  /** Does nothing, because `spawn` has started the actor. */
+  start(): void;
+  /** The present snapshot as XState persists it, without timers. */
+  getPersistedSnapshot(): Snapshot<unknown>;
+  /** A part of the snapshot, and its changes. */
+  select<T>(
+    selector: (snapshot: SnapshotFrom<TMachine>) => T,
+    isEqual?: (a: T, b: T) => boolean,
+  ): Subscribable<T> & { get(): T };
 }
 
 /** A subscription as XState's are: callers take `unsubscribe` out of it. */
 const detachable = (subscription: Subscription) => ({ unsubscribe: () => subscription.unsubscribe() });
 
+type Post = (to: Address, event: Message, receipt?: Receipt) => void;
+
+type Listener<T> = Observer<T> | ((value: T) => void);
+
 /** Builds the embedder's handle for a cell. */
-export function actorHandle<TMachine extends AnyStateMachine>(
-  cell: Cell,
-  send: (event: Message) => void,
-): Actor<TMachine> {
-  const { changes$ } = cell.snapshots;
-  const subscribe = (
-    next?: Observer<unknown> | Observer<unknown>['next'],
+export const actorHandle = <TMachine extends AnyStateMachine>(cell: Cell, post: Post): Actor<TMachine> =>
+  new Handle(cell, post) as unknown as Actor<TMachine>;
+
+/** Callers take the arrow functions out of a handle, as in `const { send } = actor`. */
+class Handle {
+  readonly address: Address;
+  readonly #cell: Cell;
+  readonly #post: Post;
+  #snapshots$: Observable<unknown> | undefined;
+  #emitted$: Observable<unknown> | undefined;
+
+  constructor(cell: Cell, post: Post) {
+    this.address = cell.address;
+    this.#cell = cell;
+    this.#post = post;
+  }
+
+  readonly send = (event: Message): void => this.#post(this.address, event);
+
+  readonly dispatch = (event: Message): Promise<AnyMachineSnapshot> =>
+    new Promise((resolve, reject) => this.#post(this.address, event, { resolve, reject }));
+
+  readonly getSnapshot = (): AnyMachineSnapshot => this.#cell.snapshots.latest as AnyMachineSnapshot;
+
+  readonly stop = (): Promise<void> => this.#cell.stop();
+
+  readonly on = (type: string, handler: (event: unknown) => void) =>
+    detachable(this.#cell.emitted$.subscribe((event) => (type === '*' || type === event.type) && handler(event)));
+
+  readonly subscribe = (
+    next?: Listener<AnyMachineSnapshot>,
     error?: (error: unknown) => void,
     complete?: () => void,
   ) => {
+    const cell = this.#cell;
     const observer = next && typeof next === 'object' ? next : { next, error, complete };
     // Without a handler for errors, a subscriber sees only the end. The log has the failure.
     const end = () => (cell.failure && observer.error ? observer.error(cell.failure.error) : observer.complete?.());
-    return detachable(changes$.subscribe({ next: (snapshot) => observer.next?.(snapshot), complete: end }));
+    const subscription = cell.snapshots.changes$.subscribe({ next: (each) => observer.next?.(each), complete: end });
+    const parked = (cause: unknown) => {
+      subscription.unsubscribe();
+      observer.error?.(cause);
+    };
+    if (observer.error && cell.isParked) parked(cell.failure?.error);
+    else if (observer.error) subscription.add(cell.snapshots.parked$.subscribe(parked));
+    return detachable(subscription);
   };
-  const on = (type: string, handler: (event: never) => void) =>
-    detachable(
-      cell.emitted$.subscribe((event) => {
-        if (type === '*' || type === event.type) handler(event as never);
-      }),
-    );
-  return {
-    address: cell.address,
-    snapshots$: cell.snapshots.all$ as Observable<SnapshotFrom<TMachine>>,
-    emitted$: cell.emitted$.asObservable() as Observable<unknown> as Observable<EmittedFrom<TMachine>>,
-    getSnapshot: () => cell.snapshots.latest as SnapshotFrom<TMachine>,
-    subscribe: subscribe as Actor<TMachine>['subscribe'],
-    on: on as On<TMachine>,
-    send,
-    stop: () => cell.stop(),
-  };
+
+  get snapshots$(): Observable<unknown> {
+    this.#snapshots$ ??= this.#cell.snapshots.all$;
+    return this.#snapshots$;
+  }
+
+  get emitted$(): Observable<unknown> {
+    this.#emitted$ ??= this.#cell.emitted$;
+    return this.#emitted$;
+  }
+
+  get id(): string {
+    return actorOf(this.address);
+  }
+
+  get sessionId(): string {
+    return this.address;
+  }
+
+  get src(): AnyStateMachine {
+    return this.#cell.protocol.machine;
+  }
+
+  get system(): object {
+    return (this.#cell as { system?: object }).system ?? xstate.createEmptyActor().system;
+  }
+
+  start(): void {}
+
+  getPersistedSnapshot(): Snapshot<unknown> {
+    return this.src.getPersistedSnapshot(this.getSnapshot());
+  }
+
+  select<T>(selector: (snapshot: AnyMachineSnapshot) => T, isEqual: (a: T, b: T) => boolean = Object.is) {
+    const get = () => selector(this.getSnapshot());
+    const subscribe = (listener: Listener<T>) => {
+      let last = get();
+      return this.subscribe((snapshot) => {
+        const selected = selector(snapshot);
+        if (isEqual(last, selected)) return;
+        last = selected;
+        xstate.toObserver(listener).next?.(selected);
+      });
+    };
+    return { get, subscribe };
+  }
+
+  /** XState's `sendTo` calls this. */
+  _send(event: Message): void {
+    this.send(event);
+  }
+
+  [Symbol.observable ?? '@@observable'](): this {
+    return this;
+  }
 }

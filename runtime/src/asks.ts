@@ -1,4 +1,4 @@
-import { type Address, address, type Message, nodeOf, SynodError } from '@synod/protocol';
+import { type Address, actorOf, address, type Message, nodeOf, SynodError } from '@synod/protocol';
 import type { Clock, Timer } from './clock.ts';
 
 export interface AskOptions {
@@ -9,7 +9,7 @@ export interface AskOptions {
 /** Names of the temporary actors that wait for an answer; no other actor may have such a name. */
 const PREFIX = 'ask-';
 
-export const isAskName = (actor: string): boolean => actor.startsWith(PREFIX);
+export const isAskName = (actor: string): boolean => actor.startsWith(PREFIX) && /^ask-\d+\.[0-9a-z]+-\d+$/.test(actor);
 
 interface Pending {
   readonly resolve: (message: Message) => void;
@@ -58,7 +58,7 @@ export class Asks {
   /** Whether `to` is a request that went to `node`, or one that is over, so that an answer reaches nobody. */
   mayAnswer(to: Address, node: string): boolean {
     const pending = this.#pending.get(to);
-    return pending ? nodeOf(pending.to) === node : isAskName(to);
+    return pending ? nodeOf(pending.to) === node : isAskName(actorOf(to));
   }
 
   /** Ends the request of `from`. False when it is no request of this node, or over. */

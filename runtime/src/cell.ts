@@ -2,28 +2,24 @@ import {
   type Address,
   actorOf,
   assert,
-  type DurableChange,
   type DurableState,
   describeError,
-  isEarly,
   type Message,
-  madeDurable,
-  type Output,
   type Protocol,
+  type SynodError,
   type TraceEvent,
   type Validated,
 } from '@synod/protocol';
-import { Subject } from 'rxjs';
+import type { Observable } from 'rxjs';
 import type { EventObject } from 'xstate';
 import type { RecordedActor } from './cells/recorded-actor.ts';
+import { StepWriter } from './cells/step-writer.ts';
+import type { CellOptions, CellRecord, CellStep, Phase } from './cells/types.ts';
 import type { Host } from './host.ts';
-import type { SpanOfStep } from './instruments.ts';
-import { type Arrived, type Letter, Mailbox, type MailboxOptions } from './mailbox.ts';
-import { Outbox } from './outbox.ts';
+import { type Arrived, type Letter, Mailbox, type Task } from './mailbox.ts';
 import { Snapshots } from './snapshots.ts';
 import { type Supervision, Supervisor } from './supervision.ts';
-import { actorCrashed, actorEnded, starting } from './system-errors.ts';
-import { Timers } from './timers.ts';
+import { actorCrashed, actorEnded, actorParked, eventRefused, notStored, starting } from './system-errors.ts';
 
 /** Steps an actor may take before others get their turn. */
 const TURN = 64;
@@ -31,71 +27,44 @@ const TURN = 64;
 /** Steps that may wait for the disk before the actor takes no more. */
 const MAX_UNSYNCED = 1_024;
 
-export interface CellOptions {
-  readonly input?: Readonly<Record<string, unknown>> | undefined;
-  readonly mailbox?: MailboxOptions | undefined;
-  readonly supervision?: Supervision | undefined;
-  /**
-   * Whether a machine goes on after a restart of its process where it was: its snapshot, its children and its timers are in the system's
-   * storage before its messages leave. Not for protocols, which declare durable fields. Default false.
-   */
-  readonly persist?: boolean | undefined;
-}
-
-type Phase = 'starting' | 'running' | 'backingOff' | 'ended';
-
-/** The result of a step: what leaves the actor, and what must be stored before. */
-export interface CellStep {
-  readonly outputs: readonly Output[];
-  readonly changes: readonly DurableChange[] | undefined;
-  readonly isActive: boolean;
-}
-
-/** An actor at one moment, for a snapshot of its system. */
-export interface CellRecord {
-  readonly actor: RecordedActor;
-  /** The messages that it has not taken. */
-  readonly waiting: readonly Arrived[];
-  /** The messages that wait for the disk. */
-  readonly unsent: readonly Extract<Output, { readonly kind: 'send' }>[];
-}
-
-/** One actor of the system: mailbox, timers, durable state and supervision, around a machine that subclasses run. */
+/** One actor of the system: mailbox, durable state and supervision, around a machine that subclasses run. */
 export abstract class Cell {
   readonly address: Address;
   readonly protocol: Protocol;
-  readonly emitted$ = new Subject<EventObject>();
+  readonly isDurable: boolean;
+  /** A protocol treats a failure as a crash: its waiting messages are lost, and its callers learn nothing. An app's machine does not. */
+  readonly isProtocol: boolean = true;
   readonly snapshots = new Snapshots();
-  /** Set once a failure has ended the actor. */
+  /** Set once a failure has ended or parked the actor. */
   failure: { readonly error: unknown } | undefined;
 
-  /** A protocol treats a failure as a crash: its waiting messages are lost, and its callers learn nothing. An app's machine does not. */
-  protected readonly isProtocol: boolean = true;
   protected readonly host: Host;
-  protected readonly timers: Timers;
+  protected readonly writer: StepWriter;
   protected phase: Phase = 'starting';
   protected recovered = false;
-  readonly #isDurable: boolean;
+  /** While true, the actor takes nothing from its mailbox. */
+  protected isHeld = false;
+  /** Created at the first failure. */
+  protected supervisor: Supervisor | undefined;
   readonly #mailbox: Mailbox;
-  readonly #supervisor: Supervisor;
-  readonly #turn = () => this.#takeTurn();
-  #outbox: Outbox;
+  readonly #supervision: Supervision | undefined;
   #scheduled = false;
   #lives = 0;
-  /** Of the step that is being taken. */
-  #span: SpanOfStep | undefined;
-  /** The sender of the message that is being taken. */
-  #sender: Address | undefined;
+  /** The actor as it was when it failed, for snapshots of the system. */
+  #lastCopy: RecordedActor | undefined;
 
   constructor(host: Host, address: Address, protocol: Protocol, isDurable: boolean, options: CellOptions) {
     this.host = host;
     this.address = address;
     this.protocol = protocol;
-    this.#isDurable = isDurable;
+    this.isDurable = isDurable;
     this.#mailbox = new Mailbox(options.mailbox);
-    this.#supervisor = new Supervisor(options.supervision ?? {}, host.random);
-    this.timers = new Timers(host.clock);
-    this.#outbox = this.#newOutbox();
+    this.#supervision = options.supervision;
+    this.writer = new StepWriter(host, address, this.snapshots, (error) => {
+      if (this.hasEnded) return;
+      this.writer.abandon(error);
+      if (!this.isParked) this.fail(error);
+    });
   }
 
   /** The names of the fields that the trace hides. */
@@ -103,17 +72,34 @@ export abstract class Cell {
     return this.protocol.secrets;
   }
 
+  get emitted$(): Observable<EventObject> {
+    return this.snapshots.emitted$;
+  }
+
+  get isParked(): boolean {
+    return this.phase === 'parked';
+  }
+
+  get hasEnded(): boolean {
+    return this.phase === 'ended';
+  }
+
+  /** Whether the actor refuses an event on which its machine throws, and is parked if it keeps failing. */
+  protected get containsFailures(): boolean {
+    return !this.isProtocol && this.#supervision === undefined;
+  }
+
   /** The actor, and those below it, as a late subscriber of the trace should learn of them. */
   abstract present(): Iterable<TraceEvent>;
 
   /** Checks a message from another node. */
-  abstract validate(message: Message): Validated;
+  abstract validate(message: Message, from: Address): Validated;
 
   /** Starts the machine, from what an earlier life stored if there is any, and concludes its first step. Throws what the machine throws. */
-  protected abstract begin(seed: number, stored: DurableState | undefined): void;
+  protected abstract begin(seed: number, stored: DurableState | undefined): unknown;
 
   /** Starts the machine where a snapshot of the system has it. */
-  protected abstract resume(seed: number, recorded: RecordedActor): void;
+  protected abstract resume(seed: number, recorded: RecordedActor): unknown;
 
   /** Copies the state of the machine. Throws `NOT_SERIALISABLE`. */
   protected abstract copy(): RecordedActor;
@@ -122,183 +108,166 @@ export abstract class Cell {
   protected abstract take(letter: Letter): void;
 
   /** The machine's life has ended. */
-  protected release(): void {}
+  protected abstract release(): void;
 
   /** Recovers the durable state and starts the machine. Rejects when the storage cannot be trusted or the machine throws. */
   async start(): Promise<void> {
     const actor = actorOf(this.address);
-    const stored = this.#isDurable ? await this.host.storage.recover(actor) : undefined;
-    if (this.phase === 'ended') return;
+    const stored = this.isDurable ? await this.host.storage.recover(actor) : undefined;
+    if (this.hasEnded) return;
     const recorded = stored ? undefined : this.host.recorded(actor);
     this.recovered = stored !== undefined || recorded !== undefined;
     const seed = this.host.seed(actor, this.#lives++);
-    if (recorded) this.resume(seed, recorded);
-    else this.begin(seed, stored);
+    const begun = recorded ? this.resume(seed, recorded) : this.begin(seed, stored);
     this.host.started(actor);
-    this.#schedule();
+    this.schedule();
+    if (begun) await begun;
   }
 
   /** Puts a letter into the mailbox. Returns the message that did not fit. */
-  post(letter: Letter): Arrived | undefined {
+  post(letter: Letter | Task): Arrived | undefined {
     const dropped = this.#mailbox.push(letter);
-    this.#schedule();
+    this.schedule();
     return dropped;
   }
 
-  /**
-   * The actor at this moment.
-   * @throws SynodError `SNAPSHOT_REFUSED` while it starts, `NOT_SERIALISABLE`.
-   */
+  /** The actor at this moment. @throws SynodError `SNAPSHOT_REFUSED` while it starts, `NOT_SERIALISABLE`. */
   record(): CellRecord {
-    if (this.phase !== 'running') throw starting(this.address);
-    const unsent = this.#outbox.outputs.filter((output) => output.kind === 'send' && !output.early);
-    return { actor: this.copy(), waiting: this.#mailbox.messages, unsent } as CellRecord;
+    const actor = this.phase === 'running' ? this.copy() : this.isParked && this.#lastCopy;
+    if (!actor) throw starting(this.address);
+    return { actor, waiting: this.#mailbox.messages, unsent: this.writer.unsent };
+  }
+
+  /** Restarts a parked actor. */
+  async unpark(): Promise<void> {
+    if (!this.isParked) return;
+    this.phase = 'backingOff';
+    this.failure = this.supervisor = undefined;
+    await this.#restart(1);
   }
 
   /** Ends the actor after the outputs of the steps it has taken. */
   stop(): Promise<void> {
-    if (this.phase === 'ended')
-      return new Promise((complete) => (this.#outbox.length > 0 ? this.emitted$.subscribe({ complete }) : complete()));
-    this.#halt();
-    return new Promise((resolve) => {
-      this.#outbox.whenEmpty(() => {
-        this.host.tracer.record({ type: 'stop', actor: this.address });
-        this.#end('stopped');
-        resolve();
-      });
+    if (this.hasEnded) return this.writer.outbox.length > 0 ? this.snapshots.ended() : Promise.resolve();
+    this.#halt('ended');
+    this.writer.outbox.whenEmpty(() => {
+      this.host.tracer.record({ type: 'stop', actor: this.address });
+      this.#end('stopped');
     });
+    return this.snapshots.ended();
   }
 
   /** Ends the actor at once, as a crash of the node does. */
   kill(): void {
-    this.#halt({ tellsCallers: false });
-    this.#outbox.close();
+    this.#halt('ended', false);
+    if (this.writer.outbox.length > 0) this.writer.abandon(notStored());
   }
 
-  /** Lets the early messages of a step out, makes it durable, and lets its other outputs out after that. */
-  protected conclude({ outputs, changes, isActive }: CellStep): void {
-    const span = this.#span;
-    this.#span = undefined;
-    for (const output of outputs) if (isEarly(output)) this.#output(output, span);
-    if (changes) {
-      const written = this.host.storage.write(actorOf(this.address), changes);
-      this.host.instruments.writing?.(written);
-      this.#outbox.push(
-        () => {
-          const { tracer } = this.host;
-          if (tracer.watched) tracer.record(madeDurable(this.address, changes));
-          this.#release(outputs, span);
-        },
-        written,
-        outputs,
-      );
-    } else this.#outbox.push(() => this.#release(outputs, span), undefined, outputs);
-    if (!isActive) void this.stop();
+  /** Stores a step and lets its outputs out. The actor ends if its machine has. */
+  protected conclude(step: CellStep): void {
+    this.writer.write(step);
+    if (!step.isActive) void this.stop();
   }
 
-  /** Writes what the actor begins with, and holds its messages back until that is durable. */
-  protected found(changes: readonly DurableChange[]): void {
-    this.#outbox.push(() => {}, this.host.storage.write(actorOf(this.address), changes));
+  /** Refuses an event on which the machine threw. Returns the function that tells its sender, or else the log. */
+  protected refuse(type: string, error: unknown, letter: Arrived | undefined, hasActed: boolean): () => void {
+    const refusal = eventRefused(this.address, type, error, hasActed);
+    const { code, message: text } = refusal;
+    this.writer.endSpan(error);
+    this.host.tracer.record({ type: 'note', actor: this.address, code, text });
+    return () => void ((letter && this.reject(letter, refusal)) || this.host.warn(code, text, error));
   }
 
-  /** The machine threw, or its storage failed: the actor restarts or ends, after the outputs of the steps that are still stored. */
-  protected fail(error: unknown): void {
-    assert(this.phase !== 'ended', 'an ended actor cannot fail');
-    this.#span?.end(error);
-    this.#span = undefined;
-    if (this.isProtocol) this.#replaceOutbox();
-    else if (this.#sender) this.host.failRequest(this.#sender, actorCrashed(this.address, error));
-    this.timers.clear();
-    this.host.tracer.record({ type: 'crash', actor: this.address, reason: describeError(error) });
-    const verdict = this.#supervisor.decide(error, this.host.clock.now());
-    this.host.crashed(this.address, error, verdict.directive);
-    if (verdict.directive !== 'restart') {
-      this.#halt();
-      return this.#outbox.whenEmpty(() => {
-        this.failure = { error };
-        this.#end(describeError(error));
-        if (verdict.directive === 'escalate') this.host.escalate(error);
-      });
-    }
-    this.phase = 'backingOff';
-    this.release();
-    this.#outbox.whenEmpty(() => this.host.clock.setTimer(() => this.#restart(verdict.attempt), verdict.delayMs));
+  /** Fails the `ask` or `dispatch` of a message. Returns whether there is one. */
+  protected reject({ from, receipt }: Arrived, error: SynodError, tellsAsks = !this.isProtocol): boolean {
+    receipt?.reject(error);
+    return receipt !== undefined || (tellsAsks && this.host.failRequest(from, error));
   }
 
-  #restart(attempt: number): void {
-    if (this.phase !== 'backingOff') return;
-    this.host.tracer.record({ type: 'restart', actor: this.address, attempt });
-    this.start().catch((cause: unknown) => {
-      if (this.phase !== 'ended') this.fail(cause);
+  /** The machine threw, perhaps on `letter`, or its storage failed: the actor restarts or ends, after the outputs of the steps that are still stored. */
+  protected fail(error: unknown, letter?: Arrived): void {
+    assert(!this.hasEnded, 'an ended actor cannot fail');
+    const { host, writer, address } = this;
+    writer.endSpan(error);
+    if (this.isProtocol) writer.abandon(error);
+    if (letter) this.reject(letter, actorCrashed(address, error));
+    host.tracer.record({ type: 'crash', actor: address, reason: describeError(error) });
+    if (host.takesSnapshots && this.phase === 'running') this.#keepCopy();
+    this.supervisor ??= new Supervisor(this.#supervision ?? {}, host.random, this.containsFailures);
+    const verdict = this.supervisor.decide(error, host.clock.now());
+    if (verdict.directive === 'restart') {
+      this.phase = 'backingOff';
+      this.release();
+      writer.outbox.whenEmpty(() => host.clock.setTimer(() => void this.#restart(verdict.attempt), verdict.delayMs));
+    } else if (verdict.directive === 'park') {
+      this.failure = { error };
+      this.#halt('parked');
+    } else this.#halt('ended');
+    host.crashed(address, error, verdict.directive);
+    if (verdict.directive === 'park') return this.snapshots.parked(error);
+    if (verdict.directive === 'restart') return;
+    writer.outbox.whenEmpty(() => {
+      this.failure = { error };
+      this.#end(describeError(error));
+      if (verdict.directive === 'escalate') host.escalate(error);
     });
   }
 
-  #halt({ tellsCallers = !this.isProtocol } = {}): void {
-    this.phase = 'ended';
-    this.timers.clear();
-    this.release();
-    const { tracer } = this.host;
-    for (const { id, from, to, message } of this.#mailbox.drain()) {
-      tracer.record({ type: 'drop', reason: 'stopped', id: tracer.idOf(id), from, to, message: message.type });
-      if (tellsCallers) this.host.failRequest(from, actorEnded(to));
+  protected schedule(): void {
+    if (this.#scheduled || this.phase !== 'running' || this.isHeld || this.#mailbox.length === 0) return;
+    this.#scheduled = true;
+    this.host.soon(() => this.#takeTurn());
+  }
+
+  #keepCopy(): void {
+    try {
+      this.#lastCopy = this.copy();
+    } catch {
+      // `record` then refuses the snapshot.
+      this.#lastCopy = undefined;
     }
   }
 
-  #schedule(): void {
-    if (this.#scheduled || this.phase !== 'running' || this.#mailbox.length === 0) return;
-    this.#scheduled = true;
-    this.host.soon(this.#turn);
+  async #restart(attempt: number): Promise<void> {
+    if (this.phase !== 'backingOff') return;
+    this.host.tracer.record({ type: 'restart', actor: this.address, attempt });
+    await this.start().catch((cause: unknown) => this.hasEnded || this.fail(cause));
+  }
+
+  #halt(phase: 'parked' | 'ended', tellsAsks = !this.isProtocol): void {
+    this.phase = phase;
+    this.release();
+    const { tracer } = this.host;
+    for (const letter of this.#mailbox.drain()) {
+      const { id, from, to, message } = letter;
+      tracer.record({ type: 'drop', reason: 'stopped', id: tracer.idOf(id), from, to, message: message.type });
+      this.reject(letter, this.isParked ? actorParked(to, this.failure?.error) : actorEnded(to), tellsAsks);
+    }
   }
 
   #takeTurn(): void {
     this.#scheduled = false;
-    for (let steps = 0; steps < TURN && this.phase === 'running'; steps++) {
-      if (this.#outbox.length >= MAX_UNSYNCED) return this.#outbox.whenEmpty(() => this.#schedule());
+    for (let steps = 0; steps < TURN; steps++) {
+      if (this.phase !== 'running' || this.isHeld) return;
+      const { outbox } = this.writer;
+      if (outbox.length >= MAX_UNSYNCED) return outbox.whenEmpty(() => this.schedule());
       const letter = this.#mailbox.shift();
       if (!letter) return;
-      if (letter.kind === 'message') this.#takeMessage(letter);
-      else if (letter.isCurrent()) this.take(letter);
+      if (letter.kind === 'message' && letter.traceparent !== undefined)
+        this.writer.beginSpan(letter.traceparent, letter);
+      if (letter.kind === 'task') letter.run();
+      else if (letter.kind === 'message' || letter.isCurrent()) this.take(letter);
     }
     if (this.#mailbox.length === 0 || this.phase !== 'running') return;
     this.#scheduled = true;
-    this.host.clock.defer(this.#turn);
-  }
-
-  #takeMessage(letter: Arrived): void {
-    const { traceparent, from, to, message } = letter;
-    if (traceparent !== undefined) this.#span = this.host.instruments.spans?.taking(traceparent, from, to, message);
-    this.#sender = from;
-    this.take(letter);
-    this.#sender = undefined;
-  }
-
-  #release(outputs: readonly Output[], span: SpanOfStep | undefined): void {
-    for (const output of outputs) if (!isEarly(output)) this.#output(output, span);
-    span?.end();
-  }
-
-  #output(output: Output, span: SpanOfStep | undefined): void {
-    if (output.kind === 'send') return this.host.send(this.address, output.to, output.message, span);
-    this.host.tracer.record({ type: 'emit', actor: this.address, event: output.event });
-    this.emitted$.next(output.event);
-  }
-
-  #newOutbox(): Outbox {
-    return new Outbox((error) => {
-      if (this.phase === 'ended') return;
-      this.#replaceOutbox();
-      this.fail(error);
-    });
-  }
-
-  #replaceOutbox(): void {
-    this.#outbox.close();
-    this.#outbox = this.#newOutbox();
+    const turn = () => this.#takeTurn();
+    if (this.isProtocol) this.host.clock.defer(turn);
+    else this.host.later(turn);
   }
 
   #end(reason: string): void {
+    if (!this.isProtocol) this.snapshots.conclude(this.failure);
     this.snapshots.complete();
-    this.emitted$.complete();
     this.host.terminated(actorOf(this.address), reason);
   }
 }

@@ -16,16 +16,22 @@ export interface Host {
   readonly random: () => number;
   /** Whether snapshots may be taken, for which actors remember their timers. */
   readonly takesSnapshots: boolean;
+  /** Whether the system starts from a snapshot. */
+  readonly isResumed: boolean;
   /** Where an actor was in the snapshot from which the system starts. Once for each. */
   recorded(actor: string): RecordedActor | undefined;
   /** The seed of one life of an actor. */
   seed(actor: string, life: number): number;
   /** Calls `turn` soon. */
   soon(turn: () => void): void;
+  /** Calls `turn` after pending promises and I/O, even if the clock stands still. */
+  later(turn: () => void): void;
   /** Sends from an actor on this node. */
   send(from: Address, to: Address, message: Message, step?: SpanOfStep): void;
-  /** Rejects the `ask` that has the address `from`, on any node. Does nothing for other senders. */
-  failRequest(from: Address, error: SynodError): void;
+  /** Rejects the `ask` that has the address `from`, on any node. Returns false for other senders. */
+  failRequest(from: Address, error: SynodError): boolean;
+  /** Writes a warning to the log. */
+  warn(code: string, text: string, error?: unknown): void;
   /** The actor has begun a life. */
   started(actor: string): void;
   /** The actor's machine threw, or its storage failed; its supervisor has decided. */

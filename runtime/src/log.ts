@@ -36,6 +36,7 @@ const INTENDED: ReadonlySet<DropReason> = new Set(['fault', 'stopped']);
 const AFTER: Readonly<Record<Directive, string>> = {
   restart: 'It restarts; if this happens again, correct the cause.',
   stop: 'It has ended; correct the cause and start it again.',
+  park: 'It is parked with its stored state; correct the cause, then resume or erase it.',
   escalate: 'The system stops; correct the cause and start it again.',
 };
 
@@ -72,6 +73,11 @@ export class Reporter {
   /** A message did not reach its receiver, for a reason that `code` and `text` tell. */
   lost(code: string, text: string, way?: Way): void {
     this.#report({ level: 'warning', code, text }, way && areMembers(way) ? MEMBERS_LOSSES : 1);
+  }
+
+  /** Something went wrong in an actor that goes on. */
+  warn(code: string, text: string, error?: unknown): void {
+    this.#report({ level: 'warning', code, text, ...(error !== undefined && { error }) });
   }
 
   /** Somebody was refused. Strangers can vary the text at will, so repeats are counted by the code. */

@@ -1,5 +1,11 @@
 import type { Address, Message } from '@synod/protocol';
-import type { EventObject } from 'xstate';
+import type { AnyMachineSnapshot, EventObject } from 'xstate';
+
+/** A caller that waits until the step for its event is stored. */
+export interface Receipt {
+  resolve(snapshot: AnyMachineSnapshot): void;
+  reject(error: unknown): void;
+}
 
 /** A message that has reached the node of its receiver. `id`: for `Tracer.idOf`. */
 export interface Arrived {
@@ -9,6 +15,7 @@ export interface Arrived {
   readonly to: Address;
   readonly message: Message;
   readonly traceparent?: string | undefined;
+  readonly receipt?: Receipt | undefined;
 }
 
 /** An entry of a mailbox. */
@@ -17,6 +24,12 @@ export type Letter =
   | Arrived
   /** A timer that fired. `isCurrent` is false when the actor has cancelled it or set it again since. */
   | { readonly kind: 'timer'; readonly id: string; readonly event: EventObject; readonly isCurrent: () => boolean };
+
+/** Other work that takes turns with messages. It is never dropped. */
+export interface Task {
+  readonly kind: 'task';
+  run(): void;
+}
 
 /** What to do with a message for a full mailbox: drop it, or drop the oldest waiting message. */
 export type OverflowPolicy = 'drop-newest' | 'drop-oldest';
@@ -32,7 +45,7 @@ export interface MailboxOptions {
 export class Mailbox {
   readonly #capacity: number;
   readonly #overflow: OverflowPolicy;
-  #letters: (Letter | undefined)[] = [];
+  #letters: (Letter | Task | undefined)[] = [];
   #head = 0;
   #messages = 0;
 
@@ -46,7 +59,7 @@ export class Mailbox {
   }
 
   /** Adds an entry. Returns the message that was dropped, if any; this may be the new one. */
-  push(letter: Letter): Arrived | undefined {
+  push(letter: Letter | Task): Arrived | undefined {
     if (letter.kind !== 'message' || this.#messages < this.#capacity) {
       this.#add(letter);
       return undefined;
@@ -64,13 +77,15 @@ export class Mailbox {
     return this.#letters.slice(this.#head).filter((letter) => letter?.kind === 'message');
   }
 
-  shift(): Letter | undefined {
+  shift(): Letter | Task | undefined {
     const letter = this.#letters[this.#head];
     if (!letter) return undefined;
     // What was taken may be large, and must not stay until the list is cut.
     this.#letters[this.#head++] = undefined;
     if (letter.kind === 'message') this.#messages--;
-    if (this.#head > 1_024 && this.#head * 2 > this.#letters.length) {
+    // An idle actor keeps no slots.
+    if (this.#head === this.#letters.length) this.#letters.length = this.#head = 0;
+    else if (this.#head > 1_024 && this.#head * 2 > this.#letters.length) {
       this.#letters = this.#letters.slice(this.#head);
       this.#head = 0;
     }
@@ -86,7 +101,7 @@ export class Mailbox {
     return rest;
   }
 
-  #add(letter: Letter): void {
+  #add(letter: Letter | Task): void {
     this.#letters.push(letter);
     if (letter.kind === 'message') this.#messages++;
   }

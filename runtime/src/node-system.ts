@@ -1,39 +1,27 @@
-import {
-  type Address,
-  address,
-  assert,
-  describeError,
-  type Envelope,
-  type FaultEvent,
-  isName,
-  isSynodError,
-  type Message,
-  nodeOf,
-  type Protocol,
-  type SnapshotEvent,
-  type SnapshotRecipe,
-  seedFrom,
-  type TraceRecord,
-} from '@synod/protocol';
+import type { Address, Envelope, FaultEvent, Message, Protocol, SnapshotRecipe, TraceRecord } from '@synod/protocol';
+import { address, assert, describeError, isActorName, isSynodError, type SnapshotEvent } from '@synod/protocol';
 import type { Observable } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { type Actor, actorHandle } from './actor.ts';
 import { Asks, isAskName } from './asks.ts';
 import type { Cell } from './cell.ts';
-import { Cells } from './cells/cells.ts';
+import { Cells, type ParkedActor } from './cells/cells.ts';
 import { createCell } from './cells/create-cell.ts';
 import { RecorderCell } from './cells/recorder-cell.ts';
+import { StoredActors, type StoredMachine } from './cells/stored-actors.ts';
 import { systemClock } from './clock.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import { NodeCluster } from './cluster/node-cluster.ts';
 import type { ClusterOptions } from './cluster/options.ts';
 import { toldOfMembers } from './cluster/told.ts';
+import { createHost } from './create-host.ts';
 import { DiskNews } from './disk-news.ts';
 import type { Host } from './host.ts';
 import type { Instruments } from './instruments.ts';
 import { Reporter } from './log.ts';
+import type { Receipt } from './mailbox.ts';
 import { PostOffice } from './post-office.ts';
-import { randomFrom, randomSeed } from './random.ts';
+import { randomSeed } from './random.ts';
 import { takeRefusal } from './refusals.ts';
 import { type RemoteNode, remoteNode } from './remote.ts';
 import { RemoteSnapshots } from './remote-snapshots.ts';
@@ -47,7 +35,6 @@ import { nameInvalid, nameTaken, stopped } from './system-errors.ts';
 import { hidingSecrets } from './trace-secrets.ts';
 import { Tracer } from './tracer.ts';
 import type { Transport } from './transport/transport.ts';
-import { Turns } from './turns.ts';
 import { SYSTEM_ACTOR, type Terminated, Watches } from './watches.ts';
 
 /** The system of one node. */
@@ -58,7 +45,7 @@ export class NodeSystem implements System {
   readonly disk$: Observable<StorageCondition>;
   readonly instruments: Instruments = {};
   readonly post: PostOffice;
-  readonly storage: Storage;
+  readonly storage: StoredActors;
   readonly #transport: Transport | undefined;
   readonly #tracer: Tracer;
   readonly #asks: Asks;
@@ -70,6 +57,8 @@ export class NodeSystem implements System {
   readonly #host: Host;
   readonly #embedder: Address;
   readonly #life: string;
+  readonly #fromHandle = (to: Address, message: Message, receipt?: Receipt) =>
+    this.post.submit(this.#embedder, to, message, receipt);
   #cluster: NodeCluster | undefined;
   /** The actor that runs the membership protocol. */
   #member: Address | undefined;
@@ -83,7 +72,7 @@ export class NodeSystem implements System {
     const { node, transport, clock = systemClock, traceClock = clock, seed = randomSeed() } = options;
     assert(Number.isSafeInteger(seed) && seed >= 0, 'a seed is a whole number from 0');
     this.node = node;
-    this.storage = storage;
+    this.storage = new StoredActors(storage, this.#cells);
     this.#transport = transport;
     this.#embedder = address(SYSTEM_ACTOR, node);
     const hide = hidingSecrets(node, this.#cells);
@@ -112,28 +101,15 @@ export class NodeSystem implements System {
     const isAlive = (actor: string) => cells.has(actor);
     this.#remote = new RemoteSnapshots({ node, clock, life: this.#life, cells, send });
     this.#watches = new Watches({ node, clock, send, isAlive, endOf: (other) => this.#cluster?.endOf(other) });
-    this.#host = {
-      clock,
-      storage,
-      soon: new Turns(clock).soon,
-      send,
-      tracer,
-      instruments,
-      takesSnapshots: options.snapshots !== undefined,
-      recorded: (actor) => resumed?.stateOf(actor),
-      random: randomFrom(seedFrom(`${seed}/${node}/${incarnation}`)),
-      seed: (actor, life) => seedFrom(`${seed}/${actor}@${node}/${incarnation}/${life}`),
-      // While the system stops, its own requests fail with SYSTEM_STOPPED.
-      failRequest: (from, error) =>
-        void ((this.#stopping && nodeOf(from) === node) || this.post.failRequest(from, error)),
-      started: (actor) => this.#diskNews.tell(actor),
-      crashed: (actor, error, directive) => reporter.crashed(actor, error, directive),
-      terminated: (actor, reason) => this.#terminated(actor, reason),
-      escalate: (error) => {
-        tracer.record({ type: 'crash', reason: `escalated: ${describeError(error)}` });
-        void this.#close(error);
-      },
+    const lifecycle = {
+      isStopping: () => this.#stopping !== undefined,
+      started: (actor: string) => this.#diskNews.tell(actor),
+      terminated: (actor: string, reason: string) => this.#terminated(actor, reason),
+      close: (error: unknown) => void this.#close(error),
     };
+    const takesSnapshots = options.snapshots !== undefined;
+    const own = { clock, storage, seed, incarnation, takesSnapshots, post: this.post };
+    this.#host = createHost({ ...parts, ...own, ...lifecycle });
   }
 
   async spawn<TMachine extends AnyStateMachine>(
@@ -142,7 +118,7 @@ export class NodeSystem implements System {
     options?: object,
   ): Promise<Actor<TMachine>> {
     const cell = await this.#start(name, logic, options ?? {});
-    return actorHandle<TMachine>(cell, (message) => this.send(cell.address, message));
+    return actorHandle<TMachine>(cell, this.#fromHandle);
   }
 
   get cluster(): Cluster | undefined {
@@ -191,13 +167,13 @@ export class NodeSystem implements System {
   }
 
   send(to: Address, message: Message): void {
-    this.post.send(this.#embedder, to, message);
+    this.post.submit(this.#embedder, to, message);
   }
 
   async ask<TReply extends Message>(to: Address, message: Message, options: AskOptions = {}): Promise<TReply> {
     if (this.#stopping) throw stopped();
     const { timeoutMs = 5_000 } = options;
-    return (await this.#asks.ask(to, timeoutMs, (from) => this.post.send(from, to, message))) as TReply;
+    return (await this.#asks.ask(to, timeoutMs, (from) => this.post.submit(from, to, message))) as TReply;
   }
 
   at(node: string): RemoteNode {
@@ -212,6 +188,22 @@ export class NodeSystem implements System {
 
   async stop(name: string): Promise<void> {
     await this.#cells.get(name)?.stop();
+  }
+
+  async erase(name: string): Promise<void> {
+    await Promise.all([this.stop(name), this.storage.erase(name)]);
+  }
+
+  stored({ prefix = '' } = {}): Promise<StoredMachine[]> {
+    return this.storage.list(prefix);
+  }
+
+  get parked(): readonly ParkedActor[] {
+    return this.#cells.parked;
+  }
+
+  async resume(name: string): Promise<void> {
+    await this.#cells.get(name)?.unpark();
   }
 
   get forbidden(): number {
@@ -258,7 +250,7 @@ export class NodeSystem implements System {
       this.#asks.close();
       await this.#transport?.stop();
       this.#release();
-      await this.storage.close();
+      await this.#host.storage.close();
       this.#settleClosed(error);
     })();
     return this.#stopping;
@@ -271,14 +263,22 @@ export class NodeSystem implements System {
     emitted?: (event: EventObject) => void,
   ): Promise<Cell> {
     if (this.#stopping) throw stopped();
-    if (!isName(name) || isAskName(name) || name === SYSTEM_ACTOR) throw nameInvalid('an actor', name);
+    if (!isActorName(name) || isAskName(name) || name === SYSTEM_ACTOR) throw nameInvalid('an actor', name);
     if (this.#cells.has(name)) throw nameTaken(name, this.node);
     return this.#cells.start(name, createCell(this.#host, address(name, this.node), logic, options), emitted);
   }
 
   #release(): void {
     this.#cells.clear();
-    const parts = [this.#diskNews, this.#cluster, this.#snapshots, this.#asks, this.#watches, this.#remote];
+    const parts = [
+      this.#diskNews,
+      this.#cluster,
+      this.#snapshots,
+      this.#asks,
+      this.#watches,
+      this.#remote,
+      this.storage,
+    ];
     for (const part of parts) part?.close();
     this.#tracer.complete();
   }

@@ -5,12 +5,15 @@ const NONE: readonly Output[] = [];
 /** What a step lets out once it is durable. */
 export type Release = () => void;
 
+/** Called in place of a release that will not happen. */
+export type Lost = (error: unknown) => void;
+
 /**
  * Keeps the outputs of an actor's steps in order behind the writes they wait for: a step's sends leave only when its own
  * durable write, and that of every step before it, is on stable storage.
  */
 export class Outbox {
-  readonly #waiting: { release: Release; durable: boolean; outputs: readonly Output[] }[] = [];
+  readonly #waiting: { release: Release; durable: boolean; outputs: readonly Output[]; lost: Lost | undefined }[] = [];
   readonly #onFailure: (error: unknown) => void;
   #closed = false;
   #onEmpty: (() => void) | undefined;
@@ -30,9 +33,9 @@ export class Outbox {
   }
 
   /** Lets `release` run after all that came before it and, if given, after `written`. At once when nothing waits. `outputs`: what it lets out. */
-  push(release: Release, written?: Promise<void>, outputs = NONE): void {
+  push(release: Release, written?: Promise<void>, outputs = NONE, lost?: Lost): void {
     if (!written && this.#waiting.length === 0) return release();
-    const entry = { release, durable: written === undefined, outputs };
+    const entry = { release, durable: written === undefined, outputs, lost };
     this.#waiting.push(entry);
     written?.then(
       () => {
@@ -50,18 +53,21 @@ export class Outbox {
   }
 
   /** Forgets what waits: it was never promised to anybody. */
-  close(): void {
-    this.#closed = true;
-    this.#waiting.length = 0;
+  close(error: unknown): void {
+    this.#drop(error);
     this.#onEmpty = undefined;
   }
 
   #fail(error: unknown): void {
     if (this.#closed) return;
-    this.#closed = true;
-    this.#waiting.length = 0;
+    this.#drop(error);
     this.#onFailure(error);
     this.#emptied();
+  }
+
+  #drop(error: unknown): void {
+    this.#closed = true;
+    for (const { lost } of this.#waiting.splice(0)) lost?.(error);
   }
 
   #flush(): void {

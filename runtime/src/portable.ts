@@ -1,5 +1,9 @@
 // What Node and browsers share.
+
+export type { Migration } from '@synod/statechart/host';
 export type { Actor } from './actor.ts';
+export type { ParkedActor } from './cells/cells.ts';
+export type { StoredMachine } from './cells/stored-actors.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
 export type { Cluster, ClusterEvent, JoinOptions, LeaveOptions, MemberEvent } from './cluster/cluster.ts';
 export type { ClusterOptions } from './cluster/options.ts';

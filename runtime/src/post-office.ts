@@ -12,10 +12,11 @@ import { type Asks, isAskName } from './asks.ts';
 import type { Cell } from './cell.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';
 import type { Reporter } from './log.ts';
-import type { Arrived } from './mailbox.ts';
+import type { Arrived, Receipt } from './mailbox.ts';
 import { refusalOf } from './refusals.ts';
 import { type PeerRules, readRules, refuseByRules } from './rules.ts';
 import type { Resumed } from './snapshot/resumed.ts';
+import { actorParked } from './system-errors.ts';
 import type { Tracer } from './tracer.ts';
 import { isRefusal } from './transport/endings.ts';
 import type { Transport, TransportEvents } from './transport/transport.ts';
@@ -61,12 +62,12 @@ export class PostOffice {
   };
 
   /** Sends from an actor of this node. */
-  send(from: Address, to: Address, message: Message, step?: SpanOfStep): void {
+  send(from: Address, to: Address, message: Message, step?: SpanOfStep, receipt?: Receipt): void {
     const { node, tracer, instruments, transport } = this.#parts;
     const id = tracer.tick();
     if (tracer.watched) tracer.record({ type: 'send', id: tracer.idOf(id), from, to, message });
     const traceparent = instruments.spans?.sending(to, message, step);
-    if (nodeOf(to) === node) this.#deliver({ kind: 'message', id, from, to, message, traceparent });
+    if (nodeOf(to) === node) this.#deliver({ kind: 'message', id, from, to, message, traceparent, receipt });
     else if (transport) {
       const envelope = { id: tracer.idOf(id), from, to, message, clock: tracer.clock };
       transport.send(traceparent === undefined ? envelope : { ...envelope, traceparent });
@@ -74,6 +75,16 @@ export class PostOffice {
       const text = `${node} has no transport and cannot reach ${to}; pass a transport to createSystem.`;
       this.#refuse({ id, from, to, message }, 'unreachable', new SynodError('ACTOR_UNKNOWN', text));
     }
+  }
+
+  /** Sends from the app. @throws SynodError `MESSAGE_INVALID`. */
+  submit(from: Address, to: Address, message: Message, receipt?: Receipt): void {
+    if (typeof message?.type !== 'string')
+      throw new SynodError(
+        'MESSAGE_INVALID',
+        `The event for ${to} has no type; send an object such as { type: 'PAY' }.`,
+      );
+    this.send(from, to, message, undefined, receipt);
   }
 
   /** From another node: the transport vouches for `from`, nobody for the message. */
@@ -104,7 +115,7 @@ export class PostOffice {
   /** Hands what another node sent to an actor here, if its schemas allow it. */
   deliver(envelope: Envelope): void {
     const { id, from, to, message, traceparent } = envelope;
-    const valid = this.#parts.cells.get(actorOf(to))?.validate(message) ?? { message };
+    const valid = this.#parts.cells.get(actorOf(to))?.validate(message, from) ?? { message };
     if (valid.message) return this.#deliver({ kind: 'message', id, from, to, message: valid.message, traceparent });
     this.#refuse(envelope, 'invalid-message', valid.error, valid.error.message);
   }
@@ -114,6 +125,8 @@ export class PostOffice {
     const { id, from, to, message } = letter;
     const actor = actorOf(to);
     const cell = cells.get(actor);
+    if (cell?.isParked) return this.#refuse(letter, 'stopped', actorParked(to, cell.failure?.error));
+    if (cell?.hasEnded && !cell.isProtocol) return this.#refuse(letter, 'stopped', actorUnknown(to));
     if (cell || (isAskName(actor) && asks.answer(to, message))) {
       if (tracer.watched) tracer.record({ type: 'deliver', id: tracer.idOf(id), from, to, message: message.type });
       const refused = cell?.post(letter);
@@ -133,7 +146,7 @@ export class PostOffice {
 
   /** A message does not reach its actor here. The trace tells of it, and the request that waits for its answer, here or on another node, or the log. */
   #refuse(
-    { id, from, to, message }: Omit<Arrived, 'kind'>,
+    { id, from, to, message, receipt }: Omit<Arrived, 'kind'>,
     reason: DropReason,
     error: SynodError,
     detail?: string,
@@ -141,6 +154,7 @@ export class PostOffice {
     const { tracer, reporter } = this.#parts;
     const why = detail === undefined ? {} : { detail };
     tracer.record({ type: 'drop', reason, id: tracer.idOf(id), from, to, message: message.type, ...why });
+    if (receipt) return receipt.reject(error);
     if (!this.failRequest(from, error) && expects(to) && reason !== 'forbidden')
       reporter.lost(error.code, `${error.message} ${message.type.slice(0, 100)} from ${from} to ${to} was lost.`, {
         from,

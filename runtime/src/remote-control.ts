@@ -1,7 +1,7 @@
-import { isName } from '@synod/protocol';
+import { isActorName } from '@synod/protocol';
 import * as v from 'valibot';
 
-const name = v.pipe(v.string(), v.check(isName));
+const name = v.pipe(v.string(), v.check(isActorName));
 const mark = v.pipe(v.string(), v.maxLength(200));
 
 /** What the `system` actors of two nodes say to each other about the snapshots of an actor. */

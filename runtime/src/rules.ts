@@ -1,4 +1,4 @@
-import { actorOf, type Envelope, isName, nodeOf, SynodError } from '@synod/protocol';
+import { actorOf, type Envelope, isActorName, nodeOf, SynodError } from '@synod/protocol';
 import type { Asks } from './asks.ts';
 import { printable } from './transport/text.ts';
 import { SYSTEM_ACTOR } from './watches.ts';
@@ -28,7 +28,7 @@ export function readRules(rules: PeerRules): Allows {
 }
 
 function matcher(pattern: string): (name: string) => boolean {
-  if (typeof pattern !== 'string' || !isName(pattern.replace(/\*$/, 'x'))) throw invalid(String(pattern));
+  if (typeof pattern !== 'string' || !isActorName(pattern.replace(/\*$/, 'x'))) throw invalid(String(pattern));
   const beginning = pattern.slice(0, -1);
   return pattern.endsWith('*') ? (name) => name.startsWith(beginning) : (name) => name === pattern;
 }

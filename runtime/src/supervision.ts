@@ -6,10 +6,12 @@ export type Directive =
   | 'restart'
   /** Stop it and notify its watchers. */
   | 'stop'
+  /** Keep its name and its stored state, and refuse its messages until `system.resume`. */
+  | 'park'
   /** Stop the whole system. `system.closed` resolves with the error. */
   | 'escalate';
 
-/** Options for the supervision of an actor. */
+/** Options for the supervision of an actor. Without them, an app's machine refuses events on which it throws, and is parked if it keeps failing. */
 export interface Supervision {
   /** What to do after a failure, or a function that decides from the error. Default `restart`. */
   readonly onFailure?: Directive | ((error: unknown) => Directive);
@@ -28,7 +30,7 @@ export interface Supervision {
 
 /** The supervisor's decision about one failure. */
 export type Verdict =
-  | { readonly directive: 'stop' | 'escalate' }
+  | { readonly directive: 'stop' | 'park' | 'escalate' }
   | { readonly directive: 'restart'; readonly delayMs: number; readonly attempt: number };
 
 /**
@@ -40,7 +42,13 @@ export class Supervisor {
   readonly #random: () => number;
   #restarts: { readonly at: number; readonly isForDisk: boolean }[] = [];
 
-  constructor(options: Supervision, random: () => number) {
+  /** Whether the actor has not changed since its last failure. */
+  #isStuck = false;
+  readonly #parks: boolean;
+
+  /** `parks`: too many restarts park the actor, as do those that lead nowhere, however long they take. */
+  constructor(options: Supervision, random: () => number, parks = false) {
+    this.#parks = parks;
     this.#random = random;
     this.#options = {
       onFailure: 'restart',
@@ -52,15 +60,21 @@ export class Supervisor {
     };
   }
 
+  /** The actor has changed its state or its context. */
+  progressed(): void {
+    this.#isStuck = false;
+  }
+
   /** `now`: milliseconds on the system's clock. */
   decide(error: unknown, now: number): Verdict {
     const { onFailure, minDelayMs, maxDelayMs, maxRestarts, withinMs } = this.#options;
     const directive = typeof onFailure === 'function' ? onFailure(error) : onFailure;
     if (directive !== 'restart') return { directive };
-    this.#restarts = this.#restarts.filter(({ at }) => at > now - withinMs);
+    this.#restarts = this.#restarts.filter(({ at, isForDisk }) => at > now - withinMs || (this.#isStuck && !isForDisk));
+    this.#isStuck = this.#parks;
     const isForDisk = isSynodError(error, 'STORAGE_FULL') || isSynodError(error, 'STORAGE_FAILED');
     const counted = this.#restarts.filter((restart) => !restart.isForDisk).length;
-    if (!isForDisk && counted >= maxRestarts) return { directive: 'escalate' };
+    if (!isForDisk && counted >= maxRestarts) return { directive: this.#parks ? 'park' : 'escalate' };
     this.#restarts.push({ at: now, isForDisk });
     const attempt = this.#restarts.length;
     const delay = Math.min(maxDelayMs, minDelayMs * 2 ** (attempt - 1));

@@ -1,10 +1,12 @@
 import { type Address, describeError, SynodError } from '@synod/protocol';
 
-export const nameInvalid = (what: string, name: string) =>
-  new SynodError(
-    'NAME_INVALID',
-    `Invalid name "${name.slice(0, 100)}" of ${what}; use letters, digits, ".", "-" or "_". The name system and names that start with ask- are reserved.`,
-  );
+export const nameInvalid = (what: 'a node' | 'an actor', name: string) => {
+  const advice =
+    what === 'a node'
+      ? 'use letters, digits, ".", "-" or "_"'
+      : `use 1 to 255 letters, digits or ._-:@+/=#%~'|$!&, and encodeURIComponent for other text. The name system is reserved`;
+  return new SynodError('NAME_INVALID', `Invalid name "${String(name).slice(0, 100)}" of ${what}; ${advice}.`);
+};
 
 export const nameTaken = (name: string, node: string) =>
   new SynodError(
@@ -26,3 +28,23 @@ export const actorEnded = (actor: Address): SynodError =>
 
 export const starting = (actor: Address): SynodError =>
   new SynodError('SNAPSHOT_REFUSED', `The actor ${actor} is starting; take the snapshot once it runs.`);
+
+/** `hasActed`: custom actions have run, which the refusal does not take back. */
+export const eventRefused = (actor: Address, type: string, cause: unknown, hasActed: boolean): SynodError =>
+  new SynodError(
+    'EVENT_REFUSED',
+    `${actor} refused the event ${String(type).slice(0, 100)} and keeps its state: ${describeError(cause)}`,
+    { cause, definite: !hasActed },
+  );
+
+export const actorParked = (actor: Address, cause: unknown): SynodError =>
+  new SynodError(
+    'ACTOR_PARKED',
+    `${actor} is parked until it is resumed or erased. It failed with: ${describeError(cause)}`,
+    { cause },
+  );
+
+export const notStored = (): SynodError =>
+  new SynodError('SYSTEM_STOPPED', 'The actor system stopped before the step was known to be stored.', {
+    definite: false,
+  });

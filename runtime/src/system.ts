@@ -3,7 +3,9 @@ import type { Observable } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import type { Actor } from './actor.ts';
 import type { AskOptions } from './asks.ts';
-import type { CellOptions } from './cell.ts';
+import type { ParkedActor } from './cells/cells.ts';
+import type { StoredMachine } from './cells/stored-actors.ts';
+import type { CellOptions } from './cells/types.ts';
 import type { Clock } from './clock.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import type { ClusterOptions } from './cluster/options.ts';
@@ -50,7 +52,7 @@ export interface SystemOptions {
 /** A system whose node is a member of a cluster. */
 export interface ClusterSystemOptions extends SystemOptions, ClusterOptions {}
 
-/** The machine's `input`, mailbox limits, and supervision. */
+/** The machine's `input`, persistence, version, mailbox limits, and supervision. */
 export type SpawnOptions = CellOptions;
 
 export type { AskOptions };
@@ -87,8 +89,8 @@ export interface System {
     options?: SpawnOptions,
   ): Promise<Actor<TMachine>>;
   /**
-   * Starts an actor and restores its durable fields. The machine's input is the given `input` with the host's `HostInput` added.
-   * @throws SynodError `NAME_INVALID`, `NAME_TAKEN`, `SYSTEM_STOPPED`, or an error of storage or machine.
+   * Starts or restores an actor. With `persist`, it resolves when the actor is stored. A protocol's input also has the fields of `HostInput`.
+   * @throws SynodError `NAME_INVALID`, `NAME_TAKEN`, `SNAPSHOT_MISMATCH`, `MIGRATION_INVALID`, `SYSTEM_STOPPED`, or an error of storage or machine.
    */
   // The last one, because the compiler reports its errors.
   spawn<TMachine extends AnyStateMachine>(
@@ -104,7 +106,7 @@ export interface System {
   /**
    * Sends a message and waits for the first reply.
    * @throws SynodError `ASK_TIMEOUT` (the receiver may have processed the message), `ACTOR_UNKNOWN`, `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`,
-   * `ACTOR_CRASHED`, `SYSTEM_STOPPED`.
+   * `EVENT_REFUSED`, `ACTOR_CRASHED`, `ACTOR_PARKED`, `SYSTEM_STOPPED`.
    */
   ask<TReply extends Message = Message, TMessage extends Message = AnyMessage>(
     to: Address,
@@ -126,6 +128,14 @@ export interface System {
   snapshot(options?: SnapshotOptions): Promise<SystemSnapshot>;
   /** Stops an actor gracefully. Resolves at once when there is no actor with this name. */
   stop(name: string): Promise<void>;
+  /** Stops an actor, if it runs or is parked, and deletes what it has stored. */
+  erase(name: string): Promise<void>;
+  /** The machines that were stored with `persist`, running or not, in the order of their names. */
+  stored(options?: { readonly prefix?: string }): Promise<StoredMachine[]>;
+  /** The actors that are parked. */
+  readonly parked: readonly ParkedActor[];
+  /** Restarts a parked actor from its stored state. Does nothing for other names. */
+  resume(name: string): Promise<void>;
   /** How many messages of other nodes the option `rules` has refused. */
   readonly forbidden: number;
   /** Adds a note to the trace. */

@@ -16,6 +16,11 @@ export class Turns {
   readonly soon = (turn: () => void): void => {
     if (++this.#taken < MAX) return queueMicrotask(turn);
     this.#taken = 0;
+    this.later(turn);
+  };
+
+  /** Calls `turn` after pending promises and I/O. */
+  readonly later = (turn: () => void): void => {
     let isOver = false;
     const once = () => {
       if (isOver) return;

@@ -1,13 +1,13 @@
 import type { Address, HostInput, Message, Supplies } from '@synod/protocol';
 import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom } from 'xstate';
-import type { CellOptions } from './cell.ts';
+import type { CellOptions } from './cells/types.ts';
 
 // The types of what an embedder gives to an actor, taken from its machine.
 
 /** A message with any fields. Unlike `Message`, it takes a literal with fields. */
 export type AnyMessage = Message | { readonly type: string; readonly [field: string]: unknown };
 
-/** The fields of an event that the host sets, and that nobody sends. */
+/** The fields of an event that the host can supply. */
 type Stamp<TEvent> =
   | (TEvent extends { readonly from: Address } ? 'from' : never)
   | (TEvent extends { readonly at: number } ? 'at' : never)
@@ -16,10 +16,10 @@ type Stamp<TEvent> =
 type Unstamped<TEvent> = TEvent extends unknown
   ? string extends keyof TEvent
     ? TEvent
-    : { [Field in keyof TEvent as Exclude<Field, Stamp<TEvent>>]: TEvent[Field] }
+    : Optional<TEvent, Stamp<TEvent>>
   : never;
 
-/** An event of a machine as it is sent: without the sender and the time, which the host adds. */
+/** An event of a machine as it is sent: the fields that the host can supply are optional. */
 export type EventOf<TMachine extends AnyStateMachine> = Unstamped<EventFrom<TMachine>> & Message;
 
 /** `TMessage` if its type is only known at run time, as for a message that is passed on; otherwise `never`. */

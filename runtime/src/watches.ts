@@ -1,4 +1,4 @@
-import { type Address, actorOf, address, isAddress, isName, type Message, nodeOf } from '@synod/protocol';
+import { type Address, actorOf, address, isActorName, isAddress, type Message, nodeOf } from '@synod/protocol';
 import { Observable, type Subscriber } from 'rxjs';
 import * as v from 'valibot';
 import type { Clock, Timer } from './clock.ts';
@@ -10,7 +10,7 @@ export interface Terminated extends Message {
   readonly reason: string;
 }
 
-const name = v.pipe(v.string(), v.check(isName));
+const name = v.pipe(v.string(), v.check(isActorName));
 const addressSchema = v.custom<Address>(isAddress);
 
 /** Messages between the `system` actors of two nodes. */

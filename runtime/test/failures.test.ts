@@ -19,10 +19,13 @@ const order = createMachine({
   },
 });
 
-/** Two nodes. A commit on the first takes a second. */
+/** Two nodes. On the first, each commit after that of `spawn` takes a second. */
 async function twoNodes() {
   const [clock, network] = [createVirtualClock(), createMemoryNetwork({ serialise: true })];
-  const storage = createMemoryStorage({ commit: (done) => void clock.setTimer(done, 1_000) });
+  let commits = 0;
+  const storage = createMemoryStorage({
+    commit: (done) => void (commits++ === 0 ? queueMicrotask(done) : clock.setTimer(done, 1_000)),
+  });
   const { system: a, trace } = await traced({ node: 'a', clock, storage, transport: network.transport() });
   const { system: b } = await traced({ node: 'b', clock, transport: network.transport() });
   onTestFinished(async () => void (await Promise.all([a.kill(), b.kill()])));
@@ -87,7 +90,7 @@ describe.each([false, true])('callers of a failing machine, with persist: %s', (
   it('see toPromise reject, also after the end; a subscriber without an error handler completes', async () => {
     const { a, clock } = await twoNodes();
     const actor = await a.spawn('order', order, { persist, supervision: { onFailure: 'stop' } });
-    const outcome = () => toPromise(actor as never).catch((error: Error) => error.message);
+    const outcome = () => toPromise(actor).catch((error: Error) => error.message);
     const [early, complete] = [outcome(), vi.fn()];
     actor.subscribe({ complete });
     actor.send({ type: 'BAD' });

@@ -233,7 +233,7 @@ describe('a machine of XState', () => {
     await expect.poll(() => actor.getSnapshot().value).toBe('ok');
   });
 
-  it('is restarted from its beginning when it throws, and its children end', async () => {
+  it('is restarted from its beginning when it throws under explicit supervision, and its children end', async () => {
     const clock = createVirtualClock();
     const ended: string[] = [];
     const machine = createMachine({
@@ -249,7 +249,7 @@ describe('a machine of XState', () => {
       },
     });
     const { system, trace } = await started({ clock });
-    const actor = await system.spawn('m', machine);
+    const actor = await system.spawn('m', machine, { supervision: {} });
     actor.send(event('ADD'));
     actor.send(event('FAIL'));
     await clock.advance(0);

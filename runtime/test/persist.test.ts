@@ -65,7 +65,7 @@ describe('a machine with persist: true', () => {
     expect(ofType(trace, 'spawn')).toMatchObject([{ recovered: true }]);
   });
 
-  it('lets no message out before its step is stored', async () => {
+  it('resolves spawn, and emits an event, only when the step is stored', async () => {
     const commits: (() => void)[] = [];
     const storage = createMemoryStorage({ commit: (done) => void commits.push(done) });
     const { system } = await traced({ storage });
@@ -73,10 +73,12 @@ describe('a machine with persist: true', () => {
       context: { count: 0 },
       on: { GO: { actions: [assign({ count: 1 }), emit({ type: 'went' })] } },
     });
-    const actor = await system.spawn('m', machine, { persist: true });
+    const spawned = system.spawn('m', machine, { persist: true });
+    expect(await Promise.race([spawned, new Promise((later) => setImmediate(later, 'waits'))])).toBe('waits');
+    commits.shift()?.();
+    const actor = await spawned;
     const emitted: unknown[] = [];
     actor.emitted$.subscribe((each) => emitted.push(each));
-    commits.shift()?.();
     actor.send(event('GO'));
     await new Promise(setImmediate);
     expect(actor.getSnapshot().context.count).toBe(1);

@@ -65,7 +65,7 @@ describe('rules', () => {
     while (answers.length > 0) expect(await outcome(visitor.ask('cart@shop', READ))).toBe('ACTOR_FORBIDDEN');
   });
 
-  it.each<object>([{ '*-db': ['a'] }, { db: 'a' }, { db: ['a@b'] }])('%j is invalid', async (rules) => {
+  it.each<object>([{ '*-db': ['a'] }, { db: 'a' }, { db: ['a b'] }])('%j is invalid', async (rules) => {
     await expect(shop(rules as PeerRules)).rejects.toMatchObject({ code: 'RULES_INVALID' });
   });
 });

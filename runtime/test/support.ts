@@ -1,7 +1,15 @@
 import { type Address, defineProtocol, type Received, type SendEvent, send, type TraceRecord } from '@synod/protocol';
 import * as v from 'valibot';
+import { onTestFinished } from 'vitest';
 import { assign, emit, setup } from 'xstate';
-import { createSystem, type System, type SystemOptions } from '../src/index.ts';
+import {
+  createMemoryStorage,
+  createSystem,
+  createVirtualClock,
+  type LogEntry,
+  type System,
+  type SystemOptions,
+} from '../src/index.ts';
 
 type Incoming =
   | { readonly type: 'Add'; readonly amount: number }
@@ -85,3 +93,24 @@ export async function traced(options: Partial<SystemOptions> = {}): Promise<{ sy
 /** The records of one type. */
 export const ofType = <T extends TraceRecord['type']>(trace: readonly TraceRecord[], type: T) =>
   trace.filter((record): record is Extract<TraceRecord, { type: T }> => record.type === type);
+
+/** A node that a test can crash and start again, with its storage, its virtual clock and its log. */
+export async function crashable(storage = createMemoryStorage(), options: Partial<SystemOptions> = {}) {
+  const [clock, log] = [createVirtualClock(), [] as LogEntry[]];
+  const start = () => createSystem({ node: 'a', seed: 1, clock, storage, log: (entry) => log.push(entry), ...options });
+  const node = {
+    ...{ clock, storage, log, system: await start() },
+    async restart() {
+      await node.system.kill();
+      storage.crash();
+      node.system = await start();
+    },
+  };
+  onTestFinished(() => node.system.kill());
+  return node;
+}
+
+/** An action that throws. */
+export const throws = (): never => {
+  throw new Error('no such item');
+};

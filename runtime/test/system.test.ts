@@ -9,7 +9,7 @@ const read = { type: 'Read' };
 describe('spawn', () => {
   it.each([
     { name: 'system', code: 'NAME_INVALID' },
-    { name: 'ask-1', code: 'NAME_INVALID' },
+    { name: 'ask-1.a-1', code: 'NAME_INVALID' },
     { name: 'a b', code: 'NAME_INVALID' },
     { name: '', code: 'NAME_INVALID' },
   ])('refuses the name "$name"', async ({ name, code }) => {

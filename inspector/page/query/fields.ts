@@ -33,7 +33,7 @@ const labelOf =
 
 const asIs = (name: string): readonly string[] => [name];
 /** `raft@n1` is also called `raft`, and `n1`. */
-const ofAddress = (address: string): readonly string[] => [address, ...address.split('@')];
+const ofAddress = (address: string): readonly string[] => [address, ...address.split(/@(?!.*@)/)];
 const ofEvent = (name: string): readonly string[] => [name, eventWords(name)];
 
 const FROM: Partial<Record<Kind, Column>> = { send: 'actor', deliver: 'other', receive: 'other', drop: 'other' };

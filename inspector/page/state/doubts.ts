@@ -48,7 +48,7 @@ export function doubtsOf(world: World, tallies: readonly Tally[]): ReadonlyMap<s
 /** Whether two replicas of the same hold themselves for the same, and one does in a later term. */
 function isLater(one: ActorView, other: ActorView): boolean {
   const key = ({ protocol, address, state }: ActorView) =>
-    [protocol, address.split('@')[0], outerState(state)].join(' ');
+    [protocol, address.split(/@(?!.*@)/)[0], outerState(state)].join(' ');
   return key(one) === key(other) && (termOf(one) ?? 0) > (termOf(other) ?? Number.POSITIVE_INFINITY);
 }
 

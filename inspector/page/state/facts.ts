@@ -16,7 +16,7 @@ function within(value: unknown, key: string): unknown {
 }
 
 /** The node of an address; any other text as it is. */
-export const nodeName = (address: string): string => address.slice(address.indexOf('@') + 1);
+export const nodeName = (address: string): string => address.slice(address.lastIndexOf('@') + 1);
 
 function textOf(value: unknown): string {
   const list = listOf(value);

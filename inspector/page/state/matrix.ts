@@ -32,7 +32,7 @@ export interface Verdict {
   readonly says: readonly (readonly [standing: Standing, observers: readonly string[]])[];
 }
 
-const nameOf = (actor: string): string => actor.slice(0, actor.indexOf('@'));
+const nameOf = (actor: string): string => actor.slice(0, actor.lastIndexOf('@'));
 
 /** The names of actors that tell of members, one for each protocol that does. */
 export function observerNames(world: World): string[] {

@@ -139,7 +139,7 @@ class Sequence {
 
 const labelOf = (text: string): string => mermaidText(cut(text, LABEL));
 
-const nodeOfAddress = (address: string): string => address.slice(address.indexOf('@') + 1);
+const nodeOfAddress = (address: string): string => address.slice(address.lastIndexOf('@') + 1);
 
 /** The end of a delay carries nothing but its name. */
 const withoutTime = (event: { readonly type: string }): { readonly type: string } =>

@@ -6,6 +6,7 @@ import { createMemoryNetwork, createSystem } from '@synod/runtime';
 import { median } from 'simple-statistics';
 import { assign, createActor, emit, setup } from 'xstate';
 import { argumentsOf, JSON_OPTION } from './arguments.ts';
+import { measureRestore, type RestoreCost } from './runtime/restore.ts';
 
 // Overhead of the runtime: events per second of one actor, and messages per second between two, compared with a plain XState actor, and writes per
 // second of a Raft cluster in one process. Each case runs in a separate process. Run: npm run bench -- runtime [--json]
@@ -117,11 +118,12 @@ const cases = { xstate, actor, actors, raft };
 const { json, only, ...sizes } = argumentsOf({
   name: 'runtime',
   about:
-    'Measures events per second of one actor compared with a plain XState actor, and writes per second of five Raft servers.',
+    'Measures events per second of one actor and the cost of stored actors compared with plain XState, and writes per second of five Raft servers.',
   options: {
     json: JSON_OPTION,
     rounds: { type: 'string', is: 'NUMBER', default: '5', about: 'number of rounds, whose median counts' },
     events: { type: 'string', is: 'NUMBER', default: '500000', about: 'events in a round' },
+    actors: { type: 'string', is: 'NUMBER', default: '100000', about: 'stored actors to restore' },
     only: { type: 'string', is: Object.keys(cases), about: 'run only this case and print its number' },
   },
 });
@@ -150,12 +152,23 @@ const hosted = median(rounds.map((round) => round.hosted));
 const ratio = median(rounds.map((round) => round.hosted / round.plain));
 const between = median(rounds.map((round) => round.between));
 const writes = alone('raft');
+const restore = await measureRestore(Number(sizes.actors), Math.min(ROUNDS, 3));
 if (json)
-  process.stdout.write(`${JSON.stringify({ xstate: plain, actor: hosted, ratio, actors: between, raft: writes })}\n`);
+  process.stdout.write(
+    `${JSON.stringify({ xstate: plain, actor: hosted, ratio, actors: between, raft: writes, restore })}\n`,
+  );
 else {
   const line = (what: string, perSecond: number, unit: string) =>
     `${what.padEnd(32)}${perSecond.toFixed(0).padStart(10)} ${unit}\n`;
   process.stdout.write(
     `${line('XState actor', plain, 'events/s')}${line('Synod actor', hosted, 'events/s')}${'ratio'.padEnd(32)}${ratio.toFixed(2).padStart(10)}\n${line('Between two Synod actors', between, 'messages/s')}${line(`Raft, 5 nodes, ${CLIENTS} clients`, writes, 'writes/s')}`,
   );
+  process.stdout.write(`\nRestore of ${sizes.actors} orders with a timer, for each:\n`);
+  const [{ micros, bytes }] = Object.values(restore) as [RestoreCost];
+  for (const [name, cost] of Object.entries(restore)) {
+    const time = `${cost.micros.toFixed(0).padStart(10)} µs of CPU (${(cost.micros / micros).toFixed(2)}×)`;
+    process.stdout.write(
+      `${name.padEnd(32)}${time}${cost.bytes.toFixed(0).padStart(8)} bytes of heap (${(cost.bytes / bytes).toFixed(2)}×)\n`,
+    );
+  }
 }

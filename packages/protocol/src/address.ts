@@ -2,7 +2,13 @@ import { type Address, SynodError } from '@synod/statechart';
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
 
-/** Whether `name` is a valid actor or node name: 1–128 letters, digits, dots, dashes or underscores, starting with a letter or digit. */
+const ACTOR_NAME = /^[\p{L}\p{M}\p{N}._:@+/=#%~'|$!&,-]{1,255}$/u;
+
+/** Whether `name` can name an actor: 1–255 letters and digits of any script, or `._-:@+/=#%~'|$!&,`. Nodes of 0.2.0 know only `isName`. */
+export const isActorName = (name: string): boolean =>
+  NAME.test(name) || (ACTOR_NAME.test(name) && !/^__.*__$/.test(name));
+
+/** Whether `name` is a valid name of a node, a cluster or a topic: 1–128 letters, digits, dots, dashes or underscores, starting with a letter or digit. */
 export const isName = (name: string): boolean => NAME.test(name);
 
 /**
@@ -10,7 +16,7 @@ export const isName = (name: string): boolean => NAME.test(name);
  * @throws SynodError `ADDRESS_INVALID` when either name is invalid.
  */
 export function address(actor: string, node: string): Address {
-  if (!isName(actor) || !isName(node)) throw invalid(`${actor}@${node}`);
+  if (!isActorName(actor) || !isName(node)) throw invalid(`${actor}@${node}`);
   return `${actor}@${node}`;
 }
 
@@ -19,28 +25,28 @@ export function address(actor: string, node: string): Address {
  * @throws SynodError `ADDRESS_INVALID` when `text` is not of the form `actor@node`.
  */
 export function parseAddress(text: string): { actor: string; node: string } {
-  const at = text.indexOf('@');
+  const at = text.lastIndexOf('@');
   const actor = text.slice(0, at);
   const node = text.slice(at + 1);
-  if (at < 0 || !isName(actor) || !isName(node)) throw invalid(text);
+  if (at < 0 || !isActorName(actor) || !isName(node)) throw invalid(text);
   return { actor, node };
 }
 
 /** Whether `text` is a well-formed address. */
 export function isAddress(text: unknown): text is Address {
   if (typeof text !== 'string') return false;
-  const at = text.indexOf('@');
-  return at > 0 && isName(text.slice(0, at)) && isName(text.slice(at + 1));
+  const at = text.lastIndexOf('@');
+  return at > 0 && isActorName(text.slice(0, at)) && isName(text.slice(at + 1));
 }
 
-/** The node of a well-formed address. Does not validate. */
-export const nodeOf = (to: Address): string => to.slice(to.indexOf('@') + 1);
+/** The node of a well-formed address. Does not validate, but is empty for text without `@`, such as an app's own field `from`. */
+export const nodeOf = (to: Address): string => to.slice(to.lastIndexOf('@') + 1 || to.length);
 
 /** The actor of a well-formed address. Does not validate. */
-export const actorOf = (to: Address): string => to.slice(0, to.indexOf('@'));
+export const actorOf = (to: Address): string => to.slice(0, to.lastIndexOf('@'));
 
 const invalid = (text: string) =>
   new SynodError(
     'ADDRESS_INVALID',
-    `Invalid address "${text.slice(0, 200)}"; write actor@node, with letters, digits, ".", "-" or "_" in both names.`,
+    `Invalid address "${text.slice(0, 200)}"; write actor@node, without spaces, and with only letters, digits, ".", "-" or "_" in the name of the node.`,
   );

@@ -1,6 +1,6 @@
 export * from '@synod/statechart';
 export { madeDurable, type Seen, spawned, stepped, took } from './actor-records.ts';
-export { actorOf, address, isAddress, isName, nodeOf, parseAddress } from './address.ts';
+export { actorOf, address, isActorName, isAddress, isName, nodeOf, parseAddress } from './address.ts';
 export { Agreements } from './agreement.ts';
 export { brief, cut, describeEvent, describeState } from './brief.ts';
 export { canonical } from './canonical.ts';

@@ -1,6 +1,7 @@
 import { type Address, assert, type Message } from '@synod/statechart';
 import type { ActionFunction, EventObject, MachineContext } from 'xstate';
 import * as xstate from 'xstate';
+import { parseAddress } from './address.ts';
 import type { Received } from './envelope.ts';
 
 interface Arguments<TContext, TEvent extends EventObject> {
@@ -13,7 +14,7 @@ type Expression<T, TContext, TEvent extends EventObject> = T | ((args: Arguments
 
 /**
  * An action that sends a message to another actor of the system, on this or another node: `sendToActor('stock@b', { type: 'Reserve' })`.
- * Both arguments may be functions of context and event; `({ event }) => event.from` answers. The message leaves after the step, and, with
+ * Both arguments may be functions of context and event; `({ event }) => senderOf(event)` answers. The message leaves after the step, and, with
  * `persist`, once the step is stored.
  */
 export function sendToActor<
@@ -22,7 +23,7 @@ export function sendToActor<
   TEvent extends EventObject,
   M extends Message,
 >(
-  to: Expression<Address | readonly Address[], TContext, TExpressionEvent>,
+  to: Expression<Address | readonly Address[] | undefined, TContext, TExpressionEvent>,
   message: Expression<M, TContext, TExpressionEvent>,
 ): ActionFunction<TContext, TExpressionEvent, TEvent, undefined, never, never, never, never, never> {
   // Plain XState emits it as well, so that a test sees it with `actor.on('send', …)`.
@@ -33,7 +34,11 @@ export function sendToActor<
       receiver,
       `sendToActor: "${args.event.type}" did not come from another actor, and there is no other address`,
     );
+    for (const each of typeof receiver === 'string' ? [receiver] : receiver)
+      if (!each.includes('@')) parseAddress(each);
     return { type: 'send', to: receiver, message: typeof message === 'function' ? message(args) : message };
   });
+  // The runtime chooses its engine by the functions that get the action's arguments.
+  Object.assign(action, { expressions: [to, message] });
   return action as unknown as ReturnType<typeof sendToActor<TContext, TExpressionEvent, TEvent, M>>;
 }

@@ -55,9 +55,9 @@ export class Stepper {
   }
 
   /** Starts or restarts an actor. Rethrows errors of the machine. */
-  start(input: Fields, taken?: TakenTransitions): HostStep {
+  start(input: Fields | undefined, taken?: TakenTransitions): HostStep {
     try {
-      return this.#stepOf(this.#engine.initial(input, taken), (input.recovered as Fields | undefined) ?? {});
+      return this.#stepOf(this.#engine.initial(input, taken), (input?.recovered as Fields | undefined) ?? {});
     } catch (error) {
       throw this.#shown(error, input);
     }

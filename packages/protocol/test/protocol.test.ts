@@ -25,7 +25,7 @@ describe('an address', () => {
     expect([actorOf(text as never), nodeOf(text as never)]).toEqual([actor, node]);
   });
 
-  it.each(['', '@', 'a@', '@n', 'a', 'a b@n', 'a@n@m', '-a@n', 'a@n\n', `a@${'n'.repeat(129)}`, '<i>@n', null, 7])(
+  it.each(['', '@', 'a@', '@n', 'a', 'a b@n', 'a@n:m', 'a@-n', 'a@n\n', `a@${'n'.repeat(129)}`, '<i>@n', null, 7])(
     '%j is none',
     (text) => {
       expect(isAddress(text)).toBe(false);

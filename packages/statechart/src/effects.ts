@@ -11,15 +11,26 @@ export interface SendEvent<M extends Message = Message> {
 
 /** What one step asks of the host, in the order in which the chart asked for it. */
 export type Effect =
-  | { readonly kind: 'send'; readonly to: readonly Address[]; readonly message: Message; readonly early?: true }
+  | {
+      readonly kind: 'send';
+      readonly to: readonly Address[];
+      readonly message: Message;
+      readonly early?: true;
+      /** The emitted event, if it lacks an address or a message. That is a mistake in a protocol, but an app may have its own event `send`. */
+      readonly unfit?: EventObject;
+    }
   | { readonly kind: 'emit'; readonly event: EventObject }
   | { readonly kind: 'setTimer'; readonly id: string; readonly delayMs: number; readonly event: EventObject }
   | { readonly kind: 'cancelTimer'; readonly id: string };
+
+const hasNode = (to: unknown): boolean => typeof to === 'string' && to.includes('@');
 
 /** What an emitted event asks of the host. */
 export function emitted(event: EventObject): Effect {
   if (event.type !== 'send' || !('to' in event)) return { kind: 'emit', event };
   const { to: given, message, early } = event as SendEvent;
   const to = typeof given === 'string' ? [given] : given;
+  const fits = typeof message?.type === 'string' && Array.isArray(to) && to.every(hasNode);
+  if (!fits) return { kind: 'send', to, message, unfit: event };
   return early ? { kind: 'send', to, message, early } : { kind: 'send', to, message };
 }

@@ -39,6 +39,11 @@ export type TakenTransitions = (event: EventObject, transitions: readonly Transi
 /** With more microsteps than this for one event, a machine is considered stuck in a loop of `always` transitions or raised events. */
 export const MAX_MICROSTEPS = 1_000;
 
+export interface Limits {
+  /** Default `MAX_MICROSTEPS`. */
+  readonly maxMicrosteps?: number;
+}
+
 /** Returns the next state for `event`, and its effects. All hosts use this function. */
 export const step = <TMachine extends AnyStateMachine>(
   engine: Engine<TMachine>,
@@ -50,7 +55,10 @@ export const step = <TMachine extends AnyStateMachine>(
  * Creates an engine on `machine.transition` that reuses one actor scope. It is several times faster than XState's `transition()`, which
  * creates an actor system for each call. Actions are treated as data and never executed.
  */
-export function createEngine<TMachine extends AnyStateMachine>(machine: TMachine): Engine<TMachine> {
+export function createEngine<TMachine extends AnyStateMachine>(
+  machine: TMachine,
+  { maxMicrosteps = MAX_MICROSTEPS }: Limits = {},
+): Engine<TMachine> {
   checkXState();
   let effects: Effect[] = [];
   let microsteps = 0;
@@ -71,8 +79,8 @@ export function createEngine<TMachine extends AnyStateMachine>(machine: TMachine
       _sendInspectionEvent(inspection: { type: string; event: EventObject }) {
         if (inspection.type !== '@xstate.microstep') return;
         assert(
-          ++microsteps <= MAX_MICROSTEPS,
-          `${machine.id}: ${MAX_MICROSTEPS} microsteps for one event; look for a loop of transitions`,
+          ++microsteps <= maxMicrosteps,
+          `${machine.id}: ${maxMicrosteps} microsteps for one event; look for a loop of transitions`,
         );
         watch?.(inspection.event, transitionsOf(inspection).map(refs));
       },

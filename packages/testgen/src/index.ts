@@ -110,6 +110,7 @@ export type { GeneratedTest } from './suite/suite.ts';
 export { COVERAGE_KINDS, type CoverageKind, DEFAULT_COVERAGE, type Target } from './targets/target.ts';
 export type { Sometimes } from './targets/tracker.ts';
 export type { ActorPath, AnyEvent, Expectation, Stimulus, TestCase, TestStep } from './test-case.ts';
+export { checkUpgrade, type UpgradeOptions, type UpgradeReport } from './upgrade.ts';
 export { createSubject } from './world/subject.ts';
 export type { FileContents, LeftOut } from './write/contents.ts';
 export {

@@ -1,5 +1,14 @@
-import type { EventObject } from 'xstate';
+import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { Cell } from '../cell.ts';
+
+/** An actor that has failed too often. It takes no messages until it is resumed. */
+export interface ParkedActor {
+  readonly name: string;
+  /** The error of its last failure. */
+  readonly error: unknown;
+  /** Its last snapshot before that. */
+  readonly snapshot: AnyMachineSnapshot;
+}
 
 /** The actors of one node, by name. */
 export class Cells extends Map<string, Cell> {
@@ -11,6 +20,16 @@ export class Cells extends Map<string, Cell> {
   constructor(added: (name: string) => void) {
     super();
     this.#added = added;
+  }
+
+  get parked(): ParkedActor[] {
+    return [...this]
+      .filter(([, cell]) => cell.isParked)
+      .map(([name, { failure, snapshots }]) => ({
+        name,
+        error: failure?.error,
+        snapshot: snapshots.latest as AnyMachineSnapshot,
+      }));
   }
 
   /** Adds an actor and starts it; if that fails, removes it again. Only the system's own actors have `emitted`. */
@@ -25,7 +44,7 @@ export class Cells extends Map<string, Cell> {
       await cell.start();
       return cell;
     } catch (error) {
-      this.delete(name);
+      if (this.get(name) === cell) this.delete(name);
       cell.kill();
       throw error;
     }

@@ -1,23 +1,17 @@
-import {
-  type Address,
-  impureProtocol,
-  isProtocol,
-  mayNeedActor,
-  needOfActor,
-  type Protocol,
-  SynodError,
-} from '@synod/protocol';
+import { type Address, impureProtocol, isProtocol, needOfActor, type Protocol, SynodError } from '@synod/protocol';
+import { checkVersions, pureEngineFor } from '@synod/statechart/host';
 import type { AnyStateMachine } from 'xstate';
-import type { Cell, CellOptions } from '../cell.ts';
+import type { Cell } from '../cell.ts';
 import type { Host } from '../host.ts';
 import { ActorCell } from './actor-cell.ts';
 import { MachineCell } from './machine-cell.ts';
 import { ProtocolCell } from './protocol-cell.ts';
+import type { CellOptions } from './types.ts';
 
 /**
  * Chooses what runs `logic`: a protocol is a pure function, and so is a machine that only changes its context, raises, emits and waits.
  * All other machines run as XState's own actors.
- * @throws SynodError `PROTOCOL_IMPURE`, `PERSIST_REFUSED`.
+ * @throws SynodError `PROTOCOL_IMPURE`, `PERSIST_REFUSED`, `MIGRATION_INVALID`.
  */
 export function createCell(
   host: Host,
@@ -26,10 +20,12 @@ export function createCell(
   options: CellOptions,
 ): Cell {
   if (!isProtocol(logic)) {
-    const Kind = options.persist || mayNeedActor(logic) ? ActorCell : MachineCell;
-    return new Kind(host, address, logic, options);
+    checkVersions(options);
+    const mayBeRestored = options.persist || options.version !== undefined || host.isResumed;
+    const engine = !mayBeRestored && pureEngineFor(logic);
+    return engine ? new MachineCell(host, address, engine, options) : new ActorCell(host, address, logic, options);
   }
-  if (options.persist) throw persistRefused(logic);
+  if (options.persist || options.migrate) throw persistRefused(logic);
   const need = needOfActor(logic.machine);
   if (need) throw impureProtocol(logic, need);
   return new ProtocolCell(host, address, logic, options);
@@ -38,5 +34,5 @@ export function createCell(
 const persistRefused = ({ name }: Protocol): SynodError =>
   new SynodError(
     'PERSIST_REFUSED',
-    `The protocol "${name}" cannot be spawned with persist; list what must survive a restart as "durable" in defineProtocol.`,
+    `The protocol "${name}" cannot be spawned with persist or migrate; list what must survive a restart as "durable" in defineProtocol.`,
   );

@@ -1,38 +1,71 @@
-import { type Address, type Message, type Protocol, SynodError, type Validated } from '@synod/protocol';
-import type { AnyStateMachine } from 'xstate';
-import type { CellOptions } from '../cell.ts';
+import {
+  type Address,
+  type Effect,
+  type Engine,
+  type Message,
+  type Protocol,
+  type Step,
+  type Validated,
+  withSender,
+} from '@synod/protocol';
+import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import type { Host } from '../host.ts';
+import type { Letter } from '../mailbox.ts';
+import { inputsFor, validateEvent } from './host-fields.ts';
 import { ProtocolCell } from './protocol-cell.ts';
+import type { CellOptions } from './types.ts';
 
-/** Runs a machine that is no protocol, and that asks for nothing that a pure function cannot do. */
+/** Runs an app's machine with the compiled engine. */
 export class MachineCell extends ProtocolCell {
-  protected override readonly isProtocol = false;
+  override readonly isProtocol = false;
+  readonly #hostFields: boolean;
 
-  constructor(host: Host, address: Address, machine: AnyStateMachine, options: CellOptions) {
-    super(host, address, bare(machine), options);
+  constructor(host: Host, address: Address, engine: Engine, options: CellOptions) {
+    super(host, address, bare(engine.machine), options, {
+      machine: engine.machine,
+      initial: (input) => asStepOfApp(engine.initial(input)),
+      step: (snapshot, event, taken, asked) => asStepOfApp(engine.step(snapshot, event, taken, asked)),
+    });
+    this.#hostFields = options.hostFields !== false;
   }
 
-  override validate(message: Message): Validated {
-    return validateEvent(message);
+  override validate(message: Message, from: Address): Validated {
+    return validateEvent(this.host, message, from, this.#hostFields);
+  }
+
+  protected override begin(seed: number): void {
+    const inputs = inputsFor(this.protocol.machine, this.input, this.#hostFields && { self: this.address, seed });
+    const [first, second] = inputs as Record<string, unknown>[];
+    try {
+      this.beginWith(first, this.stepper.start(first));
+    } catch (error) {
+      if (!second) throw error;
+      this.beginWith(second, this.stepper.start(second));
+    }
+  }
+
+  protected override eventOf(letter: Letter, at: number): EventObject {
+    return letter.kind === 'timer'
+      ? withSender(letter.event, undefined, at, this.#hostFields)
+      : withSender(letter.message, letter.from, at, this.#hostFields);
   }
 }
 
-/** A machine as a protocol without schemas, durable fields or properties. */
-export const bare = (machine: AnyStateMachine): Protocol => ({
-  name: 'machine',
-  machine,
-  messages: {},
-  durable: [],
-  properties: [],
-});
+/** An app's own event of the type `send` is emitted like any other. */
+export const asEffectOfApp = (effect: Effect): Effect =>
+  effect.kind === 'send' && effect.unfit ? { kind: 'emit', event: effect.unfit } : effect;
 
-/** Checks what another node sends to a machine. It has no schemas; but the end of a delay, or of a child, is for XState alone to tell. */
-export const validateEvent = (message: Message): Validated =>
-  message.type.startsWith('xstate.')
-    ? {
-        error: new SynodError(
-          'MESSAGE_INVALID',
-          `Only XState itself sends events such as "${message.type.slice(0, 100)}".`,
-        ),
-      }
-    : { message };
+function asStepOfApp(step: Step<AnyMachineSnapshot>): Step<AnyMachineSnapshot> {
+  const { snapshot, effects } = step;
+  if (snapshot.status === 'error') throw snapshot.error;
+  return effects.length === 0 ? step : { snapshot, effects: effects.map(asEffectOfApp) };
+}
+
+const protocols = new WeakMap<AnyStateMachine, Protocol>();
+
+/** A machine as a protocol without schemas, durable fields or properties. */
+export function bare(machine: AnyStateMachine): Protocol {
+  const protocol = protocols.get(machine) ?? { name: 'machine', machine, messages: {}, durable: [], properties: [] };
+  protocols.set(machine, protocol);
+  return protocol;
+}

@@ -4,12 +4,14 @@ import {
   type DurableState,
   durableChanges,
   durableState,
+  type Engine,
   type GuardOutcome,
   type HostStep,
   type Message,
   type Protocol,
   received,
   Stepper,
+  type StoredActor,
   type StoredTimer,
   type Supplier,
   spawned,
@@ -23,27 +25,31 @@ import {
   type Validated,
   validateMessage,
 } from '@synod/protocol';
+import { type ActorRecord, Decoder, Encoder } from '@synod/statechart/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import { Cell, type CellOptions } from '../cell.ts';
+import { Cell } from '../cell.ts';
 import { wallTime } from '../clock.ts';
 import type { Host } from '../host.ts';
-import type { Letter } from '../mailbox.ts';
+import type { Letter, Receipt } from '../mailbox.ts';
 import { randomKey } from '../random.ts';
+import { actorCrashed } from '../system-errors.ts';
+import { Timers } from '../timers.ts';
 import { type RecordedActor, recordActor, storedFrom } from './recorded-actor.ts';
-import { fromStorable } from './storable-snapshot.ts';
+import type { CellOptions } from './types.ts';
 
 /** Runs a protocol, or a machine that asks for nothing else, as a pure function. */
 export class ProtocolCell extends Cell {
-  readonly #stepper: Stepper;
-  readonly #input: Readonly<Record<string, unknown>> | undefined;
+  protected readonly stepper: Stepper;
+  protected readonly input: Readonly<Record<string, unknown>> | undefined;
+  readonly #timers = new Timers(this.host.clock);
   /** The timers, as snapshots need them. */
   readonly #armed: Map<string, StoredTimer> | undefined;
   readonly #supplier: Supplier = { entropy: randomKey, wall: () => wallTime(this.host.clock) };
 
-  constructor(host: Host, address: Address, protocol: Protocol, options: CellOptions) {
+  constructor(host: Host, address: Address, protocol: Protocol, options: CellOptions, engine?: Engine) {
     super(host, address, protocol, protocol.durable.length > 0, options);
-    this.#stepper = new Stepper(this.protocol);
-    this.#input = options.input;
+    this.stepper = new Stepper(protocol, engine);
+    this.input = options.input;
     if (host.takesSnapshots) this.#armed = new Map();
   }
 
@@ -51,13 +57,16 @@ export class ProtocolCell extends Cell {
     if (this.phase === 'running') yield this.#spawned(this.snapshots.latest as AnyMachineSnapshot);
   }
 
-  validate(message: Message): Validated {
+  validate(message: Message, _from: Address): Validated {
     return validateMessage(this.protocol, message);
   }
 
   protected begin(seed: number, stored: DurableState | undefined): void {
-    const input = Stepper.input(this.address, seed, stored, this.#input);
-    const first = this.#stepper.start(input);
+    const input = Stepper.input(this.address, seed, stored, this.input);
+    this.beginWith(input, this.stepper.start(input));
+  }
+
+  protected beginWith(input: CellOptions['input'], first: HostStep): void {
     const { tracer } = this.host;
     this.phase = 'running';
     tracer.tick();
@@ -69,11 +78,12 @@ export class ProtocolCell extends Cell {
   protected resume(seed: number, recorded: RecordedActor): void {
     const { durable, machine } = this.protocol;
     if (durable.length > 0) {
-      this.found(durableChanges(durable, {}, recorded.context) ?? []);
+      const changes = durableChanges(durable, {}, recorded.context) ?? [];
+      this.writer.outbox.push(() => {}, this.host.storage.write(actorOf(this.address), changes));
       return this.begin(seed, recorded.context);
     }
     const { tracer } = this.host;
-    const { snapshot, timers } = fromStorable(actorOf(this.address), storedFrom(recorded, 0));
+    const { snapshot, timers } = new Decoder().value(storedFrom(recorded, 0), []) as StoredActor;
     const restored = machine.restoreSnapshot(snapshot, {} as never) as AnyMachineSnapshot;
     this.phase = 'running';
     tracer.tick();
@@ -89,23 +99,35 @@ export class ProtocolCell extends Cell {
       const { status, value } = snapshot;
       return { version: 1, status, value, context: durableState(durable, snapshot.context), timers: [], unnamed: 0 };
     }
-    const timers = Array.from(this.#armed?.values() ?? []);
-    const stored = { snapshot: machine.getPersistedSnapshot(snapshot), timers, unnamed: 0 };
-    return recordActor(actorOf(this.address), stored, this.host.clock.now());
+    const encoder = new Encoder(actorOf(this.address), () => undefined);
+    const timers = encoder.value(Array.from(this.#armed?.values() ?? []), 'timers');
+    const stored = {
+      version: 1,
+      unnamed: 0,
+      snapshot: encoder.value(machine.getPersistedSnapshot(snapshot), ''),
+      timers,
+    };
+    return recordActor(stored as ActorRecord, this.host.clock.now());
   }
 
-  protected override release(): void {
+  protected release(): void {
+    this.#timers.clear();
     this.#armed?.clear();
+  }
+
+  /** The event that the machine gets for a letter. */
+  protected eventOf(letter: Letter, at: number): EventObject {
+    const given = letter.kind === 'timer' ? timed(letter.event, at) : received(letter.message, letter.from, at);
+    return supplied(given, this.protocol.needs, this.#supplier);
   }
 
   protected take(letter: Letter): void {
     const { tracer, clock } = this.host;
     tracer.tick();
-    const at = clock.now();
-    const given = letter.kind === 'timer' ? timed(letter.event, at) : received(letter.message, letter.from, at);
-    const event = supplied(given, this.protocol.needs, this.#supplier);
+    const event = this.eventOf(letter, clock.now());
+    const message = letter.kind === 'message' ? letter : undefined;
     if (letter.kind === 'timer') {
-      this.timers.done(letter.id);
+      this.#timers.done(letter.id);
       this.#armed?.delete(letter.id);
       tracer.record({ type: 'timer.fired', actor: this.address, id: letter.id });
     }
@@ -116,19 +138,22 @@ export class ProtocolCell extends Cell {
     const before = this.snapshots.latest as AnyMachineSnapshot;
     let next: HostStep;
     try {
-      next = tracer.watched ? this.#traced(before, event) : this.#stepper.take(before, event);
+      next = tracer.watched ? this.#traced(before, event) : this.stepper.take(before, event);
     } catch (error) {
-      return this.fail(error);
+      return message && this.containsFailures
+        ? this.refuse(event.type, error, message, false)()
+        : this.fail(error, message);
     }
-    if (next.snapshot !== before) this.snapshots.next(next.snapshot);
-    this.#conclude(next);
+    if (next.snapshot !== before) this.supervisor?.progressed();
+    if (next.snapshot !== before || !this.isProtocol) this.snapshots.next(next.snapshot);
+    this.#conclude(next, message?.receipt);
   }
 
   /** Takes a step, and records how it came about. */
   #traced(before: AnyMachineSnapshot, event: EventObject): HostStep {
     const transitions: TransitionRef[] = [];
     const guards: GuardOutcome[] = [];
-    const next = this.#stepper.take(
+    const next = this.stepper.take(
       before,
       event,
       (_, refs) => transitions.push(...refs),
@@ -138,9 +163,12 @@ export class ProtocolCell extends Cell {
     return next;
   }
 
-  #conclude({ snapshot, timers, outputs, changes }: HostStep): void {
+  #conclude({ snapshot, timers, outputs, changes }: HostStep, receipt?: Receipt): void {
     for (const timer of timers) this.#arm(timer);
     this.conclude({ outputs, changes, isActive: snapshot.status === 'active' });
+    if (!receipt) return;
+    const lost = (error: unknown) => receipt.reject(actorCrashed(this.address, error));
+    this.writer.outbox.push(() => receipt.resolve(snapshot), undefined, [], lost);
   }
 
   #arm(timer: TimerEffect): void {
@@ -148,13 +176,13 @@ export class ProtocolCell extends Cell {
     const { id } = timer;
     if (timer.kind === 'cancelTimer') {
       this.#armed?.delete(id);
-      if (this.timers.cancel(id)) tracer.record({ type: 'timer.cancelled', actor: this.address, id });
+      if (this.#timers.cancel(id)) tracer.record({ type: 'timer.cancelled', actor: this.address, id });
       return;
     }
     const { delayMs, event } = timer;
     this.#armed?.set(id, { source: [], target: [], id, event, delayMs, dueAt: this.host.clock.now() + delayMs });
     tracer.record({ type: 'timer.set', actor: this.address, id, delayMs });
-    this.timers.set(id, delayMs, (isCurrent) => this.post({ kind: 'timer', id, event, isCurrent }));
+    this.#timers.set(id, delayMs, (isCurrent) => this.post({ kind: 'timer', id, event, isCurrent }));
   }
 
   #spawned(snapshot: AnyMachineSnapshot, input?: Readonly<Record<string, unknown>>): TraceEvent {

@@ -1,6 +1,6 @@
-import type { StoredActor, StoredTimer } from '@synod/protocol';
+import type { StoredTimer } from '@synod/protocol';
+import type { ActorRecord } from '@synod/statechart/host';
 import type { StateValue } from 'xstate';
-import { toStorable } from './storable-snapshot.ts';
 
 /** A timer with the time that it had left. */
 type RecordedTimer = Omit<StoredTimer, 'dueAt'> & { readonly leftMs: number };
@@ -8,6 +8,8 @@ type RecordedTimer = Omit<StoredTimer, 'dueAt'> & { readonly leftMs: number };
 /** An actor in a snapshot of its system, as XState persists it. */
 export interface RecordedActor {
   readonly version: number;
+  /** The option `version` of `spawn`. */
+  readonly machineVersion?: number;
   readonly status: string;
   readonly value: StateValue;
   /** Of a protocol with durable fields, only these: it goes on as after a crash. */
@@ -17,18 +19,17 @@ export interface RecordedActor {
   readonly unnamed: number;
 }
 
-/**
- * Copies what is left of an actor. `now`: the time by which its timers are due.
- * @throws SynodError `NOT_SERIALISABLE`.
- */
-export function recordActor(name: string, stored: StoredActor, now: number): RecordedActor {
-  const { snapshot, timers, ...rest } = toStorable(name, stored) as StoredActor;
+/** A stored actor for a snapshot of the system. `now`: the present time on the clock of its timers. */
+export function recordActor({ snapshot, timers, ...rest }: ActorRecord, now: number): RecordedActor {
   const left = timers.map(({ dueAt, ...timer }) => ({ ...timer, leftMs: Math.max(0, dueAt - now) }));
   return { ...rest, ...snapshot, timers: left } as unknown as RecordedActor;
 }
 
 /** The same in the form in which a storage has it. */
-export function storedFrom({ version, unnamed, timers, ...snapshot }: RecordedActor, now: number): object {
+export function storedFrom(
+  { version, machineVersion, unnamed, timers, ...snapshot }: RecordedActor,
+  now: number,
+): ActorRecord {
   const due = timers.map(({ leftMs, ...timer }) => ({ ...timer, dueAt: now + leftMs }));
-  return { version, unnamed, snapshot, timers: due };
+  return { version, machineVersion, unnamed, snapshot, timers: due } as unknown as ActorRecord;
 }

@@ -1,4 +1,4 @@
-import { type Address, actorOf, address, isName, nodeOf, SynodError } from '@synod/protocol';
+import { type Address, actorOf, address, isActorName, nodeOf, SynodError } from '@synod/protocol';
 import { distinctUntilChanged, filter, map, type Observable, startWith } from 'rxjs';
 import { checkName, unknownHere } from './errors.ts';
 import type { Facts } from './facts.ts';
@@ -64,7 +64,7 @@ export class FactRegistry implements Registry {
     check(name);
     const found: Address[] = [];
     for (const [node, actors] of this.#host.facts.told(PREFIX + name)) {
-      for (const actor of actors.split(' ', MAX_ACTORS)) if (isName(actor)) found.push(address(actor, node));
+      for (const actor of actors.split(' ', MAX_ACTORS)) if (isActorName(actor)) found.push(address(actor, node));
     }
     return found.sort();
   }

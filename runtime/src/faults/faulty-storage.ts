@@ -42,6 +42,8 @@ const SMALL_BYTES = 16_384;
 
 class Faulty implements FaultyStorage {
   readonly condition$: Observable<StorageCondition>;
+  readonly erasing$: Storage['erasing$'];
+  readonly scan: Storage['scan'];
   readonly #isFull$ = new BehaviorSubject(false);
   readonly #inner: Storage;
   readonly #clock: Clock;
@@ -55,6 +57,8 @@ class Faulty implements FaultyStorage {
 
   constructor(inner: Storage, { seed, clock = systemClock }: FaultyStorageOptions) {
     this.#inner = inner;
+    this.erasing$ = inner.erasing$;
+    this.scan = inner.scan?.bind(inner);
     const known$ = inner.condition$ ?? of<StorageCondition>({ state: 'ready' });
     this.condition$ = combineLatest([known$, this.#isFull$]).pipe(
       map(([condition, isFull]) => (isFull ? { state: 'full', where: FULL, room: 0 } : condition)),

@@ -8,6 +8,7 @@ import {
   decodeRecord,
   fieldPrefix,
   type Head,
+  headKey,
   itemIndex,
   placeOf,
   RecordError,
@@ -35,6 +36,34 @@ function* headKeys(database: Database, actor: string): Generator<[field: string,
     const { part, field } = placeOf(key);
     if (part === 'head') yield [field, key];
     start = after(fieldPrefix(actor, field));
+  }
+}
+
+const VALUE: Head = { kind: 'value', value: undefined, stale: [] };
+
+/** A head to keep in memory. Its value is only needed to write it again while left-overs are removed. */
+export const withoutValue = (head: Head): Head => (head.kind === 'value' && head.stale.length === 0 ? VALUE : head);
+
+/** The value of `field` of each actor whose name begins with `prefix`. `opened` throws once the file is closed. */
+export async function* scanValues(
+  opened: () => Database,
+  field: string,
+  prefix: string,
+): AsyncGenerator<[string, unknown]> {
+  let start = actorPrefix(prefix).subarray(0, -1);
+  // UTF-8 has no such byte.
+  const end = Buffer.concat([start, Buffer.from([0xff])]);
+  for (let count = 1; ; count++) {
+    const database = opened();
+    const [first] = [...database.getKeys({ start, end, limit: 1 })];
+    if (!first) return;
+    const { actor } = placeOf(first);
+    const key = headKey(fieldPrefix(actor, field));
+    const record = database.get(key);
+    const head = record && decodeHead(key, record);
+    if (head?.kind === 'value') yield [actor, head.value];
+    start = after(actorPrefix(actor));
+    if (count % CHUNK === 0) await new Promise((resolve) => setImmediate(resolve));
   }
 }
 
@@ -100,7 +129,7 @@ class ActorReader {
     this.#prefix = fieldPrefix(this.#actor, place.field);
     if (place.part === 'item') return;
     const head = decodeHead(key, record);
-    this.#heads.set(place.field, head);
+    this.#heads.set(place.field, withoutValue(head));
     if (head.kind === 'value') this.#state[place.field] = head.value;
     else [this.#start, this.#length, this.#items] = [head.start, head.length, []];
   }

@@ -1,32 +1,17 @@
 import { assert, type DurableChange, type DurableState, describeError, isName, isSynodError } from '@synod/protocol';
-import { BehaviorSubject } from 'rxjs';
-import { erasure, readActor, readHeads } from './actor-records.ts';
+import { BehaviorSubject, Subject } from 'rxjs';
+import { erasure, readActor, readHeads, scanValues, withoutValue } from './actor-records.ts';
 import { type DirectoryLock, lockDirectory } from './directory-lock.ts';
 import { fieldWrites, type Operation, unchanged } from './field-writes.ts';
 import { GroupCommit, type Work } from './group-commit.ts';
 import { loadLmdb, makeDirectory, openDataFile } from './lmdb-open.ts';
+import type { LmdbStorage, LmdbStorageOptions } from './lmdb-options.ts';
 import { LoggedFile } from './logged-file.ts';
 import { type Head, RecordError } from './records.ts';
-import type { Storage, StorageCondition } from './storage.ts';
+import type { StorageCondition } from './storage.ts';
 import { storageBehind, storageClosed, storageCorrupt, storageLocked, storageUnavailable } from './storage-errors.ts';
 
-export interface LmdbStorageOptions {
-  /** The data directory of one node, on a local disk. It is created if missing, with access only for its owner. */
-  readonly directory: string;
-  /** The node's cluster: 1–128 letters, digits, dots, dashes or underscores. Opening data of another cluster fails. */
-  readonly cluster: string;
-  /**
-   * Maximum size of the data file in bytes, at least 4 MiB. A file that may not grow any more is like a full disk. The log beside it takes a
-   * thirty-second part of that at most. Default: no limit.
-   */
-  readonly maxBytes?: number;
-}
-
-/** A storage on disk. */
-export interface LmdbStorage extends Storage {
-  /** Number of commits since the storage was opened. Several writes may share one commit. */
-  readonly commits: number;
-}
+export type { LmdbStorage, LmdbStorageOptions };
 
 /**
  * Durable state in an LMDB file, with an append-only log before it. A write resolves when the log is synced to disk; LMDB gets it later, with many
@@ -69,6 +54,7 @@ interface Opened {
 
 class OnDisk implements LmdbStorage {
   readonly condition$ = new BehaviorSubject<StorageCondition>({ state: 'ready' });
+  readonly erasing$ = new Subject<string>();
   readonly #directory: string;
   readonly #cluster: string;
   readonly #maxBytes: number;
@@ -190,7 +176,7 @@ class OnDisk implements LmdbStorage {
           operations.push(operation);
           if (!operation.record) this.#swept.count++;
         }
-        heads.set(change.field, writes.head);
+        heads.set(change.field, withoutValue(writes.head));
       }
     } catch (error) {
       this.#lose([actor]);
@@ -201,11 +187,21 @@ class OnDisk implements LmdbStorage {
 
   async erase(actor: string): Promise<void> {
     const file = this.#working(actor);
+    this.erasing$.next(actor);
     this.#heads.set(actor, new Map());
     this.#behind.delete(actor);
     const batches = erasure(file.database, actor);
     const next = () => batches.next().value ?? undefined;
     return this.#add({ actor, next, shared: false, bytes: 0 });
+  }
+
+  async *scan(field: string, prefix: string): AsyncGenerator<[string, unknown]> {
+    await this.#working().settle();
+    try {
+      yield* scanValues(() => this.#working().database, field, prefix);
+    } catch (error) {
+      throw error instanceof RecordError ? storageCorrupt(this.#use().file.path, error.message) : error;
+    }
   }
 
   close(): Promise<void> {

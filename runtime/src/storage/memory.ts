@@ -1,4 +1,5 @@
 import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol';
+import { Subject } from 'rxjs';
 import { assertStorableChange } from './storable.ts';
 import type { Storage } from './storage.ts';
 import { storageBehind, storageClosed, storageForeign, storageLocked } from './storage-errors.ts';
@@ -38,6 +39,7 @@ interface Waiting {
 }
 
 class InMemory implements MemoryStorage {
+  readonly erasing$ = new Subject<string>();
   readonly #commit: (done: () => void) => void;
   readonly #actors = new Map<string, DurableState>();
   #node: string | undefined;
@@ -90,8 +92,17 @@ class InMemory implements MemoryStorage {
 
   async erase(actor: string): Promise<void> {
     this.#assertOpen();
+    this.erasing$.next(actor);
     this.#behind.delete(actor);
     return this.#enqueue(actor, undefined);
+  }
+
+  async *scan(field: string, prefix: string): AsyncGenerator<[string, unknown]> {
+    this.#assertOpen();
+    for (const actor of [...this.#actors.keys()].filter((name) => name.startsWith(prefix)).sort()) {
+      const value = this.#actors.get(actor)?.[field];
+      if (value !== undefined) yield [actor, value];
+    }
   }
 
   close(): Promise<void> {

@@ -37,6 +37,12 @@ export interface Storage {
   readonly condition$?: Observable<StorageCondition>;
   /** Deletes everything that `actor` wrote. */
   erase(actor: string): Promise<void>;
+  /** The name of each actor whose erasure begins. With it, a system stops a persisted machine that would store itself again. */
+  readonly erasing$?: Observable<string> | undefined;
+  /** The durable value of `field` for each actor that has one and whose name begins with `prefix`, in the order of the names. `system.stored` needs it. */
+  readonly scan?:
+    | ((field: string, prefix: string) => AsyncIterable<readonly [actor: string, value: unknown]>)
+    | undefined;
   /** Waits for pending writes, then closes the storage. Idempotent. */
   close(): Promise<void>;
 }

@@ -59,7 +59,7 @@ export function logTables(world: World): LogTable[] {
     for (const actor of Object.values(actors)) {
       const view = logViewOf(actor);
       if (!view) continue;
-      const key = `${actor.protocol} ${actor.address.slice(0, actor.address.indexOf('@'))}`;
+      const key = `${actor.protocol} ${actor.address.slice(0, actor.address.lastIndexOf('@'))}`;
       const table = tables.get(key) ?? { view, name: actor.protocol, actors: [] };
       tables.set(key, table);
       table.actors.push([node, up && actor.phase === 'running', actor]);

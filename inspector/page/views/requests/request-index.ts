@@ -34,7 +34,7 @@ export interface Command {
 const fieldsOf = (value: unknown): Fields => (typeof value === 'object' && value !== null ? (value as Fields) : {});
 const textOf = (value: unknown) => (typeof value === 'string' ? value : undefined);
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-export const groupOf = (actor: string): string => actor.split('@')[0] as string;
+export const groupOf = (actor: string): string => actor.split(/@(?!.*@)/)[0] as string;
 
 /** The first view of requests that an actor declares, as JSON; the empty text if there is none. A file may hold anything. */
 export function declaredIn(world: World): string {

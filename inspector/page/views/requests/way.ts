@@ -15,7 +15,7 @@ export interface Passed {
 const MARGIN = 2_000;
 const MOST_RECORDS = 50_000;
 
-const nodeOf = (actor: string): string => actor.slice(actor.indexOf('@') + 1);
+const nodeOf = (actor: string): string => actor.slice(actor.lastIndexOf('@') + 1);
 
 /** The attempt that was answered well before `cursor`, or else the latest; and the record of that answer. */
 function endOf(index: RequestIndex, command: Command, cursor: number) {

@@ -44,7 +44,7 @@ function placeOf(holder: unknown, bits: number): number | undefined {
 const addressesOf = (peers: unknown): readonly string[] =>
   textsOf(listOf(peers)?.items.map((peer) => isFields(peer) && peer.address));
 
-const nameOf = ({ address }: ActorView) => address.split('@')[0];
+const nameOf = ({ address }: ActorView) => address.split(/@(?!.*@)/)[0];
 
 /** Actors of one name form a ring: that of the `selected` actor, or else the first. */
 export function ringOf(world: World, selected?: string): Ring | undefined {

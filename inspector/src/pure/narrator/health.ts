@@ -107,4 +107,4 @@ export class Health {
   }
 }
 
-const nameOf = (address: string): string => address.split('@')[0] ?? '';
+const nameOf = (address: string): string => address.split(/@(?!.*@)/)[0] ?? '';

@@ -16,7 +16,7 @@ const MAX_ITEMS = 4;
 const HOLE = /\{(\*?)([\w.]+)\}/g;
 const UNKNOWN = '–';
 
-const asNode = (text: string): string => text.slice(text.indexOf('@') + 1);
+const asNode = (text: string): string => text.slice(text.lastIndexOf('@') + 1);
 
 /** Fills the braces of a sentence, as `StoryView` describes it. */
 export function fill(sentence: string, values: Values): string;

@@ -28,7 +28,7 @@ export class Wording {
 
   /** An actor as it is at the end of the story. */
   actorOf(address: string): ActorView | undefined {
-    const actors = this.#story.worldAt(Number.POSITIVE_INFINITY)[address.slice(address.indexOf('@') + 1)]?.actors;
+    const actors = this.#story.worldAt(Number.POSITIVE_INFINITY)[address.slice(address.lastIndexOf('@') + 1)]?.actors;
     return actors && Object.hasOwn(actors, address) ? actors[address] : undefined;
   }
 
@@ -38,7 +38,7 @@ export class Wording {
     // A host makes up an address for the answer to each `ask`. It stands for its node.
     if (!actor) return address.replace(/^ask-[\w.-]+@/, '');
     const world = this.#story.worldAt(Number.POSITIVE_INFINITY);
-    const [name = '', node = ''] = address.split('@');
+    const [name = '', node = ''] = address.split(/@(?!.*@)/);
     if (Object.keys(world).length === 1) return name;
     const mates = Object.values(world[node]?.actors ?? {});
     const main = mates.find(({ chart }) => bookOf(chart).view.health) ?? mates[0];

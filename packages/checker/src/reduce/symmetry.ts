@@ -86,7 +86,7 @@ export class Symmetry {
       const node = new Map(order.map((from, to) => [this.#nodes[from] as string, this.#nodes[to] as string]));
       const addresses = this.#world.actors.flatMap(({ address, node: home }) => {
         const name = node.get(home);
-        return name === undefined ? [] : [[address, `${address.slice(0, address.indexOf('@'))}@${name}`] as const];
+        return name === undefined ? [] : [[address, `${address.slice(0, address.lastIndexOf('@'))}@${name}`] as const];
       });
       const names = new Map([...node, ...addresses]);
       mapped = new Mapped(this.#world, { names, shift: 0, ordered: new Set(), sets: this.#sets });
@@ -131,10 +131,10 @@ export class Symmetry {
   #mark(index: number, kind: number, things: readonly unknown[]): Int32Array {
     const { actors } = this.#world;
     const { node: home, address } = actors[index] as World['actors'][number];
-    const place = address.slice(0, address.indexOf('@'));
+    const place = address.slice(0, address.lastIndexOf('@'));
     const isAlike = this.#nodes.includes(home);
     const nameOf = (text: string, self: string): string => {
-      const at = text.indexOf('@');
+      const at = text.lastIndexOf('@');
       const node = text.slice(at + 1);
       if (!this.#nodes.includes(node)) return text;
       return `${text.slice(0, at + 1)}${node === self ? '*self' : node === home ? '*home' : '*other'}`;

@@ -82,7 +82,7 @@ export class Expansion {
 
   #isCut(actor: Actor, event: number): boolean {
     const from = actor.event(event).from as string;
-    return this.#world.cut(this.#row, from.slice(from.indexOf('@') + 1), actor.node);
+    return this.#world.cut(this.#row, from.slice(from.lastIndexOf('@') + 1), actor.node);
   }
 
   #ofRequests(): void {

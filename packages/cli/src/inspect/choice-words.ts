@@ -15,7 +15,7 @@ export function subjectOf(text: string): string {
   return taken ? `${nodeOf(taken[1])}: ${taken[2]}${fieldsOf(taken[3])}` : text;
 }
 
-const nodeOf = (address = ''): string => address.slice(address.indexOf('@') + 1);
+const nodeOf = (address = ''): string => address.slice(address.lastIndexOf('@') + 1);
 
 const route = (from?: string, to?: string, type?: string, fields?: string): string =>
   `${nodeOf(from)} → ${nodeOf(to)} ${type}${fieldsOf(fields)}`;

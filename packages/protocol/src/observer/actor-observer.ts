@@ -4,11 +4,14 @@ import { actorOf } from '../address.ts';
 import type { TraceEvent } from '../trace.ts';
 import { isHosted, type ObserverHost } from './host.ts';
 import { type ActorLike, type Inspected, msLeft, type SnapshotLike } from './inspection.ts';
-import { Names } from './names.ts';
+import { asName, Names } from './names.ts';
 import { contextOf, logicOf, type Observed, setTimer, stateOf, ToldGuards, type Waiting, wishOf } from './observed.ts';
 import { STOP, StepRecorder } from './step-recorder.ts';
 
 const INIT = 'xstate.init';
+
+/** The characters of a parent's name that leave room for the id of a child. */
+const MAX_PREFIX = 140;
 
 /**
  * What XState's inspection tells of actors, as a trace. Nobody listening, it only keeps the actors in mind that live.
@@ -43,6 +46,24 @@ export class ActorObserver {
   restored(): void {
     if (!this.#host.watched) return;
     for (const observed of this.#living) for (const timer of this.#timers(observed)) this.#tell(timer);
+  }
+
+  /** Observes an actor that is already running. Its parent comes first. */
+  adopt(actor: ActorLike, parent: ActorLike | undefined): void {
+    this.#observe(actor, parent && this.#actors.get(parent));
+  }
+
+  /** The host undoes the step that `actor` has begun. This records the event, which XState does not report for a machine that throws. */
+  abandon(actor: ActorLike): void {
+    const observed = this.#actors.get(actor);
+    if (observed && this.#host.watched) this.#steps.open(observed);
+    for (const { guards } of this.#living) guards.rest();
+  }
+
+  /** A timer of `actor` has fired, and the host delivers a copy of its event. */
+  fired(actor: ActorLike, event: EventObject): void {
+    const observed = this.#actors.get(actor);
+    if (observed && this.#host.watched) this.#steps.fired(observed, event);
   }
 
   next(inspection: Inspected): void {
@@ -98,11 +119,11 @@ export class ActorObserver {
     return { event, id, from };
   }
 
-  #begin(actor: ActorLike, parent: Observed | undefined, event: AnyEventObject): void {
+  #observe(actor: ActorLike, parent: Observed | undefined): Observed {
     const logic = logicOf(actor);
     const observed: Observed = {
       actor,
-      address: this.#names.take(this.#wish(actor, parent)),
+      address: this.#names.take(this.#wish(actor, parent), true),
       logic,
       parent: parent?.address,
       told: actor.getSnapshot(),
@@ -117,6 +138,11 @@ export class ActorObserver {
     };
     this.#actors.set(actor, observed);
     this.#living.add(observed);
+    return observed;
+  }
+
+  #begin(actor: ActorLike, parent: Observed | undefined, event: AnyEventObject): void {
+    const observed = this.#observe(actor, parent);
     if (!this.#host.watched) return;
     this.#tell(this.#spawn(observed, event.input));
     // An actor may fail as it begins, and then no snapshot follows.
@@ -126,8 +152,10 @@ export class ActorObserver {
 
   #wish(actor: ActorLike, parent: Observed | undefined): string {
     const { system } = this.#host;
-    if (!system) return wishOf(actor);
-    return parent ? `${actorOf(parent.address)}.${wishOf(actor)}` : system.name;
+    if (!system) return asName(wishOf(actor));
+    return parent
+      ? `${[...actorOf(parent.address)].slice(0, MAX_PREFIX).join('')}.${asName(wishOf(actor))}`
+      : system.name;
   }
 
   #spawn(observed: Observed, input?: unknown): TraceEvent {

@@ -14,9 +14,9 @@ export class Names {
     this.#node = node;
   }
 
-  /** An address as near to `wish` as there is one free. */
-  take(wish: string): Address {
-    const name = asName(wish);
+  /** An address as near to `wish` as there is one free. `isExact`: the wish is already the name of an actor. */
+  take(wish: string, isExact = false): Address {
+    const name = isExact ? wish : asName(wish);
     for (let count = this.#least.get(name) ?? 1; ; count++) {
       const free = address(count === 1 ? name : `${name}-${count}`, this.#node);
       if (this.#taken.has(free)) continue;

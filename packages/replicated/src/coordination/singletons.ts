@@ -2,7 +2,7 @@ import {
   type Address,
   address,
   assert,
-  isName,
+  isActorName,
   isProtocol,
   isSynodError,
   type Message,
@@ -55,7 +55,7 @@ const WITHDRAWN = new Error('The node no longer offers to run the singleton.');
 export async function singleton(parts: SingletonParts, recipe: Recipe): Promise<Singleton> {
   const { system, elections, state$, local$ } = parts;
   const { name, logic, options } = recipe;
-  if (!isName(name)) throw nameInvalid(String(name));
+  if (!isActorName(name)) throw nameInvalid(String(name));
   const isKept = options.persist || (isProtocol(logic) && logic.durable.length > 0);
   assert(
     !isKept,
@@ -115,6 +115,8 @@ async function live(
     leaving.abort(error);
     throw error;
   });
+  // A parked actor would keep the name from nodes that may be able to run it.
+  actor.subscribe({ error: (error) => system.parked.some((each) => each.name === name) && leaving.abort(error) });
   local$.next([...local$.value, name]);
   await orAborted(firstValueFrom(system.watch(actor.address)), signal).catch(() => {});
   local$.next(local$.value.filter((each) => each !== name));
@@ -142,5 +144,5 @@ async function ask<TReply extends Message>(
 const nameInvalid = (name: string) =>
   new SynodError(
     'NAME_INVALID',
-    `Invalid name "${name.slice(0, 100)}" of a singleton; it is an actor's name, so use letters, digits, ".", "-" or "_".`,
+    `Invalid name "${name.slice(0, 100)}" of a singleton; it is an actor's name, so use letters, digits, and signs such as ".", "-" or ":".`,
   );

@@ -12,7 +12,7 @@ import type {
   SnapshotFrom,
 } from 'xstate';
 import { checkXState } from '../check-xstate.ts';
-import { createEngine, type Engine } from '../step.ts';
+import { createEngine, type Engine, type Limits } from '../step.ts';
 import { assign } from './builtins.ts';
 import { Configurations } from './configurations.ts';
 import { Macrostep, type Surroundings } from './macrostep.ts';
@@ -38,9 +38,9 @@ export interface Compiled<TMachine extends AnyStateMachine = AnyStateMachine> ex
  * @throws SynodError `COMPILE_UNSUPPORTED` for a machine with history states or other actors (invoke, spawn, sendTo): use
  * `createEngine(machine)` for it. A `spawn` in an `assign`, or what `enqueueActions` enqueues, comes to light only when it is performed.
  */
-export function compile<TMachine extends AnyStateMachine>(machine: TMachine): Compiled<TMachine> {
+export function compile<TMachine extends AnyStateMachine>(machine: TMachine, limits: Limits = {}): Compiled<TMachine> {
   checkXState();
-  const configurations = new Configurations(machine);
+  const configurations = new Configurations(machine, false, limits.maxMicrosteps);
   // All that a pure step has of an actor; XState's interpreter in createEngine gives the same.
   const self = { id: machine.id, sessionId: machine.id };
   const system = {};
@@ -57,7 +57,7 @@ export function compile<TMachine extends AnyStateMachine>(machine: TMachine): Co
     },
     step: (snapshot, event, watch, asked) => {
       if (asked) {
-        interpreter ??= createEngine(machine);
+        interpreter ??= createEngine(machine, limits);
         return interpreter.step(snapshot, event, watch, asked);
       }
       const before = snapshot as AnyMachineSnapshot;

@@ -2,7 +2,7 @@ import type { AnyActorScope, AnyMachineSnapshot, EventObject } from 'xstate';
 import { assert } from '../assert.ts';
 import type { TransitionRef } from '../chart.ts';
 import type { Effect } from '../effects.ts';
-import { MAX_MICROSTEPS, type TakenTransitions } from '../step.ts';
+import type { TakenTransitions } from '../step.ts';
 import { perform } from './actions.ts';
 import { stopAll } from './actors.ts';
 import type { Configuration } from './configuration.ts';
@@ -158,10 +158,10 @@ export class Macrostep implements Frame {
       });
       return;
     }
-    const { id } = this.#configurations.chart.machine;
+    const { chart, maxMicrosteps } = this.#configurations;
     assert(
-      ++this.#microsteps <= MAX_MICROSTEPS,
-      `${id}: ${MAX_MICROSTEPS} microsteps for one event; look for a loop of transitions`,
+      ++this.#microsteps <= maxMicrosteps,
+      `${chart.machine.id}: ${maxMicrosteps} microsteps for one event; look for a loop of transitions`,
     );
     this.#watch?.(this.event, plan?.refs ?? NONE);
   }

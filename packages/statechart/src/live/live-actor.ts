@@ -34,6 +34,7 @@ interface System {
 /**
  * A machine that runs as XState's own actor, with all actors below it. XState takes steps whenever a promise or a callback has news; this tells
  * the host when all that followed from one such event is done, so that it can store the whole tree and then let messages out.
+ * @deprecated Kept for programs of 0.2.0. The runtime uses `HostedActor` of `synod/statechart/host`, which can undo a step.
  */
 export class LiveActor {
   readonly actor: AnyActorRef;

@@ -11,6 +11,9 @@ export interface NeedOfActor {
 // The parts of XState's state nodes that are read here (5.33).
 interface Node {
   readonly id: string;
+  readonly parent?: Node;
+  readonly config: { readonly after?: object };
+  readonly output?: unknown;
   readonly states: Readonly<Record<string, Node>>;
   readonly invoke: readonly { readonly id: string; readonly src: unknown }[];
   readonly entry: readonly unknown[];
@@ -44,10 +47,7 @@ export function needOfActor(machine: AnyStateMachine): NeedOfActor | undefined {
   return undefined;
 }
 
-/**
- * Whether `machine` may do what only a live actor can, as far as can be told without running it: its functions may enqueue any action, and
- * spawn actors. True in doubt.
- */
+/** Whether `machine` may behave differently as a pure function than under `createActor`. True in doubt. */
 export function mayNeedActor(machine: AnyStateMachine): boolean {
   const known = answers.get(machine) ?? mayNeed(machine);
   answers.set(machine, known);
@@ -58,25 +58,54 @@ const answers = new WeakMap<AnyStateMachine, boolean>();
 
 function mayNeed(machine: AnyStateMachine): boolean {
   if (needOfActor(machine) || Object.keys(machine.implementations.actors).length > 0) return true;
-  const { context } = machine.config as { readonly context?: unknown };
-  if (maySpawn(context)) return true;
+  if (mayUseActor(machine.config.context)) return true;
   for (const node of nodesOf(machine.root as unknown as Node)) {
+    if (mayUseActor(node.output) || (node.config.after && !hasPlainDelays(machine, node))) return true;
     for (const [, resolved] of actionsOf(machine, node)) {
-      // A rule has a vocabulary of its own, in which there are no actors.
-      if (kindOfAction(resolved) === 'xstate.enqueueActions' && !('rule' in (resolved as object))) return true;
-      const { assignment } = resolved as { readonly assignment?: unknown };
+      const {
+        assignment,
+        event,
+        expressions = [event],
+        delay,
+        id,
+        sendId,
+      } = resolved as Readonly<Record<string, unknown>>;
+      if (kindOfAction(resolved) === 'xstate.enqueueActions') return true;
+      if (delay !== undefined && !(typeof id === 'string' && id.startsWith('xstate.after.'))) return true;
       const parts = typeof assignment === 'object' && assignment !== null ? Object.values(assignment) : [assignment];
-      if (parts.some(maySpawn)) return true;
+      if ([parts, expressions, sendId].flat().some(mayUseActor)) return true;
     }
   }
   return false;
 }
 
-/** A function gets `spawn` with its first argument: it cannot spawn when it takes that apart and does not name `spawn`. */
-function maySpawn(fn: unknown): boolean {
+/** Whether all delays of `after` are constant lengths of time. XState may enter the root again without leaving it, and set its timers twice. */
+function hasPlainDelays(machine: AnyStateMachine, node: Node): boolean {
+  const lengthOf = (key: string): unknown =>
+    Number.isNaN(Number(key)) ? machine.implementations.delays[key] : Number(key);
+  const lengths = Object.keys(node.config.after ?? {}).map(lengthOf);
+  return node.parent !== undefined && lengths.every((ms) => Number.isFinite(ms) && (ms as number) >= 0);
+}
+
+/** A function gets `self`, `system` and `spawn` in its first argument. It cannot use them if it destructures only other fields. */
+function mayUseActor(fn: unknown): boolean {
   if (typeof fn !== 'function') return false;
   const text = Function.prototype.toString.call(fn);
-  return /\bspawn\b/.test(text) || !/^(function\b[^(]*|[\w$]+\s*)?\(\s*[{)]/.test(text);
+  const start = /^(function\b[^(]*|[\w$]+\s*)?\(\s*[{)]/.exec(text);
+  if (!start || /\b(spawn|self|system|arguments|native code)\b/.test(text)) return true;
+  // Only names, also nested and renamed: no rest, computed key or default.
+  return !/^\)|^[\w$\s,:{}]*\)/.test(text.slice(start[0].length - 1));
+}
+
+/** Whether an action of `machine` may stop its child `id`. */
+export function mayStopChild(machine: AnyStateMachine, id: string): boolean {
+  for (const node of nodesOf(machine.root as unknown as Node)) {
+    for (const [, resolved] of actionsOf(machine, node)) {
+      const { actorRef, collect } = (resolved ?? {}) as Readonly<Record<string, unknown>>;
+      if (actorRef === id || typeof actorRef === 'function' || String(collect).includes('stopChild')) return true;
+    }
+  }
+  return false;
 }
 
 function* nodesOf(node: Node): Generator<Node> {

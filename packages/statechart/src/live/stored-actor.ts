@@ -46,7 +46,10 @@ function* treeOf(actor: AnyActorRef, path: readonly string[] = []): Generator<[A
   for (const [id, child] of Object.entries(childrenOf(actor))) if (child) yield* treeOf(child, [...path, id]);
 }
 
-/** Stores an actor with all below it, and with its timers. */
+/**
+ * Stores an actor with all below it, and with its timers.
+ * @deprecated Kept for programs of 0.2.0. The runtime uses `saveActor` and `restoreActor` of `synod/statechart/host`.
+ */
 export class ActorStore {
   readonly #root: AnyActorRef;
   readonly #now: () => number;

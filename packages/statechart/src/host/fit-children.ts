@@ -1,0 +1,109 @@
+import type { AnyActorLogic } from 'xstate';
+import { mayStopChild } from '../live/needs-actor.ts';
+import { type Fitting, hasState, indexOf, nameOf } from './fit-states.ts';
+import { entryOf, type Migration } from './migration.ts';
+import type { ChildRecord, StateNode } from './record.ts';
+
+// Compares the stored children of a machine with the invokes of its active states.
+
+export interface Invoke {
+  readonly state: StateNode;
+  readonly definition: StateNode['invoke'][number];
+}
+
+export interface FittedChild {
+  readonly storedId: string;
+  readonly id: string;
+  readonly record: ChildRecord;
+  readonly logic: AnyActorLogic;
+  readonly migrations: readonly Migration[];
+}
+
+/** XState's id of an invoke without one: its position, and the id of its state. */
+const DEFAULT_ID = /^(\d+\.)(.+)$/s;
+
+/** XState names the logic of an invoke like this if it is not in `setup({ actors })`. */
+const INLINE = 'xstate.invoke.';
+
+const isInline = (src: unknown): boolean => String(src).startsWith(INLINE);
+
+/** Returns the children that stay, and the invokes that have no child yet. Throws an Error for a child that does not fit. */
+export function fitChildren(fitting: Fitting, active: readonly StateNode[]) {
+  const { machine, snapshot, isOld } = fitting;
+  const invokes: Invoke[] = [];
+  for (const state of active) for (const definition of state.invoke) invokes.push({ state, definition });
+  const kept = new Map<string, FittedChild>();
+  /** The states with a child that is known only by its position. */
+  const byPosition = new Map<StateNode, string>();
+  for (const [storedId, record] of Object.entries(snapshot.children)) {
+    const isInvoked = record.invoked ?? (isOld && (isInline(record.src) || hasDefaultId(fitting, storedId)));
+    const { id, src, isNamed, migrations } = moved(fitting, storedId, record.src, isInvoked);
+    if (id === null) continue;
+    const invoke = invokes.findLast(({ definition }) => definition.id === id);
+    const isSame = invoke && (isNamed || invoke.definition.src === src || [src, invoke.definition.src].every(isInline));
+    const logic = logicOf(fitting, isSame ? (invoke.definition.src as string) : src);
+    const hasIt = (state: StateNode) =>
+      DEFAULT_ID.test(id) && state.invoke.some((each) => each.id === id && each.src === src);
+    const lacksInvoke = isInvoked && !isSame && !hasState(fitting, hasIt);
+    const why = kept.has(id) ? `gets the id "${id}" of another one` : misfit(record, logic, lacksInvoke);
+    // The children of a machine that has ended do not run again.
+    if (why && snapshot.status !== 'active') continue;
+    if (why) throw new Error(`its actor "${storedId}" (${record.src}) ${why}; give its new id, or null, in "children"`);
+    record.src = isSame ? (invoke.definition.src as string) : src;
+    if (isSame) {
+      record.systemId = invoke.definition.systemId;
+      record.syncSnapshot = !!invoke.definition.onSnapshot;
+      if (!isNamed && isInline(src) && DEFAULT_ID.test(id)) byPosition.set(invoke.state, storedId);
+    }
+    kept.set(id, { storedId, id, record, logic: logic as AnyActorLogic, migrations });
+  }
+  const ended = (snapshot.ended ?? []).map((id) => moved(fitting, id, '', true).id);
+  const mayHaveEnded = (id: string) => isOld && !DEFAULT_ID.test(id) && mayStopChild(machine, id);
+  const missing = invokes.filter(({ definition: { id } }) => !kept.has(id) && !ended.includes(id) && !mayHaveEnded(id));
+  const unclear = missing.find(({ state, definition }) => byPosition.has(state) && isInline(definition.src))?.state;
+  if (unclear && snapshot.status === 'active')
+    throw new Error(
+      `its actor "${byPosition.get(unclear)}" may be any of the invokes of ${nameOf(unclear)}; give its id in "children"`,
+    );
+  return { kept: kept.values(), missing };
+}
+
+/** Whether a stored id is XState's for an invoke of a state that is, or was, in the machine. */
+function hasDefaultId({ machine }: Fitting, id: string): boolean {
+  const stateId = DEFAULT_ID.exec(id)?.[2];
+  return stateId !== undefined && (stateId.startsWith(`${machine.id}.`) || !!indexOf(machine).find(stateId));
+}
+
+function logicOf({ machine }: Fitting, src: string): unknown {
+  if (!isInline(src)) return machine.implementations.actors[src];
+  const [, position, stateId = ''] = DEFAULT_ID.exec(src.slice(INLINE.length)) ?? [];
+  return [indexOf(machine).find(stateId)?.config.invoke].flat()[Number(position)]?.src;
+}
+
+function misfit({ snapshot }: ChildRecord, logic: unknown, lacksInvoke: boolean): string | undefined {
+  if (lacksInvoke) return 'matches no invoke of an active state';
+  if (!logic) return 'has no logic in the machine';
+  const wasMachine = 'children' in snapshot && 'value' in snapshot;
+  // Wrappers of a machine's logic keep its `config`.
+  const isMachine = typeof (logic as AnyActorLogic).config === 'object';
+  return wasMachine === isMachine ? undefined : 'has another kind of logic';
+}
+
+/** The id and the logic's name of a child after all migrations, and its own migrations. `isNamed`: a migration gives its id. */
+function moved({ machine, migrations: all }: Fitting, storedId: string, storedSrc: string, isInvoked: boolean) {
+  const index = indexOf(machine);
+  const migrations: Migration[] = [];
+  let [id, src, isNamed] = [storedId, storedSrc, false];
+  const withState = (move: (stateId: string) => string) =>
+    isInvoked ? id.replace(DEFAULT_ID, (_, position: string, stateId: string) => position + move(stateId)) : id;
+  for (const migration of all) {
+    const given = entryOf(migration.children, id);
+    if (given === null) return { id: null, src, isNamed, migrations };
+    const own = entryOf(migration.actors, id) ?? entryOf(migration.actors, src);
+    if (own) migrations.push(own);
+    isNamed ||= given !== undefined;
+    id = given ?? withState((stateId) => index.movedId(stateId, migration));
+    src = entryOf(migration.ids, src) ?? src;
+  }
+  return { id: withState((stateId) => index.find(stateId)?.id ?? stateId), src, isNamed, migrations };
+}

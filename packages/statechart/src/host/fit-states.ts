@@ -1,0 +1,107 @@
+import type { AnyStateMachine, StateValue } from 'xstate';
+import { leavesOf, type Migration, movedPath, StateIndex } from './migration.ts';
+import type { SnapshotRecord, StateNode } from './record.ts';
+
+// Fits the states, the history and the context of a stored snapshot to a machine. Each function throws an Error that says what does not fit.
+
+/** A stored machine, and what it is restored as. */
+export interface Fitting {
+  readonly machine: AnyStateMachine;
+  readonly migrations: readonly Migration[];
+  readonly snapshot: SnapshotRecord;
+  /** Whether the record is one of 0.2.0, which does not say which timers and invokes have ended. */
+  readonly isOld: boolean;
+}
+
+const indexes = new WeakMap<AnyStateMachine, StateIndex>();
+
+export function indexOf(machine: AnyStateMachine): StateIndex {
+  let index = indexes.get(machine);
+  if (!index) {
+    index = new StateIndex(machine);
+    indexes.set(machine, index);
+  }
+  return index;
+}
+
+/** The state that a stored id stands for. */
+export function stateOf({ machine, migrations }: Fitting, id: string): StateNode | undefined {
+  const index = indexOf(machine);
+  return index.find(migrations.reduce((moved, migration) => index.movedId(moved, migration), id));
+}
+
+/** A state as errors name it. */
+export const nameOf = ({ path }: StateNode): string =>
+  path.length > 0 ? `the state "${path.join('.')}"` : 'the root state';
+
+/** Moves the value, and returns the active states. New regions and substates are in their initial states. */
+export function fitValue({ machine, migrations, snapshot }: Fitting): readonly StateNode[] {
+  const { byPath } = indexOf(machine);
+  const stored: StateNode[] = [];
+  for (const leaf of leavesOf(snapshot.value)) {
+    const path = migrations.reduce(movedPath, leaf);
+    const state = byPath.get(path);
+    if (!state || state.type === 'history')
+      throw new Error(`it is in the state "${path}", which the machine does not have; give the new name in "states"`);
+    for (let each: StateNode | undefined = state; each && !stored.includes(each); each = each.parent) stored.push(each);
+  }
+  const active: StateNode[] = [];
+  const enter = (state: StateNode): StateValue => {
+    active.push(state);
+    if (state.type === 'parallel') {
+      const regions = Object.values(state.states).filter(({ type }) => type !== 'history');
+      return Object.fromEntries(regions.map((region) => [region.key, enter(region)]));
+    }
+    if (state.type !== 'compound') return {};
+    const [child = state.initial.target[0] as StateNode, other] = stored.filter(({ parent }) => parent === state);
+    if (other) throw new Error(`it is in both ${nameOf(child)} and ${nameOf(other)}, which exclude each other`);
+    if (child.type === 'final' && !state.parent && snapshot.status === 'active')
+      throw new Error(`it is active in ${nameOf(child)}, which is now final; move it to a state that leads there`);
+    const inner = enter(child);
+    return child.type === 'atomic' || child.type === 'final' ? child.key : { [child.key]: inner };
+  };
+  snapshot.value = enter(machine.root);
+  return active;
+}
+
+/** Moves what history states remember. */
+export function fitHistory(fitting: Fitting): void {
+  const { snapshot } = fitting;
+  const historyValue: SnapshotRecord['historyValue'] = {};
+  for (const [historyId, remembered] of Object.entries(snapshot.historyValue ?? {})) {
+    const history = stateOf(fitting, historyId);
+    // No transition can ask for the memory of a history state that was removed.
+    if (history?.type !== 'history') continue;
+    historyValue[history.id] = remembered.map(({ id }) => {
+      const state = stateOf(fitting, id);
+      if (state && history.parent?.path.every((key, at) => state.path[at] === key)) return state;
+      throw new Error(
+        `${nameOf(history)} remembers "${id}", which its parent does not have; give the new name in "states"`,
+      );
+    });
+  }
+  snapshot.historyValue = historyValue;
+}
+
+/** Migrates the context. If the machine's context is an object, its new fields get their initial values; returns their names. */
+export function fitContext({ machine, migrations, snapshot }: Fitting): readonly string[] {
+  for (const { context } of migrations) {
+    if (!context) continue;
+    const migrated = context(snapshot.context);
+    if (typeof migrated !== 'object' || migrated === null || migrated instanceof Promise)
+      throw new Error('"context" of a migration must return the new context, and not wait');
+    snapshot.context = migrated as SnapshotRecord['context'];
+  }
+  const initial: unknown = machine.config.context;
+  if (typeof initial !== 'object' || initial === null) return [];
+  const added = Object.keys(initial).filter((field) => !(field in snapshot.context));
+  if (added.length > 0) snapshot.context = { ...initial, ...snapshot.context };
+  return added;
+}
+
+/**
+ * Whether a state of an unmigrated machine passes `test`. After some transitions to history states, XState runs timers and invokes of states that
+ * its value does not show. The machine that stored them must still restore them.
+ */
+export const hasState = ({ machine, migrations }: Fitting, test: (state: StateNode) => boolean): boolean =>
+  migrations.length === 0 && [...indexOf(machine).byPath.values()].some(test);

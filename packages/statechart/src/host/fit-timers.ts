@@ -1,0 +1,70 @@
+import { type Fitting, hasState, stateOf } from './fit-states.ts';
+import { entryOf } from './migration.ts';
+import { AFTER, type StateNode, type TimerRecord } from './record.ts';
+
+// Compares the stored timers of a machine with the `after` of its active states.
+
+export type Delay = StateNode['after'][number];
+
+/** A stored timer. `delay` is set if its length has changed. */
+export interface FittedTimer {
+  readonly timer: TimerRecord;
+  readonly delay?: Delay | undefined;
+}
+
+/** Returns the timers that stay, and the delays that have no timer yet. Throws an Error for a timer that no active state has. */
+export function fitTimers(fitting: Fitting, active: readonly StateNode[], stored: readonly TimerRecord[]) {
+  const delays: Delay[] = [];
+  for (const { after } of active)
+    for (const delay of after) if (delays.at(-1)?.eventType !== delay.eventType) delays.push(delay);
+  const present = (fitting.snapshot.ended ?? []).map((id) => id.startsWith(AFTER) && match(fitting, delays, id)?.delay);
+  const kept: FittedTimer[] = [];
+  for (const timer of stored) {
+    if (!timer.id?.startsWith(AFTER)) {
+      kept.push({ timer });
+      continue;
+    }
+    const found = match(fitting, delays, timer.id);
+    if (found) {
+      const type = found.delay.eventType;
+      present.push(found.delay);
+      kept.push({ timer: { ...timer, id: type, event: { type } }, delay: found.isChanged ? found.delay : undefined });
+    } else if (timer.replaced || hasState(fitting, ({ transitions }) => transitions.has(timer.event.type)))
+      kept.push({ timer });
+    else if (found !== null)
+      throw new Error(
+        `its timer "${timer.id}" belongs to no "after" of an active state; give the new delay, or null, in "delays"`,
+      );
+  }
+  const missing = delays.filter((delay) => !present.includes(delay) && !(fitting.isOld && mayHaveFired(delay)));
+  return { kept, missing };
+}
+
+/** The delay that a stored id stands for; null if a migration cancels it. */
+function match(fitting: Fitting, delays: readonly Delay[], id: string) {
+  const same = fitting.migrations.length === 0 && delays.find(({ eventType }) => eventType === id);
+  if (same) return { delay: same, isChanged: false };
+  // Both the key of the delay and the id of the state may contain dots.
+  for (let dot = id.indexOf('.', AFTER.length); dot > 0; dot = id.indexOf('.', dot + 1)) {
+    const state = stateOf(fitting, id.slice(dot + 1));
+    const keys: (string | null)[] = [id.slice(AFTER.length, dot)];
+    for (const migration of fitting.migrations) {
+      const next = entryOf(migration.delays, keys.at(-1) ?? '');
+      if (next !== undefined) keys.push(next === null ? null : String(next));
+    }
+    for (const key of keys) {
+      if (key === null) return null;
+      const delay = delays.find((each) => each.source === state && String(each.delay) === key);
+      if (delay) return { delay, isChanged: key !== keys[0] };
+    }
+  }
+  return undefined;
+}
+
+/** Whether the state can still be active after this delay has ended. */
+function mayHaveFired({ source, eventType }: Delay): boolean {
+  const transitions = source.after.filter((each) => each.eventType === eventType);
+  const isInside = ({ path }: StateNode) => source.path.every((key, at) => path[at] === key);
+  const stays = ({ target, reenter }: Delay) => !target || (!reenter && target.every(isInside));
+  return transitions.every(({ guard }) => guard) || transitions.some(stays);
+}

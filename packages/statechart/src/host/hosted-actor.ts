@@ -1,0 +1,268 @@
+import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
+import { nameUnnamed } from '../actor.ts';
+import { assert } from '../assert.ts';
+import { createActor } from '../xstate.ts';
+import { belongsTo, type Interceptor, interceptActor, interceptSystem, restartLogic } from './interception.ts';
+import { hasEffects, type Ref, RUNNING, STOPPED, startLate, xstateOf } from './internals.ts';
+import type { ActorTree } from './save.ts';
+import { type Delivery, type HostedTimer, Scheduler, type TimerHost } from './scheduler.ts';
+import { type DeferredEffect, Transaction } from './transaction.ts';
+
+/** The microsteps, and the events between actors, that may follow from one event. More are taken for an endless loop. */
+export const MAX_HOSTED_STEPS = 100_000;
+
+export interface ActorHost extends TimerHost {
+  /** Whether effects wait for `runEffects`. Otherwise they run during their step, as under `createActor`. */
+  readonly defersEffects: boolean;
+  /** A promise, a callback or a holder of a reference has an event. The host calls `step` when it is ready for one. */
+  request(step: () => Transaction, event: EventObject): void;
+  /** Takes the arguments of XState's `log`. */
+  log(said: readonly unknown[]): void;
+  inspect(event: InspectionEvent): void;
+}
+
+/** `unnamed`: how many children without an id were spawned so far. */
+export type HostedStart = { readonly input: unknown } | { readonly snapshot: object; readonly unnamed: number };
+
+/** Runs a machine and its children as XState's own actors, in steps that a host can store before their effects run, or undo. */
+export class HostedActor implements Interceptor, ActorTree {
+  readonly root: Ref;
+  readonly scheduler: Scheduler;
+  /** The actors that have not ended. */
+  readonly living = new Set<Ref>();
+  unnamed: number;
+  readonly #host: ActorHost;
+  #step: Transaction | undefined;
+  /** While deferred effects run: the events that they have sent. */
+  #sent: Delivery[] | undefined;
+  /** While actors are stopped without telling anybody. */
+  #isMuted = false;
+
+  constructor(machine: AnyStateMachine, id: string, start: HostedStart, host: ActorHost) {
+    this.#host = host;
+    this.scheduler = new Scheduler(host);
+    this.unnamed = 'unnamed' in start ? start.unnamed : 0;
+    this.#step = new Transaction();
+    const { input, snapshot } = start as { input?: unknown; snapshot?: Snapshot<unknown> };
+    const logger = (...said: unknown[]) => host.log(said);
+    const inspect = (event: InspectionEvent) => this.#inspect(event);
+    this.root = createActor(machine, { input, snapshot, id, logger, inspect } as never) as unknown as Ref;
+    // XState has read these, and would keep them for as long as the actors live.
+    for (const actor of this.living) if (actor.options.snapshot) actor.options.snapshot = undefined;
+    this.#step = undefined;
+  }
+
+  get snapshot(): AnyMachineSnapshot {
+    return this.root._snapshot as AnyMachineSnapshot;
+  }
+
+  get timers(): readonly HostedTimer[] {
+    return this.scheduler.timers;
+  }
+
+  snapshotOf(actor: Ref): Snapshot<unknown> {
+    return actor._snapshot;
+  }
+
+  /** The running actors with their parents, each after its parent. */
+  started(): readonly (readonly [actor: Ref, parent: Ref | undefined])[] {
+    const depthOf = ({ _parent }: Ref): number => (_parent ? 1 + depthOf(_parent) : 0);
+    const running = [...this.living].filter(({ mailbox }) => mailbox._active);
+    return running.sort((a, b) => depthOf(a) - depthOf(b)).map((actor) => [actor, actor._parent]);
+  }
+
+  /** Takes the first step. */
+  start(): Transaction {
+    return this.transact((step) => {
+      step.isDirty = true;
+      this.root.start();
+    });
+  }
+
+  send(event: EventObject): Transaction {
+    return this.transact(() => this.onRelay({ source: undefined, target: this.root, event }));
+  }
+
+  /** Takes the step of a timer that is due, with the event that `eventOf` returns. The step is empty if the timer was cancelled. */
+  fire(timer: HostedTimer, eventOf: () => EventObject): Transaction {
+    const { source, target } = timer;
+    return this.transact(() => this.scheduler.take(timer) && this.onRelay({ source, target, event: eventOf() }));
+  }
+
+  /** Runs the deferred effects of a step. The events that they send synchronously make up the returned step. */
+  runEffects({ effects, deliveries }: Transaction): Transaction {
+    return this.transact((step) => {
+      const sent: Delivery[] = [];
+      this.#sent = sent;
+      step.deliveries = deliveries;
+      for (const effect of effects) if (!step.failure && !this.#isMuted) this.#run(effect, step);
+      this.#sent = undefined;
+      for (const delivery of sent) this.onRelay(delivery);
+    });
+  }
+
+  /** Undoes the last steps, the latest first. If they have stopped effects, returns a step that starts these again. */
+  undo(...steps: readonly Transaction[]): (() => Transaction) | undefined {
+    this.#isMuted = true;
+    const stopped = steps.flatMap((step) => step.undo(this.living)).filter((actor) => this.living.has(actor));
+    this.#isMuted = false;
+    for (const actor of this.living)
+      if (actor.options.systemId && actor._processingStatus === RUNNING)
+        actor.system._set(actor.options.systemId, actor);
+    return stopped.length === 0 ? undefined : () => this.transact(() => stopped.forEach(restartLogic));
+  }
+
+  /** Stops all actors: promises are aborted, and callbacks clean up. */
+  end(): void {
+    this.#isMuted = true;
+    for (const actor of [...this.living]) actor._stop();
+    this.scheduler.clear();
+  }
+
+  /** Runs `work` as one step. */
+  transact(work: (step: Transaction) => unknown): Transaction {
+    const step = new Transaction();
+    this.#step = this.scheduler.transaction = step;
+    try {
+      work(step);
+    } catch (error) {
+      step.failure ??= { error };
+    }
+    this.#step = this.scheduler.transaction = this.#sent = undefined;
+    return step;
+  }
+
+  onRelay(delivery: Delivery): void {
+    const step = this.#step;
+    const { source, target, event } = delivery;
+    if (this.#isMuted || step?.failure) return;
+    if (!step) return this.#request(source, event, () => this.onRelay(delivery));
+    const isEffect = !belongsTo(target, this) || (source !== target && hasEffects(target));
+    if (isEffect) this.#effect({ actor: target, kind: 'other', run: () => this.#deliver(delivery) });
+    else if (this.#sent) this.#sent.push(delivery);
+    else this.#deliver(delivery);
+  }
+
+  onStart(actor: Ref): void {
+    if (this.#isMuted || this.#step?.failure) return;
+    this.#step?.touch(actor);
+    if (!this.#host.defersEffects || !hasEffects(actor)) {
+      if (this.#step && hasEffects(actor)) this.#step.hasActed = true;
+      return xstateOf(actor).start.call(actor);
+    }
+    if (actor._processingStatus === RUNNING) return;
+    // For the rest of the step, XState treats the actor as started.
+    actor._processingStatus = RUNNING;
+    this.#effect({ actor, kind: 'start', run: () => startLate(actor) });
+  }
+
+  onStop(actor: Ref): void {
+    const step = this.#step;
+    if (!step && !this.#isMuted) return this.#request(undefined, { type: 'xstate.stop' }, () => this.onStop(actor));
+    if (step?.failure && !this.#isMuted) return;
+    const run = () => {
+      this.#step?.touch(actor);
+      this.living.delete(actor);
+      xstateOf(actor)._stop.call(actor);
+    };
+    if (this.#isMuted || actor._processingStatus !== RUNNING || !hasEffects(actor)) run();
+    else this.#effect({ actor, kind: 'other', run });
+    step?.stopped.push(actor);
+  }
+
+  onUpdate(actor: Ref, snapshot: Snapshot<unknown>, event: EventObject): void {
+    if (!actor._parent) {
+      if (snapshot.status === 'error') return this.onError(actor, snapshot.error);
+      this.#step?.snapshots.push(snapshot as AnyMachineSnapshot);
+    }
+    if (snapshot.status !== 'active') this.living.delete(actor);
+    xstateOf(actor).update.call(actor, snapshot, event);
+  }
+
+  /** The error of a child goes to its parent. The root actor does not end, so that the step can be undone. */
+  onError(actor: Ref, error: unknown): void {
+    if (actor._parent) {
+      this.living.delete(actor);
+      return xstateOf(actor)._error.call(actor, error);
+    }
+    actor.mailbox.clear();
+    if (this.#step) this.#step.failure ??= { error };
+  }
+
+  onEmit(actor: Ref, event: EventObject, emit: (event: EventObject) => void): void {
+    if (this.#isMuted || actor._processingStatus === STOPPED) return;
+    if (!this.#step) return this.#request(actor, event, () => this.onEmit(actor, event, emit));
+    this.#step.emitted.push({ event, isRoot: !actor._parent });
+    emit(event);
+  }
+
+  onAction(actor: Ref, run: () => void): void {
+    this.#effect({ actor, kind: 'action', run });
+  }
+
+  /** Asks the host for a step. Its source may be stopped before the host is ready. */
+  #request(source: Ref | undefined, event: EventObject, work: () => void): void {
+    this.#host.request(() => this.transact(() => source?._snapshot.status === 'stopped' || work()), event);
+  }
+
+  #deliver({ source, target, event }: Delivery): void {
+    const step = this.#step as Transaction;
+    step.microsteps = 0;
+    if (++step.deliveries > MAX_HOSTED_STEPS)
+      return this.onError(this.root, new Error(`${this.root.id}: its actors answer each other without end`));
+    const { system } = source ?? target;
+    system._sendInspectionEvent({ type: '@xstate.event', sourceRef: source, actorRef: target, event });
+    if (!belongsTo(target, this)) return target._send(event);
+    step.touch(target);
+    xstateOf(target)._send.call(target, event);
+  }
+
+  #effect(effect: DeferredEffect): void {
+    const step = this.#step;
+    if (step && this.#host.defersEffects && !this.#sent) return void step.effects.push(effect);
+    if (step) step.hasActed = true;
+    effect.run();
+  }
+
+  /** As under `createActor`, an action that throws ends its actor, whose later actions and children do not run. */
+  #run({ actor, kind, run }: DeferredEffect, step: Transaction): void {
+    const owner = kind === 'start' ? actor._parent : actor;
+    if (kind !== 'other' && step.crashed.includes(owner as Ref)) return;
+    step.hasActed = true;
+    if (kind !== 'other') step.touch(actor);
+    try {
+      run();
+      if (kind === 'start' && actor._snapshot.status !== 'error') step.hasStarted = true;
+    } catch (error) {
+      // The parent of an actor that has ended cannot handle its error any more.
+      if (kind !== 'action' || actor._processingStatus !== RUNNING) throw error;
+      step.crashed.push(actor);
+      actor._snapshot = { ...actor._snapshot, status: 'error', error, output: undefined };
+      actor._error(error);
+    }
+  }
+
+  #inspect(event: InspectionEvent): void {
+    const step = this.#step;
+    const actor = event.actorRef as unknown as Ref;
+    if (event.type === '@xstate.actor') this.#adopt(actor);
+    else if (step && event.type === '@xstate.microstep' && ++step.microsteps > MAX_HOSTED_STEPS)
+      assert(false, `${actor.id}: ${MAX_HOSTED_STEPS} microsteps for one event; look for a loop of transitions`);
+    else if (step && event.type === '@xstate.action' && !this.#host.defersEffects)
+      step.hasActed ||= !event.action.type.startsWith('xstate.');
+    this.#host.inspect(event);
+  }
+
+  #adopt(actor: Ref): void {
+    const { unnamed } = this;
+    if (!actor._parent) interceptSystem(actor.system, this);
+    interceptActor(actor, this.#host.defersEffects);
+    nameUnnamed(actor as unknown as AnyActorRef, () => ++this.unnamed);
+    this.living.add(actor);
+    this.#step?.onUndo(() => {
+      this.unnamed = unnamed;
+      actor.system._unregister(actor);
+      actor._stop();
+    });
+  }
+}

@@ -1,0 +1,12 @@
+// What a host needs to run, store and restore an app's machine. Apps use it through `synod/runtime`.
+
+export { hideIn } from '../sender.ts';
+export { type ActorHost, HostedActor } from './hosted-actor.ts';
+export { checkVersions, type Migration, type Versions } from './migration.ts';
+export { pureEngineFor } from './pure-engine.ts';
+export type { ActorRecord } from './record.ts';
+export { type Restored, restoreActor } from './restore.ts';
+export { type ActorTree, saveActor } from './save.ts';
+export type { HostedTimer } from './scheduler.ts';
+export { Decoder, Encoder } from './storable.ts';
+export type { Transaction } from './transaction.ts';

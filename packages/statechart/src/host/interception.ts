@@ -1,0 +1,106 @@
+import type { AnyActorScope, EventObject, Snapshot } from 'xstate';
+import type { Ref, SystemInternals } from './internals.ts';
+import type { Delivery, Scheduler } from './scheduler.ts';
+
+// Redirects methods of XState's actors and of their system to an interceptor. All actors share these functions, because closures cost memory.
+
+export interface Interceptor {
+  readonly scheduler: Scheduler;
+  onRelay(delivery: Delivery): void;
+  onStart(actor: Ref): void;
+  onStop(actor: Ref): void;
+  onUpdate(actor: Ref, snapshot: Snapshot<unknown>, event: EventObject): void;
+  onError(actor: Ref, error: unknown): void;
+  onEmit(actor: Ref, event: EventObject, emit: AnyActorScope['emit']): void;
+  /** Takes a custom action in place of running it. */
+  onAction(actor: Ref, run: () => void): void;
+}
+
+const INTERCEPTOR = Symbol('interceptor');
+
+type Intercepted = SystemInternals & { [INTERCEPTOR]: Interceptor };
+
+const of = (actor: Ref): Interceptor => (actor.system as Intercepted)[INTERCEPTOR];
+
+/** Whether an actor belongs to the machine of `interceptor`. */
+export const belongsTo = (actor: Ref, interceptor: Interceptor): boolean =>
+  '_actorScope' in actor && of(actor) === interceptor;
+
+function relay(this: Intercepted, source: Ref | undefined, target: Ref, event: EventObject): void {
+  // See `restartLogic`.
+  if (!source || source.system === this) this[INTERCEPTOR].onRelay({ source, target, event });
+}
+
+function getSnapshot(this: Intercepted): object {
+  return this[INTERCEPTOR].scheduler.getSnapshot();
+}
+
+export function interceptSystem(system: SystemInternals, interceptor: Interceptor): void {
+  (system as Intercepted)[INTERCEPTOR] = interceptor;
+  system.scheduler = interceptor.scheduler;
+  system.getSnapshot = getSnapshot;
+  system._relay = relay;
+}
+
+const ACTOR_METHODS = {
+  start(this: Ref): Ref {
+    of(this).onStart(this);
+    return this;
+  },
+  _stop(this: Ref): Ref {
+    of(this).onStop(this);
+    return this;
+  },
+  /** Only other systems call this. */
+  _send(this: Ref, event: EventObject): void {
+    of(this).onRelay({ source: undefined, target: this, event });
+  },
+  update(this: Ref, snapshot: Snapshot<unknown>, event: EventObject): void {
+    of(this).onUpdate(this, snapshot, event);
+  },
+  _error(this: Ref, error: unknown): void {
+    of(this).onError(this, error);
+  },
+};
+
+/** Call this while XState constructs the actor. */
+export function interceptActor(actor: Ref, defersActions: boolean): void {
+  Object.assign(actor, ACTOR_METHODS);
+  const scope = actor._actorScope;
+  const { emit, actionExecutor } = scope;
+  scope.emit = (event) => of(actor).onEmit(actor, event, emit);
+  if (!defersActions) return;
+  scope.actionExecutor = (action) => {
+    const { exec, type, info, params } = action;
+    if (!exec || type.startsWith('xstate.')) return actionExecutor(action);
+    actionExecutor({
+      ...action,
+      exec: () =>
+        of(actor).onAction(
+          actor,
+          asOfNow(actor, () => exec(info, params)),
+        ),
+    });
+  };
+}
+
+/** Wraps an action, so that `self.getSnapshot()` later returns in it what it returns now. */
+function asOfNow(actor: Ref, action: () => void): () => void {
+  const seen = actor._snapshot;
+  return () => {
+    const latest = actor._snapshot;
+    actor._snapshot = seen;
+    try {
+      action();
+    } finally {
+      actor._snapshot = latest;
+    }
+  };
+}
+
+/** Runs a stopped promise, callback or observable again. The new run gets its own view of the system, so late events of the old run are ignored. */
+export function restartLogic(actor: Ref): void {
+  actor.system = Object.create((actor._parent as Ref).system);
+  actor._actorScope = { ...actor._actorScope, system: actor.system as never };
+  actor.logic.start?.(actor._snapshot, actor._actorScope);
+}

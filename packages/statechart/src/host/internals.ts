@@ -1,0 +1,52 @@
+import type { AnyActorLogic, AnyActorRef, AnyActorScope, AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
+
+// The private parts of XState's actors that a host uses (5.19 to 5.33). runtime/test/differential.test.ts fails if they change.
+
+/** Values of `_processingStatus`. */
+export const [RUNNING, STOPPED] = [1, 2];
+const NOT_STARTED = 0;
+
+export interface SystemInternals {
+  scheduler: object;
+  get(systemId: string): Ref | undefined;
+  getSnapshot(): object;
+  _relay(source: Ref | undefined, target: Ref, event: EventObject): void;
+  _sendInspectionEvent(event: object): void;
+  _set(systemId: string, actor: Ref): void;
+  _unregister(actor: Ref): void;
+}
+
+export interface Ref extends Omit<AnyActorRef, 'system' | '_parent'> {
+  readonly logic: AnyActorLogic;
+  readonly options: { readonly systemId?: string; readonly syncSnapshot?: boolean; snapshot?: unknown };
+  readonly mailbox: { readonly _active: boolean; start(): void; clear(): void };
+  readonly _parent: Ref | undefined;
+  readonly _deferred: unknown[];
+  system: SystemInternals;
+  observers: Set<unknown>;
+  eventListeners: Map<string, unknown>;
+  _actorScope: AnyActorScope;
+  _processingStatus: number;
+  _snapshot: Snapshot<unknown>;
+  update(snapshot: Snapshot<unknown>, event: EventObject): void;
+  _send(event: EventObject): void;
+  _stop(): void;
+  _error(error: unknown): void;
+}
+
+/** XState's own methods of an actor, which a host shadows. */
+export const xstateOf = (actor: Ref): Ref => Object.getPrototypeOf(actor);
+
+export const isMachineSnapshot = (snapshot: object): snapshot is AnyMachineSnapshot => '_nodes' in snapshot;
+
+/** Whether an actor's logic acts outside the machine: a promise, a callback, an observable, or custom logic with `start`. */
+export const hasEffects = (actor: Ref): boolean => !!actor.logic.start && !isMachineSnapshot(actor._snapshot);
+
+/** Starts an actor whose start was deferred. If its step has also stopped it, it does not register its `systemId` again, which a successor may have by now. */
+export function startLate(actor: Ref): void {
+  const { systemId } = actor.options;
+  if (systemId && actor.system.get(systemId) !== actor)
+    Object.assign(actor, { systemId: undefined, _systemId: undefined });
+  actor._processingStatus = NOT_STARTED;
+  xstateOf(actor).start.call(actor);
+}

@@ -1,0 +1,23 @@
+import type { AnyStateMachine } from 'xstate';
+import { compile } from '../compile/compile.ts';
+import { isSynodError } from '../errors.ts';
+import { mayNeedActor } from '../live/needs-actor.ts';
+import type { Engine } from '../step.ts';
+import { MAX_HOSTED_STEPS } from './hosted-actor.ts';
+
+const engines = new WeakMap<AnyStateMachine, Engine | undefined>();
+
+/** The compiled engine of an app's machine, if it is known to take the same steps as a `HostedActor`. */
+export function pureEngineFor(machine: AnyStateMachine): Engine | undefined {
+  if (!engines.has(machine)) engines.set(machine, mayNeedActor(machine) ? undefined : compiled(machine));
+  return engines.get(machine);
+}
+
+function compiled(machine: AnyStateMachine): Engine | undefined {
+  try {
+    return compile(machine, { maxMicrosteps: MAX_HOSTED_STEPS });
+  } catch (error) {
+    if (isSynodError(error, 'COMPILE_UNSUPPORTED')) return undefined;
+    throw error;
+  }
+}

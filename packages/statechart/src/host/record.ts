@@ -1,0 +1,68 @@
+import type { AnyStateMachine, EventObject, StateValue } from 'xstate';
+import { SynodError } from '../errors.ts';
+
+// The form in which an actor is stored: XState's persisted snapshot, with timers and with what a new version of the machine must know.
+
+/** Changes only when earlier records can no longer be read as they are. */
+export const RECORD_VERSION = 1;
+
+/** The ids on the way from the root actor to a child. */
+export type Path = readonly string[];
+
+export interface ActorRecord {
+  readonly version: number;
+  /** The option `version` of `spawn`. Records of 0.2.0 lack it, and with it `invoked` and `ended`. */
+  readonly machineVersion?: number;
+  readonly snapshot: SnapshotRecord;
+  readonly timers: readonly TimerRecord[];
+  /** How many children without an id were spawned so far. */
+  readonly unnamed: number;
+}
+
+/** The snapshot of a machine. Other actors have no `children`. */
+export interface SnapshotRecord {
+  status: 'active' | 'done' | 'error' | 'stopped';
+  value: StateValue;
+  context: Record<string, unknown>;
+  historyValue: Record<string, readonly { readonly id: string }[]>;
+  children: Record<string, ChildRecord>;
+  /** The ids of the delays and invokes of the active states that have fired or were stopped. A restore does not start them again. */
+  ended?: readonly string[];
+}
+
+export interface ChildRecord {
+  readonly snapshot: SnapshotRecord;
+  src: string;
+  systemId: string | undefined;
+  syncSnapshot: boolean | undefined;
+  /** Whether a state invokes it. Otherwise it was spawned. */
+  invoked?: true;
+  /** The actor's id, if that is not its key among the children. */
+  id?: string;
+  /** It runs, but a later child has taken its place in the parent's snapshot. */
+  unlisted?: true;
+}
+
+export interface TimerRecord {
+  readonly source: Path;
+  readonly target: Path;
+  id: string | undefined;
+  event: EventObject;
+  delayMs: number;
+  /** In milliseconds since 1970. */
+  dueAt: number;
+  readonly replaced?: true;
+}
+
+export type StateNode = AnyStateMachine['root'];
+
+/** The ids and event types of the timers of `after` begin with this, followed by the delay and the state's id. */
+export const AFTER = 'xstate.after.';
+
+/** A stored actor does not fit the program. */
+export const mismatch = (actor: string, why: string, cause?: unknown): SynodError =>
+  new SynodError(
+    'SNAPSHOT_MISMATCH',
+    `The stored state of the actor "${actor}" does not fit its machine: ${why.replace(/\.$/, '')}. Nothing was changed; spawn it with the options version and migrate, or with the machine that stored it.`,
+    { cause, details: { actor, reason: why } },
+  );

@@ -1,0 +1,263 @@
+import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import { ActorStandIn } from '../actor.ts';
+import { describeError } from '../errors.ts';
+import { isMachine } from '../open/functions.ts';
+import { spawnChild } from '../xstate.ts';
+import { fitChildren, type Invoke } from './fit-children.ts';
+import { type Fitting, fitContext, fitHistory, fitValue, nameOf } from './fit-states.ts';
+import { type Delay, type FittedTimer, fitTimers } from './fit-timers.ts';
+import { type ActorHost, HostedActor } from './hosted-actor.ts';
+import { isMachineSnapshot, type Ref } from './internals.ts';
+import { migrationsFrom, type Versions } from './migration.ts';
+import {
+  type ActorRecord,
+  type ChildRecord,
+  mismatch,
+  type Path,
+  RECORD_VERSION,
+  type SnapshotRecord,
+  type TimerRecord,
+} from './record.ts';
+import type { HostedTimer } from './scheduler.ts';
+import { type ActorLink, Decoder, resolveLinks } from './storable.ts';
+import type { Transaction } from './transaction.ts';
+
+export interface Restored {
+  readonly actor: HostedActor;
+  /** What the machine has and the record lacked, such as `the context field "discount"`. */
+  readonly added: readonly string[];
+  /** Sets the timers, and takes the first step. */
+  start(): Transaction;
+}
+
+/**
+ * Migrates a stored actor, checks that it fits the machine, and creates it. Nothing runs before `start`, and the record is not changed.
+ * @throws SynodError `SNAPSHOT_MISMATCH`.
+ */
+export function restoreActor(
+  name: string,
+  machine: AnyStateMachine,
+  record: ActorRecord,
+  versions: Versions,
+  host: ActorHost,
+): Restored {
+  try {
+    return new Restoration(name, machine, record, versions, host);
+  } catch (error) {
+    throw mismatch(name, describeError(error), error);
+  }
+}
+
+/** What is left to do for a stored actor once XState has created it. */
+interface Plan {
+  /** Its path in the record. */
+  readonly path: Path;
+  readonly children: [id: string, plan: Plan][];
+  readonly timers: readonly FittedTimer[];
+  readonly delays: readonly Delay[];
+  readonly invokes: readonly Invoke[];
+}
+
+const keyOf = (path: Path): string => path.join('\0');
+
+const INIT: EventObject = { type: 'xstate.init' };
+
+/** Stands for the event that entered a state, which is not stored. */
+const UNKNOWN_EVENT = new Proxy(INIT, {
+  get(event, field) {
+    if (field in event || typeof field === 'symbol') return event[field as 'type'];
+    throw new Error(`it reads event.${field}, but the event that entered the state is not stored`);
+  },
+});
+
+class Restoration implements Restored {
+  readonly actor: HostedActor;
+  readonly added: string[] = [];
+  readonly #decoder = new Decoder();
+  readonly #stored = new Map<string, TimerRecord[]>();
+  readonly #actors = new Map<string, { readonly actor: Ref; readonly plan: Plan }>();
+  readonly #timers: (HostedTimer & { order: number })[] = [];
+  readonly #isMigrated: boolean;
+  readonly #now: number;
+
+  constructor(name: string, machine: AnyStateMachine, record: ActorRecord, versions: Versions, host: ActorHost) {
+    const [from, to] = [record.machineVersion ?? 1, versions.version ?? 1];
+    if (record.version !== RECORD_VERSION)
+      throw new Error(`its format has version ${record.version}, and this release reads version ${RECORD_VERSION}`);
+    if (from > to) throw new Error(`it was stored by version ${from} of the machine, and this is version ${to}`);
+    this.#isMigrated = from < to;
+    this.#now = host.wallTime();
+    record.timers.forEach((timer, order) => {
+      const own = this.#stored.get(keyOf(timer.source)) ?? [];
+      own.push(Object.assign({ order }, timer));
+      this.#stored.set(keyOf(timer.source), own);
+    });
+    const snapshot = this.#decode(record.snapshot, []);
+    const isOld = record.machineVersion === undefined;
+    const plan = this.#fit({ machine, snapshot, migrations: migrationsFrom(from, versions), isOld }, []);
+    this.actor = new HostedActor(machine, name, { snapshot, unnamed: record.unnamed }, host);
+    this.#collect(this.actor.root, plan, snapshot);
+    if (this.#decoder.hasLinks) for (const { actor } of this.#actors.values()) this.#link(actor);
+    for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
+  }
+
+  start(): Transaction {
+    const { root, scheduler } = this.actor;
+    return this.actor.transact((step) => {
+      step.isDirty = this.#isMigrated || this.added.length > 0;
+      // A clock that was set back must not make a delay longer than it was.
+      for (const timer of this.#timers.sort((a, b) => a.dueAt - b.dueAt || a.order - b.order))
+        scheduler.arm(timer, Math.min(timer.delayMs, Math.max(0, timer.dueAt - this.#now)));
+      root.start();
+      // With this event, XState takes only eventless transitions.
+      for (const { actor } of this.#actors.values()) if (this.#hasNewAlways(actor)) actor.send(INIT);
+    });
+  }
+
+  #hasNewAlways({ _snapshot: snapshot }: Ref): boolean {
+    if (!isMachineSnapshot(snapshot)) return false;
+    const { _nodes: active } = snapshot;
+    return active.some(({ always }) =>
+      always?.some(({ guard, target }) => (!guard || this.#isMigrated) && target?.some((to) => !active.includes(to))),
+    );
+  }
+
+  #decode(stored: SnapshotRecord, path: Path): SnapshotRecord {
+    if (!stored.children) return this.#decoder.value(stored, path) as SnapshotRecord;
+    const snapshot = this.#decoder.value({ ...stored, children: {} }, path) as SnapshotRecord;
+    for (const [id, child] of Object.entries(stored.children))
+      snapshot.children[id] = { ...child, snapshot: this.#decode(child.snapshot, [...path, id]) };
+    return snapshot;
+  }
+
+  /** Changes a stored snapshot, and those of its children, so that XState can restore it. */
+  #fit(fitting: Fitting, path: Path): Plan {
+    const { snapshot, isOld } = fitting;
+    const active = fitValue(fitting);
+    fitHistory(fitting);
+    for (const field of fitContext(fitting)) this.added.push(`the context field "${field}"`);
+    const { kept, missing: invokes } = fitChildren(fitting, active);
+    const { kept: timers, missing: delays } = fitTimers(fitting, active, this.#stored.get(keyOf(path)) ?? []);
+    const children: Plan['children'] = [];
+    snapshot.children = {};
+    if (snapshot.ended) delete snapshot.ended;
+    for (const { storedId, id, record, logic, migrations } of kept) {
+      snapshot.children[id] = record;
+      const inner = [...path, storedId];
+      const fit = (): Plan => {
+        if (isMachine(logic)) return this.#fit({ machine: logic, snapshot: record.snapshot, migrations, isOld }, inner);
+        const own = (this.#stored.get(keyOf(inner)) ?? []).map((timer) => ({ timer }));
+        return { path: inner, children: [], timers: own, delays: [], invokes: [] };
+      };
+      children.push([id, explained(`its actor "${storedId}" does not fit`, fit)]);
+    }
+    return { path, children, timers, delays, invokes };
+  }
+
+  #collect(actor: Ref, plan: Plan, stored: SnapshotRecord): void {
+    const { status, error, children } = actor._snapshot as AnyMachineSnapshot;
+    if (status === 'error' && stored.status !== 'error') throw error;
+    this.#actors.set(keyOf(plan.path), { actor, plan });
+    for (const [key, inner] of plan.children) {
+      const [child, { snapshot, id, unlisted }] = [children[key] as Ref, stored.children[key] as ChildRecord];
+      this.#collect(child, inner, snapshot);
+      if (id !== undefined) child.id = child._actorScope.id = id;
+      if (!unlisted) continue;
+      delete children[key];
+      if (status === 'active') actor._actorScope.defer(() => child.start());
+    }
+  }
+
+  #link({ _snapshot: snapshot }: Ref): void {
+    const fields = snapshot as Record<string, unknown>;
+    for (const field of isMachineSnapshot(snapshot) ? ['context', 'output', 'error'] : Object.keys(fields))
+      fields[field] = resolveLinks(fields[field], (link) => this.#resolve(link));
+  }
+
+  #resolve({ path, status }: ActorLink): unknown {
+    const running = status ? undefined : this.#actors.get(keyOf(path))?.actor;
+    if (running) return running;
+    const parent = this.#resolve({ path: path.slice(0, -1), status: undefined });
+    return new EndedActor(path.at(-1) as string, status ?? 'stopped', parent);
+  }
+
+  /** Adds the timers of an actor, and the invokes that the record lacks. */
+  #complete(source: Ref, { timers, delays, invokes }: Plan): void {
+    for (const { timer, delay } of timers) {
+      const target = this.#actors.get(keyOf(timer.target))?.actor;
+      if (!target) continue;
+      const { id, replaced: isReplaced = false, order } = timer as TimerRecord & { order: number };
+      const decoded = this.#decoder.value(timer.event, timer.source);
+      const event = resolveLinks(decoded, (link) => this.#resolve(link)) as EventObject;
+      const delayMs = delay ? lengthOf(source, delay) : timer.delayMs;
+      const startedAt = Number.isFinite(timer.dueAt) ? timer.dueAt - timer.delayMs : this.#now;
+      const dueAt = delay ? startedAt + delayMs : timer.dueAt;
+      this.#timers.push({ source, target, event, id, delayMs, dueAt, isReplaced, order });
+    }
+    if (source._snapshot.status !== 'active') return;
+    for (const delay of delays) {
+      const [id, delayMs] = [delay.eventType, lengthOf(source, delay)];
+      const timer = { source, target: source, event: { type: id }, id, delayMs, dueAt: this.#now + delayMs };
+      this.#timers.push({ ...timer, isReplaced: false, order: Number.MAX_SAFE_INTEGER });
+      this.added.push(`the delay ${delay.delay} of ${nameOf(delay.source)}`);
+    }
+    for (const invoke of invokes) {
+      const what = `the invoke "${invoke.definition.id}" of ${nameOf(invoke.state)}`;
+      explained(`${what} cannot start`, () => addChild(source, invoke));
+      this.added.push(what);
+    }
+  }
+}
+
+function explained<T>(what: string, work: () => T): T {
+  try {
+    return work();
+  } catch (cause) {
+    throw new Error(`${what}: ${describeError(cause)}`, { cause });
+  }
+}
+
+const argumentsOf = (self: Ref) => ({
+  context: (self._snapshot as AnyMachineSnapshot).context,
+  event: UNKNOWN_EVENT,
+  self,
+  system: self.system,
+});
+
+/** The length of a delay in milliseconds. */
+function lengthOf(actor: Ref, { delay, source }: Delay): number {
+  const { machine } = actor._snapshot as AnyMachineSnapshot;
+  const given: unknown = typeof delay === 'string' ? machine.implementations.delays[delay] : delay;
+  const compute = () => (typeof given === 'function' ? given(argumentsOf(actor)) : given);
+  return Math.max(0, explained(`the delay ${delay} of ${nameOf(source)} cannot start`, compute) || 0);
+}
+
+/** Creates the child as XState does when it enters the state. The child starts with its parent. */
+function addChild(parent: Ref, { definition }: Invoke): void {
+  const action = spawnChild(definition.src as never, { ...definition, syncSnapshot: !!definition.onSnapshot } as never);
+  const { resolve } = action as unknown as { resolve(...args: unknown[]): [AnyMachineSnapshot] };
+  const [snapshot] = resolve(parent._actorScope, parent._snapshot, argumentsOf(parent), undefined, action);
+  const child = snapshot.children[definition.id] as Ref | undefined;
+  if (!child) throw new Error(`the machine has no logic "${definition.src}"`);
+  parent._snapshot = snapshot;
+  // XState does not start a child that is done or has failed at once. Its parent must still hear of that.
+  if (child._snapshot.status !== 'active') parent._actorScope.defer(() => child.start());
+}
+
+/** Stands for an actor that had ended when a reference to it was stored. It ignores events. */
+class EndedActor extends ActorStandIn {
+  readonly _parent: unknown;
+  readonly _snapshot: object;
+
+  constructor(id: string, status: string, parent: unknown) {
+    super(id);
+    this._parent = parent;
+    this._snapshot = { status, output: undefined, error: undefined };
+  }
+
+  override getSnapshot(): object {
+    return this._snapshot;
+  }
+
+  _stop(): void {}
+}

@@ -1,0 +1,128 @@
+import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
+import { SynodError } from '../errors.ts';
+import { isMachineSnapshot, type Ref } from './internals.ts';
+import { type ActorRecord, type ChildRecord, type Path, RECORD_VERSION, type SnapshotRecord } from './record.ts';
+import type { HostedTimer } from './scheduler.ts';
+import { ActorLink, Encoder } from './storable.ts';
+
+/** A machine with its children and timers at one moment. */
+export interface ActorTree {
+  readonly root: Ref;
+  readonly living: Iterable<Ref>;
+  readonly timers: readonly HostedTimer[];
+  readonly unnamed: number;
+  snapshotOf(actor: Ref): Snapshot<unknown>;
+}
+
+/**
+ * Copies a machine with its children and timers for a storage. `stopping`: living actors that are about to be stopped.
+ * @throws SynodError `NOT_SERIALISABLE`.
+ */
+export const saveActor = (name: string, tree: ActorTree, version = 1, stopping: readonly Ref[] = []): ActorRecord =>
+  new Saving(name, tree, stopping).record(version);
+
+interface Place {
+  readonly path: Path;
+  readonly children: Map<string, Ref>;
+  readonly timerIds: (string | undefined)[];
+}
+
+class Saving {
+  readonly #tree: ActorTree;
+  readonly #places = new Map<Ref, Place>();
+  readonly #encoder: Encoder;
+
+  constructor(name: string, tree: ActorTree, stopping: readonly Ref[]) {
+    this.#tree = tree;
+    this.#encoder = new Encoder(name, (actor) => this.#linkTo(actor));
+    this.#add(tree.root, []);
+    // A snapshot lists only the last of the children that `spawnChild` made with one id, or without any. All of them run.
+    for (const actor of tree.living) {
+      const parent = actor._parent && this.#places.get(actor._parent);
+      if (!parent || this.#places.has(actor) || stopping.includes(actor)) continue;
+      if (tree.snapshotOf(actor).status !== 'active') continue;
+      const id = `${actor.id} (${parent.children.size})`;
+      parent.children.set(id, actor);
+      this.#add(actor, [...parent.path, id]);
+    }
+  }
+
+  record(machineVersion: number): ActorRecord {
+    const { root, unnamed } = this.#tree;
+    const timers = this.#tree.timers.flatMap(({ source, target, id, event, delayMs, dueAt, isReplaced }, at) => {
+      const [from, to] = [this.#places.get(source), this.#places.get(target)];
+      if (!to) return [];
+      from?.timerIds.push(id);
+      const copy = this.#encoder.value(event, `timers[${at}].event`) as EventObject;
+      // A replaced timer outlives its source.
+      const route = from ? { source: from.path, target: to.path, id } : { source: [], target: to.path, id: undefined };
+      return { ...route, event: copy, delayMs, dueAt, ...(isReplaced && { replaced: true as const }) };
+    });
+    return { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
+  }
+
+  #add(actor: Ref, path: Path): void {
+    if (path.length > 0 && typeof actor.src !== 'string') throw unnamedLogic(path.join('/'));
+    const children = new Map<string, Ref>();
+    this.#places.set(actor, { path, children, timerIds: [] });
+    const snapshot = this.#tree.snapshotOf(actor);
+    if (!isMachineSnapshot(snapshot)) return;
+    for (const [key, child] of Object.entries<Ref | undefined>(snapshot.children as never)) {
+      if (!child) continue;
+      children.set(key, child);
+      this.#add(child, [...path, key]);
+    }
+  }
+
+  #linkTo(actor: Ref): ActorLink | undefined {
+    const place = this.#places.get(actor);
+    if (place) return new ActorLink(place.path);
+    const parent = actor._parent && this.#linkTo(actor._parent);
+    if (!parent) return undefined;
+    const status = this.#tree.snapshotOf(actor)?.status ?? 'active';
+    return new ActorLink([...parent.path, actor.id], status === 'active' ? 'stopped' : status);
+  }
+
+  /** `prefix`: the place of the snapshot for errors, such as `children.pay.`. */
+  #snapshot(actor: Ref, prefix: string): SnapshotRecord {
+    const snapshot = this.#tree.snapshotOf(actor);
+    if (isMachineSnapshot(snapshot)) return this.#machine(snapshot, this.#places.get(actor) as Place, prefix);
+    return this.#encoder.value(actor.logic.getPersistedSnapshot(snapshot), prefix.slice(0, -1)) as SnapshotRecord;
+  }
+
+  #machine(snapshot: AnyMachineSnapshot, place: Place, prefix: string): SnapshotRecord {
+    const { status, value, _nodes: nodes } = snapshot;
+    const [output, error, context] = (['output', 'error', 'context'] as const).map((field) =>
+      this.#encoder.value(snapshot[field], `${prefix}${field}`),
+    );
+    const invoked: string[] = [];
+    const ended: string[] = [];
+    for (const { invoke, after } of nodes) {
+      for (const { id } of invoke) (place.children.has(id) ? invoked : ended).push(id);
+      for (const { eventType } of after) if (!place.timerIds.includes(eventType)) ended.push(eventType);
+    }
+    const children: Record<string, ChildRecord> = {};
+    for (const [id, child] of place.children) {
+      const { systemId, syncSnapshot } = child.options;
+      const own = this.#snapshot(child, `${prefix}children.${id}.`);
+      const record: ChildRecord = { src: child.src as string, systemId, syncSnapshot, snapshot: own };
+      if (invoked.includes(id)) record.invoked = true;
+      if (child.id !== id) record.id = child.id;
+      if (snapshot.children[id] !== child) record.unlisted = true;
+      children[id] = record;
+    }
+    const historyValue: SnapshotRecord['historyValue'] = {};
+    for (const [key, states] of Object.entries(snapshot.historyValue))
+      historyValue[key] = states.map(({ id }) => ({ id }));
+    const record = { status, output, error, value, historyValue, context, children } as SnapshotRecord;
+    if (ended.length > 0) record.ended = ended;
+    return record;
+  }
+}
+
+const unnamedLogic = (actor: string): SynodError =>
+  new SynodError(
+    'NOT_SERIALISABLE',
+    `The actor "${actor}" cannot be stored, because its logic has no name; list it in setup({ actors }) and spawn it by that name.`,
+    { details: { actor } },
+  );

@@ -1,0 +1,131 @@
+import type { EventObject } from 'xstate';
+import type { Ref } from './internals.ts';
+import type { Transaction } from './transaction.ts';
+
+/** An event on its way to an actor of a machine. */
+export interface Delivery {
+  readonly source: Ref | undefined;
+  readonly target: Ref;
+  readonly event: EventObject;
+}
+
+/** A delayed event. */
+export interface HostedTimer extends Delivery {
+  readonly source: Ref;
+  readonly id: string | undefined;
+  readonly delayMs: number;
+  /** In milliseconds since 1970. */
+  readonly dueAt: number;
+  /** As in XState, a timer cannot be cancelled once another one with its id was set or has fired. It still fires. */
+  isReplaced: boolean;
+}
+
+export interface TimerHost {
+  /** In milliseconds since 1970. */
+  wallTime(): number;
+  /** Passes the timer to `HostedActor.fire` after `ms` milliseconds, between two steps. */
+  setTimer(timer: HostedTimer, ms: number): { cancel(): void };
+}
+
+interface Armed {
+  readonly timer: HostedTimer;
+  readonly handle: { cancel(): void };
+  readonly order: number;
+}
+
+const keyOf = (source: Ref, id: string): string => `${source.sessionId}.${id}`;
+
+const placeOf = (timer: HostedTimer): string | HostedTimer =>
+  timer.id === undefined || timer.isReplaced ? timer : keyOf(timer.source, timer.id);
+
+/** Replaces XState's scheduler. It has the same rules, but it can list all timers, and undo the changes of a step. */
+export class Scheduler {
+  /** The step that is being taken. */
+  transaction: Transaction | undefined;
+  readonly #host: TimerHost;
+  readonly #armed = new Map<string | HostedTimer, Armed>();
+  #count = 0;
+
+  constructor(host: TimerHost) {
+    this.#host = host;
+  }
+
+  /** In the order in which they were set. */
+  get timers(): readonly HostedTimer[] {
+    return [...this.#armed.values()].sort((a, b) => a.order - b.order).map(({ timer }) => timer);
+  }
+
+  /** The timers in the form of `system.getSnapshot()`. */
+  getSnapshot(): object {
+    const offset = Date.now() - this.#host.wallTime();
+    const entries = this.timers.map(({ delayMs: delay, dueAt, isReplaced, ...timer }, at) => [
+      keyOf(timer.source, timer.id === undefined || isReplaced ? `#${at}` : timer.id),
+      { ...timer, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
+    ]);
+    return { _scheduledEvents: Object.fromEntries(entries) };
+  }
+
+  schedule(source: Ref, target: Ref, event: EventObject, delay: number, id?: string): void {
+    // As for `setTimeout`, a negative delay and NaN count as 0.
+    const delayMs = Math.max(0, delay || 0);
+    this.#replace(source, id);
+    const dueAt = this.#host.wallTime() + delayMs;
+    this.arm({ source, target, event, id, delayMs, dueAt, isReplaced: false }, delayMs);
+    if (this.transaction) this.transaction.isDirty = true;
+  }
+
+  /** Sets a timer that has `leftMs` left. */
+  arm(timer: HostedTimer, leftMs: number): void {
+    const handle = this.#host.setTimer(timer, leftMs);
+    this.#armed.set(placeOf(timer), { timer, handle, order: this.#count++ });
+    this.transaction?.onUndo(() => {
+      handle.cancel();
+      this.#armed.delete(placeOf(timer));
+    });
+  }
+
+  cancel(source: Ref, id: string): void {
+    const armed = this.#armed.get(keyOf(source, id));
+    if (armed) this.#remove(armed);
+  }
+
+  cancelAll(source: Ref): void {
+    for (const armed of this.#armed.values())
+      if (armed.timer.source === source && !armed.timer.isReplaced) this.#remove(armed);
+  }
+
+  /** Removes a timer that is due. Returns false if it was cancelled meanwhile. */
+  take(timer: HostedTimer): boolean {
+    const armed = this.#armed.get(placeOf(timer));
+    if (armed?.timer !== timer) return false;
+    this.#remove(armed);
+    this.#replace(timer.source, timer.id);
+    return true;
+  }
+
+  clear(): void {
+    for (const { handle } of this.#armed.values()) handle.cancel();
+    this.#armed.clear();
+  }
+
+  #remove(armed: Armed): void {
+    const { transaction } = this;
+    this.#armed.delete(placeOf(armed.timer));
+    if (!transaction) return armed.handle.cancel();
+    transaction.isDirty = true;
+    transaction.onKeep(() => armed.handle.cancel());
+    transaction.onUndo(() => this.#armed.set(placeOf(armed.timer), armed));
+  }
+
+  #replace(source: Ref, id: string | undefined): void {
+    const armed = id === undefined ? undefined : this.#armed.get(keyOf(source, id));
+    if (!armed) return;
+    const move = (isReplaced: boolean) => {
+      this.#armed.delete(placeOf(armed.timer));
+      armed.timer.isReplaced = isReplaced;
+      this.#armed.set(placeOf(armed.timer), armed);
+    };
+    move(true);
+    this.transaction?.onUndo(() => move(false));
+  }
+}

@@ -1,0 +1,95 @@
+import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
+import { hasEffects, type Ref, RUNNING } from './internals.ts';
+
+interface Before {
+  readonly snapshot: Snapshot<unknown>;
+  readonly status: number;
+  readonly observers: Set<unknown> | undefined;
+  readonly listeners: Map<string, unknown> | undefined;
+}
+
+/** Work outside the machine that waits until its step is stored. */
+export interface DeferredEffect {
+  readonly actor: Ref;
+  readonly kind: 'action' | 'start' | 'other';
+  readonly run: () => void;
+}
+
+/** One step of a machine and its children: all that follows synchronously from one event. The host keeps it or undoes it. */
+export class Transaction {
+  /** The new snapshots of the root actor. */
+  readonly snapshots: AnyMachineSnapshot[] = [];
+  readonly emitted: { readonly event: EventObject; readonly isRoot: boolean }[] = [];
+  readonly effects: DeferredEffect[] = [];
+  /** The actors that this step stops. With deferred effects, some of them still run. */
+  readonly stopped: Ref[] = [];
+  /** The children whose deferred actions threw. */
+  readonly crashed: Ref[] = [];
+  /** The error that would have ended the root actor. */
+  failure: { readonly error: unknown } | undefined;
+  /** Whether custom actions or actors with effects have run. An undo does not take that back. */
+  hasActed = false;
+  /** Whether a deferred promise, callback or observable has started. */
+  hasStarted = false;
+  /** Whether something that is stored has changed, other than a snapshot. */
+  isDirty = false;
+  /** Counted to detect loops. */
+  deliveries = 0;
+  microsteps = 0;
+  readonly #before = new Map<Ref, Before>();
+  readonly #undos: (() => void)[] = [];
+  readonly #keeps: (() => void)[] = [];
+
+  /** Whether the step must be stored. */
+  get hasChanged(): boolean {
+    if (this.isDirty) return true;
+    // The step that stopped an actor has already removed it from its parent.
+    for (const [actor, { snapshot }] of this.#before)
+      if (actor._snapshot !== snapshot && !(actor._parent && actor._snapshot.status === 'stopped')) return true;
+    return false;
+  }
+
+  /** Remembers the state of an actor. Call it before the actor changes. */
+  touch(actor: Ref): void {
+    if (this.#before.has(actor)) return;
+    const { _snapshot: snapshot, _processingStatus: status, observers, eventListeners } = actor;
+    const listeners = eventListeners.size > 0 ? new Map(eventListeners) : undefined;
+    this.#before.set(actor, {
+      snapshot,
+      status,
+      observers: observers.size > 0 ? new Set(observers) : undefined,
+      listeners,
+    });
+  }
+
+  onUndo(undo: () => void): void {
+    this.#undos.push(undo);
+  }
+
+  onKeep(keep: () => void): void {
+    this.#keeps.push(keep);
+  }
+
+  keep(): void {
+    for (const keep of this.#keeps) keep();
+  }
+
+  /** Puts all actors and timers back. Adds the revived actors to `living`, and returns those whose effects were stopped. */
+  undo(living: Set<Ref>): readonly Ref[] {
+    for (const undo of this.#undos.toReversed()) undo();
+    const stopped: Ref[] = [];
+    for (const [actor, { snapshot, status, observers, listeners }] of this.#before) {
+      if (status !== RUNNING) continue;
+      if (actor._snapshot.status === 'stopped' && hasEffects(actor)) stopped.push(actor);
+      actor._snapshot = snapshot;
+      actor._deferred.length = 0;
+      living.add(actor);
+      if (actor._processingStatus === RUNNING) continue;
+      actor._processingStatus = RUNNING;
+      actor.mailbox.start();
+      if (observers) actor.observers = observers;
+      if (listeners) actor.eventListeners = listeners;
+    }
+    return stopped;
+  }
+}

@@ -1,0 +1,62 @@
+import { describe, expect, it, vi } from 'vitest';
+import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { checkUpgrade } from '../src/index.ts';
+
+const charge = vi.fn(async () => 'ok');
+const parcel = (state: string) =>
+  createMachine({
+    context: ({ input }) => ({ parent: input }),
+    initial: state,
+    states: { [state]: { after: { 50: 'arrived' } }, arrived: { type: 'final' } },
+  });
+
+const order = ({ cart = 'cart', timeout = 1_000, way = 'sent', fields = {} } = {}) =>
+  setup({ actors: { charge: fromPromise(charge), parcel: parcel(way) } }).createMachine({
+    id: 'order',
+    context: () => ({ note: '', ...fields }),
+    initial: cart,
+    states: {
+      [cart]: { on: { PAY: 'paying' } },
+      paying: { invoke: { src: 'charge', onDone: 'shipping' }, after: { [timeout]: cart } },
+      shipping: { invoke: { src: 'parcel', input: ({ self }) => self }, on: { CLOSE: 'closed' } },
+      closed: { type: 'final' },
+    },
+  });
+
+describe('checkUpgrade', () => {
+  const changed = order({ cart: 'basket', timeout: 2_000, way: 'underWay', fields: { discount: 0 } });
+
+  it('names each misfit with the steps that lead to it', () => {
+    const check = () => checkUpgrade(order(), changed, { version: 2 });
+    for (const text of [/At the start: .*"cart"/, /PAY.*xstate.after.1000/, /"sent"/, /lacks discount/])
+      expect(check).toThrow(text);
+  });
+
+  it('passes with the migration, says what it covered, and runs no promise', () => {
+    const migration = {
+      states: { cart: 'basket' },
+      delays: { 1000: 2_000 },
+      actors: { parcel: { states: { sent: 'underWay' } } },
+      context: (old: object) => ({ ...old, discount: 0 }),
+    };
+    expect(checkUpgrade(order(), changed, { version: 2, migrate: { 1: migration } })).toEqual({
+      snapshots: 5,
+      states: ['cart', 'closed', 'paying', 'shipping'],
+      isComplete: true,
+      added: [],
+    });
+    expect(charge).not.toHaveBeenCalled();
+  });
+
+  it('fails for a state that the search did not reach, and reports a search that was cut off', () => {
+    const counter = createMachine({
+      context: { count: 0 },
+      initial: 'low',
+      on: { ADD: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+      states: { low: { always: { guard: ({ context }) => context.count > 20, target: 'high' } }, high: {} },
+    });
+    expect(() => checkUpgrade(counter, counter, { maxSnapshots: 10 })).toThrow(/did not reach high/);
+    expect(checkUpgrade(counter, counter, { maxSnapshots: 10, unreachable: ['high'] }).states).toEqual(['low']);
+    expect(checkUpgrade(counter, counter, { maxSnapshots: 30 })).toMatchObject({ snapshots: 30, isComplete: false });
+  });
+});

@@ -1,0 +1,55 @@
+import { ActorObserver, type Address, actorOf, inspected, nodeOf, plainJson, type TraceEvent } from '@synod/protocol';
+import type { HostedActor } from '@synod/statechart/host';
+import type { EventObject, InspectionEvent } from 'xstate';
+import type { Arrived } from '../mailbox.ts';
+import type { Tracer } from '../tracer.ts';
+
+/** What the trace keeps of a value that a machine logs. */
+const SAID = { depth: 5, items: 20, characters: 1_000, values: 200 };
+
+/** XState's `log` writes to the console. The trace keeps it, too. */
+export function logFor(tracer: Tracer, actor: Address, said: readonly unknown[]): void {
+  // biome-ignore lint/suspicious/noConsole: this is what the machine's author asks for
+  console.log(...said);
+  const text = said.map((item) => (typeof item === 'string' ? item : JSON.stringify(plainJson(item, SAID)))).join(' ');
+  tracer.record({ type: 'note', actor, text });
+}
+
+/** Records what a machine and its children do. A cell creates it when the trace gets a subscriber. */
+export class ActorTrace {
+  readonly observer: ActorObserver;
+  readonly #tracer: Tracer;
+  /** The last message from outside. */
+  #origin: { readonly event: EventObject; readonly id: string; readonly from: Address } | undefined;
+
+  /** `running`: the machine, if it has already started. */
+  constructor(tracer: Tracer, address: Address, recovered: boolean, running?: HostedActor) {
+    this.#tracer = tracer;
+    this.observer = new ActorObserver(nodeOf(address), {
+      get watched() {
+        return tracer.watched;
+      },
+      record: (event) => tracer.record(event),
+      messageId: () => tracer.idOf(tracer.tick()),
+      system: {
+        name: actorOf(address),
+        recovered,
+        originOf: (event) => (event === this.#origin?.event ? this.#origin : undefined),
+      },
+    });
+    for (const [actor, parent] of running?.started() ?? []) this.observer.adopt(actor as never, parent as never);
+  }
+
+  present(): Iterable<TraceEvent> {
+    return this.observer.present();
+  }
+
+  /** The machine is about to take `event` for a message. */
+  taking(event: EventObject, { id, from }: Arrived): void {
+    this.#origin = { event, id: this.#tracer.idOf(id), from };
+  }
+
+  inspect(event: InspectionEvent): void {
+    this.observer.next(inspected(event));
+  }
+}

@@ -1,0 +1,50 @@
+import { type Address, isAddress, isObject, type Message, nodeOf, SynodError, type Validated } from '@synod/protocol';
+import { hideIn } from '@synod/statechart/host';
+import type { AnyStateMachine } from 'xstate';
+import type { Host } from '../host.ts';
+
+// An app's machine gets its events and its input as they were given. Programs of 0.2.0 also read fields of the host in them.
+
+/** The inputs with which to start a machine. If it throws with the first one, the second one is tried. */
+export function inputsFor(
+  machine: AnyStateMachine,
+  given: unknown,
+  host: { self: Address; seed: number } | false,
+): readonly unknown[] {
+  const isLiteral = isObject(given) && Object.getPrototypeOf(given) === Object.prototype;
+  if (!host || (given !== undefined && !isLiteral)) return [given];
+  const input = { ...(given as object) };
+  for (const [field, value] of Object.entries(host)) if (!(field in input)) hideIn(input, field, value);
+  // Without input, a machine gets none, unless it reads the host's fields. `input?.self` does that without throwing.
+  const { context } = machine.config;
+  return given || (typeof context === 'function' && /\.self\b|\bseed\b/.test(String(context)))
+    ? [input]
+    : [undefined, input];
+}
+
+const invalid = (text: string): Validated => ({ error: new SynodError('MESSAGE_INVALID', text) });
+
+const ADVICE = 'spawn the receiver with hostFields: false and read senderOf(event), or rename the field';
+
+/** Checks an event from another node. With `hostFields`, the machine may trust `event.from`, so a peer cannot put an address there. */
+export function validateEvent(host: Host, message: Message, sender: Address, hostFields: boolean): Validated {
+  const type = message.type.slice(0, 100);
+  if (type.startsWith('xstate.')) return invalid(`Only XState itself sends events such as "${type}".`);
+  if (!hostFields || !('from' in message) || message.from === sender || !containsAt(message.from)) return { message };
+  const { from, at: _, ...rest } = message as Message & { from: unknown; at?: unknown };
+  const isEmail = isAddress(from) && nodeOf(from).includes('.') && !nodeOf(sender).includes('.');
+  if (isEmail || !isAddress(from))
+    return invalid(`The field "from" of ${type} contains "@", and could be taken for its sender; ${ADVICE}.`);
+  // A node of 0.2.0 forwards an event with the fields that its host had added.
+  host.warn(
+    'SENDER_REPLACED',
+    `${type} from the node ${nodeOf(sender)} had an address in "from", which was replaced by its sender; to keep it, ${ADVICE}.`,
+  );
+  return { message: rest };
+}
+
+/** Arrays and bytes become text when a machine uses them as a key. */
+function containsAt(value: unknown): boolean {
+  if (Array.isArray(value)) return value.some(containsAt);
+  return (typeof value === 'string' || value instanceof Uint8Array) && String(value).includes('@');
+}

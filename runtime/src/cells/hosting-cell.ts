@@ -1,0 +1,237 @@
+import {
+  type Address,
+  actorOf,
+  type DurableChange,
+  emitted,
+  isSynodError,
+  type Output,
+  type TraceEvent,
+} from '@synod/protocol';
+import { type ActorRecord, type HostedActor, saveActor, type Transaction } from '@synod/statechart/host';
+import type { AnyStateMachine } from 'xstate';
+import { Cell } from '../cell.ts';
+import type { Host } from '../host.ts';
+import type { Arrived } from '../mailbox.ts';
+import { actorCrashed } from '../system-errors.ts';
+import { ActorTrace } from './actor-trace.ts';
+import { asEffectOfApp, bare } from './machine-cell.ts';
+import type { CellOptions } from './types.ts';
+
+/** The durable field that holds a persisted machine. */
+export const ACTOR_FIELD = 'actor';
+
+/** Why a machine takes a step, and who waits for it. */
+export interface Cause {
+  /** The type of the event, if it can be refused. A timer or the result of a promise cannot: the machine would wait for ever. */
+  readonly type?: string | undefined;
+  readonly letter?: Arrived | undefined;
+  /** Set for the first step of a life: the record from which it began, if any. */
+  readonly start?: { readonly record: unknown };
+  /** The caller of `spawn`. */
+  readonly spawn?: { resolve(): void; reject(error: unknown): void } | undefined;
+}
+
+/** A stored step whose effects have just run. */
+interface Stored {
+  readonly step: Transaction;
+  readonly release: (isKept?: boolean) => void;
+}
+
+const changeTo = (value: unknown): readonly DurableChange[] => [{ field: ACTOR_FIELD, kind: 'value', value }];
+
+/**
+ * Commits or undoes the steps of an app's machine. With `persist`, the order is: take the step, store it, run its effects, send its messages.
+ * The actor takes no other event while effects wait, so those that they send come first, as under `createActor`.
+ */
+export abstract class HostingCell extends Cell {
+  override readonly isProtocol = false;
+  protected readonly options: CellOptions;
+  protected live: HostedActor | undefined;
+  protected trace: ActorTrace | undefined;
+  /** The step whose effects wait for the disk. */
+  #waiting: Transaction | undefined;
+  #isStopping = false;
+
+  constructor(host: Host, address: Address, machine: AnyStateMachine, options: CellOptions) {
+    super(host, address, bare(machine), options.persist === true, options);
+    this.options = options;
+  }
+
+  present(): Iterable<TraceEvent> {
+    if (this.phase !== 'running') return [];
+    this.trace ??= new ActorTrace(this.host.tracer, this.address, this.recovered, this.live);
+    return this.trace.present();
+  }
+
+  /** If effects wait for the disk, they still run, and the messages that have arrived are still taken. */
+  override stop(): Promise<void> {
+    if (!this.isHeld) return super.stop();
+    this.#isStopping = true;
+    this.post({ kind: 'task', run: () => void super.stop() });
+    return this.snapshots.ended();
+  }
+
+  /** Stops without another step or effect, so that nothing is written after an erasure. */
+  stopNow(): Promise<void> {
+    return super.stop();
+  }
+
+  override kill(): void {
+    super.kill();
+    if (this.#isStopping) this.snapshots.complete();
+  }
+
+  protected override fail(error: unknown, letter?: Arrived): void {
+    super.fail(error, letter);
+    if (this.#isStopping) void super.stop();
+  }
+
+  protected release(): void {
+    const { live } = this;
+    this.#waiting?.keep();
+    this.live = this.#waiting = undefined;
+    this.isHeld = false;
+    live?.end();
+    this.trace = undefined;
+  }
+
+  /** @throws SynodError `NOT_SERIALISABLE`. */
+  protected save(step = this.#waiting): ActorRecord {
+    return saveActor(actorOf(this.address), this.live as HostedActor, this.options.version, step?.stopped);
+  }
+
+  /** Takes a step, and commits or undoes it. `before`: the step whose effects `take` runs. */
+  protected run(take: () => Transaction, cause: Cause, before?: Stored): void {
+    const { live } = this;
+    this.isHeld = true;
+    const step = take();
+    let changes: readonly DurableChange[] | undefined;
+    try {
+      if (this.live === live && !step.failure && this.isDurable && step.hasChanged) changes = changeTo(this.save(step));
+    } catch (error) {
+      step.failure = { error };
+    }
+    if (!live || this.live !== live) return this.#interrupted(step, cause, before);
+    if (step.failure) return this.#undo(live, step, cause, before);
+    this.phase = 'running';
+    this.#waiting = step;
+    if (before) this.#keep(before, cause);
+    for (const snapshot of step.snapshots) this.snapshots.next(snapshot);
+    // Once the effects of an event have run, it can no longer be refused.
+    const rest = before ? { letter: cause.letter } : cause;
+    if (this.live === live) this.#commit(live, step, changes, rest);
+    else this.#interrupted(step, rest);
+  }
+
+  #commit(live: HostedActor, step: Transaction, changes: readonly DurableChange[] | undefined, cause: Cause): void {
+    const { letter, spawn } = cause;
+    const outputs = outputsOf(step);
+    const lost = (error: unknown) => this.#lost(error, cause);
+    if (step.effects.length > 0 || (spawn && changes)) {
+      const stored = (release: Stored['release']) =>
+        this.live === live
+          ? this.run(() => live.runEffects(step), cause, { step, release })
+          : this.#interrupted(step, cause, { step, release });
+      return this.conclude({ outputs, changes, isActive: true, stored, lost });
+    }
+    const { snapshot } = live;
+    this.#settle(step, cause);
+    this.#waiting = undefined;
+    this.conclude({ outputs, changes, isActive: true, lost });
+    if (letter?.receipt) this.writer.outbox.push(() => letter.receipt?.resolve(snapshot));
+    spawn?.resolve();
+    this.isHeld = false;
+    if (snapshot.status === 'active') this.schedule();
+    else void this.stop();
+  }
+
+  /** The step can no longer be undone. */
+  #settle(step: Transaction, { start }: Cause): void {
+    step.keep();
+    if (this.supervisor && !start && step.hasChanged) this.supervisor.progressed();
+  }
+
+  #keep({ step, release }: Stored, cause: Cause): void {
+    this.#settle(step, cause);
+    cause.spawn?.resolve();
+    const outputs = cause.spawn ? outputsOf(step) : [];
+    if (!outputs.some(({ kind }) => kind === 'emit')) return release();
+    // The caller of `spawn` can subscribe before the first events are emitted.
+    this.writer.outbox.push(() => release(), new Promise((resolve) => this.host.later(resolve)), outputs);
+  }
+
+  #undo(live: HostedActor, step: Transaction, cause: Cause, before?: Stored): void {
+    const error = step.failure?.error;
+    // A step stays once one of its promises has started: the card may be charged.
+    const undone = before && !step.hasStarted ? before.step : undefined;
+    if (before && !undone) this.#keep(before, cause);
+    else before?.release(false);
+    if (this.live !== live) return this.#interrupted(step, cause);
+    this.trace?.observer.abandon(live.root as never);
+    this.#waiting = undefined;
+    const isRefusable = !before || undone !== undefined;
+    if (cause.start && isRefusable) return this.#undoStart(step, cause, undone);
+    const isStored = undone?.hasChanged;
+    const restart = undone ? live.undo(step, undone) : live.undo(step);
+    if (isStored) this.conclude({ outputs: [], changes: changeTo(this.save()), isActive: true });
+    if (live.snapshot !== this.snapshots.latest) this.snapshots.next(live.snapshot);
+    if (this.live !== live) return this.#interrupted(undefined, cause);
+    if (cause.type === undefined || !isRefusable || !this.containsFailures) return this.fail(error, cause.letter);
+    const tell = this.refuse(cause.type, error, cause.letter, step.hasActed);
+    if (isStored) this.writer.outbox.push(tell, undefined, [], (lost) => this.#lost(lost, cause));
+    else tell();
+    this.#retrace(step.microsteps > 0 || step.deliveries > 1 || undone !== undefined);
+    this.isHeld = false;
+    if (restart && this.live === live) this.run(restart, {});
+    else this.schedule();
+  }
+
+  /** The first step has failed. The storage gets back what it had. */
+  #undoStart(step: Transaction, { start, spawn }: Cause, stored: Transaction | undefined): void {
+    const error = step.failure?.error;
+    const [{ storage }, name] = [this.host, actorOf(this.address)];
+    for (const each of [step, stored]) each?.keep();
+    if (!spawn) return this.fail(error);
+    const isWritten = stored?.hasChanged;
+    this.kill();
+    const reverted = isWritten && (start?.record ? storage.write(name, changeTo(start.record)) : storage.erase(name));
+    Promise.resolve(reverted).then(() => spawn.reject(error), spawn.reject);
+  }
+
+  /** Observes the machine anew after an undo. `isOutdated`: the trace has parts of the undone step, so it gets the present state. */
+  #retrace(isOutdated: boolean): void {
+    this.trace = undefined;
+    if (!this.host.tracer.watched) return;
+    for (const record of this.present()) if (isOutdated) this.host.tracer.record(record);
+  }
+
+  /** The actor was erased or killed during a step. */
+  #interrupted(step: Transaction | undefined, cause: Cause, before?: Stored): void {
+    step?.keep();
+    before?.release();
+    const error = actorCrashed(this.address, 'it was erased or killed during the step');
+    if (cause.letter) this.reject(cause.letter, error);
+    cause.spawn?.reject(error);
+  }
+
+  #lost(error: unknown, { letter, spawn }: Cause): void {
+    const isKilled = isSynodError(error, 'SYSTEM_STOPPED');
+    if (letter) this.reject(letter, isKilled ? error : actorCrashed(this.address, error), !isKilled);
+    if (!spawn) return;
+    this.kill();
+    spawn.reject(error);
+  }
+}
+
+/** Messages leave from every actor of the machine. As in XState, only the root's other events are emitted. */
+function outputsOf(step: Transaction): readonly Output[] {
+  const outputs: Output[] = [];
+  for (const { event, isRoot } of step.emitted) {
+    const effect = asEffectOfApp(emitted(event));
+    if (effect.kind === 'emit' && isRoot) outputs.push(effect);
+    if (effect.kind !== 'send') continue;
+    const { message, early } = effect;
+    for (const to of effect.to) outputs.push({ kind: 'send', to, message, ...(early && { early }) });
+  }
+  return outputs;
+}

@@ -1,0 +1,60 @@
+import { isObject, SynodError } from '@synod/protocol';
+import type { ActorRecord } from '@synod/statechart/host';
+import type { Subscription } from 'rxjs';
+import type { AnyMachineSnapshot, StateValue } from 'xstate';
+import type { Cell } from '../cell.ts';
+import type { Storage } from '../storage/storage.ts';
+import { ACTOR_FIELD, HostingCell } from './hosting-cell.ts';
+
+/** A machine that was stored with `persist`. */
+export interface StoredMachine {
+  readonly name: string;
+  /** The option `version` with which it was stored. */
+  readonly version: number;
+  readonly status: AnyMachineSnapshot['status'];
+  readonly value: StateValue;
+}
+
+/** The storage of a node as its app uses it. A persisted machine that is erased stops, or its next step would store it again. */
+export class StoredActors {
+  readonly #storage: Storage;
+  readonly #cells: ReadonlyMap<string, Cell>;
+  readonly #subscription: Subscription | undefined;
+
+  constructor(storage: Storage, cells: ReadonlyMap<string, Cell>) {
+    this.#storage = storage;
+    this.#cells = cells;
+    this.#subscription = storage.erasing$?.subscribe((name) => void this.#stop(name));
+  }
+
+  readonly recover: Storage['recover'] = (name) => this.#storage.recover(name);
+
+  readonly write: Storage['write'] = (name, changes) => this.#storage.write(name, changes);
+
+  readonly erase: Storage['erase'] = async (name) => {
+    await Promise.all([this.#stop(name), this.#storage.erase(name)]);
+  };
+
+  /** @throws SynodError `STORAGE_UNAVAILABLE` if the storage has no `scan`. */
+  async list(prefix: string): Promise<StoredMachine[]> {
+    if (!this.#storage.scan)
+      throw new SynodError('STORAGE_UNAVAILABLE', 'This storage cannot list its actors; give it the method scan.');
+    const found: StoredMachine[] = [];
+    for await (const [name, record] of this.#storage.scan(ACTOR_FIELD, prefix)) {
+      // A protocol or the app may have a field of the same name.
+      if (!isObject(record) || !('snapshot' in record && 'unnamed' in record)) continue;
+      const { machineVersion: version = 1, snapshot } = record as unknown as ActorRecord;
+      found.push({ name, version, status: snapshot.status, value: snapshot.value });
+    }
+    return found;
+  }
+
+  close(): void {
+    this.#subscription?.unsubscribe();
+  }
+
+  #stop(name: string): Promise<void> | undefined {
+    const cell = this.#cells.get(name);
+    return cell instanceof HostingCell && cell.isDurable ? cell.stopNow() : undefined;
+  }
+}

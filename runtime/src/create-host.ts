@@ -1,0 +1,42 @@
+import { describeError, nodeOf, seedFrom } from '@synod/protocol';
+import type { Host } from './host.ts';
+import type { Reporter } from './log.ts';
+import type { PostOffice } from './post-office.ts';
+import { randomFrom } from './random.ts';
+import type { Resumed } from './snapshot/resumed.ts';
+import { Turns } from './turns.ts';
+
+interface HostParts
+  extends Pick<Host, 'clock' | 'storage' | 'tracer' | 'instruments' | 'takesSnapshots' | 'started' | 'terminated'> {
+  readonly node: string;
+  readonly seed: number;
+  readonly incarnation: number;
+  readonly post: PostOffice;
+  readonly reporter: Reporter;
+  readonly resumed: Resumed | undefined;
+  isStopping(): boolean;
+  /** Ends the system with an error. */
+  close(error: unknown): void;
+}
+
+/** Connects the parts of a system to the interface that its cells use. */
+export function createHost(parts: HostParts): Host {
+  const { node, seed, incarnation, post, reporter, resumed, isStopping, close, ...shared } = parts;
+  return {
+    ...shared,
+    ...new Turns(parts.clock),
+    send: post.send.bind(post),
+    isResumed: resumed !== undefined,
+    recorded: (actor) => resumed?.stateOf(actor),
+    random: randomFrom(seedFrom(`${seed}/${node}/${incarnation}`)),
+    seed: (actor, life) => seedFrom(`${seed}/${actor}@${node}/${incarnation}/${life}`),
+    // While the system stops, its own requests fail with SYSTEM_STOPPED.
+    failRequest: (from, error) => !(isStopping() && nodeOf(from) === node) && post.failRequest(from, error),
+    warn: (code, text, error) => reporter.warn(code, text, error),
+    crashed: (actor, error, directive) => reporter.crashed(actor, error, directive),
+    escalate: (error) => {
+      parts.tracer.record({ type: 'crash', reason: `escalated: ${describeError(error)}` });
+      close(error);
+    },
+  };
+}
