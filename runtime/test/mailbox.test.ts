@@ -17,7 +17,7 @@ const timer = (id: string): Letter => ({ kind: 'timer', id, event: { type: 'T' }
 
 const contents = (mailbox: Mailbox): (string | number)[] => {
   const ids: (string | number)[] = [];
-  for (let letter = mailbox.shift(); letter; letter = mailbox.shift()) ids.push(letter.id);
+  for (let letter = mailbox.shift(); letter; letter = mailbox.shift()) ids.push((letter as Letter).id);
   return ids;
 };
 
@@ -56,7 +56,7 @@ it('is first in, first out through any pushes and shifts', () => {
         if (push) {
           mailbox.push(message(String(index)));
           model.push(String(index));
-        } else expect(mailbox.shift()?.id).toBe(model.shift());
+        } else expect((mailbox.shift() as Letter | undefined)?.id).toBe(model.shift());
         expect(mailbox.length).toBe(model.length);
       }
     }),

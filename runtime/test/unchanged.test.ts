@@ -1,7 +1,18 @@
 import { nodeOf, receivedAt, senderOf, sendToActor, withSender } from '@synod/protocol';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
-import { assign, createActor, createMachine, emit, sendTo, setup, toPromise, waitFor } from 'xstate';
+import {
+  type AnyEventObject,
+  and,
+  assign,
+  createActor,
+  createMachine,
+  emit,
+  sendTo,
+  setup,
+  toPromise,
+  waitFor,
+} from 'xstate';
 import { createMemoryNetwork } from '../src/index.ts';
 import { crashable } from './support.ts';
 
@@ -149,4 +160,30 @@ it('senderOf ignores a field from', () => {
 it.each(['PAY', undefined, {}])('%j is refused as an event', async (event) => {
   const actor = await (await crashable()).system.spawn('m', bank);
   expect(() => actor.send(event as never)).toThrow('has no type');
+});
+
+const [field, isLocal] = ['from', (event: AnyEventObject) => event.from === 'system@a'];
+
+it.each<(args: { event: AnyEventObject }) => boolean>([
+  ({ event }) => event.from === 'system@a',
+  ({ event: { at } }) => at === 0,
+  ({ event }) => event[field] === 'system@a',
+  ({ event }) => isLocal(event),
+  ({ event: renamed }) => isLocal(renamed),
+  ({ ...rest }) => isLocal(rest.event),
+  (args) => isLocal(args.event),
+])('a compiled machine can read the sender and the time with %s', async (guard) => {
+  const machine = setup({ guards: { guard } }).createMachine({
+    initial: 'a',
+    states: { a: { on: { GO: { guard: and(['guard']), target: 'b' } } }, b: {} },
+  });
+  const actor = await (await crashable()).system.spawn('m', machine);
+  expect((await actor.dispatch({ type: 'GO' })).value).toBe('b');
+});
+
+it('a message reaches the valid addresses of a list', async () => {
+  const { system } = await crashable();
+  const actions = sendToActor(({ event }) => [event.from, senderOf(event)] as never, { type: 'Hello' });
+  await system.spawn('m', createMachine({ on: { Join: { actions: actions as never } } }));
+  expect(await system.ask('m@a', { type: 'Join', from: 7 })).toEqual({ type: 'Hello' });
 });

@@ -2,11 +2,13 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createKvNode, type KvNode } from '@synod/kv';
 import { decodeTrace } from '@synod/protocol';
-import { createLmdbStorage, createMemoryNetwork, createSystem } from '@synod/runtime';
+import { createLmdbStorage, createMemoryNetwork, createSystem, createVirtualClock } from '@synod/runtime';
 import { synod, synodJson } from '@synod/test-support/command/synod';
 import { unpacked } from '@synod/test-support/internals';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { recordingIn } from '../src/inspect/run.ts';
+// @ts-expect-error the earlier release has run this module, so it is JavaScript
+import { orderMachine } from './fixtures/released/orders.mjs';
 import { released } from './support/released.ts';
 
 /** Raft has learned more since. Only the machine of that time can judge whether its records are valid. */
@@ -37,6 +39,24 @@ describe('a file of an earlier version opens whole', () => {
         ),
       },
     });
+  });
+
+  it.each([
+    { state: 'paying', options: {} },
+    { state: 'charging', options: { version: 2, migrate: { 1: { states: { paying: 'charging' } } } } },
+  ])('a persisted actor, which goes on in $state', async ({ state, options }) => {
+    const storage = createLmdbStorage({ cluster: 'shop', directory: await released('orders') });
+    const clock = createVirtualClock(600);
+    const system = await createSystem({ node: 'a', storage, clock });
+    expect(await system.stored()).toEqual([{ name: 'order-17', version: 1, status: 'active', value: 'paying' }]);
+    const order = await system.spawn('order-17', orderMachine(state), { persist: true, ...options });
+    await order.dispatch({ type: 'TRACK' });
+    await clock.advance(400);
+    expect(await order.dispatch({ type: 'READ' })).toMatchObject({
+      value: { cart: 'filled' },
+      context: { reminders: 1, answers: 1, items: new Map([['tea', new Date(5)]]), error: { message: 'declined' } },
+    });
+    await system.shutdown();
   });
 
   it('a counterexample', async () => {

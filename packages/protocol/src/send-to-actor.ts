@@ -34,8 +34,7 @@ export function sendToActor<
       receiver,
       `sendToActor: "${args.event.type}" did not come from another actor, and there is no other address`,
     );
-    for (const each of typeof receiver === 'string' ? [receiver] : receiver)
-      if (!each.includes('@')) parseAddress(each);
+    if (typeof receiver === 'string' && !receiver.includes('@')) parseAddress(receiver);
     return { type: 'send', to: receiver, message: typeof message === 'function' ? message(args) : message };
   });
   // The runtime chooses its engine by the functions that get the action's arguments.

@@ -25,26 +25,37 @@ export const senderOf = (event: EventObject): Address | undefined => read(event,
 /** When an app's machine took a message or a delayed event, in milliseconds on the system's monotonic clock. */
 export const receivedAt = (event: EventObject): number | undefined => read(event, 'at') as number | undefined;
 
+/** Reused, because it is needed twice for each message. */
+const HIDDEN: PropertyDescriptor = { value: undefined, writable: true, enumerable: false, configurable: true };
+
 /** Adds a property that `Object.keys`, a spread and JSON skip. */
-export const hideIn = (object: object, key: PropertyKey, value: unknown): void =>
-  void Object.defineProperty(object, key, { value, configurable: true, writable: true });
+export function hideIn(object: object, key: PropertyKey, value: unknown): void {
+  HIDDEN.value = value;
+  Reflect.defineProperty(object, key, HIDDEN);
+}
 
 /**
  * The event as a machine receives it from `from`, for example in a test under `createActor`. Without `asFields`, only `senderOf` and `receivedAt`
  * can read the sender and the time.
  */
-export function withSender<E extends EventObject>(event: E, from: Address | undefined, at = 0, asFields = true): E {
+export function withSender<E extends EventObject>(
+  event: E,
+  from: Address | undefined,
+  at?: number,
+  asFields = true,
+): E {
   // A copy of an instance would lack its private fields.
   const prototype: unknown = Object.getPrototypeOf(event);
   const isInstance = prototype !== Object.prototype && prototype !== null && Object.isExtensible(event);
-  const received = isInstance ? event : Object.assign({}, event);
-  if (from !== undefined) stamp(received, 'from', from, asFields);
-  stamp(received, 'at', at, asFields);
+  const received: E = isInstance ? withoutSender(event) : Object.assign({}, event);
+  if (from !== undefined) hideIn(received, asFields && !('from' in received) ? 'from' : SYMBOLS.from, from);
+  if (at !== undefined) hideIn(received, asFields && !('at' in received) ? 'at' : SYMBOLS.at, at);
   return received;
 }
 
-function stamp(event: object, name: Name, value: unknown, asField: boolean): void {
-  const isFree = asField && (!(name in event) || isHidden(event, name));
-  if (isFree) hideIn(event, name, value);
-  if (!isFree || SYMBOLS[name] in event) hideIn(event, SYMBOLS[name], value);
+/** Removes what an earlier delivery of the same instance has added. */
+function withoutSender<E extends object>(event: E): E {
+  for (const name of ['from', 'at'] as const)
+    Reflect.deleteProperty(event, isHidden(event, name) ? name : SYMBOLS[name]);
+  return event;
 }

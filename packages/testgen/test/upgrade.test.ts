@@ -18,7 +18,7 @@ const order = ({ cart = 'cart', timeout = 1_000, way = 'sent', fields = {} } = {
     states: {
       [cart]: { on: { PAY: 'paying' } },
       paying: { invoke: { src: 'charge', onDone: 'shipping' }, after: { [timeout]: cart } },
-      shipping: { invoke: { src: 'parcel', input: ({ self }) => self }, on: { CLOSE: 'closed' } },
+      shipping: { invoke: { src: 'parcel', input: ({ self }: { self: unknown }) => self }, on: { CLOSE: 'closed' } },
       closed: { type: 'final' },
     },
   });

@@ -2,12 +2,14 @@ import {
   type Address,
   type Effect,
   type Engine,
+  isAddress,
   type Message,
   type Protocol,
   type Step,
   type Validated,
   withSender,
 } from '@synod/protocol';
+import { type EventReads, eventReadsOf } from '@synod/statechart/host';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import type { Host } from '../host.ts';
 import type { Letter } from '../mailbox.ts';
@@ -19,6 +21,7 @@ import type { CellOptions } from './types.ts';
 export class MachineCell extends ProtocolCell {
   override readonly isProtocol = false;
   readonly #hostFields: boolean;
+  readonly #reads: EventReads;
 
   constructor(host: Host, address: Address, engine: Engine, options: CellOptions) {
     super(host, address, bare(engine.machine), options, {
@@ -27,6 +30,7 @@ export class MachineCell extends ProtocolCell {
       step: (snapshot, event, taken, asked) => asStepOfApp(engine.step(snapshot, event, taken, asked)),
     });
     this.#hostFields = options.hostFields !== false;
+    this.#reads = eventReadsOf(engine.machine);
   }
 
   override validate(message: Message, from: Address): Validated {
@@ -45,15 +49,19 @@ export class MachineCell extends ProtocolCell {
   }
 
   protected override eventOf(letter: Letter, at: number): EventObject {
-    return letter.kind === 'timer'
-      ? withSender(letter.event, undefined, at, this.#hostFields)
-      : withSender(letter.message, letter.from, at, this.#hostFields);
+    const { watched } = this.host.tracer;
+    const time = this.#reads.at || watched ? at : undefined;
+    if (letter.kind === 'timer') return withSender(letter.event, undefined, time, this.#hostFields);
+    return withSender(letter.message, this.#reads.from || watched ? letter.from : undefined, time, this.#hostFields);
   }
 }
 
-/** An app's own event of the type `send` is emitted like any other. */
-export const asEffectOfApp = (effect: Effect): Effect =>
-  effect.kind === 'send' && effect.unfit ? { kind: 'emit', event: effect.unfit } : effect;
+/** An app's own event of the type `send` is emitted like any other. One bad address in a list does not keep a message from the others. */
+export function asEffectOfApp(effect: Effect): Effect {
+  if (effect.kind !== 'send' || !effect.unfit) return effect;
+  const to = typeof effect.message?.type === 'string' && Array.isArray(effect.to) ? effect.to.filter(isAddress) : [];
+  return to.length > 0 ? { ...effect, to } : { kind: 'emit', event: effect.unfit };
+}
 
 function asStepOfApp(step: Step<AnyMachineSnapshot>): Step<AnyMachineSnapshot> {
   const { snapshot, effects } = step;

@@ -79,8 +79,9 @@ export interface ActorRecords {
  */
 export async function readActor(database: Database, actor: string): Promise<ActorRecords> {
   const reader = new ActorReader(actor);
-  const end = after(actorPrefix(actor));
-  for (let start: Buffer = actorPrefix(actor); ; ) {
+  const prefix = actorPrefix(actor);
+  const end = after(prefix);
+  for (let start = prefix; ; ) {
     let count = 0;
     for (const { key, value } of database.getRange({ start, end, limit: CHUNK })) {
       reader.take(key, value);
@@ -94,9 +95,9 @@ export async function readActor(database: Database, actor: string): Promise<Acto
 class ActorReader {
   readonly #actor: string;
   readonly #heads = new Map<string, Head>();
-  readonly #state: Record<string, unknown> = Object.create(null);
+  readonly #fields: [field: string, value: unknown][] = [];
   /** The field whose records come now: what its keys begin with, and the items so far when it is a sequence. */
-  #prefix: Buffer = Buffer.alloc(0);
+  #prefix: Buffer | undefined;
   #field = '';
   #start = 0;
   #length = 0;
@@ -107,7 +108,7 @@ class ActorReader {
   }
 
   take(key: Buffer, record: Buffer): void {
-    const index = itemIndex(this.#prefix, key);
+    const index = this.#prefix && itemIndex(this.#prefix, key);
     if (index === undefined) this.#begin(key, record);
     // Before the start and beyond the length lie left-overs.
     else if (this.#items && index >= this.#start && index < this.#length) {
@@ -118,7 +119,7 @@ class ActorReader {
 
   finish(): ActorRecords {
     this.#end();
-    return { heads: this.#heads, state: { ...this.#state } };
+    return { heads: this.#heads, state: Object.fromEntries(this.#fields) };
   }
 
   /** A key of another field: its head, or items that an erasure left without one. */
@@ -126,18 +127,18 @@ class ActorReader {
     this.#end();
     const place = placeOf(key);
     this.#field = place.field;
-    this.#prefix = fieldPrefix(this.#actor, place.field);
+    this.#prefix = place.part === 'head' ? key.subarray(0, -1) : fieldPrefix(this.#actor, place.field);
     if (place.part === 'item') return;
     const head = decodeHead(key, record);
     this.#heads.set(place.field, withoutValue(head));
-    if (head.kind === 'value') this.#state[place.field] = head.value;
+    if (head.kind === 'value') this.#fields.push([place.field, head.value]);
     else [this.#start, this.#length, this.#items] = [head.start, head.length, []];
   }
 
   #end(): void {
     if (this.#items) {
       if (this.#start + this.#items.length !== this.#length) throw new RecordError('items of a sequence are missing');
-      this.#state[this.#field] = Sequence.from(this.#items, this.#start);
+      this.#fields.push([this.#field, Sequence.from(this.#items, this.#start)]);
     }
     [this.#start, this.#length, this.#items] = [0, 0, undefined];
   }

@@ -67,12 +67,17 @@ export const isNested = (value: unknown): boolean => isObject(value) && Object.v
 
 const shorten = (text: string): string => cut(text, MAX_CHARACTERS);
 
-/** Fields that a host adds to an event. */
-const OF_HOST = new Set(['type', 'from', 'at', 'entropy']);
+/** Whether a host has added this field to an event. An app's event may have its own `from` and `at`. */
+const isOfHost = (name: string, value: unknown): boolean =>
+  name === 'from'
+    ? typeof value === 'string' && value.includes('@')
+    : name === 'at'
+      ? typeof value === 'number'
+      : name === 'type' || name === 'entropy';
 
 /** The first fields of an event, to follow its type: ` (term 5, granted true)`. */
 export function fieldsText(event: object, named: (text: string) => string): string {
-  const fields = Object.entries(event).filter(([name, value]) => !OF_HOST.has(name) && value !== null);
+  const fields = Object.entries(event).filter(([name, value]) => !isOfHost(name, value) && value !== null);
   const texts = fields.slice(0, MAX_ITEMS - 1).map(([name, value]) => `${name} ${plainValueText(value, named)}`);
   return texts.length > 0 ? ` (${texts.join(', ')})` : '';
 }

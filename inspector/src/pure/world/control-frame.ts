@@ -25,7 +25,7 @@ export const tookFrame = v.strictObject({
 export const sentFrame = v.strictObject({
   type: v.literal('event'),
   id,
-  actor: v.custom<Address>((actor) => typeof actor === 'string' && actor.length <= 300 && isAddress(actor)),
+  actor: v.custom<Address>((actor) => typeof actor === 'string' && isAddress(actor)),
   event: v.looseObject({ type: v.pipe(v.string(), v.minLength(1)) }),
 });
 export type SentFrame = v.InferOutput<typeof sentFrame>;

@@ -1,4 +1,4 @@
-import { sendToActor } from 'synod';
+import { senderOf, sendToActor } from 'synod';
 import { assign, setup } from 'xstate';
 
 type Reserve = { type: 'Reserve'; id: string; item: string };
@@ -15,7 +15,7 @@ export const stock = setup({
   context: { pieces: { tea: 10 }, reserved: {} },
   on: {
     Reserve: [
-      { guard: 'isReserved', actions: sendToActor(({ event }) => event.from, { type: 'Reserved' }) },
+      { guard: 'isReserved', actions: sendToActor(({ event }) => senderOf(event), { type: 'Reserved' }) },
       {
         guard: 'isThere',
         actions: [
@@ -23,10 +23,10 @@ export const stock = setup({
             pieces: { ...pieces, [item]: (pieces[item] ?? 0) - 1 },
             reserved: { ...reserved, [id]: item },
           })),
-          sendToActor(({ event }) => event.from, { type: 'Reserved' }),
+          sendToActor(({ event }) => senderOf(event), { type: 'Reserved' }),
         ],
       },
-      { actions: sendToActor(({ event }) => event.from, { type: 'SoldOut' }) },
+      { actions: sendToActor(({ event }) => senderOf(event), { type: 'SoldOut' }) },
     ],
   },
 });

@@ -1,4 +1,4 @@
-import { type Address, type Received, type SendEvent, send } from 'synod';
+import { type Address, senderOf, sendToActor } from 'synod';
 import { assign, setup } from 'xstate';
 
 export type Votes = Readonly<Record<string, number>>;
@@ -18,16 +18,19 @@ interface Context {
 
 const results = ({ votes }: Context): Results => ({ type: 'Results', votes });
 
-/** Runs on the server. `event.from` is who sent the message. */
+/** Runs on the server. `senderOf(event)` is who sent the message. */
 export const pollMachine = setup({
-  types: { context: {} as Context, events: {} as Received<Request>, emitted: {} as SendEvent<Results> },
+  types: { context: {} as Context, events: {} as Request },
 }).createMachine({
   context: { votes: { Tea: 0, Coffee: 0, Water: 0 }, pages: [] },
   on: {
     Join: {
       actions: [
-        assign({ pages: ({ context, event }) => [...new Set([...context.pages, event.from])] }),
-        send(({ context, event }) => ({ to: event.from, message: results(context) })),
+        assign({ pages: ({ context, event }) => [...new Set([...context.pages, senderOf(event) as Address])] }),
+        sendToActor(
+          ({ event }) => senderOf(event),
+          ({ context }) => results(context),
+        ),
       ],
     },
     Vote: {
@@ -36,7 +39,10 @@ export const pollMachine = setup({
         assign({
           votes: ({ context, event }) => ({ ...context.votes, [event.drink]: (context.votes[event.drink] ?? 0) + 1 }),
         }),
-        send(({ context }) => ({ to: context.pages, message: results(context) })),
+        sendToActor(
+          ({ context }) => context.pages,
+          ({ context }) => results(context),
+        ),
       ],
     },
   },

@@ -32,7 +32,8 @@ export class HostedActor implements Interceptor, ActorTree {
   readonly living = new Set<Ref>();
   unnamed: number;
   readonly #host: ActorHost;
-  #step: Transaction | undefined;
+  /** The step that is being taken. XState computes the first snapshot while it constructs the actor. */
+  #step: Transaction | undefined = new Transaction();
   /** While deferred effects run: the events that they have sent. */
   #sent: Delivery[] | undefined;
   /** While actors are stopped without telling anybody. */
@@ -42,10 +43,9 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#host = host;
     this.scheduler = new Scheduler(host);
     this.unnamed = 'unnamed' in start ? start.unnamed : 0;
-    this.#step = new Transaction();
     const { input, snapshot } = start as { input?: unknown; snapshot?: Snapshot<unknown> };
     const logger = (...said: unknown[]) => host.log(said);
-    const inspect = (event: InspectionEvent) => this.#inspect(event);
+    const inspect = (event: InspectionEvent) => this.onInspection(event);
     this.root = createActor(machine, { input, snapshot, id, logger, inspect } as never) as unknown as Ref;
     // XState has read these, and would keep them for as long as the actors live.
     for (const actor of this.living) if (actor.options.snapshot) actor.options.snapshot = undefined;
@@ -242,7 +242,7 @@ export class HostedActor implements Interceptor, ActorTree {
     }
   }
 
-  #inspect(event: InspectionEvent): void {
+  onInspection(event: InspectionEvent): void {
     const step = this.#step;
     const actor = event.actorRef as unknown as Ref;
     if (event.type === '@xstate.actor') this.#adopt(actor);

@@ -1,6 +1,7 @@
 // What a host needs to run, store and restore an app's machine. Apps use it through `synod/runtime`.
 
 export { hideIn } from '../sender.ts';
+export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { type ActorHost, HostedActor } from './hosted-actor.ts';
 export { checkVersions, type Migration, type Versions } from './migration.ts';
 export { pureEngineFor } from './pure-engine.ts';

@@ -1,4 +1,4 @@
-import type { AnyActorScope, EventObject, Snapshot } from 'xstate';
+import type { AnyActorScope, EventObject, InspectionEvent, Snapshot } from 'xstate';
 import type { Ref, SystemInternals } from './internals.ts';
 import type { Delivery, Scheduler } from './scheduler.ts';
 
@@ -6,6 +6,7 @@ import type { Delivery, Scheduler } from './scheduler.ts';
 
 export interface Interceptor {
   readonly scheduler: Scheduler;
+  onInspection(event: InspectionEvent): void;
   onRelay(delivery: Delivery): void;
   onStart(actor: Ref): void;
   onStop(actor: Ref): void;
@@ -35,11 +36,22 @@ function getSnapshot(this: Intercepted): object {
   return this[INTERCEPTOR].scheduler.getSnapshot();
 }
 
+function sendInspectionEvent(this: Intercepted, event: InspectionEvent): void {
+  this[INTERCEPTOR].onInspection(event);
+}
+
 export function interceptSystem(system: SystemInternals, interceptor: Interceptor): void {
   (system as Intercepted)[INTERCEPTOR] = interceptor;
   system.scheduler = interceptor.scheduler;
   system.getSnapshot = getSnapshot;
   system._relay = relay;
+  // XState copies each inspection event for its observers. That is only needed once the app adds one.
+  const { inspect, _sendInspectionEvent } = system;
+  system._sendInspectionEvent = sendInspectionEvent;
+  system.inspect = (observer) => {
+    system._sendInspectionEvent = _sendInspectionEvent;
+    return inspect(observer);
+  };
 }
 
 const ACTOR_METHODS = {

@@ -10,6 +10,7 @@ export interface SystemInternals {
   scheduler: object;
   get(systemId: string): Ref | undefined;
   getSnapshot(): object;
+  inspect(observer: unknown): unknown;
   _relay(source: Ref | undefined, target: Ref, event: EventObject): void;
   _sendInspectionEvent(event: object): void;
   _set(systemId: string, actor: Ref): void;

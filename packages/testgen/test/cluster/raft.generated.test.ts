@@ -3,7 +3,7 @@
  *
  *   synod generate raft --cluster --model election --nodes 2 --max-worlds 1000 --out raft.generated.test.ts
  *
- * Covered: 15 of 86 transitions, 10 of 72 messages, 0 of 8 restarts, 1 of 1 sometimes. 4 of 30 traces: the fewest that
+ * Covered: 15 of 89 transitions, 10 of 72 messages, 0 of 8 restarts, 1 of 1 sometimes. 4 of 30 traces: the fewest that
  * do.
  *
  * Explored: election of 2 (176 worlds, all there are); election of 2 with any timer at any time (5000 worlds).
@@ -49,13 +49,11 @@
  *   through election of 2.
  * - server raft.preCandidate#always[0]: Not within the bounds of the search through election of 2.
  * - server raft.candidate#InstallSnapshot[0]: No InstallSnapshot comes to a server in what was explored.
+ * - server raft.candidate#RequestVoteReply[0]: Not within the bounds of the search through election of 2.
+ * - server raft.candidate#RequestVoteReply[1]: Not within the bounds of the search through election of 2.
+ * - server raft.candidate#PreVoteReply[0]: No PreVoteReply comes to a server in what was explored.
  * - server raft.candidate#AppendEntries[0]: Not within the bounds of the search through election of 2.
- * - server raft.candidate#xstate.after.electionTimeout.raft.candidate[0]: Not within the bounds of the search through
- *   election of 2.
- * - server raft.candidate#xstate.after.electionTimeout.raft.candidate[1]: Not within the bounds of the search through
- *   election of 2.
- * - server raft.leader#quorum.due[0]: No quorum.due comes to a server in what was explored.
- * - and 31 more, which synod generate --cluster --json lists.
+ * - and 34 more, which synod generate --cluster --json lists.
  *
  * Not covered, messages:
  *
@@ -124,7 +122,7 @@ describe('Raft, election of 2', () => {
   ];
 
   // Covers transitions: server raft#*[0], server raft#AppendEntries[0], server raft#RequestVote[0], server
-  // raft.candidate#RequestVoteReply[0], server raft.candidate#always[0], server raft.follower#*[0], server
+  // raft.candidate#RequestVoteReply[2], server raft.candidate#always[0], server raft.follower#*[0], server
   // raft.follower#RequestVote[1], server raft.follower#xstate.after.electionTimeout.raft.follower[2].
   // Covers messages: server AppendEntries in raft.candidate, server AppendEntriesReply in raft.follower, server
   // RequestVote in raft.follower, server RequestVote in raft.leader.idle, server RequestVoteReply in raft.candidate.

@@ -1,0 +1,49 @@
+import type { AnyStateMachine } from 'xstate';
+
+// A property that is not enumerable takes longer to add than a compiled step. Most machines read only named fields of their events.
+
+/** Whether the functions of a machine may read the sender, and the time, of an event. True in doubt. */
+export interface EventReads {
+  readonly from: boolean;
+  readonly at: boolean;
+}
+
+/** A function without parameters, or one that destructures its first parameter by plain names. */
+const PARAMETERS = /^(?:function\b[^(]*|[\w$]+\s*)?\(\s*(?:\{[\w$\s,:{}]*)?\)/;
+
+const known = new WeakMap<AnyStateMachine, EventReads>();
+
+/** Only for machines without children, which get no event from their parent. */
+export function eventReadsOf(machine: AnyStateMachine): EventReads {
+  let reads = known.get(machine);
+  if (!reads) {
+    const texts = sourcesIn([{ ...machine.config, context: undefined }, machine.implementations]);
+    const mayRead = (field: RegExp) =>
+      texts.some((text) => passesEventOn(text) || (text.includes('event') && field.test(text)));
+    reads = { from: mayRead(/\bfrom\b/), at: mayRead(/\bat\b/) };
+    known.set(machine, reads);
+  }
+  return reads;
+}
+
+/** Whether a function may use its event in another way than `event.name` and `{ event: { name } }`. */
+function passesEventOn(text: string): boolean {
+  const parameters = PARAMETERS.exec(text)?.[0];
+  if (!parameters || /\b(arguments|native code)\b/.test(text)) return true;
+  return /\bevent\s*:\s*[\w$]/.test(parameters) || /\bevent\b(?!\??\.[\w$])/.test(text.slice(parameters.length));
+}
+
+/** The texts of the author's functions. XState's own actions and guards keep these in their properties. */
+function sourcesIn(roots: readonly object[]): readonly string[] {
+  const texts: string[] = [];
+  const parts = new Set<unknown>(roots);
+  for (const part of parts) {
+    const isBuiltIn = typeof part === 'function' && ('resolve' in part || 'check' in part);
+    if (typeof part === 'function' && !isBuiltIn) texts.push(String(part));
+    else if (isBuiltIn) {
+      const { assignment, event, expressions = event, sendId, id, guards } = part as unknown as Record<string, unknown>;
+      parts.add([assignment, expressions, sendId, id, guards]);
+    } else if (typeof part === 'object' && part !== null) for (const inner of Object.values(part)) parts.add(inner);
+  }
+  return texts;
+}
