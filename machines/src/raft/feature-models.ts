@@ -20,15 +20,15 @@ import { isMajority } from './rules.ts';
 import type { RaftSettings } from './settings.ts';
 
 // Models in which features meet. The first server is elected and gets some requests. Whatever comes of them and of the
-// faults, its term ends, and a later leader must commit. The last two models check safety only.
+// faults, its term ends, and a later leader must commit.
 
 type Server = NodeView<RaftContext>;
 
-const first = address('raft', 'n1');
+export const first = address('raft', 'n1');
 
-const FIRST_TERM = 1;
+export const FIRST_TERM = 1;
 
-const running = (nodes: readonly NodeView[]) => inRole<RaftContext>(nodes, 'server').filter(({ up }) => up);
+export const running = (nodes: readonly NodeView[]) => inRole<RaftContext>(nodes, 'server').filter(({ up }) => up);
 const isLaterLeader = (server: Server): boolean => isLeader(server) && server.context.currentTerm > FIRST_TERM;
 
 /** The name of the liveness property of these models. */
@@ -64,7 +64,7 @@ const timerMayFire: CheckConfiguration['timerMayFire'] = ({ actor, id }, nodes, 
   return servers.every(mayWait);
 };
 
-const founders = (count: number, settings: Partial<RaftSettings> = {}): readonly Member[] => {
+export const founders = (count: number, settings: Partial<RaftSettings> = {}): readonly Member[] => {
   const all = upTo(count).map((node) => address('raft', `n${node}`));
   return all.map((self) => ({
     address: self,
@@ -73,9 +73,13 @@ const founders = (count: number, settings: Partial<RaftSettings> = {}): readonly
   }));
 };
 
-const changeMembers = (add: readonly Address[], remove: readonly Address[]) => ({ type: 'ChangeMembers', add, remove });
+export const changeMembers = (add: readonly Address[], remove: readonly Address[]) => ({
+  type: 'ChangeMembers',
+  add,
+  remove,
+});
 
-const configuration = (
+export const configuration = (
   members: readonly Member[],
   events: readonly Request['event'][],
   faults: NonNullable<CheckConfiguration['faults']>,
@@ -140,30 +144,6 @@ const removedServerIsFaster =
     return actor !== newest.actor || isAhead;
   };
 
-/** All servers have recorded the second start of n1. The disk that n1 may get in place of its own is a copy from its first start. */
-function withOldCopy(count: number): readonly Member[] {
-  const members = founders(count, { preVote: false });
-  const identityOf = (node: number, starts: number) => ({ id: node, starts: node === 0 ? starts : 1, nonce: 0 });
-  const diskOf = (node: number, starts: number) => {
-    const recorded = upTo(starts).map((start) => ({
-      voters: Object.fromEntries(members.map((member, at) => [member.address, identityOf(at, start)])),
-      learners: {},
-    }));
-    return {
-      currentTerm: FIRST_TERM,
-      identity: identityOf(node, starts),
-      log: Sequence.from(recorded.map((each) => ({ kind: 'configuration', term: FIRST_TERM, ...each }))),
-      configurations: recorded.map((each, at) => ({ index: at + 1, ...each })),
-    };
-  };
-  return members.map((member, node) => ({
-    ...member,
-    stable: node > 0,
-    input: { ...member.input, recovered: diskOf(node, 2) },
-    inputOnNewDisk: { ...member.input, recovered: diskOf(node, 1) },
-  }));
-}
-
 export const featureModels: readonly Model[] = [
   {
     name: 'leader-leaves',
@@ -223,45 +203,5 @@ export const featureModels: readonly Model[] = [
       timerMayFire: removedServerIsFaster(2),
     }),
     expected: [{ nodes: 3, distinct: 58, depth: 24 }],
-  },
-  {
-    name: 'lost-successor',
-    about: 'The leader hands over to a server that may lose its disk at any time. Messages are reordered or lost.',
-    nodes: { default: 2, min: 2, max: 2 },
-    configure: (count) => ({
-      members: founders(count, { preVote: false, maxEntries: 2 }).map((member) => ({
-        ...member,
-        stable: member.address === first,
-        inputOnNewDisk: { ...member.input, join: true },
-      })),
-      properties: [...serverProperties, ...extensionProperties],
-      requests: [{ to: first, event: { type: 'leadership.transfer' } }],
-      network: { order: 'unordered', lossy: true, capacity: 2 },
-      faults: { lostDisks: 1 },
-      // Only the first server leads: its election, its heartbeats, and the end of its transfer.
-      timerMayFire: ({ actor }, nodes) =>
-        running(nodes).some(
-          (own) => own.actor === actor && actor === first && (isLeader(own) || own.context.currentTerm === 0),
-        ),
-      within: (nodes) => running(nodes).every(({ context }) => context.currentTerm <= FIRST_TERM),
-      ignored: ['random', 'electionTimeoutMs'],
-    }),
-    expected: [{ nodes: 2, distinct: 895_594, depth: 47 }],
-  },
-  {
-    name: 'old-copy',
-    about: 'The disk of a candidate is replaced by an older copy at any time. Messages are reordered or lost.',
-    nodes: { default: 2, min: 2, max: 2 },
-    configure: (count) => ({
-      members: withOldCopy(count),
-      properties: [...serverProperties, ...extensionProperties],
-      network: { order: 'unordered', lossy: true, capacity: 2 },
-      faults: { lostDisks: 1, duplicates: 1 },
-      // Each disk of the first server stands once.
-      timerMayFire: ({ actor }, nodes) =>
-        actor === first && running(nodes).some((own) => own.actor === first && own.context.currentTerm === FIRST_TERM),
-      ignored: ['random', 'electionTimeoutMs'],
-    }),
-    expected: [{ nodes: 2, distinct: 1_039, depth: 20 }],
   },
 ];

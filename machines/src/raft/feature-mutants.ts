@@ -6,10 +6,8 @@ import { membershipActions, membershipGuards } from './extensions/members.ts';
 import { preVoteReplyTo, preVoteRequest } from './extensions/pre-vote.ts';
 import { compacted } from './extensions/snapshots.ts';
 import { NEXT_LEADER } from './feature-models.ts';
-import { isOutdated } from './identity.ts';
-import { isConflict } from './leader.ts';
 import { isUpToDate } from './log.ts';
-import { act, actions, grantsVote, guard, isCurrent, leaderUnknown } from './rules.ts';
+import { act, actions, grantsVote, guard, leaderUnknown } from './rules.ts';
 import { PROGRESS } from './simulation.ts';
 import { MAJORITY_PROGRESS } from './swarm.ts';
 
@@ -18,9 +16,9 @@ import { MAJORITY_PROGRESS } from './swarm.ts';
 const store = keyValue as unknown as StateMachine;
 
 const READS = ['Reads Are Confirmed', 'Linearizability'];
-const LIVENESS = [MAJORITY_PROGRESS, PROGRESS, NEXT_LEADER];
+export const LIVENESS = [MAJORITY_PROGRESS, PROGRESS, NEXT_LEADER];
 
-const mutant = (
+export const mutant = (
   name: string,
   mistake: string,
   source: string,
@@ -73,49 +71,6 @@ export const featureMutants: readonly Mutant[] = [
     {
       mutate: replacing({ takeSnapshot: act((server) => ({ change: compacted(store, server) })) }),
       violates: ['Snapshots Have Their Configuration'],
-    },
-  ),
-  mutant(
-    'obeys-any-timeout-now',
-    'A server with a new disk obeys a late TimeoutNow, and counts its own vote.',
-    'dissertation §3.10, and figure 2: persistent state on all servers',
-    {
-      mutate: replacing({ mayTakeOver: guard(isCurrent) }),
-      violates: ['Lost Disks Do Not Vote'],
-      check: { model: 'lost-successor' },
-    },
-  ),
-  mutant(
-    'counts-starts',
-    'Each start has the next identity at once, so an old copy that is started often enough is taken for the real disk.',
-    'figure 2: persistent state on all servers',
-    {
-      mutate: replacing({ mayRenewIdentity: guard(({ inheritsIdentity }) => inheritsIdentity) }),
-      violates: ['Old Disks Are Refused'],
-    },
-  ),
-  mutant(
-    'inherits-votes',
-    'An old copy of a disk stands in the same term as the disk that it replaced, and counts the late votes for that disk.',
-    '§5.4.1: the voter denies its vote if its own log is more up-to-date',
-    {
-      mutate: replacing({ mayBeForOtherDisk: guard(() => false) }),
-      violates: ['Leader Completeness', 'Log Matching', 'State Machine Safety'],
-      check: { model: 'old-copy' },
-    },
-  ),
-  mutant(
-    'trusts-match-index',
-    'A leader ignores a follower that refuses an entry which it has acknowledged, so a restored copy never catches up.',
-    '§5.3: the leader retries until the logs match',
-    {
-      mutate: replacing({
-        isConflict: guard(
-          'AppendEntriesReply',
-          (server, reply) => isConflict(server, reply) && reply.prevLogIndex !== server.matchIndex[reply.from],
-        ),
-      }),
-      violates: ['Lost Entries Are Noticed', ...LIVENESS],
     },
   ),
   mutant(
@@ -234,25 +189,6 @@ export const featureMutants: readonly Mutant[] = [
     'A server that restarts with a shorter election timeout, or without leases, breaks the promise that it made before.',
     'dissertation §6.4.1',
     { mutate: forgetting('promisedMs'), violates: READS },
-  ),
-  mutant(
-    'believes-late-disks',
-    'A late reply of a disk that is gone displaces the disk that has replaced it.',
-    'figure 2: persistent state on all servers',
-    {
-      mutate: replacing({
-        noteIdentity: act(
-          ['AppendEntriesReply', 'InstallSnapshotReply', 'RequestVoteReply'],
-          (server, { from, identity }) => {
-            const known = server.shown[from] ?? knownIn(configurationOf(server), from);
-            if (!identity || known === undefined || isOutdated(identity, known)) return {};
-            const isNews = known?.id !== identity.id || known.starts !== identity.starts;
-            return isNews ? { change: { shown: { ...server.shown, [from]: identity } } } : {};
-          },
-        ),
-      }),
-      violates: ['Old Disks Are Refused'],
-    },
   ),
   mutant(
     'names-old-leader',

@@ -7,9 +7,12 @@ import { type Identity, isOutdated, isSameDisk } from './identity.ts';
 
 type Shown = { readonly from: Address; readonly identity?: Identity };
 
-/** The identity of this server's disk, as a field of its messages. Empty if identities are off. */
+/**
+ * The identity of this server's disk, as a field of its messages. Empty if identities are off, unless it has joined with them: it would become
+ * a voter without an identity, and be taken for another disk once they are on again.
+ */
 export const shownBy = ({ identity, settings }: RaftContext): { readonly identity?: Identity } =>
-  identity && settings.identities ? { identity } : {};
+  identity && (settings.identities || identity.joined) ? { identity } : {};
 
 /** Whether the sender has the disk that the members know, and has forgotten nothing. */
 export function isRecognised(server: RaftContext, { from, identity }: Shown): boolean {

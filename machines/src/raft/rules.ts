@@ -124,6 +124,19 @@ export const appended = (server: RaftContext, event: Received<AppendEntries>): A
   };
 };
 
+/**
+ * §5.3, the shortcut at its end: the term of the conflicting entry and the first index of that term; with no entry at
+ * prevLogIndex, the end of the log.
+ */
+export function conflicted(server: RaftContext, event: Received<AppendEntries>): AppendEntriesReply {
+  const { currentTerm: term, log } = server;
+  const { prevLogIndex } = event;
+  const conflictTerm = termAt(log, prevLogIndex) ?? null;
+  const conflictIndex = conflictTerm === null ? lastIndex(log) + 1 : firstIndexOfTerm(log, conflictTerm);
+  const conflict = { conflictTerm, conflictIndex, ...roundOf(event), ...shownBy(server) };
+  return { type: 'AppendEntriesReply', term, success: false, prevLogIndex, ...conflict };
+}
+
 /** A candidate hears no leader, even if one has just asked it to take over, and keeps nothing that belongs to the term before. */
 const BEFORE_ELECTION = { leader: null, hearsLeader: false, isNeeded: false, incoming: null, shown: {} } as const;
 
@@ -189,18 +202,7 @@ export const actions = {
     change: appendEntries(server, event),
     reply: appended(server, event),
   })),
-  /**
-   * §5.3, the shortcut at its end: the term of the conflicting entry and the first index of that term; with no entry at
-   * prevLogIndex, the end of the log.
-   */
-  replyConflict: act('AppendEntries', (server, event) => {
-    const { currentTerm: term, log } = server;
-    const { prevLogIndex } = event;
-    const conflictTerm = termAt(log, prevLogIndex) ?? null;
-    const conflictIndex = conflictTerm === null ? lastIndex(log) + 1 : firstIndexOfTerm(log, conflictTerm);
-    const conflict = { conflictTerm, conflictIndex, ...roundOf(event), ...shownBy(server) };
-    return { reply: { type: 'AppendEntriesReply', term, success: false, prevLogIndex, ...conflict } };
-  }),
+  replyConflict: act('AppendEntries', (server, event) => ({ reply: conflicted(server, event) })),
   /**
    * The answer to a stale leader carries no more than the term that ends its leadership. The same server may lead that term by now, and would take
    * anything else for the answer to one of its present messages.

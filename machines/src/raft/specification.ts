@@ -2,6 +2,8 @@ import { defineSpecification, type Protocol } from '@synod/protocol';
 import { client, keyValue, register } from '../_shared/replicated/index.ts';
 import { administrator } from './administrator.ts';
 import { figure2Cases, serverCases } from './cases.ts';
+import { diskModels } from './disk-models.ts';
+import { diskMutants } from './disk-mutants.ts';
 import { extensionMutants } from './extension-mutants.ts';
 import { featureModels } from './feature-models.ts';
 import { featureMutants } from './feature-mutants.ts';
@@ -27,9 +29,9 @@ export const specification = defineSpecification({
     reader: reader as unknown as Protocol,
     figure2: figure2(keyValue) as unknown as Protocol,
   },
-  models: [...raftModels, ...featureModels, figure2Model],
+  models: [...raftModels, ...featureModels, ...diskModels, figure2Model],
   simulations: [...raftSimulations, swarm],
-  mutants: [...raftMutants, ...extensionMutants, ...featureMutants],
+  mutants: [...raftMutants, ...extensionMutants, ...featureMutants, ...diskMutants],
   cases: { server: serverCases, figure2: figure2Cases },
   charts: { progress: progressMachine },
 });

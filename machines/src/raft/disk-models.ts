@@ -1,0 +1,102 @@
+import { address, type Member, type Model, type Property, Sequence, upTo } from '@synod/protocol';
+import { configurationOf } from './configuration.ts';
+import { changeMembers, configuration, FIRST_TERM, first, founders, running } from './feature-models.ts';
+import { isSameDisk } from './identity.ts';
+import { extensionProperties } from './oracles.ts';
+import { isLeader, serverProperties } from './properties.ts';
+
+// Models in which the identities of disks meet other features.
+
+/** All servers have recorded the second start of n1. The disk that n1 may get in place of its own is a copy from its first start. */
+function withOldCopy(count: number): readonly Member[] {
+  const members = founders(count, { preVote: false });
+  const identityOf = (node: number, starts: number) => ({ id: node, starts: node === 0 ? starts : 1, nonce: 0 });
+  const diskOf = (node: number, starts: number) => {
+    const recorded = upTo(starts).map((start) => ({
+      voters: Object.fromEntries(members.map((member, at) => [member.address, identityOf(at, start)])),
+      learners: {},
+    }));
+    return {
+      currentTerm: FIRST_TERM,
+      identity: identityOf(node, starts),
+      log: Sequence.from(recorded.map((each) => ({ kind: 'configuration', term: FIRST_TERM, ...each }))),
+      configurations: recorded.map((each, at) => ({ index: at + 1, ...each })),
+    };
+  };
+  return members.map((member, node) => ({
+    ...member,
+    stable: node > 0,
+    input: { ...member.input, recovered: diskOf(node, 2) },
+    inputOnNewDisk: { ...member.input, recovered: diskOf(node, 1) },
+  }));
+}
+
+/** Holds where no disk is lost. */
+export const votersAreKnown: Property = {
+  name: 'Voters Are Recognised',
+  source: 'figure 2: persistent state on all servers',
+  kind: 'always',
+  holds: (nodes) =>
+    running(nodes).every(({ context }) => {
+      const known = configurationOf(context).voters[context.self];
+      return known === undefined || isSameDisk(known, context.identity);
+    }),
+};
+
+export const diskModels: readonly Model[] = [
+  {
+    name: 'lost-successor',
+    about: 'The leader hands over to a server that may lose its disk at any time. Messages are reordered or lost.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure: (count) => ({
+      members: founders(count, { preVote: false, maxEntries: 2 }).map((member) => ({
+        ...member,
+        stable: member.address === first,
+        inputOnNewDisk: { ...member.input, join: true },
+      })),
+      properties: [...serverProperties, ...extensionProperties],
+      requests: [{ to: first, event: { type: 'leadership.transfer' } }],
+      network: { order: 'unordered', lossy: true, capacity: 2 },
+      faults: { lostDisks: 1 },
+      // Only the first server leads: its election, its heartbeats, and the end of its transfer.
+      timerMayFire: ({ actor }, nodes) =>
+        running(nodes).some(
+          (own) => own.actor === actor && actor === first && (isLeader(own) || own.context.currentTerm === 0),
+        ),
+      within: (nodes) => running(nodes).every(({ context }) => context.currentTerm <= FIRST_TERM),
+      ignored: ['random', 'electionTimeoutMs'],
+    }),
+    expected: [{ nodes: 2, distinct: 895_594, depth: 47 }],
+  },
+  {
+    name: 'old-copy',
+    about: 'The disk of a candidate is replaced by an older copy at any time. Messages are reordered or lost.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure: (count) => ({
+      members: withOldCopy(count),
+      properties: [...serverProperties, ...extensionProperties],
+      network: { order: 'unordered', lossy: true, capacity: 2 },
+      faults: { lostDisks: 1, duplicates: 1 },
+      // Each disk of the first server stands once.
+      timerMayFire: ({ actor }, nodes) =>
+        actor === first && running(nodes).some((own) => own.actor === first && own.context.currentTerm === FIRST_TERM),
+      ignored: ['random', 'electionTimeoutMs'],
+    }),
+    expected: [{ nodes: 2, distinct: 1_039, depth: 20 }],
+  },
+  {
+    name: 'identities-off',
+    about:
+      'A server that has joined with identities restarts without them, and is made a voter. A later leader must commit.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure: () => {
+      const second = address('raft', 'n2');
+      const identity = { id: 7, starts: 1, nonce: 7, joined: true };
+      const recovered = { identity, configurations: [{ index: 0, voters: {}, learners: {} }] };
+      const joining = { address: second, role: 'server', input: { peers: [], identities: false, recovered } };
+      const all = configuration([...founders(1), joining], [changeMembers([second], [])], { drops: 1 });
+      return { ...all, properties: [...(all.properties ?? []), votersAreKnown] };
+    },
+    expected: [{ nodes: 2, distinct: 701, depth: 36 }],
+  },
+];
