@@ -114,6 +114,7 @@ export abstract class Cell {
   async start(): Promise<void> {
     const actor = actorOf(this.address);
     const stored = this.isDurable ? await this.host.storage.recover(actor) : undefined;
+    if (this.hasEnded && !this.isProtocol) throw actorEnded(this.address);
     if (this.hasEnded) return;
     const recorded = stored ? undefined : this.host.recorded(actor);
     this.recovered = stored !== undefined || recorded !== undefined;
@@ -122,6 +123,7 @@ export abstract class Cell {
     this.host.started(actor);
     this.schedule();
     if (begun) await begun;
+    this.host.spawned(actor);
   }
 
   /** Puts a letter into the mailbox. Returns the message that did not fit. */

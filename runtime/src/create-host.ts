@@ -28,6 +28,7 @@ export function createHost(parts: HostParts): Host {
     send: post.send.bind(post),
     isResumed: resumed !== undefined,
     recorded: (actor) => resumed?.stateOf(actor),
+    spawned: (actor) => resumed?.forget(actor),
     random: randomFrom(seedFrom(`${seed}/${node}/${incarnation}`)),
     seed: (actor, life) => seedFrom(`${seed}/${actor}@${node}/${incarnation}/${life}`),
     // While the system stops, its own requests fail with SYSTEM_STOPPED.

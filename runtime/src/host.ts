@@ -18,8 +18,10 @@ export interface Host {
   readonly takesSnapshots: boolean;
   /** Whether the system starts from a snapshot. */
   readonly isResumed: boolean;
-  /** Where an actor was in the snapshot from which the system starts. Once for each. */
+  /** Where an actor was in the snapshot from which the system starts. Undefined after `spawned`. */
   recorded(actor: string): RecordedActor | undefined;
+  /** The actor's start has succeeded. */
+  spawned(actor: string): void;
   /** The seed of one life of an actor. */
   seed(actor: string, life: number): number;
   /** Calls `turn` soon. */

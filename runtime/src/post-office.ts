@@ -84,7 +84,14 @@ export class PostOffice {
         'MESSAGE_INVALID',
         `The event for ${to} has no type; send an object such as { type: 'PAY' }.`,
       );
-    this.send(from, to, message, undefined, receipt);
+    // The app may reuse its object before the actor takes it.
+    this.send(
+      from,
+      to,
+      Object.getPrototypeOf(message) === Object.prototype ? { ...message } : message,
+      undefined,
+      receipt,
+    );
   }
 
   /** From another node: the transport vouches for `from`, nobody for the message. */

@@ -135,3 +135,12 @@ describe.each([1, 30_000])('a machine whose promise keeps failing after %i ms', 
     expect([system.parked, await system.stored()]).toEqual([[], []]);
   });
 });
+
+it('a callback that sends a failing event after each start gets its machine parked', async () => {
+  const { system, clock } = await crashable();
+  const src = fromCallback(({ sendBack }) => queueMicrotask(() => sendBack({ type: 'GO' })));
+  const states = { a: { invoke: { src }, on: { GO: 'b' } }, b: { invoke: { src: fromCallback(throws) } } };
+  await system.spawn('m', createMachine({ initial: 'a', states }));
+  await clock.advance(60_000);
+  expect(system.parked).toHaveLength(1);
+});

@@ -1,6 +1,18 @@
 import { emptyDirectory } from '@synod/test-support/command/synod';
+import { BehaviorSubject } from 'rxjs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { assign, createMachine, emit, fromCallback, sendParent, sendTo, setup, spawnChild } from 'xstate';
+import {
+  assign,
+  createMachine,
+  emit,
+  fromCallback,
+  fromObservable,
+  fromPromise,
+  sendParent,
+  sendTo,
+  setup,
+  spawnChild,
+} from 'xstate';
 import { createLmdbStorage, createMemoryStorage, createSystem } from '../src/index.ts';
 import { crashable } from './support.ts';
 
@@ -122,4 +134,46 @@ it('all children that spawnChild made without an id are restored', async () => {
   const actor = await node.system.spawn('m', machine, persist);
   await node.clock.advance(10);
   expect(actor.getSnapshot().context.done).toBe(3);
+});
+
+it('the values of an observable arrive in order', async () => {
+  const onSnapshot = { actions: assign({ value: ({ event }) => event.snapshot.context }) as never };
+  const machine = createMachine({ invoke: { src: fromObservable(() => new BehaviorSubject(42)), onSnapshot } });
+  expect((await (await crashable()).system.spawn('m', machine, persist)).getSnapshot().context).toEqual({ value: 42 });
+});
+
+it('a finished child needs no storable result, and frees its systemId', async () => {
+  const node = await crashable();
+  const job = vi.fn(() => new Promise(() => {})).mockResolvedValueOnce(new URL('https://example.org'));
+  const machine = setup({ actors: { job: fromPromise(job) } }).createMachine({
+    entry: spawnChild('job', { id: '20', systemId: 'job' }),
+    on: { 'xstate.done.actor.20': { actions: spawnChild('job', { id: '10', systemId: 'job' }) } },
+  });
+  await node.system.spawn('m', machine, persist);
+  await node.clock.advance(0);
+  await node.restart();
+  const actor = await node.system.spawn('m', machine, persist);
+  expect([actor.system.get('job').id, node.log]).toEqual(['10', []]);
+});
+
+it('Buffers, and the classes and causes of errors, survive a restart', async () => {
+  const node = await crashable();
+  const context = { bytes: Buffer.from('hi'), error: new TypeError('no', { cause: new Error('why') }) };
+  await node.system.spawn('m', createMachine({ context }), persist);
+  await node.restart();
+  expect((await node.system.spawn('m', createMachine({}), persist)).getSnapshot().context).toStrictEqual(context);
+});
+
+it('an actor whose final step cannot be written restarts', async () => {
+  const { system, storage, clock } = await crashable();
+  const actor = await system.spawn('m', counter(), persist);
+  vi.spyOn(storage, 'write').mockRejectedValueOnce(new Error('The disk is gone.'));
+  await expect(actor.dispatch({ type: 'END' })).rejects.toMatchObject({ code: 'ACTOR_CRASHED' });
+  await clock.advance(1_000);
+  expect(await actor.dispatch({ type: 'ADD' })).toMatchObject({ value: 'open' });
+});
+
+it('spawn rejects if the actor is stopped before it has started', async () => {
+  const { system } = await crashable();
+  await expect(Promise.all([system.spawn('m', counter(), persist), system.stop('m')])).rejects.toThrow('ended');
 });

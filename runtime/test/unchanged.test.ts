@@ -187,3 +187,11 @@ it('a message reaches the valid addresses of a list', async () => {
   await system.spawn('m', createMachine({ on: { Join: { actions: actions as never } } }));
   expect(await system.ask('m@a', { type: 'Join', from: 7 })).toEqual({ type: 'Hello' });
 });
+
+it('the app can reuse the object of an event', async () => {
+  const machine = createMachine({ on: { SET: { actions: assign({ item: ({ event }) => event.item }) } } });
+  const [actor, event] = [await (await crashable()).system.spawn('m', machine), { type: 'SET', item: 'tea' }];
+  const taken = actor.dispatch(event);
+  event.item = 'milk';
+  expect((await taken).context).toEqual({ item: 'tea' });
+});

@@ -1,3 +1,4 @@
+import { chandyLamport } from '@synod/machines/chandy-lamport';
 import { describe, expect, it, vi } from 'vitest';
 import { type AnyStateMachine, createMachine, fromPromise, stopChild } from 'xstate';
 import type { Migration, SpawnOptions } from '../src/index.ts';
@@ -156,6 +157,38 @@ describe('a new version of a machine', () => {
     await expect(spawn(machineOf('cart', 'b'))).rejects.toThrow('stored by version 4');
     const actor = await spawn(machineOf('basket', 'c'), { version: 4, migrate });
     expect(await actor.dispatch({ type: 'BACK' })).toMatchObject({ value: { basket: 'c' }, context: { price: 200 } });
+  });
+
+  it.each<[string, AnyStateMachine, AnyStateMachine, Migration]>([
+    [
+      'drops price',
+      order({ cart: {} }, { context: { price: 5 } }),
+      order({ cart: {} }, { context: { price: 0 } }),
+      { context: () => ({}) },
+    ],
+    ['now final', idle, order({ cart: { initial: 'end', states: { end: { type: 'final' } }, onDone: 'next' } }), {}],
+    ['is done', order({ cart: { invoke: { src: 'charge' } } }), order({ cart: { invoke: pay } }), {}],
+  ])('refuses a migration that would lose data or hang: %s', async (text, before, after, migration) => {
+    await expect((await storedBy(before)).spawn(after, by(migration))).rejects.toThrow(text);
+  });
+
+  it('moves a delay whose old key is the new key of another', async () => {
+    const { node, spawn } = await storedBy(order({ cart: { after: { 1000: {}, 2000: 'next' } } }));
+    const actor = await spawn(
+      order({ cart: { after: { 2000: {}, 4000: 'next' } } }),
+      by({ delays: { 1000: 2_000, 2000: 4_000 } }),
+    );
+    await node.clock.advance(3_400);
+    expect(actor.getSnapshot().value).toBe('next');
+  });
+
+  it('keeps the state from a snapshot of the system after a refused spawn', async () => {
+    const first = await crashable(undefined, { snapshots: chandyLamport({ nodes: ['a'] }) });
+    await first.system.spawn('m', order({ cart: {} }, { context: { price: 5 } }));
+    const { system } = await crashable(undefined, { from: await first.system.snapshot() });
+    await expect(system.spawn('m', order({ basket: {} }))).rejects.toThrow('"cart"');
+    const actor = await system.spawn('m', order({ basket: {} }), by({ states: { cart: 'basket' } }));
+    expect(actor.getSnapshot().context).toEqual({ price: 5 });
   });
 
   it('gives a new field of a constant context its initial value', async () => {

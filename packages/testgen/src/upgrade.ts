@@ -1,17 +1,19 @@
-import { describeError, isSynodError, type OpenRef, type OpenWorld, SynodError, snapshotOf } from '@synod/protocol';
+import { describeError, isMachine, isSynodError, type OpenRef, type OpenWorld, SynodError } from '@synod/protocol';
 import { activeStates } from '@synod/statechart';
 import {
   type ActorHost,
   type ActorTree,
   checkVersions,
+  type Migration,
   restoreActor,
   saveActor,
   type Versions,
 } from '@synod/statechart/host';
-import type { AnyStateMachine } from 'xstate';
+import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { createPayloads } from './payloads/create.ts';
 import type { PayloadOptions } from './payloads/options.ts';
 import { describeStimulus } from './play/play.ts';
+import { remembering } from './remembering.ts';
 import { stimuliOf } from './search/stimuli.ts';
 import type { Taken, World } from './subject.ts';
 import type { Stimulus } from './test-case.ts';
@@ -22,9 +24,9 @@ import type { InnerWorld } from './world/world.ts';
 export interface UpgradeOptions extends Versions, PayloadOptions {
   /** The version of the old machine. Default: the one before `version`. */
   readonly from?: number;
-  /** The search ends after this number of snapshots. Default 5,000. */
+  /** The search ends after this number of snapshots. Default 1,000. */
   readonly maxSnapshots?: number;
-  /** The paths of states of the old machine in which no stored actor can be. */
+  /** The paths of states of the old machine in which no stored actor can be; for a child machine, such as `parcel/lost`. */
   readonly unreachable?: readonly string[];
 }
 
@@ -58,31 +60,41 @@ export function checkUpgrade(
   options: UpgradeOptions = {},
 ): UpgradeReport {
   checkVersions(options);
-  const { version = 1, from = Math.max(1, version - 1), maxSnapshots = 5_000, unreachable = [] } = options;
+  const { version = 1, from = Math.max(1, version - 1), maxSnapshots = 1_000, unreachable = [] } = options;
   const [states, added, failures] = [new Set<string>(), new Set<string>(), new Map<string, string>()];
-  const known = initialFields(before, options);
-  const fields = initialFields(after, options).filter((field) => !known.includes(field));
+  const childIds = new Set<string>();
+  const machines = new Map([['', before]]);
+  const fieldsOf = remembering((machine: AnyStateMachine) => initialFields(machine, options));
   let [snapshots, isComplete] = [0, true];
   for (const { world, steps } of reachable(before, options)) {
     isComplete = snapshots < maxSnapshots;
     if (!isComplete) break;
     snapshots++;
     const { open } = world as InnerWorld;
-    for (const { path } of activeStates(snapshotOf(open))) if (path.length > 0) states.add(path.join('.'));
+    for (const { path: actor, src, snapshot, ref } of open.actors.values()) {
+      childIds.add(ref.id);
+      if (!snapshot.machine) continue;
+      const prefix = actor === '' ? '' : `${src}/`;
+      if (!machines.has(prefix)) machines.set(prefix, snapshot.machine);
+      for (const { path } of activeStates(snapshot)) if (path.length > 0) states.add(prefix + path.join('.'));
+    }
     try {
       const restored = restoreActor(after.id, after, saveActor(before.id, treeOf(open), from), options, IDLE_HOST);
       saveActor(after.id, restored.actor, version);
       for (const each of restored.added) added.add(each);
-      const lacking = fields.filter((field) => !(field in restored.actor.snapshot.context));
-      if (lacking.length > 0) throw new Error(`its context lacks ${lacking.join(', ')}; add that in "context"`);
+      checkFields(restored.actor.snapshot, 'its context', fieldsOf);
     } catch (error) {
       const reason = isSynodError(error, 'SNAPSHOT_MISMATCH') ? String(error.details.reason) : describeError(error);
       const way = steps.length === 0 ? 'At the start' : `After ${steps.map(describeStimulus).join(', ')}`;
-      if (!failures.has(reason)) failures.set(reason, `${way}: ${reason}`);
+      const kind = isSynodError(error, 'NOT_SERIALISABLE') ? error.code : reason;
+      if (!failures.has(kind)) failures.set(kind, `${way}: ${reason}`);
     }
   }
+  for (const unknown of unknownKeys(before, options.migrate?.[from] ?? {}, childIds)) failures.set(unknown, unknown);
   if (failures.size > 0) throw failed(before, [...failures.values()]);
-  const unreached = restingStates(before.root).filter((path) => !states.has(path) && !unreachable.includes(path));
+  const unreached = [...machines]
+    .flatMap(([prefix, { root }]) => restingStates(root, prefix !== '').map((path) => prefix + path))
+    .filter((path) => !states.has(path) && !unreachable.includes(path));
   if (snapshots === 0 || unreached.length > 0) throw unchecked(snapshots, unreached);
   return { snapshots, states: [...states].sort(), isComplete, added: [...added] };
 }
@@ -122,20 +134,67 @@ function unlessRefused(take: () => Taken): World | undefined {
   }
 }
 
-/** The fields that have a value in a first context of a machine. */
+/** The fields that a new actor of a machine has a value for, whatever its input. */
 function initialFields(machine: AnyStateMachine, { inputs }: PayloadOptions): readonly string[] {
   const subject = createSubject(machine);
   const tried = [...(Array.isArray(inputs) ? inputs : []), ...createPayloads(machine).inputs];
-  const entries = tried.flatMap((input) => Object.entries(unlessRefused(() => subject.start(input))?.context ?? {}));
-  return [...new Set(entries.flatMap(([field, value]) => (value === undefined ? [] : field)))];
+  const contexts = tried.flatMap((input) => unlessRefused(() => subject.start(input))?.context ?? []) as Record<
+    string,
+    unknown
+  >[];
+  return Object.keys(contexts[0] ?? {}).filter(
+    (field) => contexts.every((each) => field in each) && contexts.some((each) => each[field] !== undefined),
+  );
+}
+
+/** Throws if a restored machine, or a child machine, lacks a field that a new one has. */
+function checkFields(
+  { machine, context, children }: AnyMachineSnapshot,
+  what: string,
+  fieldsOf: (machine: AnyStateMachine) => readonly string[],
+): void {
+  if (!machine) return;
+  const lacking = fieldsOf(machine).filter((field) => !(field in context));
+  if (lacking.length > 0) throw new Error(`${what} lacks ${lacking.join(', ')}; add that in "context"`);
+  for (const child of Object.values<AnyActorRef>(children))
+    checkFields(child.getSnapshot(), `the context of its actor ${child.src}`, fieldsOf);
+}
+
+/** The keys of a migration that name nothing in the old machine. A restore ignores them. */
+function unknownKeys(
+  machine: AnyStateMachine,
+  { states = {}, actors = {} }: Migration,
+  childIds: ReadonlySet<string>,
+): readonly string[] {
+  const pathsOf = (state: AnyStateMachine['root']): string[] => [
+    state.path.join('.'),
+    ...Object.values(state.states).flatMap(pathsOf),
+  ];
+  const unknown = (what: string) => `The migration names ${what}, which "${machine.id}" does not have`;
+  const ofActors = Object.entries(actors).flatMap(([name, migration]) => {
+    const logic = machine.implementations.actors[name];
+    return isMachine(logic)
+      ? unknownKeys(logic, migration, childIds)
+      : childIds.has(name)
+        ? []
+        : unknown(`the child machine "${name}"`);
+  });
+  const paths = pathsOf(machine.root);
+  return [
+    ...Object.keys(states).flatMap((path) => (paths.includes(path) ? [] : unknown(`the state "${path}"`))),
+    ...ofActors,
+  ];
 }
 
 /** The innermost states in which a machine waits for something. */
-function restingStates({ type, path, states, always, parent }: AnyStateMachine['root']): readonly string[] {
+function restingStates(
+  { type, path, states, always, parent }: AnyStateMachine['root'],
+  isChild: boolean,
+): readonly string[] {
   if (type === 'history' || always?.some(({ guard, target }) => !guard && target)) return [];
-  if (type === 'final' && parent?.parent) return [];
+  if (type === 'final' && (isChild || parent?.parent)) return [];
   const inner = Object.values(states);
-  return inner.length === 0 && parent ? [path.join('.')] : inner.flatMap(restingStates);
+  return inner.length === 0 && parent ? [path.join('.')] : inner.flatMap((state) => restingStates(state, isChild));
 }
 
 function treeOf({ actors, timers }: OpenWorld): ActorTree {

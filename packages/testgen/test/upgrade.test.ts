@@ -41,11 +41,23 @@ describe('checkUpgrade', () => {
     };
     expect(checkUpgrade(order(), changed, { version: 2, migrate: { 1: migration } })).toEqual({
       snapshots: 5,
-      states: ['cart', 'closed', 'paying', 'shipping'],
+      states: ['cart', 'closed', 'parcel/arrived', 'parcel/sent', 'paying', 'shipping'],
       isComplete: true,
       added: [],
     });
     expect(charge).not.toHaveBeenCalled();
+  });
+
+  it('checks the states and the context of child machines, and the keys of the migration', () => {
+    const withChild = (config: object) =>
+      setup({ actors: { child: createMachine(config) } }).createMachine({ invoke: { src: 'child' } });
+    const hidden = withChild({ initial: 'a', states: { a: {}, b: {} } });
+    expect(() => checkUpgrade(hidden, hidden)).toThrow('did not reach child/b');
+    expect(() => checkUpgrade(withChild({}), withChild({ context: () => ({ weight: 1 }) }))).toThrow(
+      'child lacks weight',
+    );
+    const migrate = { 1: { states: { crat: 'cart' }, actors: { parcle: {} } } };
+    expect(() => checkUpgrade(order(), order(), { version: 2, migrate })).toThrow(/"crat".*"parcle"/s);
   });
 
   it('fails for a state that the search did not reach, and reports a search that was cut off', () => {

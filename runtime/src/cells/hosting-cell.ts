@@ -77,8 +77,9 @@ export abstract class HostingCell extends Cell {
   }
 
   override kill(): void {
+    const isAwaited = this.#isStopping || this.hasEnded;
     super.kill();
-    if (this.#isStopping) this.snapshots.complete();
+    if (isAwaited) this.snapshots.complete();
   }
 
   protected override fail(error: unknown, letter?: Arrived): void {
@@ -140,9 +141,10 @@ export abstract class HostingCell extends Cell {
     this.conclude({ outputs, changes, isActive: true, lost });
     if (letter?.receipt) this.writer.outbox.push(() => letter.receipt?.resolve(snapshot));
     spawn?.resolve();
+    // If the last write fails, the actor must restart like any other.
+    if (snapshot.status !== 'active') return this.writer.outbox.push(() => void this.stopNow());
     this.isHeld = false;
-    if (snapshot.status === 'active') this.schedule();
-    else void this.stop();
+    this.schedule();
   }
 
   /** The step can no longer be undone. */
@@ -173,10 +175,18 @@ export abstract class HostingCell extends Cell {
     if (cause.start && isRefusable) return this.#undoStart(step, cause, undone);
     const isStored = undone?.hasChanged;
     const restart = undone ? live.undo(step, undone) : live.undo(step);
-    if (isStored) this.conclude({ outputs: [], changes: changeTo(this.save()), isActive: true });
+    try {
+      if (isStored) this.conclude({ outputs: [], changes: changeTo(this.save()), isActive: true });
+    } catch (unstorable) {
+      // An action has changed the earlier context in place.
+      return this.fail(unstorable, cause.letter);
+    }
     if (live.snapshot !== this.snapshots.latest) this.snapshots.next(live.snapshot);
     if (this.live !== live) return this.#interrupted(undefined, cause);
-    if (cause.type === undefined || !isRefusable || !this.containsFailures) return this.fail(error, cause.letter);
+    // A callback that is started again may send its event again, without end.
+    const mayRepeat = restart && !cause.letter;
+    if (cause.type === undefined || mayRepeat || !isRefusable || !this.containsFailures)
+      return this.fail(error, cause.letter);
     const tell = this.refuse(cause.type, error, cause.letter, step.hasActed);
     if (isStored) this.writer.outbox.push(tell, undefined, [], (lost) => this.#lost(lost, cause));
     else tell();

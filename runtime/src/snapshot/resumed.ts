@@ -23,11 +23,15 @@ export class Resumed {
     for (const { from, to, message } of messages) this.#messages.get(to)?.push({ from, to, message });
   }
 
-  /** Where the actor goes on. After that it is like any other. */
+  /** Where the actor goes on. */
   stateOf(actor: string): RecordedActor | undefined {
-    const state = this.#actors.get(actor);
+    return this.#actors.get(actor);
+  }
+
+  /** The actor has started, and is now like any other. After a spawn that failed, its state and its messages are still here. */
+  forget(actor: string): void {
     this.#actors.delete(actor);
-    return state;
+    this.#messages.delete(address(actor, this.#node));
   }
 
   /** Keeps a message for an actor that was not spawned yet. Returns whether there is one. */
@@ -42,7 +46,6 @@ export class Resumed {
   *messagesFor(actor: string, idOf: () => string): Generator<Envelope> {
     const to = address(actor, this.#node);
     const waiting = this.#messages.get(to) ?? [];
-    this.#messages.delete(to);
     for (const each of waiting) yield { ...each, id: idOf(), clock: {} };
   }
 }

@@ -1,6 +1,6 @@
 import type { AnyActorLogic } from 'xstate';
 import { mayStopChild } from '../live/needs-actor.ts';
-import { type Fitting, hasState, indexOf, nameOf } from './fit-states.ts';
+import { type Fitting, hasState, indexOf, nameOf, wouldHaveLeft } from './fit-states.ts';
 import { entryOf, type Migration } from './migration.ts';
 import type { ChildRecord, StateNode } from './record.ts';
 
@@ -55,6 +55,12 @@ export function fitChildren(fitting: Fitting, active: readonly StateNode[]) {
       record.syncSnapshot = !!invoke.definition.onSnapshot;
       if (!isNamed && isInline(src) && DEFAULT_ID.test(id)) byPosition.set(invoke.state, storedId);
     }
+    // A running actor may have taken over the id of one that has ended.
+    if (record.snapshot.status !== 'active') record.systemId = undefined;
+    if (isSame && record.snapshot.status === 'done' && wouldHaveLeft(fitting, invoke.state, `xstate.done.actor.${id}`))
+      throw new Error(
+        `its actor "${storedId}" is done, so its new onDone would never be taken; move the state in "states", or run the actor again with null in "children"`,
+      );
     kept.set(id, { storedId, id, record, logic: logic as AnyActorLogic, migrations });
   }
   const ended = (snapshot.ended ?? []).map((id) => moved(fitting, id, '', true).id);

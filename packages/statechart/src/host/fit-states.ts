@@ -11,6 +11,8 @@ export interface Fitting {
   readonly snapshot: SnapshotRecord;
   /** Whether the record is one of 0.2.0, which does not say which timers and invokes have ended. */
   readonly isOld: boolean;
+  /** Whether an earlier version of the machine has stored it. */
+  readonly isMigrated: boolean;
 }
 
 const indexes = new WeakMap<AnyStateMachine, StateIndex>();
@@ -35,7 +37,8 @@ export const nameOf = ({ path }: StateNode): string =>
   path.length > 0 ? `the state "${path.join('.')}"` : 'the root state';
 
 /** Moves the value, and returns the active states. New regions and substates are in their initial states. */
-export function fitValue({ machine, migrations, snapshot }: Fitting): readonly StateNode[] {
+export function fitValue(fitting: Fitting): readonly StateNode[] {
+  const { machine, migrations, snapshot } = fitting;
   const { byPath } = indexOf(machine);
   const stored: StateNode[] = [];
   for (const leaf of leavesOf(snapshot.value)) {
@@ -55,7 +58,10 @@ export function fitValue({ machine, migrations, snapshot }: Fitting): readonly S
     if (state.type !== 'compound') return {};
     const [child = state.initial.target[0] as StateNode, other] = stored.filter(({ parent }) => parent === state);
     if (other) throw new Error(`it is in both ${nameOf(child)} and ${nameOf(other)}, which exclude each other`);
-    if (child.type === 'final' && !state.parent && snapshot.status === 'active')
+    if (
+      child.type === 'final' &&
+      (state.parent ? wouldHaveLeft(fitting, state, `xstate.done.state.${state.id}`) : snapshot.status === 'active')
+    )
       throw new Error(`it is active in ${nameOf(child)}, which is now final; move it to a state that leads there`);
     const inner = enter(child);
     return child.type === 'atomic' || child.type === 'final' ? child.key : { [child.key]: inner };
@@ -74,7 +80,7 @@ export function fitHistory(fitting: Fitting): void {
     if (history?.type !== 'history') continue;
     historyValue[history.id] = remembered.map(({ id }) => {
       const state = stateOf(fitting, id);
-      if (state && history.parent?.path.every((key, at) => state.path[at] === key)) return state;
+      if (state && isInside(state, history.parent as StateNode)) return state;
       throw new Error(
         `${nameOf(history)} remembers "${id}", which its parent does not have; give the new name in "states"`,
       );
@@ -85,6 +91,7 @@ export function fitHistory(fitting: Fitting): void {
 
 /** Migrates the context. If the machine's context is an object, its new fields get their initial values; returns their names. */
 export function fitContext({ machine, migrations, snapshot }: Fitting): readonly string[] {
+  const stored = migrations.length > 0 ? Object.keys(snapshot.context) : [];
   for (const { context } of migrations) {
     if (!context) continue;
     const migrated = context(snapshot.context);
@@ -95,6 +102,8 @@ export function fitContext({ machine, migrations, snapshot }: Fitting): readonly
   const initial: unknown = machine.config.context;
   if (typeof initial !== 'object' || initial === null) return [];
   const added = Object.keys(initial).filter((field) => !(field in snapshot.context));
+  const lost = added.filter((field) => stored.includes(field));
+  if (lost.length > 0) throw new Error(`"context" of a migration drops ${lost.join(', ')}; return the whole context`);
   if (added.length > 0) snapshot.context = { ...initial, ...snapshot.context };
   return added;
 }
@@ -105,3 +114,15 @@ export function fitContext({ machine, migrations, snapshot }: Fitting): readonly
  */
 export const hasState = ({ machine, migrations }: Fitting, test: (state: StateNode) => boolean): boolean =>
   migrations.length === 0 && [...indexOf(machine).byPath.values()].some(test);
+
+/** Whether the new version leaves a state on an event that the stored actor has already had, and will not get again. */
+export function wouldHaveLeft({ isMigrated, snapshot }: Fitting, state: StateNode, type: string): boolean {
+  if (!isMigrated || snapshot.status !== 'active') return false;
+  const transitions = state.transitions.get(type) ?? [];
+  const leaves = ({ target }: (typeof transitions)[number]) => target?.some((to) => !isInside(to, state));
+  return transitions.some(({ guard }) => !guard) && transitions.every(leaves);
+}
+
+/** Whether a state is `outer` or one of its substates. */
+export const isInside = ({ path }: StateNode, outer: StateNode): boolean =>
+  outer.path.every((key, at) => path[at] === key);

@@ -1,4 +1,4 @@
-import { type Fitting, hasState, stateOf } from './fit-states.ts';
+import { type Fitting, hasState, isInside, stateOf } from './fit-states.ts';
 import { entryOf } from './migration.ts';
 import { AFTER, type StateNode, type TimerRecord } from './record.ts';
 
@@ -52,7 +52,11 @@ function match(fitting: Fitting, delays: readonly Delay[], id: string) {
       const next = entryOf(migration.delays, keys.at(-1) ?? '');
       if (next !== undefined) keys.push(next === null ? null : String(next));
     }
-    for (const key of keys) {
+    // In `{ 1000: 2000, 2000: 4000 }`, the state still has the key 2000, but for another timer.
+    const isTaken = fitting.migrations.some((each) =>
+      Object.values(each.delays ?? {}).some((to) => String(to) === keys[0]),
+    );
+    for (const key of isTaken ? keys.toReversed() : keys) {
       if (key === null) return null;
       const delay = delays.find((each) => each.source === state && String(each.delay) === key);
       if (delay) return { delay, isChanged: key !== keys[0] };
@@ -64,7 +68,6 @@ function match(fitting: Fitting, delays: readonly Delay[], id: string) {
 /** Whether the state can still be active after this delay has ended. */
 function mayHaveFired({ source, eventType }: Delay): boolean {
   const transitions = source.after.filter((each) => each.eventType === eventType);
-  const isInside = ({ path }: StateNode) => source.path.every((key, at) => path[at] === key);
-  const stays = ({ target, reenter }: Delay) => !target || (!reenter && target.every(isInside));
+  const stays = ({ target, reenter }: Delay) => !target || (!reenter && target.every((to) => isInside(to, source)));
   return transitions.every(({ guard }) => guard) || transitions.some(stays);
 }

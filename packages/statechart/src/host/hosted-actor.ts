@@ -137,7 +137,7 @@ export class HostedActor implements Interceptor, ActorTree {
     const { source, target, event } = delivery;
     if (this.#isMuted || step?.failure) return;
     if (!step) return this.#request(source, event, () => this.onRelay(delivery));
-    const isEffect = !belongsTo(target, this) || (source !== target && hasEffects(target));
+    const isEffect = !belongsTo(target, this) || (hasEffects(target) && (source !== target || !!this.#sent));
     if (isEffect) this.#effect({ actor: target, kind: 'other', run: () => this.#deliver(delivery) });
     else if (this.#sent) this.#sent.push(delivery);
     else this.#deliver(delivery);

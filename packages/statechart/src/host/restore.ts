@@ -94,7 +94,10 @@ class Restoration implements Restored {
     });
     const snapshot = this.#decode(record.snapshot, []);
     const isOld = record.machineVersion === undefined;
-    const plan = this.#fit({ machine, snapshot, migrations: migrationsFrom(from, versions), isOld }, []);
+    const plan = this.#fit(
+      { machine, snapshot, migrations: migrationsFrom(from, versions), isOld, isMigrated: from < to },
+      [],
+    );
     this.actor = new HostedActor(machine, name, { snapshot, unnamed: record.unnamed }, host);
     this.#collect(this.actor.root, plan, snapshot);
     if (this.#decoder.hasLinks) for (const { actor } of this.#actors.values()) this.#link(actor);
@@ -132,7 +135,7 @@ class Restoration implements Restored {
 
   /** Changes a stored snapshot, and those of its children, so that XState can restore it. */
   #fit(fitting: Fitting, path: Path): Plan {
-    const { snapshot, isOld } = fitting;
+    const { snapshot } = fitting;
     const active = fitValue(fitting);
     fitHistory(fitting);
     for (const field of fitContext(fitting)) this.added.push(`the context field "${field}"`);
@@ -145,7 +148,8 @@ class Restoration implements Restored {
       snapshot.children[id] = record;
       const inner = [...path, storedId];
       const fit = (): Plan => {
-        if (isMachine(logic)) return this.#fit({ machine: logic, snapshot: record.snapshot, migrations, isOld }, inner);
+        if (isMachine(logic))
+          return this.#fit({ ...fitting, machine: logic, snapshot: record.snapshot, migrations }, inner);
         const own = (this.#stored.get(keyOf(inner)) ?? []).map((timer) => ({ timer }));
         return { path: inner, children: [], timers: own, delays: [], invokes: [] };
       };

@@ -87,7 +87,10 @@ class Saving {
   #snapshot(actor: Ref, prefix: string): SnapshotRecord {
     const snapshot = this.#tree.snapshotOf(actor);
     if (isMachineSnapshot(snapshot)) return this.#machine(snapshot, this.#places.get(actor) as Place, prefix);
-    return this.#encoder.value(actor.logic.getPersistedSnapshot(snapshot), prefix.slice(0, -1)) as SnapshotRecord;
+    const [persisted, place] = [actor.logic.getPersistedSnapshot(snapshot), prefix.slice(0, -1)];
+    if (snapshot.status === 'active') return this.#encoder.value(persisted, place) as SnapshotRecord;
+    // The parent has taken what it needs of the result, which may be an object of some SDK.
+    return (this.#encoder.ifStorable(persisted) ?? { status: snapshot.status }) as SnapshotRecord;
   }
 
   #machine(snapshot: AnyMachineSnapshot, place: Place, prefix: string): SnapshotRecord {

@@ -17,10 +17,21 @@ const ACTOR = 'synod$$actor';
 const ERROR = 'synod$$error';
 /** Holds the sender and the time of an event that the machine keeps, for example to answer it later. */
 const SENDER = 'synod$$sender';
+/** Marks the bytes of a Node Buffer. */
+const BUFFER = 'synod$$buffer';
 
-const RESERVED = new Set([CHILD, ACTOR, ERROR, SENDER, '__proto__']);
+/** MessagePack's encoder would call `toJSON`. */
+const RESERVED = new Set([CHILD, ACTOR, ERROR, SENDER, BUFFER, '__proto__', 'toJSON']);
+
+const NodeBuffer = (globalThis as { Buffer?: { isBuffer(value: unknown): boolean; from(bytes: unknown): unknown } })
+  .Buffer;
+
+const ERROR_CLASSES = [TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError];
 
 const MAX_DEPTH = 400;
+
+/** The cause of an error counts as this many levels, which ends a circular chain. */
+const CAUSE_DEPTH = 50;
 
 /** A stored reference to an actor, until that actor exists again. An actor that had ended has its `status`. */
 export class ActorLink {
@@ -59,10 +70,17 @@ export class Encoder {
     if (value instanceof Map)
       return new Map(Array.from(value, ([key, item], index) => [copy(key, `key ${index}`), copy(item, String(key))]));
     if (value instanceof Date) return new Date(value);
-    if (value instanceof Uint8Array) return new Uint8Array(value);
+    if (value instanceof Uint8Array)
+      return NodeBuffer?.isBuffer(value) ? { [BUFFER]: new Uint8Array(value) } : new Uint8Array(value);
     if (value instanceof Error) {
       const { name, message, stack } = value;
-      return { [ERROR]: this.#fields({ ...value, name, message, stack }, place, depth) };
+      const cause = Object.keys(value).includes('cause')
+        ? undefined
+        : this.ifStorable(value.cause, depth + CAUSE_DEPTH);
+      return {
+        [ERROR]: this.#fields({ ...value, name, message, stack }, place, depth),
+        ...(cause !== undefined && { cause }),
+      };
     }
     if (isActor(value)) {
       const { path, status } =
@@ -73,6 +91,15 @@ export class Encoder {
     if (prototype !== Object.prototype && prototype !== null)
       this.#refuse(place, `an instance of ${value.constructor?.name || 'a class'}; use plain objects, Maps or Sets`);
     return this.#fields(value as Fields, place, depth);
+  }
+
+  /** As `value`, but undefined for a value that cannot be stored. */
+  ifStorable(value: unknown, depth = 0): unknown {
+    try {
+      return this.value(value, '', depth);
+    } catch {
+      return undefined;
+    }
   }
 
   #fields(fields: Fields, place: string, depth: number): Fields {
@@ -123,7 +150,8 @@ export class Decoder {
   }
 
   #marked(fields: Fields, owner: Path): unknown {
-    if (ERROR in fields) return errorOf(fields[ERROR] as Fields);
+    if (ERROR in fields) return errorOf(fields[ERROR] as Fields, fields.cause);
+    if (BUFFER in fields) return NodeBuffer?.from(fields[BUFFER]) ?? fields[BUFFER];
     if (SENDER in fields) {
       const { [SENDER]: stamp, ...event } = fields;
       return withSender(event as unknown as EventObject, ...(stamp as [Address, number, boolean]));
@@ -134,8 +162,9 @@ export class Decoder {
   }
 }
 
-function errorOf({ message, stack, name, ...rest }: Fields): Error {
-  const error = Object.assign(new Error(String(message)), rest);
+function errorOf({ message, stack, name, ...rest }: Fields, cause: unknown): Error {
+  const Class = ERROR_CLASSES.find((each) => each.name === name) ?? Error;
+  const error = Object.assign(new Class(String(message), cause === undefined ? {} : { cause }), rest);
   for (const [key, value] of Object.entries({ name, stack }))
     Object.defineProperty(error, key, { value, configurable: true, writable: true, enumerable: false });
   return error;
