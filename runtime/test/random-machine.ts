@@ -89,13 +89,12 @@ const actionsOf = ({ log }: Outside, word: string): Record<string, unknown[]> =>
 
 const FEATURES = ['throws', 'timers', 'self', 'custom', 'spawns', 'invokes', 'history', 'deadlines'];
 
-/** The machine of a seed. A third of them have at most one feature, so that the compiled engine gets its share. */
+/** The machine of a seed. A third of them have no actors and no custom actions, so that the compiled engine gets its share. */
 export function randomMachine(seed: number, outside: Outside): xstate.AnyStateMachine {
   const random = streamOf(seed, 'machine');
-  const features =
-    seed % 3 === 0
-      ? [random.pick([...FEATURES, ...FEATURES.map(() => 'throws')])]
-      : FEATURES.filter(() => random.chance(0.6));
+  const features = (seed % 3 === 0 ? ['throws', 'timers', 'history', 'deadlines'] : FEATURES).filter(() =>
+    random.chance(0.6),
+  );
   const has = (feature: string) => features.includes(feature);
   const nodes: Any[] = [];
   const grow = (id: string, depth: number, mayEnd: boolean): Any => {

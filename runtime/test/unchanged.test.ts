@@ -1,4 +1,4 @@
-import { nodeOf, receivedAt, senderOf, sendToActor, withSender } from '@synod/protocol';
+import { nodeOf, perform, receivedAt, senderOf, sendToActor, withSender } from '@synod/protocol';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 import {
@@ -194,4 +194,14 @@ it('the app can reuse the object of an event', async () => {
   const taken = actor.dispatch(event);
   event.item = 'milk';
   expect((await taken).context).toEqual({ item: 'tea' });
+});
+
+it('a machine of rules gets the events of a protocol', async () => {
+  const keep = perform(({ event }) => ({ change: { ...event } })) as never;
+  const actor = await (await crashable()).system.spawn('m', createMachine({ on: { GO: { actions: keep } } }));
+  expect((await actor.dispatch({ type: 'GO', from: 'alice' })).context).toEqual({
+    type: 'GO',
+    from: 'system@a',
+    at: 0,
+  });
 });

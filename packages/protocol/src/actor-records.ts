@@ -1,5 +1,12 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { type Address, type Chart, chartOf, type GuardOutcome, type TransitionRef } from '@synod/statechart';
+import {
+  type Address,
+  type Chart,
+  chartOf,
+  type GuardOutcome,
+  receivedAt,
+  type TransitionRef,
+} from '@synod/statechart';
 import type { EventObject, StateValue } from 'xstate';
 import type { DurableChange } from './durable.ts';
 import type { Protocol } from './protocol.ts';
@@ -51,6 +58,7 @@ export const took = (actor: Address, event: EventObject, source?: { id: string; 
   actor,
   event,
   ...(source && { id: source.id, from: source.from }),
+  ...(receivedAt(event) !== undefined && { receivedAt: receivedAt(event) as number }),
 });
 
 /** The step that an event caused. `guards`: the guards evaluated, if the host collects them. */

@@ -91,6 +91,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
   v.object({
     ...base,
     type: v.literal('receive'),
+    receivedAt: v.exactOptional(v.number()),
     actor: text,
     event,
     id: optional(text),

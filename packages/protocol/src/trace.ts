@@ -55,6 +55,8 @@ export type TraceEvent =
       readonly event: EventObject;
       readonly id?: string;
       readonly from?: Address;
+      /** `receivedAt(event)` of an app's machine, whose event has only the fields that were sent. */
+      readonly receivedAt?: number;
     }
   /**
    * The step that an event caused. `transitions` is empty when the chart ignored the event. `changed` holds the changed context fields.

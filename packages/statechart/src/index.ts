@@ -76,7 +76,7 @@ export type {
 } from './protocol-view.ts';
 export { nextRandom, type RandomState, seedFrom } from './random.ts';
 export { type Effects, enact, type RuleSet, rulesFor, type Vocabulary } from './rules.ts';
-export { receivedAt, senderOf, withSender } from './sender.ts';
+export { inputForTrace, inputFromTrace, receivedAt, senderOf, withSender } from './sender.ts';
 export { createEngine, type Engine, MAX_MICROSTEPS, type Step, step, type TakenTransitions } from './step.ts';
 export { VirtualTimers } from './virtual-timers.ts';
 export { type CalledAction, withExecutor } from './with-executor.ts';

@@ -8,7 +8,7 @@ const SYMBOLS = { from: Symbol.for('synod.from'), at: Symbol.for('synod.at') } a
 
 type Name = keyof typeof SYMBOLS;
 
-const isHidden = (event: object, name: Name): boolean =>
+const isHidden = (event: object, name: string): boolean =>
   Object.hasOwn(event, name) && !Object.prototype.propertyIsEnumerable.call(event, name);
 
 function read(event: object, name: Name): unknown {
@@ -58,4 +58,25 @@ function withoutSender<E extends object>(event: E): E {
   for (const name of ['from', 'at'] as const)
     Reflect.deleteProperty(event, isHidden(event, name) ? name : SYMBOLS[name]);
   return event;
+}
+
+/** In a trace, this field of an input has the properties that are not enumerable. */
+const HIDDEN_INPUT = 'synod.hidden';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** The input of an app's machine as a trace records it. */
+export function inputForTrace(input: unknown): Fields {
+  const given: Fields = Object(input);
+  const hidden = (['self', 'seed'] as const).filter((name) => isHidden(given, name));
+  return {
+    ...given,
+    ...(hidden.length > 0 && { [HIDDEN_INPUT]: Object.fromEntries(hidden.map((name) => [name, given[name]])) }),
+  };
+}
+
+/** The reverse of `inputForTrace`. */
+export function inputFromTrace({ [HIDDEN_INPUT]: hidden, ...input }: Fields): Fields {
+  for (const [name, value] of Object.entries(hidden ?? {})) hideIn(input, name, value);
+  return input;
 }

@@ -9,7 +9,7 @@ import type {
 import { assert } from './assert.ts';
 import { type TransitionRef, transitionRefs } from './chart.ts';
 import { checkXState } from './check-xstate.ts';
-import { type Effect, emitted } from './effects.ts';
+import { type Effect, emitted, type Raised, timerOf } from './effects.ts';
 import { transitionsOf } from './inspection.ts';
 import { type AskedGuards, GuardTap } from './open/guards.ts';
 
@@ -39,9 +39,12 @@ export type TakenTransitions = (event: EventObject, transitions: readonly Transi
 /** With more microsteps than this for one event, a machine is considered stuck in a loop of `always` transitions or raised events. */
 export const MAX_MICROSTEPS = 1_000;
 
-export interface Limits {
-  /** Default `MAX_MICROSTEPS`. */
-  readonly maxMicrosteps?: number;
+/** The same limit for an app's machine in the runtime, also for the events between its actors. */
+export const MAX_HOSTED_STEPS = 100_000;
+
+export interface EngineRules {
+  /** Whether to allow what XState allows and a protocol may not do: any delay, timers without an id, and long loops. Default false. */
+  readonly isApp?: boolean;
 }
 
 /** Returns the next state for `event`, and its effects. All hosts use this function. */
@@ -57,9 +60,10 @@ export const step = <TMachine extends AnyStateMachine>(
  */
 export function createEngine<TMachine extends AnyStateMachine>(
   machine: TMachine,
-  { maxMicrosteps = MAX_MICROSTEPS }: Limits = {},
+  { isApp = false }: EngineRules = {},
 ): Engine<TMachine> {
   checkXState();
+  const maxMicrosteps = isApp ? MAX_HOSTED_STEPS : MAX_MICROSTEPS;
   let effects: Effect[] = [];
   let microsteps = 0;
   let watch: TakenTransitions | undefined;
@@ -86,7 +90,7 @@ export function createEngine<TMachine extends AnyStateMachine>(
       },
     },
     actionExecutor(action: { type: string; params: unknown }) {
-      const effect = interpret(machine.id, action);
+      const effect = interpret(machine.id, action, isApp);
       if (effect) effects.push(effect);
     },
   } as unknown as AnyActorScope;
@@ -127,27 +131,13 @@ export function createEngine<TMachine extends AnyStateMachine>(
   };
 }
 
-interface RaiseParams {
-  readonly event: EventObject;
-  readonly id?: string;
-  readonly delay?: number;
-}
-
 /** XState's resolved action as an effect; nothing for what the macrostep has already consumed. */
-function interpret(machineId: string, action: { type: string; params: unknown }): Effect | undefined {
+function interpret(machineId: string, action: { type: string; params: unknown }, isApp: boolean): Effect | undefined {
   switch (action.type) {
     case 'xstate.emit':
       return emitted((action.params as { event: EventObject }).event);
-    case 'xstate.raise': {
-      const { event, id, delay } = action.params as RaiseParams;
-      if (delay === undefined) return undefined;
-      assert(id !== undefined, `${machineId}: a delayed raise of "${event.type}" needs an id`);
-      assert(
-        delay >= 0 && Number.isFinite(delay),
-        `${machineId}: the delay of timer "${id}" is ${delay}, not milliseconds`,
-      );
-      return { kind: 'setTimer', id, delayMs: delay, event };
-    }
+    case 'xstate.raise':
+      return timerOf(machineId, action.params as Raised, isApp);
     case 'xstate.cancel':
       return { kind: 'cancelTimer', id: (action.params as { sendId: string }).sendId };
     default:

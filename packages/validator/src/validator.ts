@@ -118,7 +118,7 @@ export class Validator {
       case 'fault':
         return this.#fault(record);
       case 'note':
-        return;
+        return record.code === 'EVENT_REFUSED' && record.actor ? this.#at(record)?.refused() : undefined;
       default:
         return this.#ofActor(record, opaque);
     }

@@ -1,10 +1,10 @@
 import { type Address, impureProtocol, isProtocol, needOfActor, type Protocol, SynodError } from '@synod/protocol';
-import { checkVersions, pureEngineFor } from '@synod/statechart/host';
+import { checkVersions, isMadeOfRules, pureEngineFor } from '@synod/statechart/host';
 import type { AnyStateMachine } from 'xstate';
 import type { Cell } from '../cell.ts';
 import type { Host } from '../host.ts';
 import { ActorCell } from './actor-cell.ts';
-import { MachineCell } from './machine-cell.ts';
+import { bare, MachineCell, RulesCell } from './machine-cell.ts';
 import { ProtocolCell } from './protocol-cell.ts';
 import type { CellOptions } from './types.ts';
 
@@ -21,6 +21,7 @@ export function createCell(
 ): Cell {
   if (!isProtocol(logic)) {
     checkVersions(options);
+    if (!options.persist && isMadeOfRules(logic)) return new RulesCell(host, address, bare(logic), options);
     const mayBeRestored = options.persist || options.version !== undefined || host.isResumed;
     const engine = !mayBeRestored && pureEngineFor(logic);
     return engine ? new MachineCell(host, address, engine, options) : new ActorCell(host, address, logic, options);

@@ -2,10 +2,13 @@ import {
   type Address,
   type Effect,
   type Engine,
+  inputForTrace,
   isAddress,
   type Message,
   type Protocol,
   type Step,
+  senderOf,
+  type TimerEffect,
   type Validated,
   withSender,
 } from '@synod/protocol';
@@ -15,6 +18,7 @@ import type { Host } from '../host.ts';
 import type { Letter } from '../mailbox.ts';
 import { inputsFor, validateEvent } from './host-fields.ts';
 import { ProtocolCell } from './protocol-cell.ts';
+import type { RecordedActor } from './recorded-actor.ts';
 import type { CellOptions } from './types.ts';
 
 /** Runs an app's machine with the compiled engine. */
@@ -22,6 +26,11 @@ export class MachineCell extends ProtocolCell {
   override readonly isProtocol = false;
   readonly #hostFields: boolean;
   readonly #reads: EventReads;
+  /** The id in the chart of each running timer, by its unique key. */
+  readonly #ids = new Map<string, string>();
+  /** The key of the timer that `cancel` reaches, by id. As in XState, that is the last one, until any timer with its id fires. */
+  readonly #cancellable = new Map<string, string>();
+  #count = 0;
 
   constructor(host: Host, address: Address, engine: Engine, options: CellOptions) {
     super(host, address, bare(engine.machine), options, {
@@ -41,18 +50,64 @@ export class MachineCell extends ProtocolCell {
     const inputs = inputsFor(this.protocol.machine, this.input, this.#hostFields && { self: this.address, seed });
     const [first, second] = inputs as Record<string, unknown>[];
     try {
-      this.beginWith(first, this.stepper.start(first));
+      this.beginWith(inputForTrace(first), this.stepper.start(first));
     } catch (error) {
       if (!second) throw error;
-      this.beginWith(second, this.stepper.start(second));
+      this.beginWith(inputForTrace(second), this.stepper.start(second));
     }
+  }
+
+  protected override arm(timer: TimerEffect): void {
+    const { id } = timer;
+    if (timer.kind === 'cancelTimer') {
+      const key = this.#cancellable.get(id);
+      if (key === undefined) return;
+      this.#forget(key);
+      return super.arm({ ...timer, id: key });
+    }
+    const key = id === '' || this.#ids.has(id) ? `${id || timer.event.type} (${++this.#count})` : id;
+    this.#ids.set(key, id);
+    if (id !== '') this.#cancellable.set(id, key);
+    super.arm({ ...timer, id: key });
+  }
+
+  protected override take(letter: Letter): void {
+    if (letter.kind === 'timer') this.#forget(letter.id);
+    super.take(letter);
+  }
+
+  protected override copy(): RecordedActor {
+    const actor = super.copy();
+    const timers = actor.timers.map((timer) => {
+      const id = this.#ids.get(timer.id) as string;
+      return { ...timer, id, ...(this.#cancellable.get(id) !== timer.id && { replaced: true }) };
+    });
+    return { ...actor, timers };
+  }
+
+  protected override release(): void {
+    super.release();
+    this.#ids.clear();
+    this.#cancellable.clear();
+  }
+
+  #forget(key: string): void {
+    this.#cancellable.delete(this.#ids.get(key) as string);
+    this.#ids.delete(key);
   }
 
   protected override eventOf(letter: Letter, at: number): EventObject {
     const { watched } = this.host.tracer;
     const time = this.#reads.at || watched ? at : undefined;
-    if (letter.kind === 'timer') return withSender(letter.event, undefined, time, this.#hostFields);
+    if (letter.kind === 'timer') return withSender(letter.event, senderOf(letter.event), time, this.#hostFields);
     return withSender(letter.message, this.#reads.from || watched ? letter.from : undefined, time, this.#hostFields);
+  }
+}
+
+/** Runs the machine of a protocol that was spawned without its schemas. Its rules rely on `from`, `at`, and timers that replace each other. */
+export class RulesCell extends ProtocolCell {
+  override validate(message: Message, from: Address): Validated {
+    return validateEvent(this.host, message, from, false);
   }
 }
 

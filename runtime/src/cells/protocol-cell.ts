@@ -89,7 +89,7 @@ export class ProtocolCell extends Cell {
     tracer.tick();
     this.snapshots.next(restored);
     if (tracer.watched) tracer.record(this.#spawned(restored));
-    for (const { id, event, dueAt } of timers) this.#arm({ kind: 'setTimer', id, event, delayMs: dueAt });
+    for (const { id, event, dueAt } of timers) this.arm({ kind: 'setTimer', id, event, delayMs: dueAt });
   }
 
   protected copy(): RecordedActor {
@@ -164,14 +164,14 @@ export class ProtocolCell extends Cell {
   }
 
   #conclude({ snapshot, timers, outputs, changes }: HostStep, receipt?: Receipt): void {
-    for (const timer of timers) this.#arm(timer);
+    for (const timer of timers) this.arm(timer);
     this.conclude({ outputs, changes, isActive: snapshot.status === 'active' });
     if (!receipt) return;
     const lost = (error: unknown) => receipt.reject(actorCrashed(this.address, error));
     this.writer.outbox.push(() => receipt.resolve(snapshot), undefined, [], lost);
   }
 
-  #arm(timer: TimerEffect): void {
+  protected arm(timer: TimerEffect): void {
     const { tracer } = this.host;
     const { id } = timer;
     if (timer.kind === 'cancelTimer') {

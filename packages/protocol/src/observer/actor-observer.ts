@@ -1,4 +1,4 @@
-import { describeError, timersOf } from '@synod/statechart';
+import { describeError, inputForTrace, timersOf } from '@synod/statechart';
 import type { AnyEventObject, EventObject } from 'xstate';
 import { actorOf } from '../address.ts';
 import type { TraceEvent } from '../trace.ts';
@@ -144,7 +144,12 @@ export class ActorObserver {
   #begin(actor: ActorLike, parent: Observed | undefined, event: AnyEventObject): void {
     const observed = this.#observe(actor, parent);
     if (!this.#host.watched) return;
-    this.#tell(this.#spawn(observed, event.input));
+    this.#tell(
+      this.#spawn(
+        observed,
+        this.#host.system && !parent && !this.#host.system.recovered ? inputForTrace(event.input) : event.input,
+      ),
+    );
     // An actor may fail as it begins, and then no snapshot follows.
     if (this.#pending.size === 0) this.#settleSoon();
     this.#pending.add(observed);

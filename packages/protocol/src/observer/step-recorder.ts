@@ -1,4 +1,4 @@
-import { effectOf, emitted, type GuardOutcome, transitionsOf } from '@synod/statechart';
+import { effectOf, emitted, type GuardOutcome, receivedAt, transitionsOf } from '@synod/statechart';
 import type { EventObject } from 'xstate';
 import { changedFields } from './changed-fields.ts';
 import { isHosted, type ObserverHost } from './host.ts';
@@ -85,7 +85,8 @@ export class StepRecorder {
     const taken = waiting.shift() ?? (event && { event });
     if (!taken) return;
     observed.isStepping = true;
-    this.#host.record({ type: 'receive', actor, ...taken });
+    const time = receivedAt(taken.event);
+    this.#host.record({ type: 'receive', actor, ...taken, ...(time !== undefined && { receivedAt: time }) });
   }
 
   #transition(

@@ -1,6 +1,6 @@
 import type { EventObject } from 'xstate';
 import { assert } from '../assert.ts';
-import { emitted } from '../effects.ts';
+import { emitted, timerOf } from '../effects.ts';
 import { cancel as xstateCancel, emit as xstateEmit, raise as xstateRaise } from '../xstate.ts';
 import { argsOf, type Frame, type Spawn } from './frame.ts';
 import type { Code } from './nodes.ts';
@@ -89,11 +89,8 @@ export function raise(
   const delay = evaluate(typeof given === 'string' ? delays[given] : given, frame, params);
   if (typeof delay !== 'number') frame.queue.push(event);
   if (frame.live) return hand(frame, 'xstate.raise', { event, id, delay }, EXECUTE.raise, argsOf(frame));
-  if (delay === undefined) return;
-  assert(id !== undefined, `${machineId}: a delayed raise of "${event.type}" needs an id`);
-  const isDelay = typeof delay === 'number' && delay >= 0 && Number.isFinite(delay);
-  assert(isDelay, `${machineId}: the delay of timer "${id}" is ${delay}, not milliseconds`);
-  frame.effects.push({ kind: 'setTimer', id, delayMs: delay as number, event });
+  const timer = timerOf(machineId, { event, id, delay }, frame.isApp);
+  if (timer) frame.effects.push(timer);
 }
 
 export function cancel(frame: Frame, expression: unknown, params: unknown): void {

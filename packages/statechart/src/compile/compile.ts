@@ -12,7 +12,7 @@ import type {
   SnapshotFrom,
 } from 'xstate';
 import { checkXState } from '../check-xstate.ts';
-import { createEngine, type Engine, type Limits } from '../step.ts';
+import { createEngine, type Engine, type EngineRules } from '../step.ts';
 import { assign } from './builtins.ts';
 import { Configurations } from './configurations.ts';
 import { Macrostep, type Surroundings } from './macrostep.ts';
@@ -38,9 +38,12 @@ export interface Compiled<TMachine extends AnyStateMachine = AnyStateMachine> ex
  * @throws SynodError `COMPILE_UNSUPPORTED` for a machine with history states or other actors (invoke, spawn, sendTo): use
  * `createEngine(machine)` for it. A `spawn` in an `assign`, or what `enqueueActions` enqueues, comes to light only when it is performed.
  */
-export function compile<TMachine extends AnyStateMachine>(machine: TMachine, limits: Limits = {}): Compiled<TMachine> {
+export function compile<TMachine extends AnyStateMachine>(
+  machine: TMachine,
+  { isApp = false }: EngineRules = {},
+): Compiled<TMachine> {
   checkXState();
-  const configurations = new Configurations(machine, false, limits.maxMicrosteps);
+  const configurations = new Configurations(machine);
   // All that a pure step has of an actor; XState's interpreter in createEngine gives the same.
   const self = { id: machine.id, sessionId: machine.id };
   const system = {};
@@ -51,18 +54,18 @@ export function compile<TMachine extends AnyStateMachine>(machine: TMachine, lim
     machine,
     logic: logicOf(machine, configurations),
     initial: (input, watch) => {
-      const macrostep = beginning(configurations, input, { self, system, watch });
+      const macrostep = beginning(configurations, input, { self, system, watch, isApp });
       assignContext(configurations, macrostep);
       return { snapshot: start(configurations, macrostep) as SnapshotFrom<TMachine>, effects: macrostep.effects };
     },
     step: (snapshot, event, watch, asked) => {
       if (asked) {
-        interpreter ??= createEngine(machine, limits);
+        interpreter ??= createEngine(machine, { isApp });
         return interpreter.step(snapshot, event, watch, asked);
       }
       const before = snapshot as AnyMachineSnapshot;
       const at = configurations.at(before);
-      const macrostep = new Macrostep(configurations, before, at, event, { self, system, watch });
+      const macrostep = new Macrostep(configurations, before, at, event, { self, system, watch, isApp });
       return { snapshot: macrostep.run() as SnapshotFrom<TMachine>, effects: macrostep.effects };
     },
   };

@@ -1,6 +1,5 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { assert } from '../assert.ts';
-import { MAX_MICROSTEPS } from '../step.ts';
 import { CompiledChart } from './chart.ts';
 import { Configuration, type Registry } from './configuration.ts';
 import { Contexts } from './contexts.ts';
@@ -27,12 +26,10 @@ export class Configurations implements Registry {
   readonly #byOrder = new Map<string, Configuration>();
   readonly #byNodes = new WeakMap<readonly StateNode[], Configuration>();
 
-  readonly maxMicrosteps: number;
   readonly #isLive: boolean;
 
   /** @throws SynodError `COMPILE_UNSUPPORTED`; other actors are taken where the machine is to run in a live one. */
-  constructor(machine: AnyStateMachine, isLive = false, maxMicrosteps = MAX_MICROSTEPS) {
-    this.maxMicrosteps = maxMicrosteps;
+  constructor(machine: AnyStateMachine, isLive = false) {
     this.chart = new CompiledChart(machine, isLive);
     this.#isLive = isLive;
     const { root } = this.chart;

@@ -34,6 +34,7 @@ export interface Frame {
   readonly system: unknown;
   /** Of a live actor, who is handed the actions in place of effects. */
   readonly live: AnyActorScope | undefined;
+  readonly isApp: boolean;
   /** As of now, for the few guards that want one. */
   snapshot(): AnyMachineSnapshot;
 }

@@ -2,7 +2,7 @@ import type { AnyActorScope, AnyMachineSnapshot, EventObject } from 'xstate';
 import { assert } from '../assert.ts';
 import type { TransitionRef } from '../chart.ts';
 import type { Effect } from '../effects.ts';
-import type { TakenTransitions } from '../step.ts';
+import { MAX_HOSTED_STEPS, MAX_MICROSTEPS, type TakenTransitions } from '../step.ts';
 import { perform } from './actions.ts';
 import { stopAll } from './actors.ts';
 import type { Configuration } from './configuration.ts';
@@ -17,6 +17,7 @@ export interface Surroundings {
   readonly self: unknown;
   readonly system: unknown;
   readonly live?: AnyActorScope;
+  readonly isApp?: boolean;
   readonly watch?: TakenTransitions | undefined;
 }
 
@@ -41,6 +42,7 @@ export class Macrostep implements Frame {
   readonly self: unknown;
   readonly system: unknown;
   readonly live: AnyActorScope | undefined;
+  readonly isApp: boolean;
   readonly #watch: TakenTransitions | undefined;
   readonly #configurations: Configurations;
   #configuration: Configuration;
@@ -54,8 +56,9 @@ export class Macrostep implements Frame {
     snapshot: AnyMachineSnapshot,
     configuration: Configuration,
     event: EventObject,
-    { self, system, live, watch }: Surroundings,
+    { self, system, live, watch, isApp = false }: Surroundings,
   ) {
+    this.isApp = isApp;
     this.#configurations = configurations;
     this.#configuration = configuration;
     this.#snapshot = snapshot;
@@ -158,11 +161,10 @@ export class Macrostep implements Frame {
       });
       return;
     }
-    const { chart, maxMicrosteps } = this.#configurations;
-    assert(
-      ++this.#microsteps <= maxMicrosteps,
-      `${chart.machine.id}: ${maxMicrosteps} microsteps for one event; look for a loop of transitions`,
-    );
+    const { id } = this.#configurations.chart.machine;
+    const most = this.isApp ? MAX_HOSTED_STEPS : MAX_MICROSTEPS;
+    if (++this.#microsteps > most)
+      assert(false, `${id}: ${most} microsteps for one event; look for a loop of transitions`);
     this.#watch?.(this.event, plan?.refs ?? NONE);
   }
 }

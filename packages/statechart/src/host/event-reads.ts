@@ -1,4 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
+import { plainParameters } from '../live/needs-actor.ts';
 
 // A property that is not enumerable takes longer to add than a compiled step. Most machines read only named fields of their events.
 
@@ -7,9 +8,6 @@ export interface EventReads {
   readonly from: boolean;
   readonly at: boolean;
 }
-
-/** A function without parameters, or one that destructures its first parameter by plain names. */
-const PARAMETERS = /^(?:function\b[^(]*|[\w$]+\s*)?\(\s*(?:\{[\w$\s,:{}]*)?\)/;
 
 const known = new WeakMap<AnyStateMachine, EventReads>();
 
@@ -28,8 +26,8 @@ export function eventReadsOf(machine: AnyStateMachine): EventReads {
 
 /** Whether a function may use its event in another way than `event.name` and `{ event: { name } }`. */
 function passesEventOn(text: string): boolean {
-  const parameters = PARAMETERS.exec(text)?.[0];
-  if (!parameters || /\b(arguments|native code)\b/.test(text)) return true;
+  const parameters = plainParameters(text);
+  if (!parameters) return true;
   return /\bevent\s*:\s*[\w$]/.test(parameters) || /\bevent\b(?!\??\.[\w$])/.test(text.slice(parameters.length));
 }
 
@@ -41,8 +39,15 @@ function sourcesIn(roots: readonly object[]): readonly string[] {
     const isBuiltIn = typeof part === 'function' && ('resolve' in part || 'check' in part);
     if (typeof part === 'function' && !isBuiltIn) texts.push(String(part));
     else if (isBuiltIn) {
-      const { assignment, event, expressions = event, sendId, id, guards } = part as unknown as Record<string, unknown>;
-      parts.add([assignment, expressions, sendId, id, guards]);
+      const {
+        assignment,
+        event,
+        expressions = event,
+        sendId,
+        delay,
+        guards,
+      } = part as unknown as Record<string, unknown>;
+      parts.add([assignment, expressions, sendId, delay, guards]);
     } else if (typeof part === 'object' && part !== null) for (const inner of Object.values(part)) parts.add(inner);
   }
   return texts;

@@ -1,15 +1,13 @@
 import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
 import { nameUnnamed } from '../actor.ts';
 import { assert } from '../assert.ts';
+import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
 import { belongsTo, type Interceptor, interceptActor, interceptSystem, restartLogic } from './interception.ts';
 import { hasEffects, type Ref, RUNNING, STOPPED, startLate, xstateOf } from './internals.ts';
 import type { ActorTree } from './save.ts';
 import { type Delivery, type HostedTimer, Scheduler, type TimerHost } from './scheduler.ts';
 import { type DeferredEffect, Transaction } from './transaction.ts';
-
-/** The microsteps, and the events between actors, that may follow from one event. More are taken for an endless loop. */
-export const MAX_HOSTED_STEPS = 100_000;
 
 export interface ActorHost extends TimerHost {
   /** Whether effects wait for `runEffects`. Otherwise they run during their step, as under `createActor`. */

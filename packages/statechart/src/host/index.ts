@@ -1,5 +1,6 @@
 // What a host needs to run, store and restore an app's machine. Apps use it through `synod/runtime`.
 
+export { isMadeOfRules } from '../live/needs-actor.ts';
 export { hideIn } from '../sender.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { type ActorHost, HostedActor } from './hosted-actor.ts';

@@ -2,22 +2,21 @@ import type { AnyStateMachine } from 'xstate';
 import { compile } from '../compile/compile.ts';
 import { isSynodError } from '../errors.ts';
 import { mayNeedActor } from '../live/needs-actor.ts';
-import type { Engine } from '../step.ts';
-import { MAX_HOSTED_STEPS } from './hosted-actor.ts';
+import { createEngine, type Engine } from '../step.ts';
 
 const engines = new WeakMap<AnyStateMachine, Engine | undefined>();
 
-/** The compiled engine of an app's machine, if it is known to take the same steps as a `HostedActor`. */
+/** The pure engine of an app's machine, if it is known to take the same steps as a `HostedActor`. */
 export function pureEngineFor(machine: AnyStateMachine): Engine | undefined {
   if (!engines.has(machine)) engines.set(machine, mayNeedActor(machine) ? undefined : compiled(machine));
   return engines.get(machine);
 }
 
-function compiled(machine: AnyStateMachine): Engine | undefined {
+function compiled(machine: AnyStateMachine): Engine {
   try {
-    return compile(machine, { maxMicrosteps: MAX_HOSTED_STEPS });
+    return compile(machine, { isApp: true });
   } catch (error) {
-    if (isSynodError(error, 'COMPILE_UNSUPPORTED')) return undefined;
+    if (isSynodError(error, 'COMPILE_UNSUPPORTED')) return createEngine(machine, { isApp: true });
     throw error;
   }
 }

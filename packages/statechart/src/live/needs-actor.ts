@@ -11,8 +11,6 @@ export interface NeedOfActor {
 // The parts of XState's state nodes that are read here (5.33).
 interface Node {
   readonly id: string;
-  readonly parent?: Node;
-  readonly config: { readonly after?: object };
   readonly output?: unknown;
   readonly states: Readonly<Record<string, Node>>;
   readonly invoke: readonly { readonly id: string; readonly src: unknown }[];
@@ -58,43 +56,57 @@ const answers = new WeakMap<AnyStateMachine, boolean>();
 
 function mayNeed(machine: AnyStateMachine): boolean {
   if (needOfActor(machine) || Object.keys(machine.implementations.actors).length > 0) return true;
-  if (mayUseActor(machine.config.context)) return true;
+  if ([machine.config.context, ...Object.values(machine.implementations.delays)].some(mayUseActor)) return true;
   for (const node of nodesOf(machine.root as unknown as Node)) {
-    if (mayUseActor(node.output) || (node.config.after && !hasPlainDelays(machine, node))) return true;
+    if (mayUseActor(node.output)) return true;
     for (const [, resolved] of actionsOf(machine, node)) {
-      const {
-        assignment,
-        event,
-        expressions = [event],
-        delay,
-        id,
-        sendId,
-      } = resolved as Readonly<Record<string, unknown>>;
+      const { assignment, event, expressions = [event], delay, sendId } = resolved as Readonly<Record<string, unknown>>;
       if (kindOfAction(resolved) === 'xstate.enqueueActions') return true;
-      if (delay !== undefined && !(typeof id === 'string' && id.startsWith('xstate.after.'))) return true;
       const parts = typeof assignment === 'object' && assignment !== null ? Object.values(assignment) : [assignment];
-      if ([parts, expressions, sendId].flat().some(mayUseActor)) return true;
+      if ([parts, expressions, delay, sendId].flat().some(mayUseActor)) return true;
     }
   }
   return false;
 }
 
-/** Whether all delays of `after` are constant lengths of time. XState may enter the root again without leaving it, and set its timers twice. */
-function hasPlainDelays(machine: AnyStateMachine, node: Node): boolean {
-  const lengthOf = (key: string): unknown =>
-    Number.isNaN(Number(key)) ? machine.implementations.delays[key] : Number(key);
-  const lengths = Object.keys(node.config.after ?? {}).map(lengthOf);
-  return node.parent !== undefined && lengths.every((ms) => Number.isFinite(ms) && (ms as number) >= 0);
-}
-
 /** A function gets `self`, `system` and `spawn` in its first argument. It cannot use them if it destructures only other fields. */
 function mayUseActor(fn: unknown): boolean {
   if (typeof fn !== 'function') return false;
-  const text = Function.prototype.toString.call(fn);
-  const start = /^(function\b[^(]*|[\w$]+\s*)?\(\s*[{)]/.exec(text);
-  if (!start || /\b(spawn|self|system|arguments|native code)\b/.test(text)) return true;
-  // Only names, also nested and renamed: no rest, computed key or default.
-  return !/^\)|^[\w$\s,:{}]*\)/.test(text.slice(start[0].length - 1));
+  const parameters = plainParameters(Function.prototype.toString.call(fn));
+  return parameters === undefined || /\b(spawn|self|system)\b/.test(parameters.replace(/:\s*\{[^{}]*\}/g, ''));
+}
+
+/** The text of a function up to the end of its parameters, if it has none or destructures the first by names: no rest, computed key or default. */
+export function plainParameters(text: string): string | undefined {
+  if (/\b(arguments|native code)\b/.test(text)) return undefined;
+  return /^(?:function\b[^(]*|[\w$]+\s*)?\(\s*(?:\{[\w$\s,:{}]*)?\)/.exec(text)?.[0];
+}
+
+const ofRules = new WeakMap<AnyStateMachine, boolean>();
+
+/** Whether `machine` is written as a protocol: it has actions of `rulesFor`, and no others that may need an actor. */
+export function isMadeOfRules(machine: AnyStateMachine): boolean {
+  let known = ofRules.get(machine);
+  if (known === undefined) {
+    const nodes = needOfActor(machine) ? [] : [...nodesOf(machine.root as unknown as Node)];
+    const actions = nodes.flatMap((node) =>
+      Array.from(
+        actionsOf(machine, node),
+        ([, action]) => action as { rule?: unknown; collect?: unknown; assignment?: object },
+      ),
+    );
+    const others = actions.filter((action) => !('rule' in action));
+    const functions = [
+      machine.config.context,
+      ...others.flatMap(({ assignment = {} }) => [assignment, ...Object.values(assignment)]),
+    ];
+    const maySpawn =
+      Object.keys(machine.implementations.actors).length > 0 ||
+      functions.some((each) => typeof each === 'function' && /\bspawn\b/.test(String(each)));
+    known = others.length < actions.length && !maySpawn && !others.some(({ collect }) => collect);
+    ofRules.set(machine, known);
+  }
+  return known;
 }
 
 /** Whether an action of `machine` may stop its child `id`. */

@@ -1,4 +1,13 @@
-import { type Address, describeError, type HostStep, type Output, type TransitionRef, timed } from '@synod/protocol';
+import {
+  type Address,
+  describeError,
+  type HostStep,
+  type Output,
+  receivedAt,
+  type TransitionRef,
+  timed,
+  withSender,
+} from '@synod/protocol';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { type MisfitCode, Mismatch, type MismatchFacts } from '../misfit.ts';
 import { brief } from '../same.ts';
@@ -83,7 +92,12 @@ export class ActorTrack {
           `${this.address} receives ${event.type}, but the trace has no such message to it.`,
         );
     }
-    this.#take(event);
+    this.#take(record.receivedAt === undefined ? event : withSender(event, record.from, record.receivedAt));
+  }
+
+  /** An app's machine has refused its event, which it may only do if it throws on it. */
+  refused(): void {
+    if (!this.#taken?.next) this.#taken = undefined;
   }
 
   transition(record: RecordOf<'transition'>): void {
@@ -108,7 +122,7 @@ export class ActorTrack {
     this.#refuse(compareStep(record, own, this.#scene));
     this.#taken = undefined;
     this.#snapshot = taken.next.snapshot;
-    this.#conclude(taken.next, (taken.event as { at?: number }).at);
+    this.#conclude(taken.next, receivedAt(taken.event) ?? (taken.event as { at?: number }).at);
   }
 
   timerSet({ id, delayMs, at }: RecordOf<'timer.set'>): void {
@@ -163,12 +177,12 @@ export class ActorTrack {
   }
 
   /** A timer's event, which the timer that ended must have been set with. */
-  #receiveTimer({ event }: RecordOf<'receive'>): void {
+  #receiveTimer({ event, receivedAt: time }: RecordOf<'receive'>): void {
     const { id, armed, at } = this.#fired as Fired;
     this.#fired = undefined;
     if (!armed) return;
-    const now = (event as { at?: number }).at ?? at;
-    const expected = suppliedAs(event, timed(armed.event, now), this.part.protocol);
+    const now = time ?? (event as { at?: number }).at ?? at;
+    const expected = time === undefined ? suppliedAs(event, timed(armed.event, now), this.part.protocol) : armed.event;
     this.#refuse(compareEvent(this.address, event, expected, `the event of timer ${id}`));
     this.#timers.checkDue(id, armed, now, this.#scene.promises.prompt ? at : undefined);
   }

@@ -1,4 +1,11 @@
-import { type DurableState, describeError, type HostStep, plainJson, SynodError } from '@synod/protocol';
+import {
+  type DurableState,
+  describeError,
+  type HostStep,
+  inputFromTrace,
+  plainJson,
+  SynodError,
+} from '@synod/protocol';
 import type { AnyMachineSnapshot } from 'xstate';
 import { Mismatch } from '../misfit.ts';
 import { brief, difference } from '../same.ts';
@@ -32,7 +39,7 @@ export function begin(record: RecordOf<'spawn'>, part: Part, outbox: OutboxTrack
       `The trace says that ${actor} ${record.recovered ? 'recovered' : 'did not recover'}, but its input has ${stable ? 'recovered fields' : 'no recovered fields'}.`,
       { actor },
     );
-  const step = start(record, part, stable ? { ...input, recovered: stable } : input);
+  const step = start(record, part, stable ? { ...input, recovered: stable } : inputFromTrace(input));
   const { value, context } = step.snapshot;
   const state = difference(record.state, value);
   const field = difference(plainJson(record.context, {}), plainJson(context, {}));

@@ -45,7 +45,7 @@ export class MailboxTrack {
    * A message is taken up. Returns the event that the machine is to take, with the very objects of the message where it shares them with the
    * sender; or in what it differs. `mayBeUnknown`: nobody need have seen it arrive.
    */
-  take({ id, from, event }: RecordOf<'receive'>, mayBeUnknown: boolean): TakenUp {
+  take({ id, from, event, receivedAt }: RecordOf<'receive'>, mayBeUnknown: boolean): TakenUp {
     const [first] = this.#messages;
     const message = this.find(id as string);
     if (!message) {
@@ -57,6 +57,12 @@ export class MailboxTrack {
     this.#messages.shift();
     if (from !== message.from)
       throw this.#mismatch('MESSAGE_DIFFERS', `takes message ${id} to be from ${from}; it is from ${message.from}`);
+    if (receivedAt !== undefined) {
+      // The host removes an address that another node has put in `from`.
+      const { from: _, at: __, ...rest } = message.message as EventObject & { from?: unknown; at?: unknown };
+      const isRemoved = 'from' in message.message && !Object.keys(event).includes('from');
+      return { event, differs: compareEvent(this.#self, event, isRemoved ? rest : message.message, `message ${id}`) };
+    }
     const at = (event as { at?: number }).at as number;
     const sent = suppliedAs(event, received(message.message, message.from, at), this.#protocol);
     if (sameJson(plainJson(event, {}), plainJson(sent, {}))) return { event: message.isShared ? sent : event };
