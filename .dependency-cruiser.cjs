@@ -19,7 +19,7 @@ const ROOMS = {
     'packages/trace',
     'packages/checker',
   ],
-  runtime: ['packages/protocol', 'packages/clocks'],
+  runtime: ['packages/statechart', 'packages/protocol', 'packages/clocks'],
   'packages/testgen': [
     'packages/statechart',
     'packages/protocol',

@@ -1,4 +1,5 @@
 import { type Address, actorOf, type Message } from '@synod/protocol';
+import { DELIVER } from '@synod/statechart/host';
 import type { Observable, Subscription } from 'rxjs';
 import type {
   AnyActorRef,
@@ -162,7 +163,7 @@ class Handle {
   }
 
   /** XState's `sendTo` calls this. */
-  _send(event: Message): void {
+  [DELIVER](event: Message): void {
     this.send(event);
   }
 

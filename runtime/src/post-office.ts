@@ -84,14 +84,10 @@ export class PostOffice {
         'MESSAGE_INVALID',
         `The event for ${to} has no type; send an object such as { type: 'PAY' }.`,
       );
-    // The app may reuse its object before the actor takes it.
-    this.send(
-      from,
-      to,
-      Object.getPrototypeOf(message) === Object.prototype ? { ...message } : message,
-      undefined,
-      receipt,
-    );
+    // The app may reuse its object before its machine takes it. Spans find the messages of protocols by identity.
+    const isCopied =
+      this.#parts.cells.get(actorOf(to))?.isProtocol === false && Object.getPrototypeOf(message) === Object.prototype;
+    this.send(from, to, isCopied ? { ...message } : message, undefined, receipt);
   }
 
   /** From another node: the transport vouches for `from`, nobody for the message. */

@@ -94,9 +94,9 @@ export const raftMutants: readonly Mutant[] = [
           (vote.lastLogIndex >= lastIndex(server.log) || isUpToDate(server.log, vote.lastLogIndex, vote.lastLogTerm)),
       ),
     }),
-    violates: [...SAFETY, LINEARIZABILITY],
+    violates: [...SAFETY, LINEARIZABILITY, 'Reads Are Confirmed'],
     check: { model: 'figure-8', nodes: 3 },
-    simulate: troubled,
+    simulate: { simulation: 'swarm', faults: ['all'], seeds: 200, seconds: 5 },
   },
   {
     name: 'commits-old-terms',

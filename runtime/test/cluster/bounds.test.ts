@@ -61,7 +61,7 @@ describe('what another node tells is believed', () => {
 
   it('as far as it names actors', () => {
     const { facts, registry } = alone();
-    facts.learn('n2', 'registry/s', `a b! c@d  ${'x'.repeat(129)} e`);
+    facts.learn('n2', 'registry/s', `a b* c<d  ${'x'.repeat(256)} e`);
     expect(registry.lookup('s')).toEqual(['a@n2', 'e@n2']);
   });
 

@@ -194,7 +194,7 @@ describe('a frame', () => {
     ['envelope with a field too many', 'FRAME_MALFORMED', withEnvelope({ more: 1 })],
     ['envelope with an empty id', 'FRAME_MALFORMED', withEnvelope({ id: '' })],
     ['envelope from nowhere', 'FRAME_MALFORMED', withEnvelope({ from: 'n1' })],
-    ['envelope to two places', 'FRAME_MALFORMED', withEnvelope({ to: 'a@b@c' })],
+    ['envelope to two places', 'FRAME_MALFORMED', withEnvelope({ to: 'a@b c@d' })],
     ['envelope with a message that is text', 'FRAME_MALFORMED', withEnvelope({ message: 'M' })],
     ['envelope with a message that is bytes', 'FRAME_MALFORMED', withEnvelope({ message: Buffer.from('M') })],
     ['envelope with a message without type', 'FRAME_MALFORMED', withEnvelope({ message: { kind: 'M' } })],

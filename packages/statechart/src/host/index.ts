@@ -4,6 +4,7 @@ export { isMadeOfRules } from '../live/needs-actor.ts';
 export { hideIn } from '../sender.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { type ActorHost, HostedActor } from './hosted-actor.ts';
+export { DELIVER } from './internals.ts';
 export { checkVersions, type Migration, type Versions } from './migration.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export type { ActorRecord } from './record.ts';

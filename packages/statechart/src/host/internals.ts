@@ -51,3 +51,6 @@ export function startLate(actor: Ref): void {
   actor._processingStatus = NOT_STARTED;
   xstateOf(actor).start.call(actor);
 }
+
+/** The method by which XState's `sendTo` delivers an event to an actor. */
+export const DELIVER = '_send';
