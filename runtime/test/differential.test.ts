@@ -51,7 +51,7 @@ function settle({ calls }: Outside, how: 'resolve' | 'reject'): void {
   calls.delete(first);
 }
 
-/** What XState does in each step, up to its first error. `skipped`: the events that it does not get. */
+/** The results of each step under XState, up to its first error. `skipped`: the events that it does not get. */
 async function underXState(seed: number, skipped: readonly number[]) {
   const [outside, clock] = [{ log: [], calls: new Map() } as Outside, new VirtualTimers()];
   const actor = createActor(randomMachine(seed, outside), { input, clock: clock as never });

@@ -4,7 +4,7 @@ import type { EventObject, InspectionEvent } from 'xstate';
 import type { Arrived } from '../mailbox.ts';
 import type { Tracer } from '../tracer.ts';
 
-/** What the trace keeps of a value that a machine logs. */
+/** Size limits for a logged value in the trace. */
 const SAID = { depth: 5, items: 20, characters: 1_000, values: 200 };
 
 /** XState's `log` writes to the console. The trace keeps it, too. */

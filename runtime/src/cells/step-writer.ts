@@ -13,7 +13,7 @@ export class StepWriter {
   readonly #subscribers: Snapshots;
   readonly #onFailure: (error: unknown) => void;
   #outbox: Outbox | undefined;
-  /** Of the step that is being taken. */
+  /** The OpenTelemetry span of the step that is being taken. */
   #span: SpanOfStep | undefined;
 
   constructor(host: Host, address: Address, subscribers: Snapshots, onFailure: (error: unknown) => void) {

@@ -1,4 +1,4 @@
-// What a host needs to run, store and restore an app's machine. Apps use it through `synod/runtime`.
+// Functions that run, store and restore an app's machine. Apps use them through `synod/runtime`.
 
 export { isMadeOfRules } from '../live/needs-actor.ts';
 export { hideIn } from '../sender.ts';

@@ -24,7 +24,7 @@ import type { Transaction } from './transaction.ts';
 
 export interface Restored {
   readonly actor: HostedActor;
-  /** What the machine has and the record lacked, such as `the context field "discount"`. */
+  /** The timers, invokes and context fields that the restore has added, such as `the context field "discount"`. */
   readonly added: readonly string[];
   /** Sets the timers, and takes the first step. */
   start(): Transaction;
@@ -48,7 +48,7 @@ export function restoreActor(
   }
 }
 
-/** What is left to do for a stored actor once XState has created it. */
+/** The timers and invokes to set up for a stored actor once XState has created it. */
 interface Plan {
   /** Its path in the record. */
   readonly path: Path;
