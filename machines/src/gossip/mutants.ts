@@ -28,7 +28,7 @@ export const gossipMutants: readonly Mutant[] = [
   {
     name: 'forgets-certificates',
     mistake:
-      'Replicas discard death certificates without informing replicas that missed them, so deleted facts survive there.',
+      'When it begins an exchange, a replica discards old death certificates without raising the floor that informs replicas which missed them, so deleted facts survive there.',
     source: 'Demers et al. §2: without certificates, old copies bring deleted items back',
     role: 'replica',
     mutate: replacing({

@@ -41,7 +41,7 @@ export const serviceStory: StoryView = {
 export const intruderStory: StoryView = {
   steps: {
     countForgery: 'forges a message',
-    inject: 'passes on or replays a message that it has overheard',
+    inject: 'sends a message that it has overheard',
     learnOldKeys: 'learns old keys',
   },
 };

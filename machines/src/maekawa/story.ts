@@ -7,7 +7,7 @@ export const story: StoryView = {
     '> critical': 'has the locks of its whole quorum and enters the critical section',
     '> requesting': 'wants to enter and asks {*requestSet} for their locks',
     'critical > idle': 'leaves the critical section and releases its quorum',
-    inquire: 'asks the holder of its lock, {holder.process}, to yield, as {from} has an earlier request',
+    inquire: 'asks the holder of its lock, {holder.process}, to yield, as {from} comes first by timestamp, then name',
     yield: 'gives a lock back to {from}, to avoid a deadlock',
   },
   outcomes: {

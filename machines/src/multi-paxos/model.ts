@@ -191,7 +191,7 @@ export const models: readonly Model[] = [
   {
     name: 'late-leader',
     about:
-      'Only n1 has accepted x. A majority accepted y later, which only n2 knows. When n1 becomes the leader, it proposes y.',
+      'At the start, n1 holds an old x. A majority has since accepted y, which only n2 knows to be chosen. As leader, n1 must learn of y and propose it instead of x.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (nodes) =>
       modelConfiguration(nodes, { rounds: 2, ballots: [2, 1], slots: 1 }, [], {

@@ -20,7 +20,8 @@ const troubled = { simulation: 'watch', nodes: 3, faults: ['crash', 'drop', 'del
 export const phiMutants: readonly Mutant[] = [
   {
     name: 'keeps-all',
-    mistake: 'The sampling window never drops old samples.',
+    mistake:
+      'The window, which starts with two guessed intervals, takes every new one and drops none. It should skip a first heartbeat, and later drop the oldest.',
     source: 'Hayashibara et al.: a window of fixed size',
     role: 'detector',
     mutate: sampling((context, { at, life }) => {

@@ -6,6 +6,6 @@ export const story: StoryView = {
   steps: {
     '> failed': 'takes {watched} for failed',
     '> suspected': 'suspects {watched}, as φ has passed its threshold',
-    '> alive': 'hears from {watched} again and trusts it',
+    '> alive': 'hears from {watched} and trusts it again',
   },
 };

@@ -5,7 +5,7 @@ import type { StoryView } from '@synod/protocol';
 export const serverStory: StoryView = {
   steps: {
     '> primary.serving': 'serves as primary of view {view.number}',
-    '> primary': 'is primary of view {view.number} and brings its backups up to date',
+    '> primary': 'learns that it is primary of view {view.number}',
     '> backup': 'is a backup of {view.primary} in view {view.number}',
     '> idle': 'has no part in view {view.number}',
   },
@@ -21,6 +21,6 @@ export const serverStory: StoryView = {
 export const viewServiceStory: StoryView = {
   steps: {
     propose: 'announces view {view.number} with {view.primary} as primary[. Alive: {*alive}]',
-    activate: 'makes view {view.number} active, as all backups have caught up',
+    activate: 'makes view {view.number} active[ on the word of {from}]',
   },
 };

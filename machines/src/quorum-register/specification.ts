@@ -56,7 +56,8 @@ export const specification = defineSpecification({
   mutants: [
     {
       name: 'no-write-back',
-      mistake: 'A read returns the latest value that it has found, although fewer than W replicas may have it.',
+      mistake:
+        'A read returns the latest value that it has found, without first copying it to a write quorum. The next read may ask only replicas that lack it.',
       source: 'Attiya, Bar-Noy and Dolev: the second phase of a read',
       role: 'coordinator',
       mutate: replacing({ needsWriteBack: guard(() => false), repair: act(() => ({})) }),

@@ -12,6 +12,6 @@ export const coordinatorStory: StoryView = {
 
 export const replicaStory: StoryView = {
   steps: {
-    adopt: 'stores the newer version of {from}',
+    adopt: 'stores the newer value[ {event.row.value}] from {from}',
   },
 };

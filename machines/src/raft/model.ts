@@ -94,7 +94,7 @@ export const raftModels: readonly Model[] = [
   {
     name: 'crashes',
     about:
-      'Like election, but one server crashes, possibly in the middle of a step, and restarts with its durable state.',
+      'Servers hold elections. One may crash, possibly in the middle of a step, and restarts with its durable state.',
     nodes: { default: 3, min: 2, max: 5 },
     configure: (count) => ({ ...boundedElections(count), faults: { crashes: 1 } }),
     expected: [

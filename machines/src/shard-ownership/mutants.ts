@@ -9,7 +9,8 @@ const inSwarm = (...faults: string[]) => ({ simulation: 'swarm', faults, seeds: 
 export const mutants: readonly Mutant[] = [
   {
     name: 'skips-drain',
-    mistake: 'An instance assigns a shard to its next owner without waiting for its server.',
+    mistake:
+      'An instance notes a shard as stopped and gives it up, without waiting for its server to confirm the Drain.',
     source: 'a hand-over must not fail a request',
     role: 'instance',
     mutate: replacing({

@@ -111,7 +111,7 @@ export const gracefulHandOver: Property = {
         return (
           phase !== 'stopped' &&
           token !== current && {
-            summary: `${actor} still serves shard ${shard} under token ${token}, but the store has moved on to token ${current}.`,
+            summary: `${actor} has not stopped working on shard ${shard} under token ${token}, but the store has moved on to token ${current}.`,
             facts: [
               { actor, label: `shard ${shard}`, value: `${phase}, token ${token}`, isWrong: true },
               { label: 'token in the store', value: current },

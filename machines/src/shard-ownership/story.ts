@@ -20,11 +20,12 @@ export const instanceStory: StoryView = {
 
 export const ownershipStoreStory: StoryView = {
   steps: {
-    applyUpdate: '',
+    applyUpdate: 'reassigns[ shard {event.assign.0.shard}] under a new token, as {from} asks',
     write: '',
     answer: '',
     refuse: 'refuses a commit of {from} to shard {event.shard} under token {event.token}',
   },
+  changes: { applyUpdate: 'shards' },
 };
 
 export const shardServerStory: StoryView = {

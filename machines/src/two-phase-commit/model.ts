@@ -59,7 +59,7 @@ export const commitModels: readonly Model[] = [
   {
     name: 'blocking',
     about:
-      'The coordinator may crash permanently at any time. A crash between Prepare and its decision blocks the participants.',
+      'The coordinator may crash permanently at any time. A crash between Prepare and the sending of its decision blocks the participants.',
     nodes: { ...size, min: 2 },
     configure: (count) => {
       const { members, ...rest } = single(count, [blocked, blockedOrDecided, termination]);

@@ -34,7 +34,7 @@ it('the story of a counterexample names both conflicting steps and the message',
   await synod('check', '3pc', '--partition', '--nodes', '2', '--save', file);
   const { story } = await synodJson<{ story: ToldStory }>('replay', file);
   expect(story.why).toMatch(
-    /^Agreement is violated\. c committed the transaction, but p\d aborted it\. c committed at step \d+; p\d aborted at step \d+; the partition at step \d+ prevented them from communicating\. PreCommit from c to p\d, sent at step \d+, did not arrive/,
+    /^Agreement is violated\. c committed the transaction, but p\d aborted it\. c committed at step \d+; p\d aborted at step \d+; the partition at step \d+ prevented c and p\d from communicating\. PreCommit from c to p\d, sent at step \d+, did not arrive/,
   );
 });
 

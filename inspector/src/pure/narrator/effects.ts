@@ -8,6 +8,8 @@ import { fieldsText, joinWithAnd, splitCamelCase, valueText } from './phrases.ts
 interface StepEffects {
   readonly event: { readonly type: string };
   readonly from: string;
+  /** Whether the network has delivered this message before. */
+  readonly isCopy: boolean;
   /** The new state, if it changed. */
   readonly state: string | undefined;
   readonly changed: readonly (readonly [field: string, value: unknown])[];
@@ -22,9 +24,18 @@ const MAX_MENTIONED = 2;
 const isSimple = ([name, value]: readonly [string, unknown]): boolean =>
   !isObject(value) && value !== '' && value !== '(secret)' && name !== 'wall';
 
+/** The first simple field named `value` at any depth. Messages often wrap it, in a row or a log entry. */
+function carriedValue(fields: unknown): unknown {
+  if (!isObject(fields)) return undefined;
+  if ('value' in fields && !isObject(fields.value)) return fields.value ?? 'none';
+  return Object.values(fields)
+    .map(carriedValue)
+    .find((value) => value !== undefined);
+}
+
 /** Describes a step without a template. It mentions the context only if the step did nothing else. */
 export function describeEffects(
-  { event, from, state, changed, receivers }: StepEffects,
+  { event, from, isCopy, state, changed, receivers }: StepEffects,
   named: (text: string) => string,
 ): string {
   const sends = [...receivers].map(([type, to]) =>
@@ -44,8 +55,15 @@ export function describeEffects(
   const name = shortEventName(event.type);
   if (event.type.startsWith('xstate.after.'))
     return `${joinWithAnd(effects) || 'changes nothing'} after ${/^\d+$/.test(name) ? `${name} ms` : `its ${splitCamelCase(name)}`}`;
-  const fields = fieldsText(Object.fromEntries(Object.entries(event).filter(isSimple)), named);
-  return joinWithAnd([`receives ${name}${fields}${from && ` from ${named(from)}`}`, ...effects]);
+  const value = 'value' in event ? undefined : carriedValue(event);
+  const fields = fieldsText(
+    Object.fromEntries(Object.entries({ ...(value !== undefined && { value }), ...event }).filter(isSimple)),
+    named,
+  );
+  return joinWithAnd([
+    `receives ${isCopy ? 'a duplicate of ' : ''}${name}${fields}${from && ` from ${named(from)}`}`,
+    ...effects,
+  ]);
 }
 
 /** A short state text. For parallel regions, keeps only the states that differ from `other`. */

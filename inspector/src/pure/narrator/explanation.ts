@@ -226,7 +226,7 @@ class Explainer {
     const record = index === undefined ? undefined : this.#trace.peekRecord(index);
     if (index === undefined || record?.type !== 'fault' || record.phase !== 'begin' || a === b) return undefined;
     if (!blocksLink(record.fault, a, b) && !blocksLink(record.fault, b, a)) return undefined;
-    const text = `the partition at ${this.#when(index)} prevented them from communicating`;
+    const text = `the partition at ${this.#when(index)} prevented ${a} and ${b} from communicating`;
     return [{ role: 'fault', index, text }];
   }
 

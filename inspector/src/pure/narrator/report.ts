@@ -41,7 +41,11 @@ export interface ViolationReport extends ViolationExplanation {
   readonly steps: readonly ReportedStep[];
 }
 
-const MAX_STEPS = 6;
+const MIN_STEPS = 6;
+const MAX_STEPS = 9;
+/** About how much text fits on one screen, and what each step costs besides its sentence. */
+const SCREEN_CHARACTERS = 900;
+const STEP_CHARACTERS = 25;
 const MAX_CAUSES = 50;
 const MAX_FAULTS = 2;
 const MAX_VALUE = 110;
@@ -98,6 +102,7 @@ class Reporter {
       deciding?.index,
       ...reasons.flatMap(({ role, index }) => (isStep(role) ? index : [])),
       against,
+      this.#diagnosis?.mutatedSteps.at(-1)?.record,
       ...faults.map(({ index }) => index),
     ];
     const writers = facts.map(({ isWrong, record }) => (isWrong || !isSafety ? record : undefined));
@@ -123,9 +128,7 @@ class Reporter {
         text: withFullStop(text.replace(/^(the|no) /, (word) => word.charAt(0).toUpperCase() + word.slice(1))),
       })),
       deciding,
-      steps: this.#withCauses(culprits.filter(this.#isKept), writers.filter(this.#isKept)).map((index) =>
-        this.#step(index),
-      ),
+      steps: this.#fitting(this.#withCauses(culprits.filter(this.#isKept), writers.filter(this.#isKept)), deciding),
     };
   }
 
@@ -158,15 +161,33 @@ class Reporter {
   #withCauses(culprits: readonly number[], writers: readonly number[]): readonly number[] {
     const past = new Set([...culprits, ...writers]);
     for (const index of past) if (past.size < MAX_CAUSES) for (const cause of this.#causesOf(index)) past.add(cause);
-    const direct = culprits.flatMap((index, at) => this.#causesOf(index).slice(0, at === 0 ? 2 : 1));
+    const { hasTemplate } = this.#narrator.wording;
+    const direct = culprits.flatMap((index, at) =>
+      at === 0 ? this.#causesOf(index) : this.#causesOf(index).slice(0, 1).filter(hasTemplate),
+    );
+    const mutated = this.#diagnosis?.mutatedSteps.at(-1)?.record ?? -1;
+    const affected = [...past].filter((index) => this.#causesOf(index)[0] === mutated).slice(0, 1);
     const ranked = new Set([
       ...culprits,
+      ...affected,
       ...direct,
       ...writers,
-      ...[...past].filter(this.#narrator.wording.hasTemplate),
+      ...[...past].filter(hasTemplate),
       ...past,
     ]);
-    return [...ranked].slice(0, MAX_STEPS).sort((a, b) => a - b);
+    return [...ranked].slice(0, MAX_STEPS);
+  }
+
+  /** Keeps the most important steps that fit below the deciding step, in the order of the run. */
+  #fitting(ranked: readonly number[], deciding: ReportedDecision | undefined): readonly ReportedStep[] {
+    let used = [deciding?.text, deciding?.instead, deciding?.note, deciding?.rows.map(Object.values)].join().length;
+    const steps = ranked
+      .map((index) => this.#step(index))
+      .filter(({ text }, at) => {
+        used += text.length + STEP_CHARACTERS;
+        return at < MIN_STEPS || used <= SCREEN_CHARACTERS;
+      });
+    return steps.sort((a, b) => a.index - b.index);
   }
 
   #step(index: number): ReportedStep {
@@ -222,7 +243,7 @@ export function reportLines({
   return [
     `${verdict} ${summary}`.trimEnd(),
     ...(meaning ? [meaning] : []),
-    ...(scenario ? [`The intended scenario: ${scenario}`] : []),
+    ...(scenario ? [`Allowed and expected: ${scenario}`] : []),
     ...section('What is wrong:', [
       ...facts.map(
         ({ isWrong, who, label, value, when }) =>

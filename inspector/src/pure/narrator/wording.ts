@@ -113,7 +113,10 @@ export class RecordDescriber {
       receivers.set(trace.label(at), [...(receivers.get(trace.label(at)) ?? []), this.named(trace.other(at))]);
     const changed = this.#changed(index).filter(([field]) => this.#hasChanged(index, field));
     const state = before === after ? undefined : stateDifference(after, before);
-    return describeEffects({ event, from, state, changed, receivers }, this.named);
+    const receive = this.before(index, RECORD_KIND_CODES.receive);
+    const earlier = from ? this.before(receive, RECORD_KIND_CODES.receive, event.type) : -1;
+    const isCopy = earlier >= 0 && trace.link(receive) >= 0 && trace.link(earlier) === trace.link(receive);
+    return describeEffects({ event, from, isCopy, state, changed, receivers }, this.named);
   }
 
   /** Whether a step gave a field another value. Its record also lists fields that it replaced with an equal value. */

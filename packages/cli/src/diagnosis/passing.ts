@@ -22,6 +22,7 @@ function mainRecord(trace: readonly TraceRecord[], isOfStep: (record: TraceRecor
 /** Shortens the text of a choice: `n1 takes xstate.after.voteTimeout.…` names only the timer. */
 const shorten = (text = 'nothing'): string =>
   text
+    .replace('after 0 of its messages', 'before it sends anything')
     .replace(/ takes xstate\.after\.([^.]+)[^\s,]*/, "'s $1 expires")
     .replace(/\{(.*)\}/, (_, fields: string) =>
       /[{[]|.{40}/.test(fields) ? '' : ` (${fields.replaceAll(':', ' ').replaceAll(',', ', ')})`,
