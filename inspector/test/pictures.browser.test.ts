@@ -171,7 +171,7 @@ for (const [name, recording, ofLab, titles] of runs) {
       await expect.poll(() => page.locator('.place').textContent()).toMatch(/ of [79]00\b/);
       // In the dark theme, every second view is enough.
       for (const title of titles.filter((_, at) => scheme === 'light' || at % 2 === 0)) {
-        const pane = page.locator(title === 'Story' ? '.pane.side' : '.pane.middle');
+        const pane = page.locator(['Story', 'Why?'].includes(title) ? '.pane.side' : '.pane.middle');
         const tab = pane.getByRole('tab', { name: title, exact: true });
         await tab.click();
         await expect.poll(() => tab.getAttribute('aria-selected')).toBe('true');
