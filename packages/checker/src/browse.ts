@@ -1,4 +1,4 @@
-import { type CheckConfiguration, nextRandom, type Roles, SynodError } from '@synod/protocol';
+import { type CheckConfiguration, type NetworkView, nextRandom, type Roles, SynodError } from '@synod/protocol';
 import type { ActorChange } from '@synod/trace';
 import { actorChangesOf, type Counterexample, counterexampleOf } from './counterexample.ts';
 import { describeAction, type StepDescription } from './describe.ts';
@@ -15,7 +15,9 @@ import {
 } from './search/path.ts';
 import { StateSearch } from './search/search.ts';
 import { StateExpansion } from './space/expansion.ts';
+import { LazyNetworkView } from './space/network-view.ts';
 import { StateSpace, type StateVector } from './space/state-space.ts';
+import { propertyTracksOf } from './tracks.ts';
 
 /** A possible next step. */
 export interface ModelChoice extends StepDescription {
@@ -77,10 +79,19 @@ export class ModelBrowser {
    * The search is bounded, so it may find none. Without a property of this name, a run passes if no machine fails.
    */
   nearestPassing(run: ModelRun, name: string): { readonly shared: number; readonly run: ModelRun } | undefined {
-    const property = this.#space.configuration.properties.find((each) => each.name === name);
+    const property = this.#space.properties.find((each) => each.name === name);
     const successors = (row: StateVector) => this.#after({ rows: [row], actions: [] }, 0).next;
-    const found = findNearestPassing(run, { property, successors, evaluator: this.#evaluator });
+    // A run that passes `leadsTo` must answer the same `when`.
+    const track =
+      property?.kind === 'leadsTo' ? propertyTracksOf(this.#space, run).find((each) => each.name === name) : undefined;
+    const fixed = track?.changes.at(-1)?.[0] ?? 0;
+    const found = findNearestPassing(run, { property, fixed, successors, evaluator: this.#evaluator });
     return found && { shared: found.shared, run: runOf(found.path) };
+  }
+
+  /** Returns the network after the first `steps` steps of a run. */
+  network(run: ModelRun, steps: number): NetworkView {
+    return new LazyNetworkView(this.#space, rowOf(run, steps));
   }
 
   /** Returns the possible next steps after the first `steps` steps of a run. */
@@ -119,7 +130,7 @@ export class ModelBrowser {
   }
 
   /**
-   * Finds a shortest run that violates an `always` or `step` property or an assertion of a machine. Returns undefined if there is none within
+   * Finds a shortest run that violates a safety property or an assertion of a machine. Returns undefined if there is none within
    * the limits.
    */
   counterexample({

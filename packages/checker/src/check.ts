@@ -1,17 +1,25 @@
-import { type CheckConfiguration, type Property, type Roles, SynodError } from '@synod/protocol';
+import { type CheckConfiguration, canonical, type Roles, SynodError } from '@synod/protocol';
 import { counterexampleOf } from './counterexample.ts';
 import type { CheckOptions } from './options.ts';
 import { Normaliser } from './reduce/normaliser.ts';
+import { isLiveness, type StateSpaceReductions, soundReductions } from './reduce/sound-reductions.ts';
 import { ASSERTIONS, type CheckResult, type PropertyResult, type StopReason } from './result.ts';
 import { judgeEventually } from './search/eventually.ts';
 import { ancestorStates, appendViolatingStep, type ModelPath, retracePath } from './search/path.ts';
 import { type SearchTarget, StateSearch } from './search/search.ts';
 import { RandomWalk } from './search/walk.ts';
 import { growingFields } from './space/growth.ts';
-import { StateSpace } from './space/state-space.ts';
+import { type ModelProperty, StateSpace } from './space/state-space.ts';
 
 /** The number of states to expand between two checks of the limits. */
 const SLICE = 2_000;
+
+const VIOLATION_MESSAGES = {
+  always: 'it does not hold in the last state',
+  step: 'the last step violates it',
+  deadlock: 'the run cannot continue, and may not end in this state',
+  linearizable: "no order of the clients' operations that respects real time gives their answers",
+};
 
 const NONE = Number.POSITIVE_INFINITY;
 
@@ -41,30 +49,49 @@ class CheckRun {
   readonly #configuration: CheckConfiguration;
   readonly #options: CheckOptions;
   readonly #space: StateSpace;
-  readonly #normaliser: Normaliser;
-  readonly #runner: StateSearch | RandomWalk;
+  #reductions!: StateSpaceReductions;
+  #normaliser!: Normaliser;
+  #runner!: StateSearch | RandomWalk;
   readonly #begun = performance.now();
   #reportedAt = performance.now();
   #stopped: StopReason | undefined;
 
   constructor(configuration: CheckConfiguration, roles: Roles, options: CheckOptions) {
-    const { order = 'breadth', exact = false, memo = 1_000_000, symmetry = true, reduction = true } = options;
-    const { maxDepth } = options;
     this.#configuration = configuration;
     this.#options = options;
-    this.#space = new StateSpace(configuration, roles, memo, options.engineOf);
-    const graph = configuration.properties.some(({ kind }) => kind === 'eventually');
-    if (graph && order === 'depth')
+    this.#space = new StateSpace(configuration, roles, options.memo ?? 1_000_000, options.engineOf);
+    this.#start();
+  }
+
+  #start(): void {
+    const { order = 'breadth', exact = false, seed = 1, maxDepth } = this.#options;
+    const liveness = this.#space.properties.find(isLiveness);
+    if (liveness && order === 'depth')
       throw new SynodError(
         'CHECK_OPTIONS',
-        'The depth-first search does not support "eventually" properties; use the breadth-first search.',
+        `The depth-first search does not support "${liveness.kind}" properties; use the breadth-first search.`,
       );
-    // Symmetry is unsound for liveness: a cycle that permutes nodes need not be a fair cycle of the real states.
-    this.#normaliser = new Normaliser(this.#space, { symmetry: symmetry && !graph, stale: reduction });
+    this.#reductions = soundReductions(this.#space, this.#options);
+    this.#normaliser = new Normaliser(this.#space, this.#reductions);
+    const reductions = { normalise: this.#normaliser.normalise, losesLazily: this.#reductions.lazyLoss };
     this.#runner =
       order === 'walk'
-        ? new RandomWalk(this.#space, { seed: options.seed ?? 1, maxDepth: maxDepth ?? 1_000 })
-        : new StateSearch(this.#space, { order, exact, graph, maxDepth, normalise: this.#normaliser.normalise });
+        ? new RandomWalk(this.#space, { seed, maxDepth: maxDepth ?? 1_000 })
+        : new StateSearch(this.#space, { order, exact, graph: liveness !== undefined, maxDepth, ...reductions });
+  }
+
+  /** Expands a slice of states, and starts again if a reduction has turned out to be unsound. Returns false if none is left. */
+  #advance(): boolean {
+    const isSound = () => canonical(this.#reductions) === canonical(soundReductions(this.#space, this.#options));
+    try {
+      let count = 0;
+      while (count < SLICE && this.#runner.advance()) count++;
+      if (isSound()) return count === SLICE;
+    } catch (error) {
+      if (isSound()) throw error;
+    }
+    this.#start();
+    return this.#advance();
   }
 
   get #seconds(): number {
@@ -73,7 +100,7 @@ class CheckRun {
 
   /** Runs one slice of the search. Returns false when the search has ended. */
   slice(): boolean {
-    for (let count = 0; count < SLICE; count++) if (!this.#runner.advance()) return false;
+    if (!this.#advance()) return false;
     const { maxStates = NONE, maxMemoryMb = 2_048, signal, stopAtFirst = false } = this.#options;
     const { maxSeconds = this.#runner instanceof RandomWalk && maxStates === NONE ? 10 : NONE } = this.#options;
     if (signal?.aborted) this.#stopped = 'interrupted';
@@ -105,7 +132,7 @@ class CheckRun {
     const stopped = this.#stopped ?? (cut ? 'depth' : undefined);
     const complete = stopped === undefined;
     const growing = stopped === undefined || stopped === 'violation' ? [] : growingFields(this.#space);
-    const properties = this.#configuration.properties.map((property) => this.#verdict(property, complete));
+    const properties = this.#space.properties.map((property) => this.#verdict(property, complete));
     const gap = this.#gap();
     const isBounded = this.#configuration.within !== undefined || this.#configuration.maxInFlight !== undefined;
     return {
@@ -138,9 +165,9 @@ class CheckRun {
       : "no machine ever changes its state or sends a message; check the model's requests";
   }
 
-  #verdict(property: Property, complete: boolean): PropertyResult {
+  #verdict(property: ModelProperty, complete: boolean): PropertyResult {
     const { name, kind } = property;
-    if (property.kind === 'eventually') {
+    if (kind === 'eventually' || kind === 'leadsTo') {
       if (this.#runner instanceof RandomWalk)
         return {
           name,
@@ -157,8 +184,10 @@ class CheckRun {
         ? { name, kind, verdict: 'violated', message: 'no state of the model satisfies it' }
         : { name, kind, verdict: 'unknown' };
     }
+    if (!path && kind === 'linearizable' && !this.#space.histories?.hasResults)
+      return { name, kind, verdict: 'unknown', message: 'no client emitted "operation.returned"' };
     if (!path) return { name, kind, verdict: complete && !this.#normaliser.isApproximate ? 'holds' : 'unknown' };
-    const message = kind === 'step' ? 'the last step violates it' : 'it does not hold in the last state';
+    const message = VIOLATION_MESSAGES[kind];
     return { name, kind, verdict: 'violated', message, trace: counterexampleOf(this.#space, path, undefined) };
   }
 

@@ -14,7 +14,8 @@ import type { AnyMachineSnapshot } from 'xstate';
 import { describeAction, partitionSidesOf } from './describe.ts';
 import type { ModelAction, ModelPath } from './search/path.ts';
 import { ALL_MESSAGES } from './space/action.ts';
-import type { ActorState, ModelActor, StepOutcome } from './space/actor.ts';
+import type { ModelActor } from './space/actor.ts';
+import type { ActorState, StepOutcome } from './space/actor-state.ts';
 import type { StateSpace, StateVector } from './space/state-space.ts';
 import { type PropertyTrack, propertyTracksOf } from './tracks.ts';
 
@@ -167,6 +168,8 @@ class CounterexampleBuilder {
 
   #send(index: number, outcome: StepOutcome, which: number): void {
     const actor = this.#space.actors[index] as ModelActor;
+    for (const event of outcome.operations ?? [])
+      this.#recorder.record(this.#at, actor.node, { type: 'emit', actor: actor.address, event });
     let count = 0;
     for (const { to, message } of outcome.sends) {
       const receiver = this.#space.index(to);

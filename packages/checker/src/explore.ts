@@ -18,7 +18,8 @@ import {
 } from './search/path.ts';
 import { StateSearch } from './search/search.ts';
 import type { ActionKind } from './space/action.ts';
-import type { ActorState, ModelActor, StepOutcome } from './space/actor.ts';
+import type { ModelActor } from './space/actor.ts';
+import type { ActorState, StepOutcome } from './space/actor-state.ts';
 import { StateExpansion } from './space/expansion.ts';
 import { StateSpace, type StateVector } from './space/state-space.ts';
 

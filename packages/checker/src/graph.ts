@@ -11,7 +11,7 @@ export interface GraphState {
   /** Number of steps of the shortest run to this state. */
   readonly depth: number;
   /**
-   * Names of the `always` properties that this state violates. Also lists the assertions and step properties that an
+   * Names of the safety properties that this state violates. Also lists the assertions and step properties that an
    * incoming step violates.
    */
   readonly broken: readonly string[];
@@ -109,10 +109,8 @@ export class StateGraphCache {
 
   #add(row: StateVector, depth: number, by?: Found['by']): number {
     const mark = this.#evaluator.of(row);
-    const broken = this.#evaluator.properties.filter(
-      ({ kind }, place) => kind === 'always' && !this.#evaluator.holds(mark, place),
-    );
-    const names = new Set(broken.map(({ name }) => name));
+    const names = new Set<string>();
+    this.#evaluator.findings(mark, ({ name, kind }) => kind !== 'sometimes' && names.add(name));
     this.#found.push({ row, depth, ...(by && { by }), broken: names, outside: !PropertyEvaluator.isWithin(mark) });
     this.#numbers.set(keyOf(row), this.#found.length - 1);
     return this.#found.length - 1;

@@ -1,8 +1,8 @@
-import type { Property } from '@synod/protocol';
+import { isLiveness } from './reduce/sound-reductions.ts';
 import { PropertyEvaluator } from './search/evaluator.ts';
 import type { ModelAction, ModelPath } from './search/path.ts';
 import type { ActionKind } from './space/action.ts';
-import type { StateVector } from './space/state-space.ts';
+import type { ModelProperty, StateVector } from './space/state-space.ts';
 
 /** A possible step, and the state after it. */
 export interface ModelSuccessor {
@@ -11,7 +11,9 @@ export interface ModelSuccessor {
 }
 
 interface Search {
-  readonly property: Property | undefined;
+  readonly property: ModelProperty | undefined;
+  /** The number of first steps that a passing run must share. */
+  readonly fixed: number;
   readonly evaluator: PropertyEvaluator;
   successors(row: StateVector): readonly ModelSuccessor[];
 }
@@ -38,7 +40,7 @@ export const findNearestPassing = (path: ModelPath, search: Search) =>
 
 function findPassing({ rows, actions }: ModelPath, search: Search, omitted: readonly ActionKind[]) {
   let budget = MAX_STEPS;
-  for (const [shared, replaced] of [...actions.entries()].reverse()) {
+  for (const [shared, replaced] of [...actions.entries()].slice(search.fixed).reverse()) {
     if (omitted.length > 0 && !omitted.includes(replaced.kind)) continue;
     const successors = (row: StateVector) =>
       search
@@ -64,7 +66,7 @@ function findPassing({ rows, actions }: ModelPath, search: Search, omitted: read
 
 function runCandidate(first: ModelSuccessor, remaining: string[], search: Search) {
   const { property, evaluator, successors } = search;
-  const isLiveness = property?.kind === 'eventually';
+  const isAwaited = property !== undefined && isLiveness(property);
   const steps: ModelSuccessor[] = [];
   const counts = new Map<string, number>();
   const countOf = ({ action }: ModelSuccessor) => counts.get(actionIdOf(action)) ?? 0;
@@ -72,7 +74,7 @@ function runCandidate(first: ModelSuccessor, remaining: string[], search: Search
   let step: ModelSuccessor | undefined = first;
   while (step && steps.push(step) < length + EXTRA_STEPS) {
     if (step.action.outcome?.failure !== undefined) return { steps, passes: false };
-    if (holdsAfter(step, search) === isLiveness) return { steps, passes: isLiveness };
+    if (holdsAfter(step, search) === isAwaited) return { steps, passes: isAwaited };
     // A run that leaves the model's bounds this early shows nothing.
     if (steps.length <= length && !PropertyEvaluator.isWithin(evaluator.of(step.row))) return { steps, passes: false };
     const taken = actionIdOf(step.action);
@@ -85,7 +87,7 @@ function runCandidate(first: ModelSuccessor, remaining: string[], search: Search
       byId.get(remaining.find((id) => byId.has(id)) ?? '') ??
       faultless(next).sort((a, b) => countOf(a) - countOf(b))[0];
   }
-  return { steps, passes: !isLiveness };
+  return { steps, passes: !isAwaited };
 }
 
 function holdsAfter({ row, action }: ModelSuccessor, { property, evaluator }: Search): boolean {

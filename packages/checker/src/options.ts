@@ -14,7 +14,7 @@ export interface CheckOptions {
   readonly memo?: number;
   /** Treat states as equal if they differ only by swapping interchangeable nodes, if the model declares `symmetry`. Default true. */
   readonly symmetry?: boolean;
-  /** Remove messages that no longer have any effect, if the model declares `stale` (partial-order reduction). Default true. */
+  /** Use the partial-order reductions that the model declares: `stale` and `lazyLoss`. Default true. */
   readonly reduction?: boolean;
   /** Maximum number of states on a path. Default: no limit; 1,000 for `walk`. */
   readonly maxDepth?: number;

@@ -6,7 +6,7 @@ export type StopReason = 'depth' | 'states' | 'time' | 'memory' | 'interrupted' 
 
 export interface PropertyResult {
   readonly name: string;
-  readonly kind: 'always' | 'sometimes' | 'eventually' | 'step';
+  readonly kind: 'always' | 'sometimes' | 'eventually' | 'step' | 'leadsTo' | 'deadlock' | 'linearizable';
   /** `unknown`: the explored states neither prove nor violate the property. */
   readonly verdict: 'holds' | 'violated' | 'unknown';
   /** For `violated`, a description of the violation. For `unknown`, the reason, unless it is a limit. */
@@ -36,7 +36,7 @@ export interface CheckResult {
   /** Whether every state within the model was explored. */
   readonly complete: boolean;
   readonly stopped?: StopReason;
-  /** For a search that was stopped: fields whose values were still growing. */
+  /** For a search that was stopped: fields whose values were still growing. They may have a bound that it did not reach. */
   readonly growing?: readonly GrowingField[];
   /** Number of random walks. */
   readonly walks?: number;

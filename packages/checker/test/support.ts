@@ -8,6 +8,7 @@ import {
   type Received,
   type Roles,
   type SendEvent,
+  type StateProperty,
   send,
 } from '@synod/protocol';
 import { assign, setup } from 'xstate';
@@ -97,9 +98,9 @@ export const talk = (
 });
 
 export const property = (
-  kind: 'always' | 'sometimes' | 'eventually',
+  kind: 'always' | 'sometimes' | 'eventually' | 'deadlock',
   name: string,
-  holds: (nodes: readonly NodeView[]) => boolean,
+  holds: StateProperty['holds'],
 ): Property => ({ name, source: 'this test', kind, holds });
 
 /** Checks a model with one property, and returns its verdict with the full result. */

@@ -23,6 +23,13 @@ export interface OperationFailed extends EventObject {
 /** The events that a client's machine emits. Hosts collect them, in order, as the history. */
 export type OperationEvent<I = unknown, O = unknown> = OperationInvoked<I> | OperationReturned<O> | OperationFailed;
 
+/** The property that a model or simulation with an `object` has in addition to its own. */
+export const LINEARIZABILITY = {
+  name: 'Linearizability',
+  kind: 'linearizable',
+  source: 'Herlihy & Wing 1990',
+} as const;
+
 /** The sequential specification of an object. A history of concurrent clients is linearizable if it is equivalent to some run of it. */
 export interface SequentialObject<State = unknown, I = unknown, O = unknown> {
   readonly initial: State;

@@ -17,7 +17,7 @@ export { type Difference, type Equality, firstDifference } from './difference.ts
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
 export { type Envelope, type Received, toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
 export { escapeLine, escapeText } from './escape.ts';
-export { checkPropertyKinds, evaluateProperty } from './evaluate.ts';
+export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
 export { redactRecord, withoutSecrets } from './hide-secrets.ts';
 export type {
   OperationEvent,
@@ -26,6 +26,7 @@ export type {
   OperationReturned,
   SequentialObject,
 } from './history.ts';
+export { LINEARIZABILITY } from './history.ts';
 export { impureProtocol, refuseImpure } from './impure.ts';
 export type {
   FactChanged,
@@ -81,8 +82,10 @@ export {
   type EvidenceFact,
   type EvidenceWait,
   inRole,
+  type NetworkView,
   type NodeView,
   type Property,
+  type ResponseProperty,
   restrictToRole,
   type StateProperty,
   type StepProperty,
@@ -112,7 +115,6 @@ export {
   type Model,
   type Mutant,
   type NetworkOrder,
-  type NetworkView,
   type Roles,
   type Specification,
   upTo,

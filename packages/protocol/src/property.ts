@@ -1,4 +1,4 @@
-import type { Address } from '@synod/statechart';
+import type { Address, Message } from '@synod/statechart';
 import type { StateValue } from 'xstate';
 import { nodeOf } from './address.ts';
 
@@ -21,6 +21,14 @@ export const viewOf = (
   { value, context }: { readonly value: StateValue; readonly context: unknown },
   up: boolean,
 ): NodeView => ({ node: nodeOf(address), actor: address, role, up, value, context });
+
+/** The network, as a model's properties and assumptions see it. Valid only during the call that receives it. */
+export interface NetworkView {
+  /** Messages that were sent but not yet delivered. Their order has a meaning only within a `fifo` channel. */
+  readonly inFlight: readonly { readonly from: Address; readonly to: Address; readonly message: Message }[];
+  /** Whether no partition separates two nodes. */
+  connected(a: string, b: string): boolean;
+}
 
 /** A value that a violation involves. */
 export interface EvidenceFact {
@@ -45,7 +53,7 @@ export interface Evidence {
   readonly summary: string;
   /** Default: the states and context fields that the property read. */
   readonly facts?: readonly EvidenceFact[];
-  /** For `eventually`. Default: derived from the messages that got no answer. */
+  /** For `eventually`, `leadsTo` and `deadlock`. Default: derived from the messages that got no answer. */
   readonly waits?: readonly EvidenceWait[];
 }
 
@@ -58,13 +66,26 @@ interface PropertyBase {
   readonly about?: string;
 }
 
-/** A predicate over all actors of a cluster. */
-export interface StateProperty<TContext = unknown> extends PropertyBase {
-  /** `always`: holds in every state. `sometimes`: holds in some reachable state. `eventually`: holds at some point of every fair path. */
-  readonly kind: 'always' | 'sometimes' | 'eventually';
-  holds(nodes: readonly NodeView<TContext>[]): boolean;
+// Hosts always pass one `network`. It is a rest parameter, so that a test can call `holds(nodes)` without one.
+interface StatePredicate<TContext> extends PropertyBase {
+  holds(nodes: readonly NodeView<TContext>[], ...network: NetworkView[]): boolean;
   /** Describes a state that violates the property. Called for reports, never during a search. A string is a summary. */
-  evidence?(nodes: readonly NodeView<TContext>[]): Evidence | string | undefined;
+  evidence?(nodes: readonly NodeView<TContext>[], ...network: NetworkView[]): Evidence | string | undefined;
+}
+
+/** A predicate over all actors of a cluster and, in the checker, its network. */
+export interface StateProperty<TContext = unknown> extends StatePredicate<TContext> {
+  /**
+   * `always`: holds in every state. `sometimes`: holds in some reachable state. `eventually`: holds at some point of every fair path.
+   * `deadlock`: holds in every state that only a fault can change, so it describes the states in which a run may end.
+   */
+  readonly kind: 'always' | 'sometimes' | 'eventually' | 'deadlock';
+}
+
+/** On every fair path, whenever `when` is true, `holds` is true in that state or a later one: `when ~> holds` in TLA+. */
+export interface ResponseProperty<TContext = unknown> extends StatePredicate<TContext> {
+  readonly kind: 'leadsTo';
+  when(nodes: readonly NodeView<TContext>[], ...network: NetworkView[]): boolean;
 }
 
 /** A predicate over each step of each actor that stays up: it compares the actor before and after. */
@@ -76,7 +97,10 @@ export interface StepProperty<TContext = unknown> extends PropertyBase {
 }
 
 /** A property that a protocol guarantees. It receives the actors in the order of the configuration's members. */
-export type Property<TContext = unknown> = StateProperty<TContext> | StepProperty<TContext>;
+export type Property<TContext = unknown> =
+  | StateProperty<TContext>
+  | ResponseProperty<TContext>
+  | StepProperty<TContext>;
 
 /** The actors with this role. The caller states the type of their context. */
 export const inRole = <TContext>(nodes: readonly NodeView[], role: string): readonly NodeView<TContext>[] =>
@@ -85,10 +109,16 @@ export const inRole = <TContext>(nodes: readonly NodeView[], role: string): read
 /** Restricts a property to the actors of one role, for a cluster that also has others. */
 export function restrictToRole(role: string, property: Property): Property {
   if (property.kind === 'step')
-    return { ...property, holds: (before, after) => before.role !== role || property.holds(before, after) };
+    return {
+      ...property,
+      holds: (before: NodeView, after: NodeView) => before.role !== role || property.holds(before, after),
+    };
   return {
     ...property,
-    holds: (nodes: readonly NodeView[]) => property.holds(inRole(nodes, role)),
-    evidence: (nodes: readonly NodeView[]) => property.evidence?.(inRole(nodes, role)),
+    holds: (nodes: readonly NodeView[], network: NetworkView) => property.holds(inRole(nodes, role), network),
+    evidence: (nodes: readonly NodeView[], network: NetworkView) => property.evidence?.(inRole(nodes, role), network),
+    ...('when' in property && {
+      when: (nodes: readonly NodeView[], network: NetworkView) => property.when(inRole(nodes, role), network),
+    }),
   };
 }

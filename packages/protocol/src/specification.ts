@@ -1,7 +1,8 @@
 import type { Address, Message } from '@synod/statechart';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { ClusterConfiguration, ExternalRequest } from './cluster.ts';
-import type { NodeView } from './property.ts';
+import type { SequentialObject } from './history.ts';
+import type { NetworkView, NodeView } from './property.ts';
 import type { Protocol } from './protocol.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -37,17 +38,11 @@ export interface CheckFaults {
   readonly partitions?: number;
 }
 
-/** The view of the network for a model's assumptions about synchrony. */
-export interface NetworkView {
-  /** Messages that were sent but not yet delivered. */
-  readonly inFlight: readonly { readonly from: Address; readonly to: Address; readonly message: Message }[];
-  /** Whether no partition separates two nodes. */
-  connected(a: string, b: string): boolean;
-}
-
 /** A finite configuration, in which the checker explores every schedule. */
 export interface CheckConfiguration extends ClusterConfiguration {
   readonly requests?: readonly ExternalRequest[];
+  /** The object on which clients operate. In every run, their history must be linearizable with respect to it. */
+  readonly object?: SequentialObject;
   /** Default: unordered, without loss. */
   readonly network?: {
     readonly order: NetworkOrder;
@@ -58,10 +53,15 @@ export interface CheckConfiguration extends ClusterConfiguration {
      * lost at once. This keeps the search finite when a protocol sends heartbeats.
      */
     readonly capacity?: number;
+    /**
+     * For an unordered network with a `capacity`: lose a message only when its place is needed. The search then has fewer
+     * states and the same verdicts, but a counterexample may have more losses than the shortest one. Default false.
+     */
+    readonly lazyLoss?: boolean;
   };
   readonly faults?: CheckFaults;
   /** Bounds the search, for example by term, ballot or log length: states outside are checked, but their successors are not explored. */
-  readonly within?: (nodes: readonly NodeView[]) => boolean;
+  readonly within?: (nodes: readonly NodeView[], ...network: NetworkView[]) => boolean;
   /** Bounds the search like `within`: a state is outside if more messages than this are in flight to one member. No message is lost by it. */
   readonly maxInFlight?: number;
   /**

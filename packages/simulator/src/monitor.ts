@@ -1,10 +1,12 @@
 import {
   type Address,
   evaluateProperty,
+  evaluateWithoutNetwork,
   type NodeView,
   type ObservedStep,
   type Oracle,
   type Property,
+  type ResponseProperty,
   type StateProperty,
   type StepProperty,
 } from '@synod/protocol';
@@ -17,14 +19,24 @@ export interface ProgressGoal {
   reached(views: readonly NodeView[]): boolean;
 }
 
+type MonitoredProperty = StateProperty | ResponseProperty;
+
 /** Checks a run's properties. Each is evaluated after every step that may have changed its result. */
 export class PropertyMonitor {
+  /** The properties that only the checker can judge: deadlocks, and those that have read the network. */
+  readonly unjudged: Set<Property>;
   readonly #views: TrackedViews;
   readonly #always: readonly StateProperty[];
   readonly #steps: readonly StepProperty[];
   readonly #eventually: readonly StateProperty[];
   readonly #sometimes: readonly StateProperty[];
-  readonly #numbers: ReadonlyMap<StateProperty, number>;
+  readonly #responses: readonly ResponseProperty[];
+  /** The `leadsTo` properties whose `when` has been true since `holds` last was. */
+  readonly #awaited = new Set<ResponseProperty>();
+  /** Those of them that have been awaited since the faults healed. Later ones may lack the time to come true. */
+  #overdue = new Set<ResponseProperty>();
+  readonly #triggered = new Set<ResponseProperty>();
+  readonly #numbers: ReadonlyMap<MonitoredProperty, number>;
   readonly #reached = new Set<StateProperty>();
   readonly #onViolation: (violation: Omit<Violation, 'atMs'>) => void;
   readonly #onReached: (property: string) => void;
@@ -44,7 +56,10 @@ export class PropertyMonitor {
     this.#onReached = onReached;
     this.#steps = properties.filter((property) => property.kind === 'step');
     const ofStates = properties.filter((property) => property.kind !== 'step');
-    const of = (kind: StateProperty['kind']) => ofStates.filter((property) => property.kind === kind);
+    const of = (kind: StateProperty['kind']) =>
+      ofStates.filter((property): property is StateProperty => property.kind === kind);
+    this.#responses = properties.filter((property) => property.kind === 'leadsTo');
+    this.unjudged = new Set(of('deadlock'));
     [this.#always, this.#eventually, this.#sometimes] = [of('always'), of('eventually'), of('sometimes')];
     // Bit 0 is reserved for the progress goal.
     this.#numbers = new Map(ofStates.map((property, index) => [property, index + 1]));
@@ -56,7 +71,13 @@ export class PropertyMonitor {
 
   /** Whether each `sometimes` property was reached, by name. */
   get sometimes(): Readonly<Record<string, boolean>> {
-    return Object.fromEntries(this.#sometimes.map((property) => [property.name, this.#reached.has(property)]));
+    const judged = this.#sometimes.filter((property) => !this.unjudged.has(property));
+    return Object.fromEntries(judged.map((property) => [property.name, this.#reached.has(property)]));
+  }
+
+  /** Whether the run has had to satisfy an `eventually` or `leadsTo` property. */
+  get hasLiveness(): boolean {
+    return [...this.#eventually, ...this.#triggered].some((property) => !this.unjudged.has(property));
   }
 
   get goalReached(): boolean {
@@ -65,6 +86,7 @@ export class PropertyMonitor {
 
   setGoal(goal: ProgressGoal): void {
     this.#goal = goal;
+    this.#overdue = new Set(this.#awaited);
     this.#goalReached = false;
     this.#due |= propertyBit(0);
     this.check();
@@ -94,7 +116,7 @@ export class PropertyMonitor {
     const due = this.#due;
     this.#due = 0;
     for (const property of this.#always) {
-      if ((due & this.#bit(property)) !== 0 && !this.#holds(property)) this.#broken(property, actor);
+      if ((due & this.#bit(property)) !== 0 && this.#holds(property) === false) this.#broken(property, actor);
     }
     for (const property of this.#sometimes) {
       if (this.#reached.has(property) || (due & this.#bit(property)) === 0) continue;
@@ -102,6 +124,7 @@ export class PropertyMonitor {
       this.#reached.add(property);
       this.#onReached(property.name);
     }
+    for (const property of this.#responses) if ((due & this.#bit(property)) !== 0) this.#follow(property);
     const goal = this.#goal;
     if (goal && !this.#goalReached && (due & propertyBit(0)) !== 0) {
       this.#goalReached = this.#views.ask(propertyBit(0), (views) =>
@@ -110,17 +133,31 @@ export class PropertyMonitor {
     }
   }
 
-  /** Returns the `eventually` properties that do not hold now. */
-  missing(): readonly StateProperty[] {
-    return this.#eventually.filter((property) => !this.#holds(property));
+  #follow(property: ResponseProperty): void {
+    if (this.#holds(property, property.when)) {
+      this.#triggered.add(property);
+      this.#awaited.add(property);
+    }
+    if (!this.#awaited.has(property) || this.#holds(property) === false) return;
+    this.#awaited.delete(property);
+    this.#overdue.delete(property);
   }
 
-  #bit = (property: StateProperty): number => propertyBit(this.#numbers.get(property) as number);
+  /** Returns the `eventually` properties that do not hold now, and the `leadsTo` properties that are overdue. */
+  missing(): readonly MonitoredProperty[] {
+    return [...this.#eventually.filter((property) => this.#holds(property) === false), ...this.#overdue];
+  }
 
-  #holds(property: StateProperty): boolean {
-    return this.#views.ask(this.#bit(property), (views) =>
-      evaluateProperty(property.name, () => property.holds(views)),
+  #bit = (property: MonitoredProperty): number => propertyBit(this.#numbers.get(property) as number);
+
+  /** Evaluates a condition of a property. Returns undefined if the property cannot be judged. */
+  #holds(property: MonitoredProperty, condition = property.holds): boolean | undefined {
+    if (this.unjudged.has(property)) return undefined;
+    const result = this.#views.ask(this.#bit(property), (views) =>
+      evaluateWithoutNetwork(property.name, (network) => condition.call(property, views, network)),
     );
+    if (result === undefined) this.unjudged.add(property);
+    return result;
   }
 
   #broken(property: Property, actor: Address | undefined): void {

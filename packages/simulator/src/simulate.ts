@@ -1,5 +1,5 @@
 import { drawHistory, judgeLinearizable } from '@synod/checker/history';
-import type { Specification, TraceRecord } from '@synod/protocol';
+import { LINEARIZABILITY, type Specification, type TraceRecord } from '@synod/protocol';
 import { Recorder } from '@synod/trace';
 import { SimCluster } from './cluster.ts';
 import { type Coverage, TransitionCounter } from './coverage.ts';
@@ -137,7 +137,7 @@ class SimulationRun {
   /** Runs the second phase: all faults heal, and the cluster must make progress. */
   healed(): void {
     if (!this.#isRunning) return;
-    const { progress, majority, properties } = this.#plan.configuration;
+    const { progress, majority } = this.#plan.configuration;
     this.#injector.heal();
     if (!this.#isRunning) return;
     const before = this.#history.returned;
@@ -156,7 +156,8 @@ class SimulationRun {
     if (!this.#isRunning) return;
     // Lost disks may have left no majority. The protocol guarantees no progress then.
     if (!this.#hasProgressed() && majority?.isMajority(this.#monitor.views) === false) return;
-    this.#progressJudged = progress !== undefined || properties.some(({ kind }) => kind === 'eventually');
+    const missing = this.#monitor.missing();
+    this.#progressJudged = progress !== undefined || this.#monitor.hasLiveness;
     const within = `within ${millis(end) - this.#plan.seconds * 1_000} ms of the healing of all ${progress?.whileDeaf ? 'other ' : ''}faults`;
     if (progress && !this.#monitor.goalReached) {
       this.#violated({
@@ -165,10 +166,10 @@ class SimulationRun {
         message: `${progress.about}: this did not come true ${within}.`,
       });
     }
-    for (const { name, source } of this.#monitor.missing()) {
+    for (const { name, source, kind } of missing) {
       this.#violated({
         property: name,
-        kind: 'eventually',
+        kind: kind === 'leadsTo' ? kind : 'eventually',
         message: `${name} (${source}) did not come true ${within}.`,
       });
     }
@@ -182,7 +183,7 @@ class SimulationRun {
     this.#historyJudged = verdict.verdict !== 'unknown';
     if (verdict.verdict !== 'no') return;
     const { message, part } = verdict;
-    this.#violated({ property: 'Linearizability', kind: 'history', message, drawing: drawHistory(part) });
+    this.#violated({ property: LINEARIZABILITY.name, kind: 'history', message, drawing: drawHistory(part) });
   }
 
   result(started: number): SimulationResult {
@@ -210,11 +211,14 @@ class SimulationRun {
     const { properties, oracles = [], object } = this.#plan.configuration;
     const { invoked, returned, failed } = this.#history;
     const { echoes, steps } = this.#cluster;
-    const hasSafety = oracles.length > 0 || properties.some(({ kind }) => kind === 'always' || kind === 'step');
+    const { unjudged } = this.#monitor;
+    const judged = properties.filter((property) => !unjudged.has(property));
+    const hasSafety = oracles.length > 0 || judged.some(({ kind }) => kind === 'always' || kind === 'step');
     const isJudged = this.#historyJudged && returned > 0;
     return {
       transitions: this.#counter.transitions,
       sometimes: this.#monitor.sometimes,
+      ...(unjudged.size > 0 && { unjudged: [...unjudged].map(({ name }) => name).sort() }),
       operations: { invoked, returned, failed },
       faults: {
         ...Object.fromEntries(this.#plan.asked.map((kind) => [kind, 0])),

@@ -85,7 +85,7 @@ export class TrackedViews {
   }
 
   /** Evaluates a predicate, and records its reads under `bit`. */
-  ask(bit: number, predicate: (views: readonly NodeView[]) => boolean): boolean {
+  ask<T>(bit: number, predicate: (views: readonly NodeView[]) => T): T {
     for (let actor = 0; actor < this.#tracked.length; actor++) {
       this.#tracked[actor] ??= (this.#trackers[actor] as ReadTracker).over(this.#views[actor] as NodeView);
     }

@@ -166,6 +166,26 @@ describe('the healed cluster', () => {
     expect(violations).toEqual([expect.objectContaining({ property: 'Never', kind: 'eventually' })]);
   });
 
+  it.each([
+    { when: true, holds: false, kinds: ['leadsTo'], progress: 1 },
+    { when: true, holds: true, kinds: [], progress: 1 },
+    { when: false, holds: false, kinds: [], progress: 0 },
+  ])('judges leadsTo with when $when and holds $holds', ({ when, holds, kinds, progress }) => {
+    const response: Property = { name: 'P', source: 'test', kind: 'leadsTo', when: () => when, holds: () => holds };
+    const { violations, coverage } = simulate(only({ ticker }, alone, { properties: [response] }), second);
+    expect([violations.map(({ kind }) => kind), coverage.checks.progress]).toEqual([kinds, progress]);
+  });
+
+  it('lists deadlocks and properties over the network as not judged', () => {
+    const properties: Property[] = [
+      { name: 'Ends', source: 'test', kind: 'deadlock', holds: () => false },
+      { name: 'Quiet', source: 'test', kind: 'always', holds: (_, { inFlight }) => inFlight.length < 0 },
+    ];
+    const { violations, coverage } = simulate(only({ ticker }, alone, { properties }), second);
+    expect(violations).toEqual([]);
+    expect(mergeCoverage(coverage, coverage)).toMatchObject({ unjudged: ['Ends', 'Quiet'], checks: { safety: 0 } });
+  });
+
   it('has all nodes up and no active fault', () => {
     const schedule: Schedule = [
       { kind: 'crash', atMs: 100, forMs: 9_000, nodes: ['n1'] },

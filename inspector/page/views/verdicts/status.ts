@@ -5,7 +5,7 @@ export type PropertyStatus = 'holds' | 'broken' | 'notYet' | 'cameAbout' | 'unkn
 
 export function propertyStatusAt({ changes, at, kind, verdict }: JudgedProperty, cursor: number): PropertyStatus {
   const last = changes?.findLast(([records]) => records <= cursor);
-  const isWanted = kind === 'sometimes' || kind === 'eventually';
+  const isWanted = kind === 'sometimes' || kind === 'eventually' || kind === 'leadsTo';
   if (last) return last[1] ? 'holds' : isWanted ? 'notYet' : 'broken';
   if (!at) return 'unknown';
   if (kind === 'sometimes') return cursor >= at[1] ? 'cameAbout' : 'notYet';

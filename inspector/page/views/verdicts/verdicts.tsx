@@ -78,7 +78,7 @@ function Strip({ property }: { property: JudgedProperty }) {
   const length = storedRecordRange.value.length;
   const stretches = propertySegments(property, length);
   if (stretches.length === 0) return null;
-  const isWanted = property.kind === 'sometimes' || property.kind === 'eventually';
+  const isWanted = property.kind === 'sometimes' || property.kind === 'eventually' || property.kind === 'leadsTo';
   return (
     <svg class="strip" viewBox="0 0 1000 10" preserveAspectRatio="none" aria-hidden="true">
       {stretches.map(({ from, to, holds }) => (

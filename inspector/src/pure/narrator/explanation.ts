@@ -86,6 +86,8 @@ class Explainer {
   reasons(property: JudgedProperty, from: number, { history, circleFrom }: Verdicts): readonly ViolationReason[] {
     const last = this.#near.at(-1) ?? from;
     if (property.kind === 'eventually' || property.kind === 'progress') return this.#ofLiveness(last, circleFrom);
+    if (property.kind === 'leadsTo') return [...this.#awaitedSince(property), ...this.#ofLiveness(last, circleFrom)];
+    if (property.kind === 'deadlock') return this.#ofLiveness(last, last + 1);
     if (property.kind === 'assertion') return this.#ofFailure(property, last);
     const offending = history?.operations.filter(({ offends, stuck }) => offends || stuck) ?? [];
     if (property.kind === 'linearizable' && offending.length > 0) {
@@ -108,6 +110,14 @@ class Explainer {
     if (later !== undefined) return this.#ofStep(property, later);
     const text = `It was violated at ${this.#when(last)}${property.message ? `: ${property.message}` : ''}`;
     return [{ role: 'later', index: last, text }, ...this.#faults(last + 1, () => true)];
+  }
+
+  /** Says since when the goal of a `leadsTo` property is awaited. */
+  #awaitedSince({ changes }: JudgedProperty): readonly ViolationReason[] {
+    const [records] = changes?.at(-1) ?? [];
+    if (records === undefined) return [];
+    const index = Math.max(0, records - 1);
+    return [{ role: 'earlier', index, text: `Its condition became true at ${this.#when(index)}` }];
   }
 
   #ofLiveness(last: number, circleFrom: number | undefined): readonly ViolationReason[] {

@@ -9,7 +9,16 @@ export type RecordRange = readonly [from: number, to: number];
 /** A property and its verdict for a run. */
 export interface JudgedProperty {
   readonly name: string;
-  readonly kind: 'always' | 'step' | 'sometimes' | 'eventually' | 'assertion' | 'progress' | 'linearizable';
+  readonly kind:
+    | 'always'
+    | 'step'
+    | 'sometimes'
+    | 'eventually'
+    | 'leadsTo'
+    | 'deadlock'
+    | 'assertion'
+    | 'progress'
+    | 'linearizable';
   /** The paper and section that state the property. */
   readonly source?: string;
   /** What the property means, in one sentence. */

@@ -43,21 +43,23 @@ export function operationsOf(events: readonly HistoryEvent[]): readonly Operatio
     const { type, operation } = event;
     const name = `operation ${operation} of ${client}`;
     const where = `event ${index} ("${type}")`;
-    if (!Number.isFinite(atMs)) throw invalid(where, `has the time ${atMs}`);
-    if (atMs < now) throw invalid(where, `has the time ${atMs} ms, which is before that of the previous event`);
+    if (!Number.isFinite(atMs)) throw invalidHistoryError(where, `has the time ${atMs}`);
+    if (atMs < now)
+      throw invalidHistoryError(where, `has the time ${atMs} ms, which is before that of the previous event`);
     now = atMs;
     const key = JSON.stringify([client, operation]);
     const known = open.get(key);
     if (type === 'operation.invoked') {
-      if (known !== undefined) throw invalid(where, `invokes ${name}, which was already invoked`);
+      if (known !== undefined) throw invalidHistoryError(where, `invokes ${name}, which was already invoked`);
       open.set(key, operations.length);
       operations.push({ client, operation, input: event.input, invokedAt: atMs, outcome: 'unknown' });
       continue;
     }
-    if (type !== 'operation.returned' && type !== 'operation.failed') throw invalid(where, 'has an unknown type');
-    if (known === undefined) throw invalid(where, `ends ${name}, which was never invoked`);
+    if (type !== 'operation.returned' && type !== 'operation.failed')
+      throw invalidHistoryError(where, 'has an unknown type');
+    if (known === undefined) throw invalidHistoryError(where, `ends ${name}, which was never invoked`);
     const begun = operations[known] as Operation;
-    if (begun.outcome !== 'unknown') throw invalid(where, `ends ${name}, which has already ended`);
+    if (begun.outcome !== 'unknown') throw invalidHistoryError(where, `ends ${name}, which has already ended`);
     operations[known] =
       type === 'operation.returned'
         ? { ...begun, output: event.output, returnedAt: atMs, outcome: 'returned' }
@@ -87,20 +89,20 @@ function validated(operations: readonly Operation[]): readonly Operation[] {
   for (const { client, operation, invokedAt, returnedAt, outcome } of operations) {
     const name = `operation ${operation} of ${client}`;
     const key = JSON.stringify([client, operation]);
-    if (names.has(key)) throw invalid(name, 'appears twice');
+    if (names.has(key)) throw invalidHistoryError(name, 'appears twice');
     names.add(key);
-    if (!Number.isFinite(invokedAt)) throw invalid(name, `was invoked at ${invokedAt}`);
+    if (!Number.isFinite(invokedAt)) throw invalidHistoryError(name, `was invoked at ${invokedAt}`);
     if (outcome === 'returned' && returnedAt === undefined)
-      throw invalid(name, 'has the outcome "returned" but no returnedAt');
+      throw invalidHistoryError(name, 'has the outcome "returned" but no returnedAt');
     if (outcome === 'unknown' && returnedAt !== undefined)
-      throw invalid(name, 'has a returnedAt but the outcome "unknown"');
+      throw invalidHistoryError(name, 'has a returnedAt but the outcome "unknown"');
     if (returnedAt !== undefined && !(returnedAt >= invokedAt))
-      throw invalid(name, `was invoked at ${invokedAt} and returned at ${returnedAt}`);
+      throw invalidHistoryError(name, `was invoked at ${invokedAt} and returned at ${returnedAt}`);
   }
   return operations;
 }
 
-const invalid = (part: string, what: string): SynodError =>
+export const invalidHistoryError = (part: string, what: string): SynodError =>
   new SynodError('HISTORY_INVALID', `The history is invalid: ${part} ${what}. Correct the code that recorded it.`, {
     details: { part },
   });

@@ -15,43 +15,62 @@ const hashText = (text: string): number => {
 };
 
 /**
- * Hashes a value, ignoring the order within records, maps, sets and the lists named in `sets`. Strings are passed
+ * Hashes values, ignoring the order within records, maps, sets and the lists named in `sets`. Strings are passed
  * through `name` first. Callers must tolerate collisions.
  */
-export function unorderedHash(
-  value: unknown,
-  name: (text: string) => string,
-  sets: ReadonlySet<string>,
-  field = '',
-): number {
-  const of = (item: unknown, key = field): number => unorderedHash(item, name, sets, key);
-  switch (typeof value) {
-    case 'string':
-      return hashText(name(value));
-    case 'object':
-      break;
-    default:
-      return hashText(String(value));
+export class UnorderedHasher {
+  readonly #name: (text: string) => string;
+  readonly #sets: ReadonlySet<string>;
+  readonly #ofPrimitives = new Map<unknown, number>();
+  /** The last value of each field, and the hash of that entry. Successive states share most values. */
+  readonly #entries = new Map<string, { readonly item: unknown; readonly hash: number }>();
+
+  constructor(name: (text: string) => string, sets: ReadonlySet<string>) {
+    this.#name = name;
+    this.#sets = sets;
   }
-  if (value === null) return 1;
-  const unordered = (items: Iterable<unknown>, each: (item: unknown) => number): number => {
-    let sum = 2;
-    for (const item of items) sum = (sum + mix(each(item))) | 0;
-    return sum;
-  };
-  if (isKeyed(value))
-    return unordered(value, (entry) => combineHashes(of((entry as unknown[])[0]), of((entry as unknown[])[1])));
-  if (value instanceof Set || (Array.isArray(value) && sets.has(field))) return unordered(value, (item) => of(item));
-  if (Symbol.iterator in value) {
-    let all = 3;
-    for (const item of value as Iterable<unknown>) all = combineHashes(all, of(item));
+
+  of(value: unknown, field = ''): number {
+    if (value === null) return 1;
+    if (typeof value !== 'object') return this.#ofPrimitives.get(value) ?? this.#ofPrimitive(value);
+    return Symbol.iterator in value
+      ? this.#ofItems(value as Iterable<unknown>, field)
+      : this.#ofRecord(value as Record<string, unknown>);
+  }
+
+  #ofPrimitive(value: unknown): number {
+    const hash = hashText(typeof value === 'string' ? this.#name(value) : String(value));
+    this.#ofPrimitives.set(value, hash);
+    return hash;
+  }
+
+  #ofItems(items: Iterable<unknown>, field: string): number {
+    const isMap = isKeyed(items);
+    const isList = !(isMap || items instanceof Set || (Array.isArray(items) && this.#sets.has(field)));
+    let all = isList ? 3 : 2;
+    for (const item of items) {
+      const pair = item as readonly unknown[];
+      const hash = isMap ? combineHashes(this.of(pair[0], field), this.of(pair[1], field)) : this.of(item, field);
+      all = isList ? combineHashes(all, hash) : (all + mix(hash)) | 0;
+    }
     return all;
   }
-  return unordered(Object.entries(value), (entry) => {
-    const [key, item] = entry as [string, unknown];
-    return item === undefined ? 0 : combineHashes(hashText(name(key)), of(item, key));
-  });
+
+  #ofRecord(record: Readonly<Record<string, unknown>>): number {
+    let sum = 2;
+    for (const key of Object.keys(record)) {
+      const item = record[key];
+      if (item === undefined) continue;
+      let entry = this.#entries.get(key);
+      if (entry?.item !== item) {
+        entry = { item, hash: mix(combineHashes(this.of(key), this.of(item, key))) };
+        this.#entries.set(key, entry);
+      }
+      sum = (sum + entry.hash) | 0;
+    }
+    return sum;
+  }
 }
 
-const isKeyed = (value: object): value is Iterable<unknown> =>
+const isKeyed = (value: object): boolean =>
   value instanceof Map || (value as { [flag: string]: unknown })['@@__IMMUTABLE_KEYED__@@'] === true;

@@ -5,21 +5,15 @@ import type { NormaliseState } from '../search/search.ts';
 import { StateExpansion } from '../space/expansion.ts';
 import type { StateSpace, StateVector } from '../space/state-space.ts';
 import { OrderReduction } from './order.ts';
+import type { StateSpaceReductions } from './sound-reductions.ts';
 import { StaleReduction } from './stale.ts';
 import { SymmetryReduction } from './symmetry.ts';
-
-/** The enabled reductions. Each applies only if the model declares it. */
-export interface StateSpaceReductions {
-  readonly symmetry: boolean;
-  readonly stale: boolean;
-}
 
 /** One in this many states is checked to have the same successors as its normal form. */
 const SAMPLE = 64;
 
 /** Maps each state to the representative of its equivalence class: its normal form. */
 export class Normaliser {
-  readonly #space: StateSpace;
   readonly #symmetry: SymmetryReduction | undefined;
   readonly #order: OrderReduction | undefined;
   readonly #stale: StaleReduction | undefined;
@@ -34,7 +28,6 @@ export class Normaliser {
   constructor(space: StateSpace, use: StateSpaceReductions) {
     const { symmetry, stale, ordered } = space.configuration;
     const sets = new Set(symmetry?.sets);
-    this.#space = space;
     this.#symmetry = use.symmetry && symmetry ? new SymmetryReduction(space, symmetry.nodes, sets) : undefined;
     this.#order = ordered ? new OrderReduction(space, new Set(ordered), sets) : undefined;
     this.#stale = use.stale && stale ? new StaleReduction(space, stale) : undefined;
@@ -53,8 +46,7 @@ export class Normaliser {
   }
 
   #normalise(row: StateVector, parent?: StateVector): void {
-    if (this.#stale && parent) this.#follow(this.#stale, row, parent);
-    this.#stale?.prune(row);
+    this.#stale?.prune(row, parent);
     if (!this.#order && !this.#symmetry) return;
     this.#given.set(row);
     this.#rename(row);
@@ -65,13 +57,6 @@ export class Normaliser {
   #rename(row: StateVector): void {
     this.#order?.normalise(row);
     this.#symmetry?.normalise(row);
-  }
-
-  #follow(stale: StaleReduction, row: StateVector, parent: StateVector): void {
-    for (let index = 0; index < this.#space.firstInbox; index++) {
-      const [before, after] = [parent[index] as number, row[index] as number];
-      if (before !== after) stale.follow(index, before, after);
-    }
   }
 
   /** Checks that a state and its normal form have the same successors, up to renaming. */
@@ -101,7 +86,7 @@ export class Normaliser {
   }
 }
 
-function validate({ symmetry, stale, ordered, timerMayFire, faults }: CheckConfiguration): void {
+function validate({ symmetry, stale, ordered, timerMayFire, faults, object, network }: CheckConfiguration): void {
   const refuse = (what: string) => {
     throw new SynodError('MODEL_INVALID', what);
   };
@@ -110,5 +95,11 @@ function validate({ symmetry, stale, ordered, timerMayFire, faults }: CheckConfi
       '"stale" cannot be combined with "timerMayFire" and partitions, because it could remove a message that a partition delays; remove "stale".',
     );
   if (symmetry && symmetry.nodes.length < 2) refuse('"symmetry" needs at least two nodes; add nodes, or remove it.');
+  if (ordered && object)
+    refuse(
+      '"ordered" cannot be combined with "object", because it could change numbers that clients have seen; bound them with "within".',
+    );
+  if (network?.lazyLoss && (network.order !== 'unordered' || network.capacity === undefined))
+    refuse('"lazyLoss" needs an unordered, lossy network with a "capacity"; change the network, or remove "lazyLoss".');
   if (ordered?.length === 0) refuse('"ordered" is empty; name at least one field, or remove it.');
 }

@@ -18,7 +18,7 @@ export class StateRenamer {
 
   constructor(space: StateSpace, renaming: StateRenaming) {
     this.#space = space;
-    this.#renaming = renaming;
+    this.#renaming = { ...renaming, known: new WeakMap() };
     this.#targets = space.actors.map(({ address }) => space.index(this.#name(address) as Address) ?? -1);
     this.#partitions = space.partitions.map((side) => (side ? this.#partition(side) : 0));
     const targets = space.requests.map(({ actor, event }) => `${this.#targets[actor]}:${this.#event(actor, event)}`);
@@ -36,13 +36,14 @@ export class StateRenamer {
 
   /** Writes the renamed state `from` into `to`. */
   apply(from: StateVector, to: StateVector): void {
-    const { actors, firstInbox, crashes, firstRequest, partition, requests } = this.#space;
+    const { actors, firstInbox, crashes, firstRequest, partition, requests, history } = this.#space;
     for (let index = 0; index < actors.length; index++) {
       const target = this.#targets[index] as number;
       to[target] = this.#state(index, from[index] as number);
       to[firstInbox + target] = this.#inbox(index, from[firstInbox + index] as number);
     }
-    for (let slot = crashes; slot < from.length; slot++) to[slot] = slot < firstRequest ? (from[slot] as number) : 0;
+    for (let slot = crashes; slot < from.length; slot++)
+      to[slot] = slot < firstRequest || slot === history ? (from[slot] as number) : 0;
     to[partition] = this.#partitions[from[partition] as number] as number;
     for (let index = 0; index < requests.length; index++) {
       if (((from[firstRequest + Math.floor(index / 30)] as number) >> (index % 30)) & 1) {
@@ -78,6 +79,13 @@ export class StateRenamer {
     const context = this.#of(snapshot.context as object);
     const armed = timers.map((timer) => ({ id: timer.id, event: this.#eventOf(index, timer.event) }));
     const disk = unwritten.length > 0 ? this.#of({ durable, unwritten }) : undefined;
+    if (
+      context === snapshot.context &&
+      this.#targets[index] === index &&
+      !disk &&
+      armed.every(({ event }, at) => event === timers[at]?.event)
+    )
+      return id;
     return target.up(context === snapshot.context ? snapshot : { ...snapshot, context }, armed, disk);
   }
 

@@ -9,6 +9,8 @@ export interface StateRenaming {
   readonly ordered: ReadonlySet<string>;
   /** Fields whose lists are sets of nodes: kept sorted. */
   readonly sets: ReadonlySet<string>;
+  /** The objects that were renamed so far. Renamed states thus share their values, as the originals do. */
+  readonly known?: WeakMap<object, { readonly field: string; readonly renamed: object }>;
 }
 
 type Flagged = { readonly [flag: string]: unknown };
@@ -19,6 +21,14 @@ export function applyRenaming(value: unknown, renaming: StateRenaming, field = '
   if (typeof value === 'number')
     return renaming.shift !== 0 && value > 0 && renaming.ordered.has(field) ? value - renaming.shift : value;
   if (typeof value !== 'object' || value === null) return value;
+  const known = renaming.known?.get(value);
+  if (known?.field === field) return known.renamed;
+  const renamed = renameObject(value, renaming, field);
+  renaming.known?.set(value, { field, renamed });
+  return renamed;
+}
+
+function renameObject(value: object, renaming: StateRenaming, field: string): object {
   if (Array.isArray(value)) return renameList(value, renaming, field);
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return renameRecord(value, renaming);
@@ -34,13 +44,21 @@ function renameList(list: readonly unknown[], renaming: StateRenaming, field: st
 const byText = (a: unknown, b: unknown): number => (String(a) < String(b) ? -1 : 1);
 
 function renameRecord(record: object, renaming: StateRenaming): object {
-  let isSame = true;
-  const entries = Object.entries(record).map(([key, item]) => {
-    const [name, renamed] = [renaming.names.get(key) ?? key, applyRenaming(item, renaming, key)];
-    isSame &&= name === key && renamed === item;
-    return [name, renamed] as const;
-  });
-  return isSame ? record : Object.fromEntries(entries);
+  const fields = record as Readonly<Record<string, unknown>>;
+  let copy: Record<string, unknown> | undefined;
+  let hasNames = false;
+  for (const key of Object.keys(fields)) {
+    hasNames ||= renaming.names.has(key);
+    const item = fields[key];
+    const renamed = applyRenaming(item, renaming, key);
+    if (renamed === item) continue;
+    copy ??= { ...fields };
+    copy[key] = renamed;
+  }
+  if (!hasNames) return copy ?? record;
+  return Object.fromEntries(
+    Object.entries(copy ?? record).map(([key, item]) => [renaming.names.get(key) ?? key, item]),
+  );
 }
 
 /**
@@ -50,10 +68,14 @@ function renameInstance(value: Flagged & object, renaming: StateRenaming, field:
   const each = (item: unknown): unknown => applyRenaming(item, renaming, field);
   if (value instanceof Map) return new Map([...value].map(([key, item]) => [each(key), each(item)]));
   if (value instanceof Set) return new Set([...value].map(each));
-  if (value instanceof Sequence) return Sequence.from([...value].map(each), value.start);
+  if (value instanceof Sequence) {
+    const items = [...value];
+    return items.every((item) => each(item) === item) ? value : Sequence.from(items.map(each), value.start);
+  }
   if (value instanceof Date || value instanceof RegExp || value instanceof Error || ArrayBuffer.isView(value))
     return value;
   if (value['@@__IMMUTABLE_KEYED__@@'] === true) {
+    if (value.size === 0) return value;
     const map = value as unknown as { mapEntries(f: (entry: readonly [unknown, unknown]) => unknown): object };
     return map.mapEntries(([key, item]) => [each(key), each(item)]);
   }

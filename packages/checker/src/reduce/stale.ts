@@ -25,27 +25,29 @@ export class StaleReduction {
     this.#next = space.actors.map(() => []);
   }
 
-  /** Removes the stale messages from a global state. */
-  prune(row: StateVector): void {
+  /** Removes the stale messages from a global state. `parent`, the state before it, has none. */
+  prune(row: StateVector, parent?: StateVector): void {
     const { actors, firstInbox } = this.#space;
     for (let index = 0; index < actors.length; index++) {
       const slot = firstInbox + index;
-      row[slot] = this.#without(index, row[index] as number, row[slot] as number);
+      const state = row[index] as number;
+      const inbox = row[slot] as number;
+      if (parent && parent[index] !== state) this.#follow(index, parent[index] as number, state);
+      else if (parent?.[slot] === inbox) continue;
+      if (inbox === (this.#space.inboxes[index] as Inboxes).empty) continue;
+      row[slot] = this.#pruned[index]?.[state]?.get(inbox) ?? this.#without(index, state, inbox);
     }
   }
 
   /** Records a transition of an actor, and verifies that messages removed earlier are still stale. */
-  follow(index: number, before: number, after: number): void {
-    const next = this.#at(this.#next, index, before, () => new Set());
-    if (next.has(after)) return;
-    next.add(after);
+  #follow(index: number, before: number, after: number): void {
+    if (this.#next[index]?.[before]?.has(after)) return;
+    this.#at(this.#next, index, before, () => new Set()).add(after);
     for (const event of this.#taken[index]?.[before] ?? []) this.#take(index, after, event);
   }
 
   #without(index: number, state: number, inbox: number): number {
     const known = this.#at(this.#pruned, index, state, () => new Map());
-    const seen = known.get(inbox);
-    if (seen !== undefined) return seen;
     const inboxes = this.#space.inboxes[index] as Inboxes;
     const all = inboxes.at(inbox).all;
     const live = all.filter((event) => !this.#isStale(index, state, event));
@@ -84,7 +86,9 @@ export class StaleReduction {
     const actor = this.#space.actors[index] as ModelActor;
     const state = actor.state(id);
     const outcome = state.up ? actor.step(id, event) : undefined;
-    const isIdle = !outcome || (outcome.next === id && outcome.sends.length === 0 && outcome.failure === undefined);
+    const isIdle =
+      !outcome ||
+      (outcome.next === id && outcome.sends.length === 0 && !outcome.operations && outcome.failure === undefined);
     if (isIdle && this.#isStale(index, id, event)) return;
     throw new SynodError(
       'MODEL_INVALID',

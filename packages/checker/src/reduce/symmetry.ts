@@ -1,12 +1,21 @@
 import { SynodError } from '@synod/protocol';
 import type { StateSpace, StateVector } from '../space/state-space.ts';
-import { combineHashes, unorderedHash } from './hash.ts';
+import { combineHashes, UnorderedHasher } from './hash.ts';
 import { StateRenamer } from './renamer.ts';
 
 /**
  * Maximum number of permutations to try for tied nodes. Beyond it, equivalent states may count twice, which is safe.
  */
 const MAX_PERMUTATIONS = 720;
+
+/** Finds the renamer of a permutation by following its numbers. */
+interface RenamerTrie {
+  readonly next: RenamerTrie[];
+  renamer?: StateRenamer;
+}
+
+/** `kind` distinguishes states from messages. */
+type NodeHasher = (kind: number, value: unknown) => number;
 
 /**
  * Merges states that differ only by a permutation of interchangeable nodes. Sorts the nodes by a hash that ignores
@@ -16,7 +25,12 @@ export class SymmetryReduction {
   readonly #space: StateSpace;
   readonly #nodes: readonly string[];
   readonly #sets: ReadonlySet<string>;
-  readonly #renamers = new Map<string, StateRenamer>();
+  readonly #renamers: RenamerTrie = { next: [] };
+  /** By actor and node: hashes a value of the actor as that node sees it. */
+  readonly #hashers: readonly (readonly NodeHasher[])[];
+  /** For the current state: the hash of each node, and the nodes sorted by it. */
+  readonly #marks: Int32Array;
+  readonly #order: number[];
   /** Cached hashes, by actor and then by state or inbox: one hash per node. */
   readonly #ofStates: (Int32Array | undefined)[][];
   readonly #ofInboxes: (Int32Array | undefined)[][];
@@ -35,19 +49,35 @@ export class SymmetryReduction {
     this.#sets = sets;
     this.#ofStates = space.actors.map(() => []);
     this.#ofInboxes = space.actors.map(() => []);
+    this.#hashers = space.actors.map((actor) => nodes.map((self) => this.#hasherOf(actor, self)));
+    this.#marks = new Int32Array(nodes.length);
+    this.#order = [...nodes.keys()];
     this.#best = new Int32Array(space.width);
     this.#other = new Int32Array(space.width);
   }
 
   normalise(row: StateVector): void {
-    const marks = this.#marks(row);
-    const order = [...this.#nodes.keys()].sort((a, b) => (marks[a] as number) - (marks[b] as number) || a - b);
+    const marks = this.#markNodes(row);
+    const order = this.#order;
+    let isTied = false;
+    // An insertion sort, because `sort` allocates memory and this runs for every step.
+    for (let node = 0; node < order.length; node++) {
+      const mark = marks[node] as number;
+      let at = node;
+      for (; at > 0 && (marks[order[at - 1] as number] as number) > mark; at--) order[at] = order[at - 1] as number;
+      order[at] = node;
+      isTied ||= at > 0 && marks[order[at - 1] as number] === mark;
+    }
     this.#at(order).apply(row, this.#best);
-    for (const other of this.#orders(order, marks, row)) {
+    if (isTied) this.#breakTies(row);
+    row.set(this.#best);
+  }
+
+  #breakTies(row: StateVector): void {
+    for (const other of this.#orders(this.#order, this.#marks, row)) {
       this.#at(other).apply(row, this.#other);
       if (isLess(this.#other, this.#best)) this.#best.set(this.#other);
     }
-    row.set(this.#best);
   }
 
   /** Yields the other permutations of nodes with equal hashes, unless swapping those nodes changes nothing. */
@@ -82,27 +112,32 @@ export class SymmetryReduction {
 
   /** Returns the renaming that moves node `order[i]` to position `i`. */
   #at(order: readonly number[]): StateRenamer {
-    const key = order.join();
-    let renamer = this.#renamers.get(key);
-    if (!renamer) {
-      const node = new Map(order.map((from, to) => [this.#nodes[from] as string, this.#nodes[to] as string]));
-      const addresses = this.#space.actors.flatMap(({ address, node: home }) => {
-        const name = node.get(home);
-        return name === undefined ? [] : [[address, `${address.slice(0, address.lastIndexOf('@'))}@${name}`] as const];
-      });
-      const names = new Map([...node, ...addresses]);
-      renamer = new StateRenamer(this.#space, { names, shift: 0, ordered: new Set(), sets: this.#sets });
-      this.#renamers.set(key, renamer);
+    let trie = this.#renamers;
+    for (const node of order) {
+      trie.next[node] ??= { next: [] };
+      trie = trie.next[node];
     }
-    return renamer;
+    trie.renamer ??= this.#renamerOf(order);
+    return trie.renamer;
+  }
+
+  #renamerOf(order: readonly number[]): StateRenamer {
+    const node = new Map(order.map((from, to) => [this.#nodes[from] as string, this.#nodes[to] as string]));
+    const addresses = this.#space.actors.flatMap(({ address, node: home }) => {
+      const name = node.get(home);
+      return name === undefined ? [] : [[address, `${address.slice(0, address.lastIndexOf('@'))}@${name}`] as const];
+    });
+    const names = new Map([...node, ...addresses]);
+    return new StateRenamer(this.#space, { names, shift: 0, ordered: new Set(), sets: this.#sets });
   }
 
   /** Hashes each node without its name: its own states and inboxes, and the references to it in other nodes. */
-  #marks(row: StateVector): Int32Array {
+  #markNodes(row: StateVector): Int32Array {
     const { actors, firstInbox } = this.#space;
-    const marks = new Int32Array(this.#nodes.length);
+    const marks = this.#marks.fill(0);
     for (let index = 0; index < actors.length; index++) {
-      const [state, inbox] = [row[index] as number, row[firstInbox + index] as number];
+      const state = row[index] as number;
+      const inbox = row[firstInbox + index] as number;
       const ofState = (this.#ofStates[index] as Int32Array[])[state] ?? this.#markState(index, state);
       const ofInbox = (this.#ofInboxes[index] as Int32Array[])[inbox] ?? this.#markInbox(index, inbox);
       for (let node = 0; node < marks.length; node++)
@@ -131,33 +166,22 @@ export class SymmetryReduction {
   }
 
   #mark(index: number, kind: number, things: readonly unknown[]): Int32Array {
-    const { actors } = this.#space;
-    const { node: home, address } = actors[index] as StateSpace['actors'][number];
-    const place = address.slice(0, address.lastIndexOf('@'));
-    const isAlike = this.#nodes.includes(home);
-    const nameOf = (text: string, self: string): string => {
+    const hashers = this.#hashers[index] as readonly NodeHasher[];
+    return new Int32Array(
+      hashers.map((hash) => things.reduce<number>((sum, thing) => (sum + hash(kind, thing)) | 0, 0)),
+    );
+  }
+
+  #hasherOf({ node: home, address }: StateSpace['actors'][number], self: string): NodeHasher {
+    const hasher = new UnorderedHasher((text) => {
       const at = text.lastIndexOf('@');
       const node = text.slice(at + 1);
       if (!this.#nodes.includes(node)) return text;
       return `${text.slice(0, at + 1)}${node === self ? '*self' : node === home ? '*home' : '*other'}`;
-    };
-    return Int32Array.from(this.#nodes, (self) => {
-      const where = isAlike ? `${place}${home === self ? '*self' : '*other'}` : address;
-      const head = combineHashes(
-        kind,
-        unorderedHash(where, (text) => text, this.#sets),
-      );
-      return things.reduce<number>(
-        (sum, thing) =>
-          (sum +
-            combineHashes(
-              head,
-              unorderedHash(thing, (text) => nameOf(text, self), this.#sets),
-            )) |
-          0,
-        0,
-      );
-    });
+    }, this.#sets);
+    const name = address.slice(0, address.lastIndexOf('@'));
+    const place = hasher.of(this.#nodes.includes(home) ? `${name}${home === self ? '*self' : '*other'}` : address);
+    return (kind, value) => combineHashes(combineHashes(kind, place), hasher.of(value));
   }
 }
 

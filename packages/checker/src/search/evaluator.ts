@@ -1,7 +1,9 @@
-import type { CheckConfiguration, StateProperty } from '@synod/protocol';
-import { evaluateProperty } from '@synod/protocol';
+import { evaluateProperty, type NetworkView, type NodeView, type StepProperty } from '@synod/protocol';
+import { isLiveness } from '../reduce/sound-reductions.ts';
+import { StateExpansion } from '../space/expansion.ts';
 import { Interner } from '../space/interner.ts';
-import type { StateSpace, StateVector } from '../space/state-space.ts';
+import { LazyNetworkView } from '../space/network-view.ts';
+import type { ModelProperty, StateSpace, StateVector } from '../space/state-space.ts';
 import { hashSlotHigh, hashSlotLow } from './fingerprint.ts';
 import { IntList } from './int-list.ts';
 import { VisitedStates } from './visited.ts';
@@ -12,42 +14,77 @@ import { VisitedStates } from './visited.ts';
  */
 const WITHIN = 1;
 
-/** Evaluates the state properties. They cannot see the network, so states that differ only there are evaluated once. */
+type EvaluatedProperty = Exclude<ModelProperty, StepProperty>;
+
+/** A condition on a state. It is true if one of its parts is. */
+interface Condition {
+  readonly name: string;
+  readonly declared: (nodes: readonly NodeView[], network: NetworkView) => boolean;
+  readonly builtIn?: (row: StateVector) => boolean;
+}
+
+/** The value of each condition; undefined where the actors alone do not decide it. */
+interface Results {
+  readonly values: readonly (boolean | undefined)[];
+  /** The index of the first undefined value, or −1. */
+  readonly open: number;
+  /** The cached marks of the results in which that value is false and true. */
+  readonly next: number[];
+}
+
+/** Evaluates the state properties. What depends only on the actors is evaluated once for each combination of their states. */
 export class PropertyEvaluator {
-  readonly properties: readonly StateProperty[];
+  readonly properties: readonly EvaluatedProperty[];
   readonly #space: StateSpace;
-  readonly #within: CheckConfiguration['within'];
+  /** One for each property, then the `when` of each of `#responses`, and last the model's `within`. */
+  readonly #conditions: readonly Condition[];
+  readonly #responses: readonly EvaluatedProperty[];
   readonly #known = new VisitedStates(0);
   readonly #marks = new IntList();
-  /** Each distinct list of results, in the order of the properties. */
-  readonly #results = new Interner<readonly boolean[]>();
+  readonly #results = new Interner<Results>();
+  #lastMark = -1;
 
   constructor(space: StateSpace) {
     this.#space = space;
-    this.#within = space.configuration.within;
-    this.properties = space.configuration.properties.filter((each): each is StateProperty => each.kind !== 'step');
+    this.properties = space.properties.filter((each) => each.kind !== 'step');
+    const responses = this.properties.filter((each) => each.kind === 'leadsTo');
+    this.#responses = responses;
+    this.#conditions = [
+      ...this.properties.map((property) => conditionOf(property, space)),
+      ...responses.map((property) => ({ name: property.name, declared: property.when.bind(property) })),
+      { name: 'within', declared: space.configuration.within ?? (() => true) },
+    ];
   }
 
   /** Evaluates the properties in a state. Returns a mark: an integer that `holds` and `isWithin` decode. */
   of(row: StateVector): number {
-    const mark = this.#ofActors(row);
+    let mark = this.#ofActors(row);
+    if (this.#results.at(mark >> 1).open >= 0) mark = this.#complete(mark, row);
     return this.#exceedsMaxInFlight(row) ? mark & ~WITHIN : mark;
   }
 
   /** Whether the property at `index` of `properties` holds in a state with this mark. */
   holds(mark: number, index: number): boolean {
-    return this.#results.at(mark >> 1)[index] as boolean;
+    return this.#results.at(mark >> 1).values[index] as boolean;
+  }
+
+  /** Whether `when` of the `leadsTo` property at `index` is true in a state with this mark. */
+  triggers(mark: number, index: number): boolean {
+    return this.holds(
+      mark,
+      this.properties.length + this.#responses.indexOf(this.properties[index] as EvaluatedProperty),
+    );
   }
 
   /**
-   * Calls `found` for each `always` property that a state with this mark violates, and each `sometimes` property that
+   * Calls `found` for each safety property that a state with this mark violates, and each `sometimes` property that
    * it satisfies.
    */
-  findings(mark: number, found: (property: StateProperty) => void): void {
-    const results = this.#results.at(mark >> 1);
-    for (let index = 0; index < results.length; index++) {
-      const property = this.properties[index] as StateProperty;
-      if (property.kind === (results[index] ? 'sometimes' : 'always')) found(property);
+  findings(mark: number, found: (property: EvaluatedProperty) => void): void {
+    const { values } = this.#results.at(mark >> 1);
+    for (let index = 0; index < this.properties.length; index++) {
+      const property = this.properties[index] as EvaluatedProperty;
+      if (values[index] === (property.kind === 'sometimes') && !isLiveness(property)) found(property);
     }
   }
 
@@ -79,9 +116,58 @@ export class PropertyEvaluator {
 
   #evaluate(row: StateVector): number {
     const views = this.#space.views(row);
-    const results = this.properties.map((property) => evaluateProperty(property.name, () => property.holds(views)));
-    const mark = this.#results.id(results.join(), () => results) << 1;
-    const within = this.#within;
-    return !within || evaluateProperty('within', () => within(views)) ? mark | WITHIN : mark;
+    const network = new LazyNetworkView(this.#space, row);
+    const values = this.#conditions.map(({ name, declared, builtIn }) => {
+      const { reads } = network;
+      const value = evaluateProperty(name, () => declared(views, network));
+      return network.reads > reads || (builtIn && !value) ? undefined : value;
+    });
+    if (network.reads > 0) this.#space.isNetworkJudged = true;
+    // Most states have the results of the one before.
+    const last = this.#lastMark < 0 ? undefined : this.#results.at(this.#lastMark >> 1);
+    if (!last?.values.every((value, index) => value === values[index])) this.#lastMark = this.#markOf(values);
+    return this.#lastMark;
   }
+
+  /** Evaluates the conditions that the actors alone do not decide. */
+  #complete(partial: number, row: StateVector): number {
+    const views = this.#space.views(row);
+    const network = new LazyNetworkView(this.#space, row);
+    for (let mark = partial; ; ) {
+      const { values, open, next } = this.#results.at(mark >> 1);
+      if (open < 0) return mark;
+      const { name, declared, builtIn } = this.#conditions[open] as Condition;
+      const value = evaluateProperty(name, () => declared(views, network)) || (builtIn?.(row) ?? false);
+      next[Number(value)] ??= this.#markOf(values.with(open, value));
+      mark = next[Number(value)] as number;
+    }
+  }
+
+  #markOf(values: Results['values']): number {
+    const id = this.#results.id(values.join(), () => ({ values, open: values.indexOf(undefined), next: [] }));
+    return (id << 1) | (values.at(-1) ? WITHIN : 0);
+  }
+}
+
+function conditionOf(property: EvaluatedProperty, space: StateSpace): Condition {
+  const { name } = property;
+  if (property.kind === 'linearizable')
+    return {
+      name,
+      declared: () => false,
+      builtIn: (row) => space.histories?.isLinearizable(row[space.history] as number) ?? true,
+    };
+  const declared: Condition['declared'] = (nodes, network) => property.holds(nodes, network);
+  if (property.kind !== 'deadlock') return { name, declared };
+  const expansion = new StateExpansion(space);
+  return { name, declared, builtIn: (row) => canContinue(expansion, row) };
+}
+
+/** Whether an action other than a fault changes the state. A step that fails is reported as a failed assertion instead. */
+function canContinue(expansion: StateExpansion, row: StateVector): boolean {
+  let can = false;
+  expansion.each(row, () => {
+    can ||= !expansion.isFault && (expansion.changesState || expansion.outcome?.failure !== undefined);
+  });
+  return can;
 }

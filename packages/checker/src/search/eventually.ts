@@ -1,4 +1,4 @@
-import type { StateProperty } from '@synod/protocol';
+import type { ResponseProperty, StateProperty } from '@synod/protocol';
 import { counterexampleOf } from '../counterexample.ts';
 import type { Normaliser } from '../reduce/normaliser.ts';
 import type { PropertyResult } from '../result.ts';
@@ -9,34 +9,42 @@ import { PathNotRepeatable, type RetracedPath, retracePath } from './path.ts';
 import { CYCLE_ROUNDS, isRepeatedCycleFair } from './repeat.ts';
 import type { StateSearch } from './search.ts';
 
-/** The verdict on a property of kind `eventually`. */
+/** The verdict on a property of kind `eventually` or `leadsTo`. */
 export function judgeEventually(
   search: StateSearch,
-  property: StateProperty,
+  property: StateProperty | ResponseProperty,
   complete: boolean,
   normaliser: Normaliser,
 ): PropertyResult {
   const { name, kind } = property;
   const index = search.evaluator.properties.indexOf(property);
+  if (kind === 'leadsTo' && !isEverTriggered(search, index))
+    return { name, kind, verdict: 'unknown', message: '"when" is true in no state that was explored' };
   const classOf = normaliser.isOrdered ? classes(search.space) : undefined;
   let isUnsure = normaliser.isApproximate;
   for (const thorough of normaliser.isOrdered ? [false, true] : [false]) {
     const options: LassoOptions = { classOf, thorough };
     const lasso = findLasso(search, index, options);
     if (lasso === 'none') return { name, kind, verdict: complete && !isUnsure ? 'holds' : 'unknown' };
-    if (lasso === 'undecided') return { name, kind, verdict: 'unknown' };
+    if (lasso === 'undecided')
+      return {
+        name,
+        kind,
+        verdict: 'unknown',
+        ...(complete && { message: "a run leaves the model's bounds before it is satisfied" }),
+      };
     const path = realise(search, lasso, normaliser);
     if (!path) {
       isUnsure = true;
       continue;
     }
-    const message =
+    const outcome =
       lasso.cycle.length > 0 ? 'a cycle of states avoids it forever' : 'the run can end without ever satisfying it';
     return {
       name,
       kind,
       verdict: 'violated',
-      message,
+      message: kind === 'leadsTo' ? `"when" becomes true, and then ${outcome}` : outcome,
       trace: counterexampleOf(search.space, path, path.places[lasso.stem.length - 1]),
     };
   }
@@ -46,6 +54,11 @@ export function judgeEventually(
     verdict: 'unknown',
     message: 'the "ordered" reduction has a cycle, but no fair run of the machines follows it',
   };
+}
+
+function isEverTriggered({ evaluator, marks }: StateSearch, index: number): boolean {
+  for (let at = 0; at < marks.length; at++) if (evaluator.triggers(marks.at(at), index)) return true;
+  return false;
 }
 
 /** Builds a concrete run along a lasso. With `ordered`, the cycle is repeated several times and must stay fair. */

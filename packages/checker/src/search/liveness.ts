@@ -1,4 +1,5 @@
 import { NO_FAIRNESS } from '../space/action.ts';
+import { ancestorStates } from './path.ts';
 import type { StateSearch } from './search.ts';
 
 /**
@@ -19,8 +20,9 @@ export interface LassoOptions {
 }
 
 /**
- * Looks for a weakly fair run on which the property at `index` never holds. Among the states where it is false, this is
- * a state with no fair action, or a strongly connected component in which each fair action is taken or somewhere
+ * Looks for a weakly fair run on which the property at `index` never holds: from the start, or for `leadsTo` from a
+ * state in which `when` is true. Among the states where it is false, this is a state with no fair action,
+ * or a strongly connected component in which each fair action is taken or somewhere
  * disabled. An unfair component has no fair subset, so maximal components suffice. Returns `undecided` if such a state
  * is unexplored.
  */
@@ -30,15 +32,16 @@ export function findLasso(
   options: LassoOptions = {},
 ): Lasso | 'none' | 'undecided' {
   const graph = new AvoidingSubgraph(search, index, options);
-  if (!graph.has(0)) return 'none';
-  for (const component of graph.components()) {
+  for (const [root, component] of graph.components()) {
     const cycle = graph.fairCycle(component);
-    if (cycle) return { stem: graph.pathFrom(0, (at) => at === cycle.start) as number[], cycle: cycle.steps };
+    if (!cycle) continue;
+    const rest = graph.pathFrom(root, (at) => at === cycle.start) as number[];
+    return { stem: [...ancestorStates(search, root), ...rest.slice(1)], cycle: cycle.steps };
   }
   return graph.unexplored ? 'undecided' : 'none';
 }
 
-/** The subgraph of the states that are reachable without the property ever holding. */
+/** The subgraph of the states that are reachable from a root without the property ever holding. */
 class AvoidingSubgraph {
   readonly #search: StateSearch;
   readonly #index: number;
@@ -68,8 +71,15 @@ class AvoidingSubgraph {
     return number + 1 < edgeStarts.length ? edgeStarts.at(number + 1) : edgeTo.length;
   }
 
-  /** Strongly connected components, by Tarjan's algorithm without recursion. */
-  *components(): Generator<readonly number[]> {
+  /** The states from which the property is awaited, nearest first. */
+  *#roots(): Generator<number> {
+    const { evaluator, marks } = this.#search;
+    if (evaluator.properties[this.#index]?.kind !== 'leadsTo') return yield 0;
+    for (let at = 0; at < marks.length; at++) if (evaluator.triggers(marks.at(at), this.#index)) yield at;
+  }
+
+  /** Strongly connected components, each with a root that reaches it, by Tarjan's algorithm without recursion. */
+  *components(): Generator<readonly [root: number, component: readonly number[]]> {
     const { edgeTo, distinct } = this.#search;
     const index = new Int32Array(distinct);
     const low = new Int32Array(distinct);
@@ -84,23 +94,25 @@ class AvoidingSubgraph {
       if (!this.isExplored(at)) this.unexplored = true;
       work.push({ at, edge: this.isExplored(at) ? this.begin(at) : this.end(at) });
     };
-    enter(0);
-    while (work.length > 0) {
-      const top = work.at(-1) as { readonly at: number; edge: number };
-      if (top.edge < this.end(top.at) && this.isExplored(top.at)) {
-        const to = edgeTo.at(top.edge++);
-        if (!this.has(to)) continue;
-        if (index[to] === 0) enter(to);
-        else if (onStack[to]) low[top.at] = Math.min(low[top.at] as number, index[to] as number);
-        continue;
+    for (const root of this.#roots()) {
+      if (index[root] === 0 && this.has(root)) enter(root);
+      while (work.length > 0) {
+        const top = work.at(-1) as { readonly at: number; edge: number };
+        if (top.edge < this.end(top.at) && this.isExplored(top.at)) {
+          const to = edgeTo.at(top.edge++);
+          if (!this.has(to)) continue;
+          if (index[to] === 0) enter(to);
+          else if (onStack[to]) low[top.at] = Math.min(low[top.at] as number, index[to] as number);
+          continue;
+        }
+        work.pop();
+        const parent = work.at(-1);
+        if (parent) low[parent.at] = Math.min(low[parent.at] as number, low[top.at] as number);
+        if (low[top.at] !== index[top.at]) continue;
+        const component = stack.splice(stack.lastIndexOf(top.at));
+        for (const at of component) onStack[at] = 0;
+        yield [root, component];
       }
-      work.pop();
-      const parent = work.at(-1);
-      if (parent) low[parent.at] = Math.min(low[parent.at] as number, low[top.at] as number);
-      if (low[top.at] !== index[top.at]) continue;
-      const component = stack.splice(stack.lastIndexOf(top.at));
-      for (const at of component) onStack[at] = 0;
-      yield component;
     }
   }
 
@@ -111,7 +123,8 @@ class AvoidingSubgraph {
     const inside = new Set(component);
     const needs = this.#needs(component, inside);
     if (needs === undefined) return undefined;
-    if (component.length === 1) return { start, steps: [] };
+    // A single state has a step to itself only under a reduction.
+    if (component.length === 1 && needs.length === 0) return { start, steps: [] };
     const steps: number[] = [];
     let at = start;
     const walk = (reached: (number: number) => boolean): void => {
@@ -159,8 +172,8 @@ class AvoidingSubgraph {
         const fair = this.#class(single);
         here.add(fair);
         const to = edgeTo.at(edge);
-        if (this.#options.thorough && inside.has(to) && component.length > 1) extra.set(single, { from, to });
-        if (inside.has(to) && component.length > 1 && !taken.has(fair)) taken.set(fair, { from, to });
+        if (this.#options.thorough && inside.has(to)) extra.set(single, { from, to });
+        if (inside.has(to) && !taken.has(fair)) taken.set(fair, { from, to });
       }
       for (const fair of here) possible.set(fair, (possible.get(fair) ?? 0) + 1);
     }

@@ -1,5 +1,5 @@
 import type { ActionKind } from '../space/action.ts';
-import type { StepOutcome } from '../space/actor.ts';
+import type { StepOutcome } from '../space/actor-state.ts';
 import { StateExpansion } from '../space/expansion.ts';
 import type { StateSpace, StateVector } from '../space/state-space.ts';
 import { fingerprint } from './fingerprint.ts';
@@ -50,28 +50,37 @@ export function retracePath(
   const rows: StateVector[] = [search.first.slice()];
   const actions: ModelAction[] = [];
   const places = [0];
-  /** Appends an action that leads to the state with this number, if there is one. */
-  const goTo = (number: number, kind?: ActionKind): boolean => {
-    const { length } = rows;
-    const before = rows.at(-1) as StateVector;
-    expansion.each(before, () => {
-      if (rows.length > length || expansion.outcome?.failure !== undefined || (kind && expansion.kind !== kind)) return;
-      const row = successorState(before, expansion);
+  for (const number of numbers.slice(1)) {
+    const steps = stepsTo(expansion, rows.at(-1) as StateVector, (row) => {
       const [low, high] = fingerprint(normalised(row, normalise));
-      if (low !== search.visited.low(number) || high !== search.visited.high(number)) return;
-      rows.push(row);
-      actions.push(modelActionOf(expansion));
+      return low === search.visited.low(number) && high === search.visited.high(number);
     });
-    return rows.length > length;
-  };
-  for (const [index, number] of numbers.slice(1).entries()) {
-    // The search removed stale messages. In the real run they may fill an inbox, so the network loses them.
-    while (!goTo(number))
-      if (!goTo(numbers[index] as number, 'drop'))
-        throw new PathNotRepeatable('a step that was taken before cannot be taken again');
+    rows.push(...steps.rows.slice(1));
+    actions.push(...steps.actions);
     places.push(actions.length);
   }
   return { rows, actions, places };
+}
+
+/**
+ * Finds one action that leads to a target, after as few losses as possible. The search omits the loss of stale messages
+ * and of those that make room, but in a real run they fill their inboxes.
+ */
+function stepsTo(expansion: StateExpansion, start: StateVector, isTarget: (row: StateVector) => boolean): ModelPath {
+  const queue = new Map<string, ModelPath>([[start.join(), { rows: [start], actions: [] }]]);
+  for (const { rows, actions } of queue.values()) {
+    const before = rows.at(-1) as StateVector;
+    let found: ModelPath | undefined;
+    expansion.each(before, () => {
+      if (found || expansion.outcome?.failure !== undefined) return;
+      const row = successorState(before, expansion);
+      const path = { rows: [...rows, row], actions: [...actions, modelActionOf(expansion)] };
+      if (isTarget(row)) found = path;
+      else if (expansion.kind === 'drop' && !queue.has(row.join())) queue.set(row.join(), path);
+    });
+    if (found) return found;
+  }
+  throw new PathNotRepeatable('a step that was taken before cannot be taken again');
 }
 
 /** Appends the step that violates a step property or an assertion. */

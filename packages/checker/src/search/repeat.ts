@@ -1,7 +1,7 @@
 import { NO_FAIRNESS } from '../space/action.ts';
 import { StateExpansion } from '../space/expansion.ts';
 import type { StateSpace, StateVector } from '../space/state-space.ts';
-import { type ModelPath, successorState } from './path.ts';
+import type { ModelPath } from './path.ts';
 
 /** How often a cycle is replayed. The first round may differ from the others because of messages left by the stem. */
 export const CYCLE_ROUNDS = 3;
@@ -32,9 +32,7 @@ export function isRepeatedCycleFair(
 function fairActions(expansion: StateExpansion, row: StateVector): ReadonlySet<number> {
   const found = new Set<number>();
   expansion.each(row, () => {
-    if (expansion.fair === NO_FAIRNESS) return;
-    const next = successorState(row, expansion);
-    if (next.some((value, slot) => value !== row[slot])) found.add(expansion.fair);
+    if (expansion.fair !== NO_FAIRNESS && expansion.changesState) found.add(expansion.fair);
   });
   return found;
 }

@@ -1,6 +1,6 @@
-import type { Property, StepProperty } from '@synod/protocol';
+import type { StepProperty } from '@synod/protocol';
 import { StateExpansion } from '../space/expansion.ts';
-import type { StateSpace, StateVector } from '../space/state-space.ts';
+import type { ModelProperty, StateSpace, StateVector } from '../space/state-space.ts';
 import { PropertyEvaluator } from './evaluator.ts';
 import { fingerprint, hashSlotHigh, hashSlotLow } from './fingerprint.ts';
 import { IntList } from './int-list.ts';
@@ -19,7 +19,7 @@ export interface PropertyFinding {
 }
 
 /** The subject of a finding: a property, or the assertions of the machines. Two properties may have the same name. */
-export type SearchTarget = Property | 'assertions';
+export type SearchTarget = ModelProperty | 'assertions';
 
 export interface StateSearchOptions {
   /** Default `breadth`. */
@@ -28,6 +28,8 @@ export interface StateSearchOptions {
   /** Keep the state graph, which liveness properties need. */
   readonly graph?: boolean;
   readonly normalise?: NormaliseState | undefined;
+  /** Lose a message only when its place in an inbox is needed. */
+  readonly losesLazily?: boolean;
   /** Default: no bound. */
   readonly maxDepth?: number | undefined;
   /** The state to start from. Default: the model's initial state. */
@@ -76,17 +78,18 @@ export class StateSearch {
   #head = 0;
   readonly #row: StateVector;
   readonly #child: StateVector;
+  readonly #seenMarks: boolean[] = [];
   #current = 0;
   #currentDepth = 1;
   readonly #visit = () => this.#successor();
-  readonly #foundInLast = (property: Property) => this.#find(property, { at: this.distinct - 1 });
+  readonly #foundInLast = (property: ModelProperty) => this.#find(property, { at: this.distinct - 1 });
 
   constructor(space: StateSpace, options: StateSearchOptions = {}) {
     this.space = space;
     this.#options = options;
     this.evaluator = new PropertyEvaluator(space);
     this.visited = new VisitedStates(space.width, options.exact);
-    this.#expansion = new StateExpansion(space);
+    this.#expansion = new StateExpansion(space, options.losesLazily);
     this.#row = new Int32Array(space.width);
     this.first = options.first ?? space.initial();
     this.#child = this.first.slice();
@@ -159,25 +162,24 @@ export class StateSearch {
         return this.#find('assertions', { at: this.#current, step: { failure: outcome.failure } });
       for (const property of outcome.broken) this.#find(property, { at: this.#current, step: { property } });
     }
+    const row = this.#row;
+    const child = this.#child;
+    if (!this.#expansion.changesState) return;
+    const { normalise, exact, graph } = this.#options;
+    if (normalise || exact) this.#makeChild();
+    normalise?.(child, row);
     let low = this.visited.low(this.#current);
     let high = this.visited.high(this.#current);
-    let changed = false;
-    for (let at = 0; at < count; at++) {
-      const slot = slots[at] as number;
-      const [before, after] = [this.#row[slot] as number, values[at] as number];
+    // A normal form may differ from the current state in any slot.
+    for (let at = 0, end = normalise ? row.length : count; at < end; at++) {
+      const slot = normalise ? at : (slots[at] as number);
+      const before = row[slot] as number;
+      const after = (normalise ? child : values)[at] as number;
       if (before === after) continue;
-      changed = true;
       low = (low + hashSlotLow(slot, after) - hashSlotLow(slot, before)) | 0;
       high = (high + hashSlotHigh(slot, after) - hashSlotHigh(slot, before)) | 0;
     }
-    if (!changed) return;
-    const { normalise, exact, graph } = this.#options;
-    if (normalise) {
-      this.#makeChild();
-      normalise(this.#child, this.#row);
-      [low, high] = fingerprint(this.#child);
-    } else if (exact) this.#makeChild();
-    let number = this.visited.find(low, high, exact ? this.#child : undefined);
+    let number = this.visited.find(low, high, exact ? child : undefined);
     if (number < 0) {
       if (!normalise && !exact) this.#makeChild();
       number = this.#add(this.#current, low, high, this.#currentDepth + 1);
@@ -189,7 +191,8 @@ export class StateSearch {
 
   #makeChild(): void {
     const { count, slots, values } = this.#expansion;
-    const [row, child] = [this.#row, this.#child];
+    const row = this.#row;
+    const child = this.#child;
     for (let slot = 0; slot < row.length; slot++) child[slot] = row[slot] as number;
     for (let at = 0; at < count; at++) child[slots[at] as number] = values[at] as number;
   }
@@ -206,7 +209,8 @@ export class StateSearch {
     if (!isWithin) this.outside++;
     this.#depths.push((depth << 1) | (isWithin ? 1 : 0));
     if (this.#options.graph) this.marks.push(mark);
-    this.evaluator.findings(mark, this.#foundInLast);
+    if (!this.#seenMarks[mark]) this.evaluator.findings(mark, this.#foundInLast);
+    this.#seenMarks[mark] = true;
     return number;
   }
 

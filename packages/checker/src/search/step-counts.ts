@@ -1,4 +1,3 @@
-import { NO_FAIRNESS } from '../space/action.ts';
 import type { StateExpansion } from '../space/expansion.ts';
 
 /** Counts a search's machine steps and fault steps, to show how much of the model it exercised. */
@@ -7,8 +6,8 @@ export class StepCounts {
   faults = 0;
 
   add(step: StateExpansion): void {
-    const { kind, fair, outcome, actor } = step;
-    if (fair === NO_FAIRNESS && kind !== 'request') this.faults++;
+    const { outcome, actor } = step;
+    if (step.isFault || step.losesMessage) this.faults++;
     if (outcome && (!outcome.isIdle || outcome.next !== step.before(actor))) this.machineSteps++;
   }
 }

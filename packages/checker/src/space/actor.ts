@@ -12,7 +12,6 @@ import {
   isSynodError,
   type Member,
   type Message,
-  type NodeView,
   nodeOf,
   type Protocol,
   refuseImpure,
@@ -23,67 +22,25 @@ import {
   viewOf,
 } from '@synod/protocol';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import {
+  type ActorEvent,
+  type ActorState,
+  type ModelTimer,
+  outcomeOf,
+  type PendingWrite,
+  type StepOutcome,
+} from './actor-state.ts';
+import { ContextKeys } from './context-keys.ts';
 import { Interner } from './interner.ts';
 import { withModelHostValues } from './supplies.ts';
-
-/** An event that an actor can handle: a message, a timer event or a request. */
-export interface ActorEvent {
-  readonly id: number;
-  readonly event: EventObject;
-  /** The sender, if the event is a message. */
-  readonly from?: Address;
-  /** The message as it was sent, if the event is a message. */
-  readonly message?: Message;
-}
-
-/** An active timer: its XState id, and the number of the event that it fires. */
-export interface ModelTimer {
-  readonly id: string;
-  readonly event: number;
-}
-
-/** A step that is not on the disk yet. */
-export interface PendingWrite {
-  /** The durable state once the step is written. */
-  readonly durable: Readonly<Record<string, unknown>>;
-  /** The messages that wait for the write. */
-  readonly sends: StepOutcome['sends'];
-}
-
-/** The complete state of an actor between two steps. */
-export interface ActorState {
-  readonly id: number;
-  readonly up: boolean;
-  /** Absent while the actor is down. */
-  readonly snapshot?: AnyMachineSnapshot;
-  readonly timers: readonly ModelTimer[];
-  /** The fields that would survive a crash now. */
-  readonly durable: Readonly<Record<string, unknown>>;
-  /** Pending writes, oldest first. Empty unless disks are slow. */
-  readonly unwritten: readonly PendingWrite[];
-  readonly view: NodeView;
-  /** Cached steps from this state, by event. */
-  readonly steps: Map<number, StepOutcome>;
-}
 
 /** An actor's durable state and pending writes. */
 type Disk = Pick<ActorState, 'durable' | 'unwritten'>;
 
-export interface StepOutcome {
-  /** The number of the next state. After a failure, the state is unchanged. */
-  readonly next: number;
-  readonly sends: readonly Extract<ActorOutput, { readonly kind: 'send' }>[];
-  /** The message of `error`, which the machine threw. */
-  readonly failure?: string;
-  readonly error?: unknown;
-  /** The step properties that the step violates. */
-  readonly broken: readonly StepProperty[];
-  /** Whether the step sends nothing, does not fail and violates no property. */
-  readonly isIdle: boolean;
-}
-
 /** The key under which `steps` caches a restart. */
 const RESTART = -1;
+
+const OPERATION_EVENTS: readonly string[] = ['operation.invoked', 'operation.returned', 'operation.failed'];
 
 const NOTHING = { sends: [], broken: [], isIdle: false } as const;
 
@@ -96,10 +53,12 @@ export class ModelActor {
   readonly member: Member;
   readonly #stepper: Stepper;
   readonly #ignored: ReadonlySet<string>;
+  readonly #keys: ContextKeys;
   readonly #stepProperties: readonly StepProperty[];
   readonly states = new Interner<ActorState>();
   readonly #events = new Interner<ActorEvent>();
   readonly #memoLimit: number;
+  readonly #hasHistory: boolean;
   /** With slow disks: the event that completes a write. */
   readonly written: number | undefined;
   #remembered = 0;
@@ -112,8 +71,10 @@ export class ModelActor {
     this.protocol = stepper.protocol;
     this.#stepper = stepper;
     this.#ignored = new Set(configuration.ignored);
+    this.#keys = new ContextKeys(this.#ignored);
     this.#stepProperties = configuration.properties.filter((property) => property.kind === 'step');
     this.#memoLimit = memoLimit;
+    this.#hasHistory = configuration.object !== undefined;
     if (configuration.faults?.slowDisks) this.written = this.local({ type: 'disk.written' });
   }
 
@@ -157,7 +118,7 @@ export class ModelActor {
   start(recovered?: Readonly<Record<string, unknown>>): StepOutcome {
     try {
       const first = this.#stepper.start(this.#input(recovered));
-      return { next: this.#up(first, []), sends: sendsOf(first), broken: [], isIdle: false };
+      return { ...outcomeOf(this.#up(first, []), this.#outputsOf(first), []), isIdle: false };
     } catch (error) {
       refuseImpure(this.protocol, error);
       throw error;
@@ -231,13 +192,15 @@ export class ModelActor {
       const step = this.#stepper.take(from.snapshot as AnyMachineSnapshot, this.event(event).event);
       // A timer that fired is inactive, unless the step sets it again.
       const timers = from.timers.filter((timer) => timer.event !== event);
-      const { disk, sends } = this.#save(from, step);
-      const next = this.#up(step, timers, disk);
+      const { disk, outputs } = this.#save(from, step);
+      const isUnchanged =
+        step.snapshot === from.snapshot && step.timers.length === 0 && timers.length === from.timers.length;
+      const next = isUnchanged && !disk ? from.id : this.#up(step, timers, disk);
       const view = this.state(next).view;
       const broken = this.#stepProperties.filter(
         (property) => !evaluateProperty(property.name, () => property.holds(from.view, view)),
       );
-      return { next, sends, broken, isIdle: sends.length === 0 && broken.length === 0 };
+      return outcomeOf(next, outputs, broken);
     } catch (error) {
       if (isSynodError(error, 'PROPERTY_FAILED')) throw error;
       refuseImpure(this.protocol, error, from.snapshot);
@@ -246,31 +209,40 @@ export class ModelActor {
   }
 
   /**
-   * Returns a step's pending writes and the messages that it sends at once. A write is modelled as pending only if a
+   * Returns a step's pending writes and the outputs that leave at once. A write is modelled as pending only if a
    * message overtakes it or an earlier write is pending. Other delays are unobservable.
    */
-  #save({ durable, unwritten }: ActorState, step: HostStep): { disk?: Disk; sends: StepOutcome['sends'] } {
-    const sends = sendsOf(step);
+  #save({ durable, unwritten }: ActorState, step: HostStep): { disk?: Disk; outputs: readonly ActorOutput[] } {
+    const outputs = this.#outputsOf(step);
     const last = unwritten.at(-1);
-    if (this.written === undefined || !(last || (step.changes && sends.some(isSentBeforeDurable)))) return { sends };
-    const late = sends.filter((send) => !isSentBeforeDurable(send));
-    const early = sends.filter(isSentBeforeDurable);
+    if (this.written === undefined || !(last || (step.changes && outputs.some(isSentBeforeDurable))))
+      return { outputs };
+    const late = outputs.filter((output) => !isSentBeforeDurable(output));
+    const early = outputs.filter(isSentBeforeDurable);
     if (step.changes) {
       const saved = durableState(this.protocol.durable, step.snapshot.context);
-      return { disk: { durable, unwritten: [...unwritten, { durable: saved, sends: late }] }, sends: early };
+      return { disk: { durable, unwritten: [...unwritten, { durable: saved, outputs: late }] }, outputs: early };
     }
-    const waiting = { ...(last as PendingWrite), sends: [...(last as PendingWrite).sends, ...late] };
-    return { disk: { durable, unwritten: unwritten.with(-1, waiting) }, sends: early };
+    const waiting = { ...(last as PendingWrite), outputs: [...(last as PendingWrite).outputs, ...late] };
+    return { disk: { durable, unwritten: unwritten.with(-1, waiting) }, outputs: early };
+  }
+
+  /** The outputs of a step that the model observes. */
+  #outputsOf({ outputs }: HostStep): readonly ActorOutput[] {
+    return outputs.filter(
+      (output) => output.kind === 'send' || (this.#hasHistory && OPERATION_EVENTS.includes(output.event.type)),
+    );
   }
 
   /** Completes the oldest pending write. */
   #write({ snapshot, timers, unwritten }: ActorState): StepOutcome {
     const [first, ...rest] = unwritten as readonly [PendingWrite, ...PendingWrite[]];
     const disk = rest.length > 0 ? { durable: first.durable, unwritten: rest } : undefined;
-    return { ...NOTHING, next: this.up(snapshot as AnyMachineSnapshot, timers, disk), sends: first.sends };
+    return { ...outcomeOf(this.up(snapshot as AnyMachineSnapshot, timers, disk), first.outputs, []), isIdle: false };
   }
 
   #up({ snapshot, timers: changed }: HostStep, before: readonly ModelTimer[], disk?: Disk): number {
+    if (changed.length === 0) return this.up(snapshot, before, disk);
     const timers = new Map(before.map((timer) => [timer.id, timer]));
     for (const timer of changed) {
       if (timer.kind === 'cancelTimer') timers.delete(timer.id);
@@ -283,7 +255,11 @@ export class ModelActor {
   /** The number of the state with this snapshot and these timers; `disk` is absent if no write is pending. */
   up(snapshot: AnyMachineSnapshot, timers: readonly ModelTimer[], disk?: Disk): number {
     const { value, context } = snapshot;
-    const key = `${canonical([value, this.#seen(context), snapshot.historyValue])}${timers.map(({ id, event }) => `${id}=${event}`).join()}${disk ? canonical(disk) : ''}`;
+    const keys = this.#keys;
+    const isRecord = context?.constructor === Object;
+    let key = `${keys.idOf(value)} ${keys.idOf(snapshot.historyValue)} ${isRecord ? keys.of(context) : `=${canonical(this.#seen(context))}`}`;
+    for (const { id, event } of timers) key += ` ${keys.idOf(id)}=${event}`;
+    if (disk) key += canonical(disk);
     return this.states.id(key, (id) => {
       const { durable, unwritten } = disk ?? { durable: durableState(this.protocol.durable, context), unwritten: [] };
       const view = viewOf(this.member, snapshot, true);
@@ -293,8 +269,8 @@ export class ModelActor {
 
   #seen(context: object): object {
     if (this.#ignored.size === 0) return context;
-    return Object.fromEntries(Object.entries(context).filter(([field]) => !this.#ignored.has(field)));
+    const seen: Record<string, unknown> = { ...context };
+    for (const field of this.#ignored) seen[field] = undefined;
+    return seen;
   }
 }
-
-const sendsOf = ({ outputs }: HostStep): StepOutcome['sends'] => outputs.filter((output) => output.kind === 'send');

@@ -1,8 +1,11 @@
-import type { ExternalRequest } from '@synod/protocol';
+import type { ExternalRequest, NetworkView, NodeView } from '@synod/protocol';
 import { type ActionKind, ALL_MESSAGES, EVENTS_PER_ACTOR, fairnessIdOf, NO_FAIRNESS } from './action.ts';
-import type { ModelActor, StepOutcome } from './actor.ts';
+import type { ModelActor } from './actor.ts';
+import type { ModelDelivery, StepOutcome } from './actor-state.ts';
 import type { Inboxes } from './inbox.ts';
-import type { ModelDelivery, StateSpace, StateVector } from './state-space.ts';
+import { LazyLoss } from './lazy-loss.ts';
+import { LazyNetworkView } from './network-view.ts';
+import type { StateSpace, StateVector } from './state-space.ts';
 
 /**
  * Enumerates the successors of a state. One instance serves a whole search: during `visit`, its fields describe the
@@ -26,13 +29,18 @@ export class StateExpansion {
   readonly #space: StateSpace;
   /** Whether delivered messages stay in the network and can arrive again. */
   readonly #keeps: boolean;
-  readonly #deliveries = new WeakMap<StepOutcome, readonly ModelDelivery[]>();
+  readonly #lazyLoss: LazyLoss | undefined;
+  /** The current state as the model's assumptions see it. Built at most once per state. */
+  #views: readonly NodeView[] | undefined;
+  #network: NetworkView | undefined;
   #row: StateVector = new Int32Array();
   /** The state vector index that tracks the current request, and its value after the request. */
   #request = { slot: 0, used: 0 };
   #visit: () => void = () => {};
 
-  constructor(space: StateSpace) {
+  /** With `losesLazily`, there is no action `drop`: a step that overfills an inbox is visited once for each way to make room. */
+  constructor(space: StateSpace, losesLazily = false) {
+    this.#lazyLoss = losesLazily ? new LazyLoss(space, (slot, inbox) => this.#set(slot, inbox)) : undefined;
     this.#space = space;
     this.#keeps = space.configuration.network?.order === 'duplicating';
     this.slots = new Int32Array(space.width + 1);
@@ -42,7 +50,8 @@ export class StateExpansion {
   /** Calls `visit` for each enabled action of the state `row`. */
   each(row: StateVector, visit: () => void): void {
     this.#row = row;
-    this.#visit = visit;
+    this.#visit = this.#lazyLoss ? () => this.#lazyLoss?.each(visit) : visit;
+    this.#views = this.#network = undefined;
     const { actors } = this.#space;
     for (let index = 0; index < actors.length; index++) this.#ofActor(index, actors[index] as ModelActor);
     this.#ofRequests();
@@ -50,9 +59,33 @@ export class StateExpansion {
     this.#ofPartitions();
   }
 
+  /** Whether the action is a crash, a lost disk, a partition, or a message that the network loses or duplicates. */
+  get isFault(): boolean {
+    return this.fair === NO_FAIRNESS && this.kind !== 'request';
+  }
+
+  /** With lazy loss: whether the action loses a message for lack of room. */
+  get losesMessage(): boolean {
+    return this.#lazyLoss?.isOverfull ?? false;
+  }
+
+  get changesState(): boolean {
+    for (let at = 0; at < this.count; at++) if (this.#row[this.slots[at] as number] !== this.values[at]) return true;
+    return false;
+  }
+
   /** Returns a slot's value before the action. */
   before(slot: number): number {
     return this.#row[slot] as number;
+  }
+
+  #allows<T>(
+    assumption: (subject: T, nodes: readonly NodeView[], network: NetworkView) => boolean,
+    subject: T,
+  ): boolean {
+    this.#views ??= this.#space.views(this.#row);
+    this.#network ??= new LazyNetworkView(this.#space, this.#row);
+    return assumption(subject, this.#views, this.#network);
   }
 
   #ofActor(index: number, actor: ModelActor): void {
@@ -67,13 +100,12 @@ export class StateExpansion {
         if (state.up) this.#step('deliver', index, actor, event, true);
         else this.#lose('lose', index, event);
       }
-      if (lossy || (row[drops] as number) > 0) this.#lose('drop', index, event);
+      if (lossy ? !this.#lazyLoss : (row[drops] as number) > 0) this.#lose('drop', index, event);
       if (!isCut && state.up && (row[duplicates] as number) > 0) this.#step('duplicate', index, actor, event, false);
     }
     for (const timer of state.timers) {
       const may = configuration.timerMayFire;
-      if (may && !may({ actor: actor.address, id: timer.id }, this.#space.views(row), this.#space.networkView(row)))
-        continue;
+      if (may && !this.#allows(may, { actor: actor.address, id: timer.id })) continue;
       this.#step('timer', index, actor, timer.event, true);
     }
     if (actor.written !== undefined && state.unwritten.length > 0)
@@ -96,7 +128,7 @@ export class StateExpansion {
       const used = (this.#row[slot] as number) | (1 << (index % 30));
       if (once && used === this.#row[slot]) continue;
       const request = configuration.requests?.[index] as ExternalRequest;
-      if (may && !may(request, this.#space.views(this.#row), this.#space.networkView(this.#row))) continue;
+      if (may && !this.#allows(may, request)) continue;
       this.#request = { slot, used: once ? used : (this.#row[slot] as number) };
       this.#step('request', to, actor, event, once);
     }
@@ -116,9 +148,10 @@ export class StateExpansion {
     this.#send(index, outcome, ALL_MESSAGES);
     this.#visit();
     const { crashes, stable, nodes } = this.#space;
+    if (this.#row[crashes] === 0) return;
     const node = nodes.indexOf(actor.node);
-    if ((this.#row[crashes] as number) === 0 || stable[node] || outcome.failure !== undefined) return;
-    const count = this.#deliveriesOf(index, outcome).length;
+    if (stable[node] || outcome.failure !== undefined) return;
+    const count = this.#space.deliveries(index, outcome).length;
     // A node may crash after sending any prefix of the step's messages. Interchangeable nodes have no order, so with
     // symmetry try any subset.
     if (this.#space.configuration.symmetry === undefined)
@@ -158,24 +191,17 @@ export class StateExpansion {
   }
 
   #send(index: number, outcome: StepOutcome, which: number): void {
+    const { firstInbox, inboxes, history } = this.#space;
+    if (outcome.operations) this.#set(history, this.#space.historyAfter(this.#get(history), index, outcome.operations));
     if (outcome.sends.length === 0) return;
-    const { firstInbox, inboxes } = this.#space;
-    const deliveries = this.#deliveriesOf(index, outcome);
+    const deliveries = this.#space.deliveries(index, outcome);
     for (let at = 0; at < deliveries.length; at++) {
       if (((which >> at) & 1) === 0) continue;
       const { actor, event } = deliveries[at] as ModelDelivery;
       const slot = firstInbox + actor;
-      this.#set(slot, (inboxes[actor] as Inboxes).put(this.#get(slot), event));
+      if (this.#lazyLoss) this.#lazyLoss.put(actor, this.#get(slot), event);
+      else this.#set(slot, (inboxes[actor] as Inboxes).put(this.#get(slot), event));
     }
-  }
-
-  #deliveriesOf(index: number, outcome: StepOutcome): readonly ModelDelivery[] {
-    let deliveries = this.#deliveries.get(outcome);
-    if (!deliveries) {
-      deliveries = this.#space.deliveries(index, outcome);
-      this.#deliveries.set(outcome, deliveries);
-    }
-    return deliveries;
   }
 
   /** A message is lost: by the network, or because its receiver is down. */
@@ -259,6 +285,7 @@ export class StateExpansion {
     this.fair = fair;
     this.outcome = undefined;
     this.count = 0;
+    this.#lazyLoss?.clear();
   }
 
   #get(slot: number): number {

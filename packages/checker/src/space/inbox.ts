@@ -47,10 +47,13 @@ export class Inboxes {
   }
 
   put(id: number, event: number): number {
-    return this.#remembered(this.#puts, id, event, (all) =>
-      all.length >= this.#capacity || (this.#capacity < Number.POSITIVE_INFINITY && all.includes(event))
-        ? all
-        : [...all, event],
+    return (
+      this.#puts[id]?.get(event) ??
+      this.#remember(this.#puts, id, event, (all) =>
+        all.length >= this.#capacity || (this.#capacity < Number.POSITIVE_INFINITY && all.includes(event))
+          ? all
+          : [...all, event],
+      )
     );
   }
 
@@ -62,13 +65,16 @@ export class Inboxes {
 
   /** Returns the inbox without one copy of `event`, even in a duplicating network. */
   remove(id: number, event: number): number {
-    return this.#remembered(this.#takes, id, event, (all) => {
-      const at = all.indexOf(event);
-      return all.filter((_, index) => index !== at);
-    });
+    return (
+      this.#takes[id]?.get(event) ??
+      this.#remember(this.#takes, id, event, (all) => {
+        const at = all.indexOf(event);
+        return all.filter((_, index) => index !== at);
+      })
+    );
   }
 
-  #remembered(
+  #remember(
     memo: Map<number, number>[],
     id: number,
     event: number,
@@ -76,11 +82,8 @@ export class Inboxes {
   ): number {
     const known = memo[id] ?? new Map<number, number>();
     memo[id] = known;
-    let result = known.get(event);
-    if (result === undefined) {
-      result = this.of(change(this.at(id).all));
-      known.set(event, result);
-    }
+    const result = this.of(change(this.at(id).all));
+    known.set(event, result);
     return result;
   }
 

@@ -6,27 +6,29 @@ import {
   checkPropertyKinds,
   type Engine,
   isAddress,
+  LINEARIZABILITY,
   type NetworkView,
   type NodeView,
+  type OperationEvent,
+  type Property,
   type Protocol,
   type Roles,
   Stepper,
   SynodError,
 } from '@synod/protocol';
-import { ModelActor, type StepOutcome } from './actor.ts';
+import { ModelActor } from './actor.ts';
+import type { ModelDelivery, StepOutcome } from './actor-state.ts';
+import { HistorySummaries } from './histories.ts';
 import { Inboxes } from './inbox.ts';
 
 /**
- * A global state as a vector of numbers, called slots: each actor's state, each actor's inbox, then the remaining fault
- * budgets.
+ * A global state as a vector of numbers, called slots: each actor's state, each actor's inbox, the remaining fault
+ * budgets, the requests that were made, and the clients' history if the model has an `object`.
  */
 export type StateVector = Int32Array;
 
-/** A sent message, as the numbers of its receiver and of the receiver's event. */
-export interface ModelDelivery {
-  readonly actor: number;
-  readonly event: number;
-}
+/** A property that a model declares, or that its `object` implies. */
+export type ModelProperty = Property | typeof LINEARIZABILITY;
 
 /** A request of the model, as the numbers of its actor and event. */
 interface ModelRequest {
@@ -38,6 +40,8 @@ interface ModelRequest {
 /** The fixed structure of a model: its actors, the layout of its state vectors, and its possible partitions. */
 export class StateSpace {
   readonly configuration: CheckConfiguration;
+  readonly properties: readonly ModelProperty[];
+  readonly histories: HistorySummaries | undefined;
   readonly actors: readonly ModelActor[];
   readonly inboxes: readonly Inboxes[];
   readonly nodes: readonly string[];
@@ -58,6 +62,11 @@ export class StateSpace {
   readonly partition: number;
   readonly disks: number;
   readonly firstRequest: number;
+  readonly history: number;
+  /** Whether a property or an assumption has read the messages in flight. */
+  wasInFlightRead = false;
+  /** Whether a property or `within` has read the network. */
+  isNetworkJudged = false;
   readonly #indices = new Map<Address, number>();
 
   constructor(
@@ -70,7 +79,9 @@ export class StateSpace {
       throw new SynodError('MODEL_INVALID', 'The model has no members; add at least one.');
     checkPropertyKinds(configuration);
     this.configuration = configuration;
-    const { members, network } = configuration;
+    const { members, network, properties, object, symmetry } = configuration;
+    this.properties = object ? [...properties, LINEARIZABILITY] : properties;
+    this.histories = object && new HistorySummaries(object, symmetry?.nodes ?? []);
     this.actors = members.map((member) => {
       const protocol = roles[member.role];
       assert(
@@ -109,7 +120,8 @@ export class StateSpace {
     [this.crashes, this.drops, this.duplicates, this.cuts, this.partition] = [end, end + 1, end + 2, end + 3, end + 4];
     this.disks = end + 5;
     this.firstRequest = end + 6;
-    this.width = this.firstRequest + Math.ceil(this.requests.length / 30);
+    this.history = this.firstRequest + Math.ceil(this.requests.length / 30);
+    this.width = this.history + (object ? 1 : 0);
   }
 
   /** Returns the index of an actor, or undefined if the address is outside the model. */
@@ -130,6 +142,7 @@ export class StateSpace {
     for (const [index, inboxes] of this.inboxes.entries()) row[this.firstInbox + index] = inboxes.empty;
     for (const [index, { next }] of starts.entries()) row[index] = next;
     for (const [index, start] of starts.entries()) {
+      if (start.operations) row[this.history] = this.historyAfter(row[this.history] as number, index, start.operations);
       for (const { actor, event } of this.deliveries(index, start)) {
         const slot = this.firstInbox + actor;
         row[slot] = (this.inboxes[actor] as Inboxes).put(row[slot] as number, event);
@@ -139,12 +152,19 @@ export class StateSpace {
   }
 
   /** Converts a step's messages to deliveries, omitting those to addresses outside the model. */
-  deliveries(sender: number, outcome: StepOutcome): ModelDelivery[] {
+  deliveries(sender: number, outcome: StepOutcome): readonly ModelDelivery[] {
+    if (outcome.deliveries) return outcome.deliveries;
     const from = (this.actors[sender] as ModelActor).address;
-    return outcome.sends.flatMap(({ to, message }) => {
+    outcome.deliveries = outcome.sends.flatMap(({ to, message }) => {
       const actor = this.#indices.get(to);
       return actor === undefined ? [] : [{ actor, event: (this.actors[actor] as ModelActor).message(from, message) }];
     });
+    return outcome.deliveries;
+  }
+
+  /** Returns the summary of the clients' history after an actor's events. */
+  historyAfter(before: number, index: number, events: readonly OperationEvent[]): number {
+    return (this.histories as HistorySummaries).after(before, (this.actors[index] as ModelActor).address, events);
   }
 
   /** All actors as properties see them. */
@@ -158,16 +178,18 @@ export class StateSpace {
     return side !== undefined && side.has(a) !== side.has(b) && !this.#isStable(a) && !this.#isStable(b);
   }
 
-  /** The network as a model's assumptions of synchrony see it. */
-  networkView(row: StateVector): NetworkView {
-    const inFlight = this.actors.flatMap((actor, index) => {
-      const inbox = (this.inboxes[index] as Inboxes).at(row[this.firstInbox + index] as number);
-      return inbox.all.map((id) => {
+  /** Lists the messages in flight. */
+  inFlight(row: StateVector): NetworkView['inFlight'] {
+    this.wasInFlightRead = true;
+    const all = [];
+    for (let index = 0; index < this.actors.length; index++) {
+      const actor = this.actors[index] as ModelActor;
+      for (const id of (this.inboxes[index] as Inboxes).at(row[this.firstInbox + index] as number).all) {
         const { from, message } = actor.event(id);
-        return { from, to: actor.address, message };
-      });
-    });
-    return { inFlight: inFlight as NetworkView['inFlight'], connected: (a, b) => !this.cut(row, a, b) };
+        all.push({ from, to: actor.address, message });
+      }
+    }
+    return all as NetworkView['inFlight'];
   }
 
   #isStable(node: string): boolean {

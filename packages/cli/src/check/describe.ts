@@ -51,19 +51,27 @@ export function describeCheckResult(result: CheckResult): string {
           `${formatCount(outside)} of them are outside the model's bounds: their properties were checked, but not their successors.`,
         ]),
     ...(walks === undefined ? [] : [`${formatCount(walks)} random walks.`]),
-    ...forTerminal(growing).map(
-      ({ actor, field, largest }) =>
-        `MODEL_UNBOUNDED: ${field} of ${actor} keeps growing and has reached ${formatCount(largest)}; bound it with "within" in the model.`,
-    ),
+    ...describeGrowth(forTerminal(growing)),
     '',
-    ...properties.map(describeProperty),
+    ...properties.map((property) =>
+      describeProperty(property, Math.max(10, ...properties.map(({ kind }) => kind.length))),
+    ),
   ].join('\n');
+}
+
+/** A search that was stopped cannot tell a large model from an infinite one. */
+function describeGrowth(growing: NonNullable<CheckResult['growing']>): string[] {
+  if (growing.length === 0) return [];
+  return [
+    'These values were still growing when the search stopped. If one has no limit, bound it with "within" in the model:',
+    ...growing.map(({ actor, field, largest }) => `  ${field} of ${actor} has reached ${formatCount(largest)}`),
+  ];
 }
 
 const MARKS = { holds: ['✓', 'green'], violated: ['✗', 'red'], unknown: ['?', 'yellow'] } as const;
 
-function describeProperty({ name, kind, verdict, message, cause }: PropertyResult): string {
+function describeProperty({ name, kind, verdict, message, cause }: PropertyResult, width: number): string {
   const [mark, style] = MARKS[verdict];
   const details = cause ? `\n  Cause: ${forTerminal(cause)}` : '';
-  return `${paint(style, mark, out)} ${kind.padEnd(10)} ${forTerminal(name)}: ${verdict}${message ? `, ${forTerminal(message)}` : ''}${details}`;
+  return `${paint(style, mark, out)} ${kind.padEnd(width)} ${forTerminal(name)}: ${verdict}${message ? `, ${forTerminal(message)}` : ''}${details}`;
 }

@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
 import type { CheckProgress, CheckResult, PropertyResult } from '@synod/checker';
 import { writeText } from '@synod/files';
-import type { Model, Specification } from '@synod/protocol';
+import { LINEARIZABILITY, type Model, type Specification } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
@@ -83,7 +83,8 @@ function modelsOf(specification: Specification, options: CheckCommandOptions): r
   const models = options.allModels ? specification.models : [chosen];
   for (const model of models) modelNodeCount(model, options.nodes);
   if (property === undefined) return models;
-  const names = chosen.configure(modelNodeCount(chosen, options.nodes)).properties.map(({ name }) => name);
+  const { properties, object } = chosen.configure(modelNodeCount(chosen, options.nodes));
+  const names = [...properties, ...(object ? [LINEARIZABILITY] : [])].map(({ name }) => name);
   if (names.includes(property)) return models;
   throw usageError(
     `Model "${chosen.name}" has no property "${property}"; choose one of ${names.map((name) => `"${name}"`).join(', ')}.`,

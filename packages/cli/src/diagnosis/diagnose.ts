@@ -1,6 +1,7 @@
 import { type DecidingStep, type JudgedProperty, mainViolation, type Verdicts } from '@synod/inspector';
 import type {
   ClusterConfiguration,
+  NetworkView,
   Roles,
   SimulationConfiguration,
   Specification,
@@ -10,6 +11,7 @@ import type {
 import type { ActorChange } from '@synod/trace';
 import { type DescribedEvidence, evidenceOfState, evidenceOfStep } from './evidence.ts';
 import { compareWithOriginal, type Mutation } from './mutant.ts';
+import { evidenceWithNetwork } from './network.ts';
 import { RunStates, unlessThrown } from './run-states.ts';
 import { inferWaits } from './waits.ts';
 
@@ -22,6 +24,8 @@ interface JudgedRun {
   readonly records: readonly TraceRecord[];
   /** The property that the run is meant to violate. Default: the first that it violates. */
   readonly property?: string | undefined;
+  /** In a run of the checker: the network after this many records. */
+  network?(records: number): NetworkView;
   changes(): readonly ActorChange[];
   nearestPassing(property: string): DecidingStep | undefined;
 }
@@ -31,6 +35,8 @@ const MAX_STEPS = 5_000;
 
 const ABOUT_KINDS: Partial<Record<JudgedProperty['kind'], string>> = {
   assertion: 'No machine throws an error or fails one of its own assertions.',
+  leadsTo: 'Whenever its condition is true, its goal must become true then or later.',
+  deadlock: 'A run may come to a halt only in a state that is meant as an end.',
   progress: 'This must become true in time once the faults have ended.',
   linearizable: 'Each operation appears to take effect at one moment between its call and its answer.',
 };
@@ -63,8 +69,8 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
     run.roles,
   );
   const { summary, facts, waits } = evidenceOf(violated, states, run);
-  const isLiveness = kind === 'eventually' || kind === 'progress';
-  const compared = mutation && compareWithOriginal(mutation, states, configuration, kind === 'eventually');
+  const isLiveness = ['eventually', 'leadsTo', 'deadlock', 'progress'].includes(kind);
+  const compared = mutation && compareWithOriginal(mutation, states, configuration, isLiveness && kind !== 'progress');
   const property = configuration.properties.find((each) => each.name === name);
   const against = property?.kind === 'always' ? conflictingStep(property, states) : undefined;
   return {
@@ -83,12 +89,13 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
 }
 
 function evidenceOf(
-  { name, kind }: JudgedProperty,
+  { name, kind, at }: JudgedProperty,
   states: RunStates,
-  { configuration }: JudgedRun,
+  { configuration, network }: JudgedRun,
 ): DescribedEvidence {
   const property = configuration.properties.find((each) => each.name === name && each.kind === kind);
-  if (property && property.kind !== 'step') return evidenceOfState(property, states);
+  if (property && property.kind !== 'step')
+    return network && at ? evidenceWithNetwork(property, states, network(at[1])) : evidenceOfState(property, states);
   const goal = [configuration.progress, configuration.majority].find((each) => each?.about === name);
   if (goal) return evidenceOfState({ kind: 'eventually', holds: (now) => goal.holds(now, states.views, 0) }, states);
   const step = states.changes.findLast(({ up }) => up);

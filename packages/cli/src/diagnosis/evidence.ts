@@ -6,6 +6,7 @@ import {
   isAddress,
   type NodeView,
   type Oracle,
+  type Property,
   type StateProperty,
   type StepProperty,
 } from '@synod/protocol';
@@ -53,7 +54,7 @@ function fieldsRead(views: readonly NodeView[], holds: (views: NodeView[]) => un
 
 /** The evidence for a state property that does not hold at the end of a run. */
 export function evidenceOfState(
-  property: Pick<StateProperty, 'kind' | 'holds' | 'evidence'>,
+  property: Pick<Property, 'kind'> & Pick<StateProperty, 'holds' | 'evidence'>,
   run: RunStates,
 ): DescribedEvidence {
   const { views } = run;

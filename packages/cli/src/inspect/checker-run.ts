@@ -43,7 +43,7 @@ function judged(
   // falls back to its last step or cycle.
   const wanted = kind !== 'sometimes';
   const step = track?.changes.find(([, holds]) => holds !== wanted)?.[0];
-  const seen = kind !== 'eventually' && step !== undefined ? spanOf(step, run) : undefined;
+  const seen = kind !== 'eventually' && kind !== 'leadsTo' && step !== undefined ? spanOf(step, run) : undefined;
   const at = seen ?? (isSought ? endOf(run) : undefined);
   const changes = track?.changes.map(([steps, holds]) => [run.ends[steps] ?? run.total, holds] as const);
   const known = { name, kind, ...(track && { source: track.source }), ...(changes && { changes }) };

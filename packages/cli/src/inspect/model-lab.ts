@@ -7,6 +7,7 @@ import { decidingStepOfModel } from '../diagnosis/passing.ts';
 import type { PropertyVerdict } from '../saved-runs/counterexample-file.ts';
 import { unknownVerdicts, verdictsOfRun } from './checker-run.ts';
 import { choiceLabel } from './choice-words.ts';
+import { clientHistory } from './history.ts';
 import { stepEndIndexes, stepSpans } from './spans.ts';
 
 /** Default length of a random walk. */
@@ -123,23 +124,29 @@ export class ModelLab implements Lab<Walked> {
     const run = { ...told, ...(saved?.cycleFrom !== undefined && { cycleFrom: saved.cycleFrom }) };
     const { configuration, roles, mutation, scenario, searchVerdicts } = source;
     const judged = verdictsOfRun(run, searchVerdicts ?? unknownVerdicts(tracks), saved?.property);
-    const verdicts = withDiagnosis(judged, {
-      configuration,
-      roles,
-      mutation,
-      scenario,
-      records: trace,
-      property: saved?.property,
-      changes: () => source.browser.changes(model),
-      nearestPassing: (property) => decidingStepOfModel(source.browser, model, property),
-    });
+    const ends = stepEndIndexes(stepSpans(trace, steps.length), trace.length);
+    const history = clientHistory(trace, configuration.object);
+    const verdicts = withDiagnosis(
+      { ...judged, ...(history && { history }) },
+      {
+        network: (records) => source.browser.network(model, stepsOf({ ends }, records)),
+        configuration,
+        roles,
+        mutation,
+        scenario,
+        records: trace,
+        property: saved?.property,
+        changes: () => source.browser.changes(model),
+        nearestPassing: (property) => decidingStepOfModel(source.browser, model, property),
+      },
+    );
     const wrong = verdicts.properties.find(({ at, verdict }) => at && verdict === 'violated');
     return {
       source,
       model,
       records: trace,
       shared,
-      ends: stepEndIndexes(stepSpans(trace, steps.length), trace.length),
+      ends,
       text: text ?? steps.at(-1)?.text ?? 'no steps yet',
       ...(wrong && { verdict: `${wrong.name} is violated.` }),
       verdicts,
@@ -158,7 +165,7 @@ interface Saved {
 }
 
 /** The number of steps that are complete after this many records. */
-const stepsOf = ({ ends }: Walked, at: number): number =>
+const stepsOf = ({ ends }: Pick<Walked, 'ends'>, at: number): number =>
   Math.max(
     0,
     ends.findLastIndex((end) => end <= at),
@@ -170,7 +177,7 @@ const MAX_DEAD_ENDS = 2_000;
 /** Takes the steps of a saved run. Several choices may have the same text, for example if they differ only in secrets. */
 function follow(browser: ModelBrowser, { steps, property, isSameTrace }: Saved): ModelRun {
   const isSaved = ({ trace, tracks }: Counterexample) => {
-    const track = tracks.find(({ name, kind }) => name === property && kind !== 'eventually');
+    const track = tracks.find(({ name, kind }) => name === property && kind !== 'eventually' && kind !== 'leadsTo');
     return (!track || track.changes.at(-1)?.[1] === (track.kind === 'sometimes')) && isSameTrace?.(trace) !== false;
   };
   let [longest, deadEnds] = [browser.start, 0];

@@ -1,5 +1,5 @@
 import type { ClientHistory, JudgedProperty, Span, Verdicts } from '@synod/inspector';
-import type { Property, SimulationConfiguration, Specification } from '@synod/protocol';
+import { LINEARIZABILITY, type Property, type SimulationConfiguration, type Specification } from '@synod/protocol';
 import {
   configurationOf,
   type SimulateOptions,
@@ -42,7 +42,14 @@ export function verdictsOfSimulation(configuration: SimulationConfiguration, hel
   const { violations } = result;
   const history = clientHistory(trace, configuration.object);
   const end: Span = [marks.at(-1) ?? 0, trace.length];
-  const run: SimulatedRun = { violations, isOver: choices === undefined, end, reached, marks };
+  const run: SimulatedRun = {
+    violations,
+    isOver: choices === undefined,
+    end,
+    reached,
+    marks,
+    unjudged: result.coverage.unjudged ?? [],
+  };
   const declared = [
     ...configuration.properties.map((property) => judged(property, run)),
     ...(configuration.progress ? [progress(configuration.progress.about, run)] : []),
@@ -63,25 +70,29 @@ interface SimulatedRun {
   /** Whether the run has ended and is not just paused. */
   readonly isOver: boolean;
   readonly end: Span;
+  readonly unjudged: readonly string[];
   readonly reached: StoppedRun['reached'];
   readonly marks: StoppedRun['marks'];
 }
 
 function judged({ name, kind, source }: Property, run: SimulatedRun): JudgedProperty {
   const { violations, end } = run;
+  if (run.unjudged.includes(name))
+    return { name, kind, source, verdict: 'open', message: 'not checked: only synod check judges it' };
+  const isSafety = kind !== 'eventually' && kind !== 'leadsTo';
   const violation = violations.find((each) => each.property === name && each.kind === kind);
   if (violation)
     return {
       ...broken(name, kind, violation, end),
       source,
-      ...(kind !== 'eventually' && { changes: [[0, true] as const, [end[1], false] as const] }),
+      ...(isSafety && { changes: [[0, true] as const, [end[1], false] as const] }),
     };
   if (kind === 'sometimes') {
     const records = run.reached.get(name);
     if (records === undefined) return { name, kind, source, verdict: 'open', message: 'not reached in this run' };
     return { name, kind, source, verdict: 'holds', at: turnAround(run, records) };
   }
-  if (kind !== 'eventually') return { name, kind, source, verdict: 'holds', changes: [[0, true]] };
+  if (isSafety) return { name, kind, source, verdict: 'holds', changes: [[0, true]] };
   return { name, kind, source, ...atTheEnd(run) };
 }
 
@@ -106,9 +117,7 @@ const broken = (name: string, kind: JudgedProperty['kind'], { message }: Violati
 
 function linearizable({ verdict, message, operations }: ClientHistory): JudgedProperty {
   const about = {
-    name: 'Linearizability',
-    kind: 'linearizable',
-    source: 'Herlihy & Wing 1990',
+    ...LINEARIZABILITY,
     ...(message !== undefined && { message }),
   } as const;
   if (verdict !== 'no') return { ...about, verdict: verdict === 'yes' ? 'holds' : 'open' };

@@ -73,7 +73,7 @@ export function encodeCounterexample({ steps, trace, verdicts, tracks, ...rest }
 
 const text = v.string();
 const whole = v.pipe(v.number(), v.integer(), v.minValue(0));
-const kind = v.picklist(['always', 'sometimes', 'eventually', 'step']);
+const kind = v.picklist(['always', 'sometimes', 'eventually', 'step', 'leadsTo', 'deadlock', 'linearizable']);
 const verdict = v.picklist(['holds', 'violated', 'unknown']);
 const schema = v.strictObject({
   format: v.literal('synod-counterexample'),

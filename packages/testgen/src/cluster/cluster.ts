@@ -2,6 +2,7 @@ import {
   type Address,
   assert,
   type CheckConfiguration,
+  evaluateWithoutNetwork,
   type Member,
   type NodeView,
   nodeOf,
@@ -102,7 +103,11 @@ export const satisfiedSometimesProperties = (
   views: readonly NodeView[],
 ): readonly string[] =>
   configuration.properties
-    .filter((property) => property.kind === 'sometimes' && property.holds(views))
+    .filter(
+      (property) =>
+        property.kind === 'sometimes' &&
+        evaluateWithoutNetwork(property.name, (network) => property.holds(views, network)),
+    )
     .map(({ name }) => name);
 
 /** Finds an armed timer by its full id or by the name of its delay. */

@@ -1,4 +1,4 @@
-import { type Address, canonical, nodeOf, type Property } from '@synod/protocol';
+import { type Address, canonical, evaluateWithoutNetwork, nodeOf, type Property } from '@synod/protocol';
 import type { EventObject } from 'xstate';
 import { maskIgnoredValues } from '../write/instance.ts';
 import type { ClusterCase, ClusterExpectation, ClusterStep, ExpectedMessage } from './case.ts';
@@ -181,7 +181,8 @@ class ClusterPlayer {
   #judgeProperties(step: number, what: string, names: readonly string[]): void {
     const views = [...this.#nodes.values()].map((node) => node.view);
     const { properties } = this.#cluster.configuration;
-    const isTrue = (property: Property) => property.kind !== 'step' && property.holds(views);
+    const isTrue = (property: Property) =>
+      property.kind !== 'step' && evaluateWithoutNetwork(property.name, (network) => property.holds(views, network));
     const actual = names.filter((name) => properties.some((property) => property.name === name && isTrue(property)));
     if (actual.length < names.length) throw new ClusterStepFailed(step, what, 'what the world comes to', names, actual);
   }

@@ -4,6 +4,7 @@ import {
   canonical,
   type Engine,
   engineFor,
+  evaluateWithoutNetwork,
   type Member,
   type NodeView,
   type Protocol,
@@ -116,7 +117,12 @@ class RoleRecorder {
   /** Records the `sometimes` properties that a member's state satisfies. */
   reached(self: Address, state: Pick<NodeView, 'value' | 'context'>): void {
     for (const property of this.#properties)
-      if (!this.#shown.has(property) && property.holds([viewOf({ address: self, role: this.#role }, state, true)]))
+      if (
+        !this.#shown.has(property) &&
+        evaluateWithoutNetwork(property.name, (network) =>
+          property.holds([viewOf({ address: self, role: this.#role }, state, true)], network),
+        )
+      )
         this.#shown.add(property);
   }
 

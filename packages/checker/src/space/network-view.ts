@@ -1,0 +1,27 @@
+import type { NetworkView } from '@synod/protocol';
+import type { StateSpace, StateVector } from './state-space.ts';
+
+/** The network of a state. It lists the messages only if they are read, so it is valid only until `row` changes. */
+export class LazyNetworkView implements NetworkView {
+  /** How often the messages or the partition were read. */
+  reads = 0;
+  readonly #space: StateSpace;
+  readonly #row: StateVector;
+  #inFlight: NetworkView['inFlight'] | undefined;
+
+  constructor(space: StateSpace, row: StateVector) {
+    this.#space = space;
+    this.#row = row;
+  }
+
+  get inFlight(): NetworkView['inFlight'] {
+    this.reads++;
+    this.#inFlight ??= this.#space.inFlight(this.#row);
+    return this.#inFlight;
+  }
+
+  get connected(): NetworkView['connected'] {
+    this.reads++;
+    return (a, b) => !this.#space.cut(this.#row, a, b);
+  }
+}
