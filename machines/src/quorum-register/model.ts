@@ -1,5 +1,6 @@
 import { type Address, type CheckConfiguration, type Member, type Model, nodeOf } from '@synod/protocol';
 import type { ScriptStep } from '../_shared/store/client.ts';
+import { storeObject } from '../_shared/store/object.ts';
 import { addressesOnNodes, isNamedTimer, readStep, scriptedClients, writeStep } from '../_shared/store/world.ts';
 import type { QuorumSettings } from './context.ts';
 import { readsNeverGoBack, versionProperties } from './properties.ts';
@@ -73,6 +74,20 @@ export const models: readonly Model[] = [
     expected: [
       { nodes: 2, distinct: 558, depth: 23 },
       { nodes: 3, distinct: 27_797, depth: 31 },
+    ],
+  },
+  {
+    name: 'linearizable',
+    about: 'Like two-reads, but the whole history of both clients must be linearizable.',
+    nodes: NODES,
+    configure: (nodes) => ({
+      ...modelConfiguration(nodes, [writeStep(A, 'x', 1)], [readStep(B, 'x'), readStep(B, 'x')]),
+      properties: versionProperties,
+      object: storeObject,
+    }),
+    expected: [
+      { nodes: 2, distinct: 485, depth: 26 },
+      { nodes: 3, distinct: 71_374, depth: 40 },
     ],
   },
 ];

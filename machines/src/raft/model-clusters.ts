@@ -48,24 +48,24 @@ export const isStaleReply = (actor: NodeView, message: Message): boolean => {
   return type === 'RequestVoteReply' && (term < currentTerm || (term === currentTerm && actor.value !== 'candidate'));
 };
 
-const lossy = { order: 'unordered', lossy: true, capacity: 1 } as const;
+const lossy = { order: 'unordered', lossy: true, capacity: 1, lazyLoss: true } as const;
 
 export type ActorTimerId = { readonly actor: Address; readonly id: string };
 
 const isElection = ({ id }: ActorTimerId): boolean => id.startsWith('xstate.after.electionTimeout.');
 
 const termOf = (actor: Address, nodes: readonly NodeView[]): number =>
-  servers(nodes).find((server) => server.actor === actor)?.context.currentTerm ?? 0;
+  (nodes as readonly NodeView<RaftContext>[]).find((server) => server.actor === actor)?.context.currentTerm ?? 0;
 
 /**
- * A cluster that holds elections up to term 2. Heartbeat timers never fire, because they would only repeat earlier
+ * A cluster that holds elections up to a last term. Heartbeat timers never fire, because they would only repeat earlier
  * messages.
  */
-export const boundedElections = (count: number, preVote = false) => ({
+export const boundedElections = (count: number, preVote = false, lastTerm = 2) => ({
   ...modelCluster(count, preVote),
   network: lossy,
   timerMayFire: (timer: ActorTimerId, nodes: readonly NodeView[]) =>
-    (isElection(timer) || timer.id === 'haste') && termOf(timer.actor, nodes) < 2,
+    (isElection(timer) || timer.id === 'haste') && termOf(timer.actor, nodes) < lastTerm,
 });
 
 /** Elections with pre-votes. A repeated PreVote would only duplicate messages that the network may lose. */

@@ -87,8 +87,8 @@ export const raftModels: readonly Model[] = [
     nodes: { default: 3, min: 2, max: 5 },
     configure: boundedElections,
     expected: [
-      { nodes: 3, distinct: 10_221, depth: 19 },
-      { nodes: 2, distinct: 80, depth: 11 },
+      { nodes: 3, distinct: 8_707, depth: 17 },
+      { nodes: 2, distinct: 62, depth: 11 },
     ],
   },
   {
@@ -98,9 +98,16 @@ export const raftModels: readonly Model[] = [
     nodes: { default: 3, min: 2, max: 5 },
     configure: (count) => ({ ...boundedElections(count), faults: { crashes: 1 } }),
     expected: [
-      { nodes: 3, distinct: 63_987, depth: 21 },
-      { nodes: 2, distinct: 420, depth: 13 },
+      { nodes: 3, distinct: 58_941, depth: 19 },
+      { nodes: 2, distinct: 379, depth: 13 },
     ],
+  },
+  {
+    name: 'three-terms',
+    about: 'Like election, but up to term 3, so that each server can lead once.',
+    nodes: { default: 3, min: 2, max: 3 },
+    configure: (count) => boundedElections(count, false, 3),
+    expected: [{ nodes: 3, distinct: 174_766, depth: 24 }],
   },
   {
     name: 'suspicion',
@@ -108,8 +115,8 @@ export const raftModels: readonly Model[] = [
     nodes: { default: 3, min: 2, max: 3 },
     configure: (count) => ({ ...boundedElections(count), requests: suspicions(count) }),
     expected: [
-      { nodes: 3, distinct: 42_775, depth: 22 },
-      { nodes: 2, distinct: 120, depth: 13 },
+      { nodes: 3, distinct: 35_025, depth: 20 },
+      { nodes: 2, distinct: 88, depth: 13 },
     ],
   },
   {
@@ -118,8 +125,8 @@ export const raftModels: readonly Model[] = [
     nodes: { default: 3, min: 2, max: 3 },
     configure: (count) => preVoteElections(count),
     expected: [
-      { nodes: 2, distinct: 873, depth: 27 },
-      { nodes: 3, distinct: 1_328_939, depth: 45 },
+      { nodes: 2, distinct: 673, depth: 26 },
+      { nodes: 3, distinct: 1_162_817, depth: 42 },
     ],
   },
   {
@@ -137,8 +144,8 @@ export const raftModels: readonly Model[] = [
       };
     },
     expected: [
-      { nodes: 2, distinct: 406, depth: 17 },
-      { nodes: 3, distinct: 239_316, depth: 27 },
+      { nodes: 2, distinct: 295, depth: 16 },
+      { nodes: 3, distinct: 184_759, depth: 24 },
     ],
   },
   {
@@ -148,8 +155,8 @@ export const raftModels: readonly Model[] = [
     nodes: { default: 3, min: 2, max: 3 },
     configure: (count) => registrations(rivalCandidates(count, 2)),
     expected: [
-      { nodes: 2, distinct: 1_267, depth: 17 },
-      { nodes: 3, distinct: 784_270, depth: 34 },
+      { nodes: 2, distinct: 983, depth: 15 },
+      { nodes: 3, distinct: 569_687, depth: 30 },
     ],
   },
   {
@@ -157,14 +164,14 @@ export const raftModels: readonly Model[] = [
     about: 'The second of two leaders commits a write. A client reads from it, and then from the first one.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => readTwice(count, 'first leader'),
-    expected: [{ nodes: 3, distinct: 60_228, depth: 28 }],
+    expected: [{ nodes: 3, distinct: 41_321, depth: 27 }],
   },
   {
     name: 'follower-reads',
     about: 'The second of two leaders commits a write. A client reads from it, and then from a follower.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => readTwice(count, 'follower'),
-    expected: [{ nodes: 3, distinct: 64_321, depth: 31 }],
+    expected: [{ nodes: 3, distinct: 43_867, depth: 29 }],
   },
   {
     name: 'compaction',
@@ -172,7 +179,7 @@ export const raftModels: readonly Model[] = [
       'Like replication, but each applied entry leads to a snapshot, so a follower that lacks one is sent the snapshot.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => registrations(rivalCandidates(count, 2, { snapshotBytes: 1 })),
-    expected: [{ nodes: 3, distinct: 998_826, depth: 41 }],
+    expected: [{ nodes: 3, distinct: 695_774, depth: 37 }],
   },
   {
     name: 'parallel-writes',
@@ -196,8 +203,8 @@ export const raftModels: readonly Model[] = [
       };
     },
     expected: [
-      { nodes: 2, distinct: 3_111, depth: 22 },
-      { nodes: 3, distinct: 763_224, depth: 33 },
+      { nodes: 2, distinct: 2_723, depth: 20 },
+      { nodes: 3, distinct: 556_260, depth: 31 },
     ],
   },
   {
@@ -214,7 +221,7 @@ export const raftModels: readonly Model[] = [
         faults: { lostDisks: 1 },
       };
     },
-    expected: [{ nodes: 3, distinct: 20_297, depth: 59 }],
+    expected: [{ nodes: 3, distinct: 14_847, depth: 56 }],
   },
   {
     name: 'membership',
@@ -231,8 +238,8 @@ export const raftModels: readonly Model[] = [
       };
     },
     expected: [
-      { nodes: 2, distinct: 237, depth: 16 },
-      { nodes: 3, distinct: 51_007, depth: 31 },
+      { nodes: 2, distinct: 171, depth: 15 },
+      { nodes: 3, distinct: 34_130, depth: 26 },
     ],
   },
   {
@@ -241,7 +248,7 @@ export const raftModels: readonly Model[] = [
       'Two servers become candidates in turn, over four terms, and send one entry per message. This includes the schedule of figure 8.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => rivalCandidates(count, 4),
-    expected: [{ nodes: 3, distinct: 272_926, depth: 36 }],
+    expected: [{ nodes: 3, distinct: 169_801, depth: 32 }],
   },
 ];
 
@@ -262,8 +269,7 @@ export const figure2Model: Model = {
   about: "Figure 2 without extensions. Two successive leaders replicate a client's request, and one server crashes.",
   nodes: { default: 3, min: 2, max: 3 },
   configure: (count) => {
-    // Without `stale`: the checker cannot retrace a run that needs the slot of a stale message in a full inbox.
-    const { members, properties, requests, stale: _, ...rest } = registrations(rivalCandidates(count, 2));
+    const { members, properties, requests, ...rest } = registrations(rivalCandidates(count, 2));
     return {
       ...rest,
       members: members.map((member) => ({ ...member, role: 'figure2' })),
@@ -273,7 +279,7 @@ export const figure2Model: Model = {
     };
   },
   expected: [
-    { nodes: 2, distinct: 1_099, depth: 16 },
-    { nodes: 3, distinct: 293_939, depth: 28 },
+    { nodes: 2, distinct: 916, depth: 15 },
+    { nodes: 3, distinct: 208_710, depth: 26 },
   ],
 };

@@ -107,6 +107,31 @@ describe('the deciding step', () => {
   });
 });
 
+describe('the explanation', () => {
+  it('of leadsTo says since when the goal is awaited', async () => {
+    expect((await explain('ewd998', 'stays-black')).why).toMatch(
+      /Its condition became true at step 2\.\n.*repeats forever/,
+    );
+  });
+
+  it('of a deadlock says where the run halts', async () => {
+    const ends: Property = {
+      name: 'Ends',
+      source: '',
+      kind: 'deadlock',
+      holds: ([first]) => first?.value === 'terminated',
+    };
+    expect((await explain('ewd998', 'keeps-token', [ends])).why).toMatch(
+      /comes to a halt after step 6.*n1 waits for n2/s,
+    );
+  });
+
+  it('of a property over the network lists the messages in flight', async () => {
+    const few: Property = { name: 'Few', source: '', kind: 'always', holds: (_, { inFlight }) => inFlight.length < 2 };
+    expect((await explain('ewd998', 'ring', [few])).why).toContain('n1 in flight to n2: Work');
+  });
+});
+
 describe('the evidence', () => {
   const own: Property = {
     name: 'Own',
