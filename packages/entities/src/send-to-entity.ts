@@ -39,9 +39,11 @@ export function sendToEntity<
   event: Expression<M, TContext, TExpressionEvent>,
   options: { readonly input?: Expression<NonNullable<unknown> | null | undefined, TContext, TExpressionEvent> } = {},
 ): ReturnType<typeof sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage>> {
-  return sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage>(ENTITY_OUTBOX, (args) => {
+  const action = sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage>(ENTITY_OUTBOX, (args) => {
     const resolve = (value: unknown) => (typeof value === 'function' ? value(args) : value);
     const input = 'input' in options && { input: resolve(options.input) };
     return { type: 'entity.message', name, id: resolve(id), event: resolve(event), ...input };
   });
+  // The checker reads which events entities send.
+  return Object.assign(action, { messages: [event] });
 }

@@ -70,6 +70,8 @@ export {
   type PureStepResult,
   type PureTimer,
   type RecordedCustomAction,
+  type SentEvent,
+  type WholeAppOptions,
 } from './open/open-world.ts';
 export {
   type InvokeLocation,

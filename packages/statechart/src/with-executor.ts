@@ -4,6 +4,9 @@ import type { AnyActorLogic, AnyActorScope, AnyStateMachine, EventObject } from 
 export interface CalledAction {
   readonly type: string;
   readonly params: unknown;
+  /** The action's implementation, and its first argument. */
+  readonly exec?: ((info: never, params: unknown) => void) | undefined;
+  readonly info?: unknown;
 }
 
 /**

@@ -8,6 +8,13 @@ export {
   type ModuleExports,
   referenceOf,
 } from '@synod/simulator';
+export { checkMachine, searchMachine } from './app/check.ts';
+export { describeAppCoverage, describeAppFailure } from './app/describe.ts';
+export type { AppOptions, AppProperty, AppSnapshot, DeployedMachine, PromiseFake } from './app/options.ts';
+export { checkRun, inspectRun, replayRun } from './app/replay.ts';
+export type { AppFailure, AppResult, AppRun } from './app/result.ts';
+export type { AppStep } from './app/step.ts';
+export { writeRegressionTest } from './app/write.ts';
 export type {
   ClusterAction,
   ClusterCase,

@@ -1,6 +1,7 @@
 import { parseFilePath, usageError, wholeNumber } from '@synod/terminal/options';
 import { Output, verdictHelp } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
+import { runIfMachine, withAppOptions } from '../app/dispatch.ts';
 import type { CheckCommandOptions } from '../check/run.ts';
 import { listSpecifications } from '../specifications.ts';
 import { NATS_EXIT_STATUS_HELP } from './worker.ts';
@@ -14,16 +15,17 @@ Examples:
   synod check raft --crashes 2 --max-seconds 60
   synod check raft --search walk --seed 7 --json
   synod check raft --all-models --workers nats://10.0.0.1:4222    (see synod worker --help)
-  synod check ./lease.ts --model small`;
+  synod check ./lease.ts --model small
+  synod check ./shop.ts --max-events 4    (an ordinary XState machine)`;
 
 export function addCheckCommand(program: Command): void {
   const command = program
     .command('check')
     .argument(
       '[protocol]',
-      'name of a protocol, or path of its module; without it, list all protocols and their models',
+      'name of a protocol, or path of a module with a protocol or an XState machine; without it, list all protocols and their models',
     )
-    .description('model-check a protocol: explore every schedule of a model and check its properties')
+    .description('model-check a protocol or an app: explore every schedule of a model and check its properties')
     .option('--model <name>', "model to check; default: the protocol's first")
     .addOption(new Option('--all-models', 'check each model of the protocol').conflicts(['model', 'save', 'property']))
     .option('--workers <url>', 'URL of a NATS server with workers; each model runs on one of them')
@@ -33,7 +35,7 @@ export function addCheckCommand(program: Command): void {
     .option('--crashes <count>', "maximum number of node crashes; default: the model's", wholeNumber(0, 100))
     .option('--drops <count>', "maximum number of lost messages; default: the model's", wholeNumber(0, 100))
     .option('--duplicates <count>', "maximum number of duplicated messages; default: the model's", wholeNumber(0, 100));
-  addSearchOptions(command)
+  withAppOptions(addSearchOptions(command))
     .option('--no-trace', 'do not print counterexamples')
     .option('--save <file>', 'save the first counterexample, for synod replay and synod inspect', parseFilePath)
     .option(
@@ -46,6 +48,7 @@ export function addCheckCommand(program: Command): void {
     .action(async (protocol: string | undefined, options: CheckCommandOptions) => {
       const output = new Output(options.json === true);
       if (protocol === undefined) return list(output);
+      if (await runIfMachine(protocol, command, output)) return;
       if (options.seed !== undefined && options.search !== 'walk')
         throw usageError('--seed applies only to random walks; add --search walk, or remove --seed.');
       const { runCheck } = await import('../check/run.ts');

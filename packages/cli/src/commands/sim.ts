@@ -1,6 +1,7 @@
 import { parseFilePath, parsePositive, wholeNumber } from '@synod/terminal/options';
 import { Output, verdictHelp } from '@synod/terminal/output';
 import type { Command } from 'commander';
+import { runIfMachine, withAppOptions } from '../app/dispatch.ts';
 import type { SimCommandOptions } from '../sim/plan.ts';
 import { NATS_EXIT_STATUS_HELP, parseThreadsOrUrl } from './worker.ts';
 
@@ -13,6 +14,7 @@ Examples:
   synod sim raft --seeds 1..1000000 --workers nats://10.0.0.1:4222    (see synod worker --help)
   synod sim multi-paxos --mutant forgets-promise --seeds 1..200
   synod sim ./lease.ts --seeds 1..100
+  synod sim ./shop.ts --seeds 1..1000    (an ordinary XState machine)
 
 Faults: drop, delay, duplicate, reorder, partition, crash, pause, skew, disk, or all. Each can have an intensity, low, medium or high,
 for example crash:high. Only faults that the protocol claims to survive are drawn; a swarm draws some of
@@ -21,11 +23,11 @@ A fault schedule is a JSON list, for example
   [{ "kind": "crash", "atMs": 2000, "forMs": 500, "nodes": ["n1"] }]`;
 
 export function addSimCommand(program: Command): void {
-  program
+  const command = program
     .command('sim')
     .argument(
       '[protocol]',
-      'name of a protocol, or path of its module; without it, list all protocols and their simulations',
+      'name of a protocol, or path of a module with a protocol or an XState machine; without it, list all protocols and their simulations',
     )
     .description('simulate a cluster in virtual time, with random faults that depend only on the seed')
     .option('--simulation <name>', "simulation to run; default: the protocol's swarm, else its first")
@@ -52,7 +54,8 @@ export function addSimCommand(program: Command): void {
     .option('--story', 'tell what happens in sentences, with routine folded')
     .option('--save <file>', 'write a replay file; default: synod-PROTOCOL-SEED.json, if the run fails', parseFilePath)
     .option('--no-save', 'write no replay file')
-    .option('--no-shrink', 'save a failing run without shrinking it')
+    .option('--no-shrink', 'save a failing run without shrinking it');
+  withAppOptions(command)
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
     .addHelpText('after', verdictHelp('a property is violated') + NATS_EXIT_STATUS_HELP)
@@ -60,6 +63,7 @@ export function addSimCommand(program: Command): void {
       const output = new Output(options.json === true);
       const { listSimulations, runSim } = await import('../sim/plan.ts');
       if (protocol === undefined) return listSimulations(output);
+      if (await runIfMachine(protocol, command, output)) return;
       process.exitCode = await runSim(protocol, options, output);
     });
 }

@@ -141,7 +141,8 @@ const generate = (source: MachineSource, options: GenerateCommandOptions, output
 export const relativeImportOf = (subjects: MachineImport, out: string | undefined): MachineImport =>
   isAbsolute(subjects.module) ? { ...subjects, module: importPath(subjects.module, out) } : subjects;
 
-function importPath(file: string, out: string | undefined): string {
+/** The path by which the file `out` imports `file`. */
+export function importPath(file: string, out: string | undefined): string {
   const from = out === undefined ? process.cwd() : dirname(resolve(out));
   const path = relative(from, resolve(file)).split(sep).join('/');
   return path.startsWith('../') ? path : `./${path}`;

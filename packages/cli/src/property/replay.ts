@@ -2,6 +2,7 @@ import { inFile } from '@synod/files';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, type Output } from '@synod/terminal/output';
 import { parsePropertyReplay, replayOnSystem, replayProperty } from '@synod/testgen';
+import { replayAppRun } from '../app/replay.ts';
 import { openInspector } from '../inspect/run.ts';
 import type { PropertyFile } from '../saved-runs/run-file.ts';
 import { withAdapter } from './adapter.ts';
@@ -25,6 +26,7 @@ export async function replayProperties(
   output: Output,
 ): Promise<number> {
   const file = inFile(path, () => parsePropertyReplay(text));
+  if (file.run) return replayAppRun(path, file, options, output);
   if (options.asTest !== undefined && options.asTest !== false)
     throw usageError(
       `--as-test does not support replay files of synod property; write propertyTest(machine, { ${file.adapter ? 'adapter, ' : ''}seed: ${file.seed}, path: '${file.path}' }) with @synod/testgen instead.`,

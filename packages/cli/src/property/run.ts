@@ -80,7 +80,9 @@ function save(
   output: Output,
 ): readonly string[] {
   if (wanted === false) return [];
-  const first = resolve(typeof wanted === 'string' ? wanted : `synod-property-${fileName(machine.id)}-${seed}.json`);
+  const first = resolve(
+    typeof wanted === 'string' ? wanted : `synod-property-${safeFileName(machine.id)}-${seed}.json`,
+  );
   const place = { ...(role !== undefined && { role }), ...(properties !== undefined && { properties }) };
   const about = { module, machine: machine.id, seed, real, ...place };
   return failures.map((failure, at) => {
@@ -97,5 +99,5 @@ function save(
 }
 
 /** Replaces characters that are not safe in a file name. */
-const fileName = (id: string): string =>
+export const safeFileName = (id: string): string =>
   id.replaceAll(/[^A-Za-z0-9._-]+/g, '-').replaceAll(/^-+|-+$/g, '') || 'machine';

@@ -83,8 +83,13 @@ export class ActorTreeDraft {
     return this.#actors.get(ref)?.snapshot ?? STOPPED;
   }
 
-  running(path: string): PureActorState {
-    for (const actor of this.#actors.values()) if (actor.path === path && isRunning(this.#actors, actor)) return actor;
+  running(path: string, nth?: number): PureActorState {
+    let count = 0;
+    for (const actor of this.#actors.values()) {
+      if (actor.path !== path) continue;
+      const isActive = actor.started && actor.snapshot.status === 'active';
+      if (nth === undefined ? isRunning(this.#actors, actor) : isActive && count++ === nth) return actor;
+    }
     throw new SynodError(
       'ACTOR_NOT_RUNNING',
       `No actor "${path}" is running; use the path of a running actor, relative to the machine.`,
@@ -165,11 +170,19 @@ export class ActorTreeDraft {
     const name = id ?? `${event.type}#${this.count(`${pathOf(source)}>${event.type}`)}`;
     if (!Number.isFinite(delay)) throw delayInvalidError((source.logic as AnyStateMachine).id, name, delay);
     const timer = { source, target, id: name, isNamed: id !== undefined, event, dueMs: Math.max(0, delay) };
-    this.#timers = withTimerAdded(this.#timers, { ...timer, current: true });
+    this.#timers = withTimerAdded(this.#timers, { ...timer, current: true, token: timer });
   }
 
   cancel(source: PureActorRef, id: string): void {
     this.#timers = withTimerCancelled(this.#timers, source, id);
+  }
+
+  /** Removes and returns a timer, without advancing time. */
+  fire(index: number): PureTimer {
+    const timer = this.#timers[index];
+    assert(timer, `timer ${index} is set`);
+    this.#timers = withFirstTimerFired([timer, ...this.#timers.toSpliced(index, 1)]);
+    return timer;
   }
 
   /** Advances time to the next timer, but by at most `ms`. Removes and returns that timer if it is due. */

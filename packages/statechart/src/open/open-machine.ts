@@ -5,7 +5,7 @@ import { checkXState } from '../check-xstate.ts';
 import { compileLogic } from '../compile/compile.ts';
 import { isSynodError } from '../errors.ts';
 import type { MachineCompiler, PrepareMachine } from './instrumented.ts';
-import type { ActorTreeState, PureStepInput, PureStepResult } from './open-world.ts';
+import type { ActorTreeState, PureStepInput, PureStepResult, WholeAppOptions } from './open-world.ts';
 import { StepExecution } from './run.ts';
 import { PureActorSystem } from './system.ts';
 
@@ -17,7 +17,7 @@ export interface PureMachine {
    * @throws SynodError with the place in the chart: `GUARD_THREW`, `ACTION_THREW`, `CONTEXT_THREW`, `MACHINE_LOOPS`,
    * `IMPLEMENTATION_MISSING` (a guard or a delay), `ACTOR_MISSING` (an event's target), `SYSTEM_ID_TAKEN`, `DELAY_INVALID`.
    */
-  start(input: unknown): PureStepResult;
+  start(input: unknown, now?: number): PureStepResult;
   /** Pure: equal arguments give equal results. @throws SynodError as `start`, `ACTOR_NOT_RUNNING` and `EVENT_INVALID`. */
   step(world: ActorTreeState, stimulus: PureStepInput): PureStepResult;
 }
@@ -38,15 +38,21 @@ export interface PureMachineOptions {
   readonly compile?: MachineCompiler;
   /** Transforms the machine and each child machine before it runs. */
   readonly prepare?: PrepareMachine;
+  readonly wholeApp?: WholeAppOptions;
 }
 
 /** Wraps a machine, with its children and timers, as a pure function. */
 export function createPureMachine(
   machine: AnyStateMachine,
-  { hosted = false, compile = compileLogic as MachineCompiler, prepare = (each) => each }: PureMachineOptions = {},
+  {
+    hosted = false,
+    compile = compileLogic as MachineCompiler,
+    prepare = (each) => each,
+    wholeApp,
+  }: PureMachineOptions = {},
 ): PureMachine {
   checkXState();
-  const system = new PureActorSystem(hosted, compile, prepare);
+  const system = new PureActorSystem(hosted, compile, prepare, wholeApp);
   const once = (world: ActorTreeState, work: (run: StepExecution) => void): PureStepResult => {
     const current = new StepExecution(system, world);
     system.run = current;
@@ -72,7 +78,7 @@ export function createPureMachine(
   };
   return {
     machine,
-    start: (input) => run(EMPTY, (current) => current.start(machine, input)),
+    start: (input, now = 0) => run({ ...EMPTY, now }, (current) => current.start(machine, input)),
     step: (world, stimulus) => run(world, (current) => current.apply(stimulus)),
   };
 }

@@ -34,6 +34,8 @@ export interface PureTimer {
   readonly dueMs: number;
   /** Whether the timer can still be cancelled. XState forgets a timer once another with its id is set or fires. */
   readonly current: boolean;
+  /** Identifies the timer in later states. */
+  readonly token: object;
 }
 
 /** The immutable state of a machine, its children and its timers. */
@@ -89,6 +91,21 @@ export interface ActorGuardOutcome {
   readonly outcome: boolean;
 }
 
+/** An event from one actor to another. */
+export interface SentEvent {
+  readonly path: string;
+  readonly event: EventObject;
+  readonly isStopped: boolean;
+}
+
+/** Settings for running a machine as in an app, instead of a unit test. Reducers (`fromTransition`) then run too. */
+export interface WholeAppOptions {
+  /** The id of the root actor. */
+  readonly id: string;
+  /** Whether to run the custom action with this implementation. */
+  runsAction(implementation: (...args: never[]) => unknown): boolean;
+}
+
 /** The result of one step. Each list is in chronological order. */
 export interface PureStepResult {
   readonly world: ActorTreeState;
@@ -98,15 +115,22 @@ export interface PureStepResult {
   readonly emitted: readonly { readonly path: string; readonly event: EventObject }[];
   /** The events sent to actors that are not machines. */
   readonly told: readonly { readonly path: string; readonly event: EventObject }[];
+  /** The events that actors sent to each other, except XState's own. Recorded only with `wholeApp`. */
+  readonly sent: readonly SentEvent[];
   /** The actors that started. */
   readonly born: readonly PureActorRef[];
 }
 
-/** The input of one step. Actors are identified by path. */
-export type PureStepInput =
+/** The input of one step. Actors are identified by path. `nth` selects among all active actors with that path, listed or not. */
+export type PureStepInput = {
+  readonly nth?: number;
+} & /** Fires the timer at this index, and leaves the time and the other timers as they are. */
+(
+  | { readonly kind: 'fire'; readonly index: number }
   | { readonly kind: 'send'; readonly event: EventObject; readonly path?: string }
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'done'; readonly path: string; readonly output: unknown }
   | { readonly kind: 'fail'; readonly path: string; readonly error: unknown }
   | { readonly kind: 'relay'; readonly path: string; readonly event: EventObject }
-  | { readonly kind: 'next'; readonly path: string; readonly value: unknown };
+  | { readonly kind: 'next'; readonly path: string; readonly value: unknown }
+);

@@ -9,6 +9,7 @@ import type {
   PureActorRef,
   PureActorState,
   PureStepResult,
+  SentEvent,
   TakenTransition,
 } from './open-world.ts';
 import type { InternedOutcomes, InternedTransitions } from './outcomes.ts';
@@ -35,6 +36,7 @@ export class PureStepRecorder {
   #actions: PureStepResult['actions'][number][] | undefined;
   #emitted: PureStepResult['emitted'][number][] | undefined;
   #told: PureStepResult['told'][number][] | undefined;
+  #sent: SentEvent[] | undefined;
   #born: PureActorRef[] | undefined;
   readonly #traces: ErrorLocation;
   /** The path of the actor whose macrostep is running. */
@@ -54,6 +56,7 @@ export class PureStepRecorder {
       actions: this.#actions ?? NONE,
       emitted: this.#emitted ?? NONE,
       told: this.#told ?? NONE,
+      sent: this.#sent ?? NONE,
       born: this.#born ?? NONE,
     };
   }
@@ -88,6 +91,11 @@ export class PureStepRecorder {
   told(event: PureStepResult['told'][number]): void {
     this.#told ??= [];
     this.#told.push(event);
+  }
+
+  sent(event: SentEvent): void {
+    this.#sent ??= [];
+    this.#sent.push(event);
   }
 
   born(ref: PureActorRef): void {

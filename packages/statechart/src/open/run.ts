@@ -1,28 +1,18 @@
-import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { ActorStandIn, nameUnnamed, PARENT, ParentStandIn, parentOf, pathOf } from '../actor.ts';
 import { VirtualEnvironment } from '../ambient/environment.ts';
 import { assert } from '../assert.ts';
 import type { SynodError } from '../errors.ts';
+import type { CalledAction } from '../with-executor.ts';
 import { type ActionHost, performAction, type TimerRequest } from './actions.ts';
 import { ActorTreeDraft } from './draft.ts';
 import { eventLoopError, handlesErrorOf, isUserCodeError, MAX_EVENTS_PER_INSTANT, wildcardError } from './failures.ts';
 import { withTimerTimestamp } from './hosted.ts';
-import type { InstrumentedMachine } from './instrumented.ts';
 import type { ActorTreeState, PureActorRef, PureActorState, PureStepInput, PureStepResult } from './open-world.ts';
 import type { InternedOutcomes } from './outcomes.ts';
-import { type ErrorLocation, machineLabelOf, PureStepRecorder } from './record.ts';
+import { machineLabelOf, PureStepRecorder } from './record.ts';
+import { createRootRef, type SharedStepState } from './shared-state.ts';
 import { ActorWorkQueue } from './work-queue.ts';
-
-/** State shared by all steps of one `PureMachine`. */
-export interface SharedStepState extends ErrorLocation {
-  /** A replacement for XState's actor system. */
-  readonly system: object;
-  /** The step that is being taken. */
-  readonly current: StepExecution;
-  readonly hosted: boolean;
-  instrumented(machine: AnyStateMachine): InstrumentedMachine;
-  scopeOf(ref: PureActorRef): AnyActorScope;
-}
 
 type State = PureActorState['snapshot'];
 
@@ -31,7 +21,7 @@ type State = PureActorState['snapshot'];
  * packages/testgen/test/world). It never modifies the previous state.
  */
 export class StepExecution implements ActionHost {
-  readonly #shared: SharedStepState;
+  readonly #shared: SharedStepState<StepExecution>;
   readonly draft: ActorTreeDraft;
   /** The number of earlier steps that used random numbers. */
   readonly #drawn: number;
@@ -40,7 +30,7 @@ export class StepExecution implements ActionHost {
   #events = 0;
   readonly #record: PureStepRecorder;
 
-  constructor(shared: SharedStepState, world: ActorTreeState) {
+  constructor(shared: SharedStepState<StepExecution>, world: ActorTreeState) {
     this.#shared = shared;
     this.draft = new ActorTreeDraft(world);
     this.#drawn = world.drawn;
@@ -59,10 +49,8 @@ export class StepExecution implements ActionHost {
   // --- External stimuli ----------------------------------------------------------------------------------------------
 
   start(machine: AnyStateMachine, input: unknown): void {
-    const { system } = this.#shared as { system: { _bookId(): string } };
-    const made = { id: machine.id, sessionId: system._bookId(), system, logic: machine, options: { input } };
-    const _parent = new ParentStandIn((event) => this.#shared.current.#record.told({ path: PARENT, event }));
-    const ref = Object.assign(new Root(), { ...made, src: machine, _parent }) as unknown as PureActorRef;
+    const tellParent = (event: EventObject) => this.#shared.current.#record.told({ path: PARENT, event });
+    const ref = createRootRef(this.#shared, machine, input, tellParent);
     this.adopt(ref);
     this.#initialise(ref);
     this.begin(ref);
@@ -71,10 +59,15 @@ export class StepExecution implements ActionHost {
   apply(stimulus: PureStepInput): void {
     if (stimulus.kind === 'send') {
       if (stimulus.event.type === '*') throw wildcardError();
-      return this.relay((stimulus.path ? this.draft.running(stimulus.path) : this.draft.root).ref, stimulus.event);
+      const { ref } = stimulus.path ? this.draft.running(stimulus.path, stimulus.nth) : this.draft.root;
+      return this.#deliver(ref, stimulus.event);
     }
     if (stimulus.kind === 'wait') return this.#wait(stimulus.ms);
-    const { ref, snapshot } = this.draft.running(stimulus.path);
+    if (stimulus.kind === 'fire') {
+      const { target, event } = this.draft.fire(stimulus.index);
+      return this.relay(target, event);
+    }
+    const { ref, snapshot } = this.draft.running(stimulus.path, stimulus.nth);
     switch (stimulus.kind) {
       case 'done':
         return this.#update(ref, { ...snapshot, status: 'done', output: stimulus.output } as State);
@@ -82,7 +75,7 @@ export class StepExecution implements ActionHost {
         return this.#update(ref, { ...snapshot, status: 'error', error: stimulus.error } as State);
       case 'relay':
         assert(ref._parent, `${stimulus.path} has a parent`);
-        return this.relay(ref._parent, stimulus.event);
+        return this.#deliver(ref._parent, stimulus.event);
       case 'next':
         return this.#update(ref, { ...snapshot, context: stimulus.value } as unknown as State);
     }
@@ -135,8 +128,11 @@ export class StepExecution implements ActionHost {
   }
 
   /** Executes an action, or defers it until its actor has started. */
-  act(ref: PureActorRef, { type, params }: { readonly type: string; readonly params: unknown }): void {
-    const task = () => performAction(this, ref, type, params as Readonly<Record<string, unknown>>);
+  act(ref: PureActorRef, { type, params, exec, info }: CalledAction): void {
+    const task =
+      exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec)
+        ? () => exec(info as never, params)
+        : () => performAction(this, ref, type, params as Readonly<Record<string, unknown>>);
     if (this.isStarted(ref)) task();
     else this.defer(ref, task);
   }
@@ -145,8 +141,16 @@ export class StepExecution implements ActionHost {
     const other: unknown = target;
     if (other instanceof ParentStandIn) return other.send(event);
     if (other instanceof ActorStandIn) return this.#record.told({ path: other.id, event });
+    if (this.#shared.wholeApp && !event.type.startsWith('xstate.'))
+      this.#record.sent({ path: pathOf(target), event, isStopped: this.draft.snapshotOf(target).status !== 'active' });
+    this.#deliver(target, event);
+  }
+
+  #deliver(target: PureActorRef, event: EventObject): void {
     const actor = this.draft.get(target);
     if (actor?.snapshot.status !== 'active') return;
+    if (actor.kind === 'transition' && this.#shared.wholeApp)
+      return this.#update(target, target.logic.transition(actor.snapshot, event, this.#shared.scopeOf(target)));
     if (actor.kind !== 'machine') return this.#record.told({ path: actor.path, event });
     const queue = this.#queueOf(target);
     if (queue.mailbox) queue.mailbox.push(event);
@@ -298,6 +302,3 @@ export class StepExecution implements ActionHost {
     if (queue) queue.mailbox = undefined;
   }
 }
-
-/** The root actor's reference. It is a class instance, so that code which traverses a context does not descend into it. */
-class Root {}

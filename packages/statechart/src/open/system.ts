@@ -6,10 +6,11 @@ import type { ThrownGuardError } from './failures.ts';
 import { recordGuards } from './guards.ts';
 import type { InstrumentedMachine, MachineCompiler, PrepareMachine, StepLogic } from './instrumented.ts';
 import { forbidMissingDelays, supplyActors } from './missing.ts';
-import type { PureActorRef } from './open-world.ts';
+import type { PureActorRef, WholeAppOptions } from './open-world.ts';
 import { InternedTransitions } from './outcomes.ts';
 import { type ChartLocation, trackChartLocations } from './places.ts';
-import type { SharedStepState, StepExecution } from './run.ts';
+import type { StepExecution } from './run.ts';
+import type { SharedStepState } from './shared-state.ts';
 
 const NOTHING: Snapshot<unknown> = { status: 'active', output: undefined, error: undefined };
 
@@ -21,7 +22,8 @@ const PLACEHOLDER_LOGIC = {
 } as unknown as AnyActorLogic;
 
 /** State shared by the actors of one `PureMachine`. Steps never overlap, so there is at most one current step. */
-export class PureActorSystem implements SharedStepState {
+export class PureActorSystem implements SharedStepState<StepExecution> {
+  readonly wholeApp: WholeAppOptions | undefined;
   readonly hosted: boolean;
   run: StepExecution | undefined;
   guard: ThrownGuardError | undefined;
@@ -33,7 +35,8 @@ export class PureActorSystem implements SharedStepState {
   readonly #compile: MachineCompiler;
   readonly #prepare: PrepareMachine;
 
-  constructor(hosted: boolean, compile: MachineCompiler, prepare: PrepareMachine) {
+  constructor(hosted: boolean, compile: MachineCompiler, prepare: PrepareMachine, wholeApp?: WholeAppOptions) {
+    this.wholeApp = wholeApp;
     this.hosted = hosted;
     this.#compile = compile;
     this.#prepare = prepare;

@@ -74,6 +74,13 @@ export async function loadMachine(from: string | URL, args?: readonly unknown[])
   });
 }
 
+/** Whether a module exports a machine and no specification of a protocol. @throws SynodError if the module cannot be loaded. */
+export async function exportsMachine(path: string): Promise<boolean> {
+  const { file } = referenceOf(path);
+  const exports = await withDomIfNeeded(file, () => exportsOf(file));
+  return !('specification' in exports) && machinesOf(exports).length > 0;
+}
+
 const parseArguments = (list: string): readonly unknown[] =>
   parseJson(`[${list}]`, `The list of arguments (${list})`, 'FACTORY_FAILED', JSON_DEPTHS.settings) as unknown[];
 

@@ -20,7 +20,7 @@ export function eventTypesSentToParent(
   const written = logicsOf(family, actor).flatMap((logic) => {
     const { config } = (logic ?? {}) as { readonly config?: unknown };
     const syntax = typeof config === 'function' ? parseFunction(config as Callable) : undefined;
-    return syntax ? typesIn(syntax.body) : [];
+    return syntax ? eventTypesIn(syntax.body) : [];
   });
   const both = [...new Set(written)].filter((type) => taken.some((descriptor) => fitsDescriptor(type, descriptor)));
   return both.length > 0 ? both : [...new Set(taken)].filter((type) => !type.includes('*'));
@@ -38,10 +38,13 @@ function logicsOf(
 }
 
 /** Returns the literal values of all `type` properties in an AST. */
-function typesIn(node: AnyNode): readonly string[] {
+export function eventTypesIn(node: AnyNode): readonly string[] {
   const own =
-    node.type === 'Property' && !node.computed && propertyKeyName(node.key) === 'type' && node.value.type === 'Literal'
-      ? [String(node.value.value)]
-      : [];
-  return [...own, ...astChildren(node).flatMap(typesIn)];
+    node.type === 'Property' && !node.computed && propertyKeyName(node.key) === 'type' ? literalsOf(node.value) : [];
+  return [...own, ...astChildren(node).flatMap(eventTypesIn)];
+}
+
+function literalsOf(node: AnyNode): readonly string[] {
+  if (node.type === 'ConditionalExpression') return [node.consequent, node.alternate].flatMap(literalsOf);
+  return node.type === 'Literal' ? [String(node.value)] : [];
 }

@@ -1,6 +1,7 @@
 import { assert, isMachine, SynodError, withPatchedGlobals } from '@synod/protocol';
 import {
   ActorStandIn,
+  logicKindOf,
   nameUnnamed,
   PARENT,
   ParentStandIn,
@@ -9,6 +10,7 @@ import {
   setParentStandIn,
   VirtualEnvironment,
   VirtualTimers,
+  type WholeAppOptions,
   withVirtualEnvironment,
 } from '@synod/statechart';
 import {
@@ -49,6 +51,11 @@ export interface MachineAdapterOptions {
   readonly inspect?: (event: InspectionEvent) => void;
 }
 
+interface MachineRunOptions extends MachineAdapterOptions {
+  readonly wholeApp?: WholeAppOptions;
+  readonly clock?: VirtualTimers;
+}
+
 /** An adapter that runs a machine under XState in virtual time. Child machines are real; all other actors are replaced by stand-ins. */
 export const machineAdapter =
   (machine: AnyStateMachine, options: MachineAdapterOptions = {}): Adapter =>
@@ -61,9 +68,9 @@ export class MachineRun implements Implementation {
   readonly deadlineMs = 0;
   readonly #machine: AnyStateMachine;
   readonly #snapshot: unknown;
-  readonly #options: MachineAdapterOptions;
-  readonly #clock = new VirtualTimers();
-  #environment = new VirtualEnvironment(this.#clock, 0);
+  readonly #options: MachineRunOptions;
+  readonly #clock: VirtualTimers;
+  #environment: VirtualEnvironment;
   readonly #keys = new Set<string>();
   /** Counts the actors without an id, by kind. */
   readonly #unnamed = new Map<string, number>();
@@ -76,7 +83,9 @@ export class MachineRun implements Implementation {
   #told: { readonly to: ActorPath; readonly event: AnyEvent }[] = [];
   #born = new Set<AnyActorRef>();
 
-  constructor(machine: AnyStateMachine, snapshot?: unknown, options: MachineAdapterOptions = {}) {
+  constructor(machine: AnyStateMachine, snapshot?: unknown, options: MachineRunOptions = {}) {
+    this.#clock = options.clock ?? new VirtualTimers();
+    this.#environment = new VirtualEnvironment(this.#clock, 0);
     this.#machine = withPlaceholderActors(options.hosted ? machine : withGuardStubs(mutationsAsAssigns(machine)));
     this.#withClasses = (value) => withErrorClasses(machine, value);
     this.#snapshot = snapshot;
@@ -88,13 +97,13 @@ export class MachineRun implements Implementation {
   }
 
   start(input: unknown): void {
-    this.#step(() => this.#start(this.#withClasses(input)));
+    this.step(() => this.#start(this.#withClasses(input)));
   }
 
   #start(input: unknown): void {
     const root = createActor(this.#machine, {
       // Use the same id as the search. XState's default depends on a global counter.
-      id: this.#machine.id,
+      id: this.#options.wholeApp?.id ?? this.#machine.id,
       input,
       ...(this.#snapshot !== undefined && { snapshot: this.#snapshot as Snapshot<unknown> }),
       clock: this.#clock as unknown as NonNullable<Parameters<typeof createActor>[1]>['clock'] & object,
@@ -117,33 +126,33 @@ export class MachineRun implements Implementation {
 
   send(event: EventObject): void {
     // XState ignores events in a final state, but warns about each.
-    if (this.#running.getSnapshot().status !== 'done') this.#step(() => this.#running.send(this.#withClasses(event)));
+    if (this.#running.getSnapshot().status !== 'done') this.step(() => this.#running.send(this.#withClasses(event)));
   }
 
   sendTo(path: ActorPath, event: EventObject): void {
-    this.#step(() => this.#actor(path).send(this.#withClasses(event)));
+    this.step(() => this.#actor(path).send(this.#withClasses(event)));
   }
 
   wait(ms: number): void {
-    this.#step(() => this.#clock.advance(ms));
+    this.step(() => this.#clock.advance(ms));
   }
 
   done(path: ActorPath, output: unknown): void {
-    this.#step(() => this.#actor(path).send(standInDoneEvent(this.#withClasses(output))));
+    this.step(() => this.#actor(path).send(standInDoneEvent(this.#withClasses(output))));
   }
 
   fail(path: ActorPath, error: unknown): void {
-    this.#step(() => this.#actor(path).send(standInFailEvent(this.#withClasses(error))));
+    this.step(() => this.#actor(path).send(standInFailEvent(this.#withClasses(error))));
   }
 
   relay(path: ActorPath, event: EventObject): void {
     const parent = parentOf(this.#actor(path));
     assert(parent, `${path} has no parent`);
-    this.#step(() => parent.send(this.#withClasses(event)));
+    this.step(() => parent.send(this.#withClasses(event)));
   }
 
   next(path: ActorPath, value: unknown): void {
-    this.#step(() => this.#actor(path).send(standInNextEvent(this.#withClasses(value))));
+    this.step(() => this.#actor(path).send(standInNextEvent(this.#withClasses(value))));
   }
 
   observe(): Expectation {
@@ -189,11 +198,11 @@ export class MachineRun implements Implementation {
   stop(): void {
     // XState refuses to stop an actor that has a parent.
     if (this.#root) setParentStandIn(this.#root as AnyActor, undefined);
-    this.#step(() => this.#root?.stop());
+    this.step(() => this.#root?.stop());
   }
 
   /** Runs `work` with the same time and random numbers as in the search that generated the test. */
-  #step(work: () => void): void {
+  step(work: () => void): void {
     this.#environment = new VirtualEnvironment(this.#clock, this.#environment.drawn);
     withVirtualEnvironment(this.#environment, () => withGuardResults(this.#guards, work));
   }
@@ -211,9 +220,11 @@ export class MachineRun implements Implementation {
     if (!isChild) setParentStandIn(actor, new ParentStandIn((event) => this.#tell(PARENT, event)));
     const logic: AnyActorLogic | undefined = actor.logic;
     assert(logic, 'an actor has logic');
+    const { wholeApp, runActions = false } = this.#options;
+    if (wholeApp && logicKindOf(logic) === 'transition') return;
     actor.logic = isMachine(logic)
       ? withRecordedActions(isChild ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic))) : logic, {
-          run: this.#options.runActions ?? false,
+          runs: wholeApp?.runsAction ?? (() => runActions),
           hosted: this.#options.hosted ?? false,
           action: (type, params) => {
             if (!isChild) this.#actions.push(params === undefined ? type : { type, params: withActorPaths(params) });

@@ -54,20 +54,20 @@ function initial(original: AnyActorLogic | undefined, scope: AnyActorScope, inpu
 /** Options for recording a machine's custom actions. */
 export interface ActionRecorder {
   action(type: string, params: unknown): void;
-  /** Whether custom actions are run as well. */
-  readonly run: boolean;
+  /** Whether a custom action is run as well. */
+  runs(implementation: (...args: never[]) => unknown): boolean;
   /** Whether timer events get a timestamp. */
   readonly hosted: boolean;
 }
 
 /** Wraps a machine so that its custom actions are recorded. Built-in actions (timers, emits, messages, children) run normally. */
 export function withRecordedActions(machine: AnyStateMachine, calls: ActionRecorder): AnyActorLogic {
-  const logic = withExecutor(machine, ({ type, params }, proceed) => {
+  const logic = withExecutor(machine, ({ type, params, exec }, proceed) => {
     const own = !type.startsWith('xstate.');
     if (own) calls.action(type === '(anonymous)' ? '(inline)' : type, params);
     // XState gives an unnamed timer a random id. That must not consume the machine's seeded random numbers.
     if (!own && isDelayed(params)) withRealEnvironment(proceed);
-    else if (!own || calls.run) proceed();
+    else if (!own || (exec && calls.runs(exec))) proceed();
   });
   return {
     ...logic,

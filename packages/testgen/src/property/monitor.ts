@@ -30,7 +30,7 @@ export class MachinePropertyMonitor {
     this.#steps += 1;
     for (const { kind, name } of this.#properties) if (kind === 'step') this.decided.add(name);
     const broken = this.#properties.flatMap((property) =>
-      property.kind !== 'step' || evaluate(property.name, () => property.holds(before, after, stimulus))
+      property.kind !== 'step' || evaluateProperty(property.name, () => property.holds(before, after, stimulus))
         ? []
         : this.#violate(property, 'The last step violates it.'),
     );
@@ -59,7 +59,7 @@ export class MachinePropertyMonitor {
   state(state: MachineState): readonly MachineViolation[] {
     const broken = this.#properties.flatMap((property) => {
       if (property.kind === 'step' || property.kind === 'leadsTo') return [];
-      const holds = evaluate(property.name, () => property.holds(state));
+      const holds = evaluateProperty(property.name, () => property.holds(state));
       if (property.kind === 'always' && !holds) return this.#violate(property, 'It does not hold in this state.');
       if (holds && property.kind === 'sometimes') this.seen.add(property.name);
       if (holds) this.#awaited.delete(property);
@@ -81,14 +81,14 @@ export class MachinePropertyMonitor {
     );
     for (const property of this.#properties) {
       if (property.kind !== 'leadsTo' || this.#obligations.some((open) => open.property === property)) continue;
-      const due = evaluate(property.name, () => property.when(state)) && !this.#isMet(property, state);
+      const due = evaluateProperty(property.name, () => property.when(state)) && !this.#isMet(property, state);
       if (due) this.#obligations = [...this.#obligations, { property, sinceStep: this.#steps, sinceMs: state.atMs }];
     }
     return [...late, ...missed];
   }
 
   #isMet(property: LeadsToProperty, state: MachineState): boolean {
-    const holds = evaluate(property.name, () => property.holds(state));
+    const holds = evaluateProperty(property.name, () => property.holds(state));
     if (holds) this.decided.add(property.name);
     return holds;
   }
@@ -112,7 +112,7 @@ const missedBy = ({ property, sinceStep }: Obligation): string => {
 };
 
 /** Evaluates a property. @throws SynodError `PROPERTY_THREW`, or `PROPERTY_INVALID` for a promise, which would count as true. */
-function evaluate(name: string, ask: () => boolean): boolean {
+export function evaluateProperty(name: string, ask: () => boolean): boolean {
   let answer: unknown;
   try {
     answer = ask();

@@ -2,6 +2,8 @@ import { assert, canonical, describeError, describeIssues, isSynodError, SynodEr
 import { parseJson } from '@synod/trace';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
+import type { AppOptions } from '../app/options.ts';
+import { APP_STEP_SCHEMA, type AppStep } from '../app/step.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { stimulusOfStep } from '../step.ts';
 import type { TestSubject } from '../subject.ts';
@@ -39,6 +41,12 @@ export interface PropertyReplay {
   readonly broken: MachineViolation;
   readonly input: unknown;
   readonly steps: readonly TestStep[];
+  /** The run, if `synod check` or `synod sim` found it. `steps` is then empty. */
+  readonly run?: readonly AppStep[];
+  /** The module or file with the cases of that search, if it is not the machine's module. */
+  readonly cases?: string;
+  /** The settings of that search which came from the command line. */
+  readonly settings?: Pick<AppOptions, 'crashes' | 'drops' | 'maxEvents' | 'outside'>;
 }
 
 /** Builds the contents of a replay file from a failure. */
@@ -105,9 +113,9 @@ export function replayProperty(
  * Encodes a replay as JSON, with one step per line.
  * @throws SynodError `VALUE_UNWRITABLE`.
  */
-export function encodePropertyReplay({ steps, input, ...rest }: PropertyReplay): string {
+export function encodePropertyReplay({ steps, input, run, ...rest }: PropertyReplay): string {
   const head = JSON.stringify(
-    { ...rest, ...(input !== undefined && { input: encodeReplayValue(input) }) },
+    { ...rest, ...(input !== undefined && { input: encodeReplayValue(input) }), run: run?.map(encodeReplayValue) },
     undefined,
     2,
   ).slice(0, -2);
@@ -120,6 +128,7 @@ const encodeStep = (step: TestStep): unknown =>
   encodeReplayValue(Object.fromEntries(Object.entries(step).filter(([, value]) => value !== undefined)));
 
 const text = v.string();
+const count = v.exactOptional(v.number());
 const event = v.looseObject({});
 const schema = v.strictObject({
   format: v.literal('synod-property-replay'),
@@ -127,6 +136,7 @@ const schema = v.strictObject({
   module: text,
   role: v.optional(text),
   properties: v.optional(text),
+  cases: v.exactOptional(text),
   adapter: v.exactOptional(text),
   machine: text,
   seed: v.pipe(v.number(), v.integer()),
@@ -145,11 +155,17 @@ const schema = v.strictObject({
       'real',
       'roundTrip',
       'adapter',
+      'deadlock',
+      'stopped',
     ]),
     message: text,
     place: v.optional(text),
   }),
   input: v.optional(v.unknown()),
+  run: v.optional(v.array(APP_STEP_SCHEMA)),
+  settings: v.exactOptional(
+    v.strictObject({ crashes: count, drops: count, maxEvents: count, outside: v.exactOptional(v.array(text)) }),
+  ),
   steps: v.array(
     v.pipe(
       v.partial(
@@ -190,12 +206,13 @@ export function parsePropertyReplay(json: string): PropertyReplay {
       'PROPERTY_REPLAY_INVALID',
       `The replay file is invalid: ${describeIssues(result.issues)}. Record the run again.`,
     );
-  const { input, steps: _, role, properties, broken, ...rest } = result.value;
+  const { input, steps: _, run, role, properties, broken, ...rest } = result.value;
   return {
     ...rest,
     broken: broken as MachineViolation,
     ...(role !== undefined && { role }),
     ...(properties !== undefined && { properties }),
+    ...(run && { run: decoded(run) as AppStep[] }),
     input: decoded(input),
     steps: (value as { readonly steps: readonly unknown[] }).steps.map((step) => decoded(step) as TestStep),
   };

@@ -132,7 +132,7 @@ export class PropertyWalk {
       // Other errors mean that the machine cannot be explored at all.
       if (!loop && !code.endsWith('_THREW')) throw error;
       const isReported = loop || this.#settings.errors;
-      if (isReported) this.#fail(thrown(error as SynodError, loop), stimulus);
+      if (isReported) this.#fail(violationOfError(error as SynodError, loop), stimulus);
       // An unreported error ends the run, as it would stop a real actor. A loop ends it too, because detecting it again is slow.
       if (loop || !isReported) this.#world = undefined;
       return undefined;
@@ -176,9 +176,9 @@ export class PropertyWalk {
   });
 }
 
-const NO_ERRORS = 'No errors are thrown';
+export const NO_ERRORS = 'No errors are thrown';
 
-const thrown = ({ message, details: { place } }: SynodError, loop: boolean): MachineViolation =>
+export const violationOfError = ({ message, details: { place } }: SynodError, loop: boolean): MachineViolation =>
   loop
     ? { property: 'No endless loops', kind: 'loop', message }
     : { property: NO_ERRORS, kind: 'error', message, ...(typeof place === 'string' && { place }) };

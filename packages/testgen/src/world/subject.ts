@@ -126,7 +126,7 @@ function accepts(world: SubjectState, actor: ActorPath = ''): readonly string[] 
 }
 
 /** Memoised, because many snapshots share their list of active states. */
-const typesTaken = memoizeWeak((states: ReturnType<typeof activeStates>): readonly string[] => {
+export const typesTaken = memoizeWeak((states: ReturnType<typeof activeStates>): readonly string[] => {
   const inOrder = [...states].sort((a, b) => a.order - b.order);
   const types = inOrder.flatMap((node) => [...node.transitions.keys()]);
   return [...new Set(types)].filter((type) => !type.startsWith('xstate.'));

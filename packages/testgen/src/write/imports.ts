@@ -20,7 +20,7 @@ export function formatImports(
     .sort((a, b) => a.charAt(0).localeCompare(b.charAt(0), 'en', { caseFirst: 'upper' }) || (a < b ? -1 : 1))
     .map((name) => (types.includes(name) ? `type ${name}` : name));
   const imports = [
-    { from: `@synod/testgen/${entry}`, text: `{ ${names.join(', ')} }` },
+    ...(names.length === 0 ? [] : [{ from: `@synod/testgen/${entry}`, text: `{ ${names.join(', ')} }` }]),
     ...others,
     ...(helpers.has('Sequence') ? [{ from: '@synod/protocol', text: '{ Sequence }' }] : []),
     ...(helpers.has('immutable') ? [{ from: 'immutable', text: '* as immutable' }] : []),

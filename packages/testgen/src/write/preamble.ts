@@ -21,11 +21,13 @@ export class FilePreamble {
   note: string | undefined;
   readonly #options: FileOptions;
 
-  constructor(options: FileOptions, source: TestSourceWriter) {
+  /** With `machineName`, the code defines the machine under that name, instead of `adapter`. */
+  constructor(options: FileOptions, source: TestSourceWriter, machineName?: string) {
     this.#options = options;
     this.setup = options.setup;
     const { adapter, module, role } = options;
-    if (adapter) this.#import(adapter.module, adapter.name, 'adapter');
+    if (machineName) this.statements.push(`const ${machineName} = ${this.#machine(source)};`);
+    else if (adapter) this.#import(adapter.module, adapter.name, 'adapter');
     else if (role === undefined) this.#adapt(this.#machine(source));
     else {
       this.#import(module, 'specification', 'specification');

@@ -1,0 +1,94 @@
+import { basename } from 'node:path';
+import { writeText } from '@synod/files';
+import { referenceOf } from '@synod/files/modules';
+import type { Recording } from '@synod/inspector';
+import { ActorObserver, isPlainObject, type TraceRecord, type XStateInspectionEvent } from '@synod/protocol';
+import { forTerminal } from '@synod/terminal/escape';
+import { EXIT, failureLine, type Output, successLine } from '@synod/terminal/output';
+import {
+  type AppOptions,
+  type AppRun,
+  describeAppFailure,
+  inspectRun,
+  type PropertyReplay,
+  replayRun,
+  writeRegressionTest,
+} from '@synod/testgen';
+import { loadCases } from '../generate/cases.ts';
+import { importPath, languageOf, relativeImportOf } from '../generate/run.ts';
+import { openInspector } from '../inspect/run.ts';
+import type { PropertySource } from '../property/source.ts';
+import { loadAppSource } from './source.ts';
+
+interface ReplayFlags {
+  readonly module?: string;
+  readonly setup?: string;
+  readonly port: number;
+  readonly inspect?: boolean;
+  readonly asTest?: string | boolean;
+}
+
+/** Replays a run that `synod check` or `synod sim` found in an ordinary machine. Returns the exit code. */
+export async function replayAppRun(
+  path: string,
+  file: PropertyReplay,
+  flags: ReplayFlags,
+  output: Output,
+): Promise<number> {
+  const source = await loadAppSource(flags.module ?? file.module, file);
+  const run = { property: file.broken.property, input: file.input, steps: file.run ?? [] };
+  const options = { ...source.options, ...file.settings };
+  if (flags.inspect) {
+    await openInspector({ recording: recordRun(path, file, source, run, options) }, flags.port, output);
+    return EXIT.ok;
+  }
+  if (flags.asTest) {
+    const out = typeof flags.asTest === 'string' ? flags.asTest : undefined;
+    const test = await testOf(file, source, run, out, flags.setup);
+    if (out !== undefined) writeText(out, test);
+    output.result(out === undefined ? test.trimEnd() : `Wrote ${out}`, { file: out, test });
+    return EXIT.ok;
+  }
+  const failure = replayRun(source.subject.machine, run, options);
+  const repeats = failure?.property === run.property;
+  const verdict = repeats
+    ? successLine('The run repeats: it violates the same property again.')
+    : failureLine(`The run does not repeat: it no longer violates "${forTerminal(run.property)}".`);
+  output.result([...forTerminal(failure ? describeAppFailure(failure) : []), verdict].join('\n'), {
+    ...file,
+    repeats,
+    failure: failure ?? null,
+  });
+  return repeats ? EXIT.ok : EXIT.failed;
+}
+
+async function testOf(
+  file: PropertyReplay,
+  { subjects, beside }: PropertySource,
+  run: AppRun,
+  out?: string,
+  setup?: string,
+): Promise<string> {
+  const machine = relativeImportOf(subjects, out);
+  const exported: Record<string, { module: string; name: string }> = {};
+  const settings = { ...file.settings };
+  if (isPlainObject(beside.check)) exported.check = { module: machine.module, name: 'check' };
+  for (const key of ['properties', 'cases'] as const) {
+    const given = file[key] === undefined ? undefined : referenceOf(file[key]);
+    if (given && /\.jsonc?$/i.test(given.file)) Object.assign(settings, { cases: await loadCases(given.file) });
+    else if (given) exported[key] = { module: importPath(given.file, out), name: given.name ?? 'default' };
+    else if (beside[key]) exported[key] = { module: machine.module, name: key };
+  }
+  const globals = setup !== undefined && { setup: importPath(setup, out) };
+  return writeRegressionTest(run, { ...machine, ...globals, language: languageOf(out), exported, settings });
+}
+
+function recordRun(
+  path: string,
+  file: PropertyReplay,
+  { subject }: PropertySource,
+  run: AppRun,
+  options: AppOptions,
+): Recording {
+  return TODO;
+}

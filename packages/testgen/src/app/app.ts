@@ -1,0 +1,138 @@
+import { fitsDescriptor, machineAndDescendants } from '@synod/protocol';
+import type { AnyStateMachine } from 'xstate';
+import { createPayloads } from '../payloads/create.ts';
+import { eventDescriptorsOf } from '../payloads/options.ts';
+import { sentEventTypesOf } from '../payloads/sent-events.ts';
+import { validateProperties } from '../property/monitor.ts';
+import { withGuards } from '../world/guarded-input.ts';
+import { ValueInterner } from '../world/values.ts';
+import { AppCoverage } from './coverage.ts';
+import { AppMember, activeActorsOf } from './member.ts';
+import {
+  type AppOptions,
+  type AppProperty,
+  appOptionsError,
+  type DeployedMachine,
+  validateAppOptions,
+} from './options.ts';
+import type { AppState } from './state.ts';
+
+export const DEFAULT_VALUES = 3;
+
+/** The machines and settings of a check, and what its steps have revealed about them. */
+export class App {
+  readonly options: AppOptions;
+  readonly properties: readonly AppProperty[];
+  readonly members = new Map<string, AppMember>();
+  /** The machines that run from the start, with their possible inputs. */
+  readonly inputs = new Map<AppMember, readonly unknown[]>();
+  readonly main: AppMember;
+  readonly limits: AppState['left'];
+  coverage = new AppCoverage();
+  readonly gaps = new Set<string>();
+  readonly assumptions = new Set<string>();
+  /** The event types that were sent from outside, and those that were withheld. */
+  readonly offered = { root: new Set<string>(), child: new Set<string>(), withheld: new Set<string>() };
+  /** The properties and fakes that some run has put to use. */
+  readonly used = new Set<unknown>();
+  /** Set when the app sends an event that was already sent from outside, so that the search must start again. */
+  isStale = false;
+  readonly #internal = { root: new Set(['entity.undelivered']), child: new Set<string>() };
+  readonly #machine: AnyStateMachine;
+  readonly #values = new ValueInterner();
+
+  /** @throws SynodError `CHECK_OPTIONS`, `PROPERTY_INVALID`, or an error of `createPayloads`. */
+  constructor(machine: AnyStateMachine, options: AppOptions) {
+    validateAppOptions(options);
+    const { deploy, maxEvents = Infinity, crashes = deploy ? 1 : 0, drops = deploy ? 1 : 0 } = options;
+    this.#machine = machine;
+    this.options = options;
+    this.properties = validateProperties(options.properties ?? []);
+    this.limits = { events: maxEvents, crashes, drops };
+    for (const place of deploy ?? [undefined]) {
+      if (place && 'entity' in place && place.id === undefined) continue;
+      const member = this.#add(place);
+      const variantsOf = (input: unknown) =>
+        member
+          .guardResults(undefined, { action: { kind: 'start', input }, atMs: 0 })
+          .map((guards) => (guards ? withGuards(guards, input) : input));
+      const inputs = member.payloads.inputs.flatMap(variantsOf);
+      if (inputs.length > 1 && this.inputs.size > 0)
+        this.assumptions.add(`${member.name} starts with one inferred input.`);
+      this.inputs.set(member, inputs);
+    }
+    this.main = [...this.inputs.keys()][0] as AppMember;
+    const roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
+    for (const root of roots) this.#readSentEvents(root);
+    const descriptors = roots.flatMap(machineAndDescendants).flatMap(eventDescriptorsOf);
+    const unknown = options.outside?.find((type) => !descriptors.some((each) => fitsDescriptor(type, each)));
+    if (unknown !== undefined)
+      throw appOptionsError(`"outside" lists the event "${unknown}", which no machine handles`);
+  }
+
+  /** Returns an entity, whether or not it exists in a run. Undefined if its kind is not deployed. */
+  entity(entity: string, id: string): AppMember | undefined {
+    const kind = this.options.deploy?.find((each) => 'entity' in each && each.entity === entity);
+    return this.members.get(`${entity}/${id}`) ?? (kind && this.#add({ ...kind, entity, id }));
+  }
+
+  /** Whether the app itself sends this event type to a root machine, or to a child if `path` is not empty. */
+  isInternal(type: string, path: string): boolean {
+    return this.#internal[path === '' ? 'root' : 'child'].has(type);
+  }
+
+  /** Records an event that the app has sent. Its source code does not show computed types. */
+  noteSent(type: string, path: string): void {
+    const level = path === '' ? 'root' : 'child';
+    if (this.isInternal(type, path)) return;
+    this.#internal[level].add(type);
+    if (!this.options.outside && this.offered[level].delete(type)) this.isStale = true;
+  }
+
+  /** Discards the results of runs that had an impossible outside event. */
+  forgetRuns(): void {
+    this.isStale = false;
+    this.coverage = new AppCoverage();
+    this.gaps.clear();
+    this.used.clear();
+  }
+
+  keyOf({ input, worlds, calls, messages, shared, zone, awaited, left }: AppState): string {
+    const id = (value: unknown) => this.#values.of(value);
+    const parts: unknown[] = [id(shared), zone.key, id(left)];
+    if (this.options.deploy) parts.push(id(input));
+    if (this.options.waits?.length) parts.push(zone.nowMs);
+    for (const [member, world] of worlds) parts.push(member.name, member.keyOf(world));
+    for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
+    for (const { from, to, event, create, isAtRisk } of messages)
+      parts.push(`m${[from.name, to.name, event, create, isAtRisk].map(id)}`);
+    const callKeys = calls.map(({ member, path, input, ref, outcome }) => {
+      const world = worlds.get(member);
+      const index = world && activeActorsOf(world).findIndex((actor) => actor.ref === ref);
+      return `c${[member.name, path, input, index, outcome && Object.entries(outcome)].map(id)}`;
+    });
+    return [...parts, ...callKeys.sort()].join('|');
+  }
+
+  #add(place: DeployedMachine | undefined): AppMember {
+    const machine = place?.machine ?? this.#machine;
+    const cases = {
+      ...(machine === this.#machine && this.options.cases),
+      ...place?.cases,
+      ...(place && 'input' in place && { inputs: [place.input] }),
+    };
+    const member = new AppMember(machine, createPayloads(machine, { seed: 1, ...cases }), place);
+    this.members.set(member.name, member);
+    return member;
+  }
+
+  #readSentEvents(root: AnyStateMachine): void {
+    for (const machine of machineAndDescendants(root)) {
+      const { self, up, down, remote } = sentEventTypesOf(machine);
+      for (const type of [...remote, ...(machine === root ? self : up)]) this.#internal.root.add(type);
+      // A child gets an event that the root also handles through the root.
+      for (const type of [...down, ...(machine === root ? eventDescriptorsOf(root) : [...self, ...up])])
+        this.#internal.child.add(type);
+    }
+  }
+}

@@ -1,0 +1,107 @@
+import { setImmediate } from 'node:timers/promises';
+import { SynodError, withPatchedGlobals } from '@synod/protocol';
+import type { AnyStateMachine, ContextFrom } from 'xstate';
+import { App } from './app.ts';
+import { counted, describeAppCoverage, describeAppFailure } from './describe.ts';
+import type { AppOptions } from './options.ts';
+import { RandomAppRuns } from './random-runs.ts';
+import type { AppResult } from './result.ts';
+import { AppSearch } from './search.ts';
+import { type SearchOutcome, summarise } from './summary.ts';
+import { startApp } from './transition.ts';
+
+/** Once there is a violation, the search for others ends at this many states, or after this time. */
+const AFTER_VIOLATION = { states: 10_000, seconds: 3 };
+const YIELD_INTERVAL_MS = 50;
+
+/**
+ * Searches all orders of a machine's outside events, promises, callbacks and timers, and returns what it found.
+ * @throws SynodError `CHECK_OPTIONS`, `PROPERTY_INVALID`, `PROPERTY_THREW`, `CONTEXT_MUTATED`, or an error of `createPayloads`.
+ */
+export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
+  machine: TMachine,
+  options: AppOptions<ContextFrom<TMachine>, TShared> = {},
+): Promise<AppResult> {
+  const app = new App(machine, options as AppOptions);
+  const begun = performance.now();
+  const seconds = () => (performance.now() - begun) / 1_000;
+  for (;;) {
+    const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds, seconds) : takeAllRuns(app, seconds));
+    if (!app.isStale) return summarise(app, outcome);
+    app.forgetRuns();
+  }
+}
+
+/**
+ * Checks a machine for races in a test: `it('never oversells', () => checkMachine(shop, { properties }))`.
+ * @throws Error with the shortest run for each violated property.
+ * @throws SynodError `CHECK_INCOMPLETE` if the search could not cover every run, or an error of `searchMachine`.
+ */
+export async function checkMachine<TMachine extends AnyStateMachine, TShared>(
+  machine: TMachine,
+  options: AppOptions<ContextFrom<TMachine>, TShared> = {},
+): Promise<AppResult> {
+  const result = await searchMachine(machine, options);
+  if (result.verdict === 'violated') throw new Error(result.failures.flatMap(describeAppFailure).join('\n'));
+  if (result.verdict === 'unknown')
+    throw new SynodError('CHECK_INCOMPLETE', [...result.gaps, ...describeAppCoverage(result)].join('\n'));
+  return result;
+}
+
+/** Calls `work` until it returns false, and yields to the event loop in between. */
+async function repeat(app: App, outcome: SearchOutcome, work: () => boolean): Promise<void> {
+  const { signal, first, onProgress } = app.options;
+  const slice = (end: number): boolean => {
+    while (!app.isStale && !signal?.aborted && !(first && outcome.suspects.size > 0) && work())
+      if (performance.now() > end) return true;
+    return false;
+  };
+  while (withPatchedGlobals(() => slice(performance.now() + YIELD_INTERVAL_MS))) {
+    onProgress?.(outcome.states);
+    await setImmediate();
+  }
+}
+
+async function takeAllRuns(app: App, seconds: () => number): Promise<SearchOutcome> {
+  const { maxStates = 100_000, maxSeconds = 30, maxDepth = Infinity } = app.options;
+  const { states, seconds: time } = AFTER_VIOLATION;
+  const hasOwnLimit = app.options.maxStates !== undefined || app.options.maxSeconds !== undefined;
+  const search = new AppSearch(
+    app,
+    (app.inputs.get(app.main) ?? []).map((input) => startApp(app, input)),
+  );
+  let nextAnalysis = 1_000;
+  await repeat(app, search, () => {
+    if ((search.depth ?? Infinity) >= maxDepth || search.states >= maxStates || seconds() > maxSeconds) return false;
+    if (search.suspects.size > 0 && !hasOwnLimit && (search.states >= states || seconds() > time)) return false;
+    search.expand();
+    if (search.states >= nextAnalysis) {
+      search.findStuck();
+      nextAnalysis *= 2;
+    }
+    return true;
+  });
+  search.findStuck();
+  const advice =
+    search.suspects.size > 0
+      ? ''
+      : ' Bound the runs with maxEvents, raise maxStates and maxSeconds, or take random runs.';
+  if (search.depth !== undefined)
+    app.gaps.add(`The search was cut off. It covered all runs of up to ${counted(search.depth, 'step')}.${advice}`);
+  return search;
+}
+
+async function takeRandomRuns(
+  app: App,
+  { from, to }: NonNullable<AppOptions['seeds']>,
+  seconds: () => number,
+): Promise<SearchOutcome> {
+  const random = new RandomAppRuns(app);
+  await repeat(app, random, () => {
+    if (from + random.runs > to || seconds() > (app.options.maxSeconds ?? Infinity)) return false;
+    random.take(from + random.runs);
+    return true;
+  });
+  if (from + random.runs <= to) app.gaps.add(`The runs were cut off before seed ${from + random.runs}.`);
+  return random;
+}

@@ -1,0 +1,196 @@
+import { canonical, fitsDescriptor } from '@synod/protocol';
+import { activeStates, type PureActorState, pathOf } from '@synod/statechart';
+import { memoizeWeak } from '../memoize.ts';
+import { parseFunction } from '../payloads/infer/source.ts';
+import { eventDescriptorsOf } from '../payloads/options.ts';
+import { eventTypesOf } from '../payloads/sent-events.ts';
+import { withActorPaths } from '../play/refs.ts';
+import { stimulusOf } from '../search/stimuli.ts';
+import { actorTitle } from '../targets/titles.ts';
+import { typesTaken } from '../world/subject.ts';
+import type { LazySubjectState } from '../world/world.ts';
+import { sendingOf } from './actions.ts';
+import { type App, DEFAULT_VALUES } from './app.ts';
+import { type AppMember, activeActorsOf } from './member.ts';
+import type { AppState } from './state.ts';
+import type { AppStep } from './step.ts';
+import { planStep } from './transition.ts';
+
+/** Lists the steps to try in a state, grouped by the event type, actor, timer or message that they belong to. */
+export function appChoices(app: App, state: AppState): ReadonlyMap<string, readonly AppStep[]> {
+  const choices = new Map<string, readonly AppStep[]>();
+  const add = (name: string, steps: readonly AppStep[], member?: AppMember): void => {
+    let nth = 0;
+    while (choices.has(`${member?.name} ${name} ${nth}`)) nth++;
+    const placed = steps.map((step) => ({
+      ...(member?.name && { on: member.name }),
+      ...(nth > 0 && { nth }),
+      ...step,
+    }));
+    choices.set(
+      `${member?.name} ${name} ${nth}`,
+      member ? placed.flatMap((step) => withGuards(app, state, member, step)) : placed,
+    );
+  };
+  for (const [member, world] of state.worlds) {
+    const actors = new ActorChoices(app, state, member, world);
+    for (const actor of activeActorsOf(world)) add(`actor ${actor.path}`, actors.of(actor), member);
+    for (const { event, source } of world.open.timers) {
+      const of = pathOf(source);
+      add(`timer ${of} ${event.type}`, [{ fire: event.type, ...(of && { of }) }], member);
+    }
+  }
+  for (const { member, path, ref, ...call } of state.calls.filter(({ outcome }) => !outcome)) {
+    const input = withActorPaths(call.input);
+    const step = { effect: path, ...(input !== undefined && { input }), ...(!ref && { abandoned: true as const }) };
+    add(canonical(step), [step], member);
+  }
+  for (const {
+    from: { name: from },
+    to,
+    event,
+  } of state.messages)
+    add(
+      `from ${from}`,
+      [
+        { deliver: event, from },
+        { lose: event, from },
+      ],
+      to,
+    );
+  if (state.left.crashes > 0)
+    for (const crash of new Set([...state.worlds.keys()].map(({ node }) => node))) add(`crash ${crash}`, [{ crash }]);
+  for (const { name } of state.awaited.keys()) add(`overdue ${name}`, [{ overdue: name }]);
+  for (const wait of app.options.waits ?? []) add(`wait ${wait}`, [{ wait }]);
+  return choices;
+}
+
+function withGuards(app: App, state: AppState, member: AppMember, step: AppStep): readonly AppStep[] {
+  const world = state.worlds.get(member);
+  const input = member.hasGuardStubs && planStep(app, state, step)?.input;
+  if (!world || !input) return [step];
+  app.assumptions.add('Named guards that are missing or constant may give either result.');
+  return member
+    .guardResults(world, { ...input, atMs: state.zone.nowMs })
+    .map((guards) => (guards ? { ...step, guards } : step));
+}
+
+const descriptorsOf = memoizeWeak(eventDescriptorsOf);
+const writtenTypesOf = memoizeWeak((logic: object) => [...new Set(eventTypesOf(Object(logic).config))]);
+
+/** Whether a callback has access to `sendBack` or to other actors. */
+function canSend(callback: () => unknown): boolean {
+  const syntax = parseFunction(callback);
+  const [first] = syntax?.params ?? [];
+  return (
+    !syntax ||
+    (first !== undefined && (first.type !== 'ObjectPattern' || /\bsend(Back)?\b|\.\.\./.test(String(callback))))
+  );
+}
+
+/** Lists what can happen to the actors of one machine. */
+class ActorChoices {
+  readonly #app: App;
+  readonly #state: AppState;
+  readonly #member: AppMember;
+  readonly #world: LazySubjectState;
+  readonly #limit: number;
+
+  constructor(app: App, state: AppState, member: AppMember, world: LazySubjectState) {
+    this.#app = app;
+    this.#state = state;
+    this.#member = member;
+    this.#world = world;
+    this.#limit = app.options.maxValues ?? DEFAULT_VALUES;
+  }
+
+  of(actor: PureActorState): readonly AppStep[] {
+    const { kind, ref, path } = actor;
+    if (kind === 'machine') return this.#outsideEvents(actor);
+    if (kind === 'transition') return [];
+    const code = Object(ref.logic).config;
+    if (
+      typeof code === 'function' &&
+      /\b(system|self|parent\w*)\b.*\.send\(/.test(String(code)) &&
+      sendingOf(code) !== 'never' &&
+      !this.#hasCases(actor, 'relay')
+    )
+      this.#app.gaps.add(
+        `The code of ${actorTitle(path)} sends events with send(), and is not run; give those for its parent as "relay" cases.`,
+      );
+    const relays = kind === 'promise' || kind === 'observable' ? this.#given(actor, 'relay') : this.#relays(actor);
+    // A callback fails only if its own code throws.
+    if (kind === 'callback') return [...relays, ...this.#given(actor, 'fail')];
+    const isFaked = this.#state.calls.some((call) => call.ref === ref);
+    return [
+      ...relays,
+      ...(kind === 'observable' || (kind === 'other' && ref.options.syncSnapshot) ? this.#values(actor, 'next') : []),
+      ...(isFaked ? [{ done: path }] : this.#values(actor, 'done')),
+      ...this.#values(actor, 'fail'),
+    ];
+  }
+
+  #outsideEvents(actor: PureActorState): readonly AppStep[] {
+    const { path } = actor;
+    const {
+      offered,
+      options: { outside },
+    } = this.#app;
+    // The runtime offers no way to reach a child.
+    if (path !== '' && this.#member.name !== '') return [];
+    const isOutside = (type: string) => {
+      const isAllowed = outside
+        ? outside.includes(type) && (path === '' || !descriptorsOf(this.#member.machine).includes(type))
+        : !this.#app.isInternal(type, path);
+      offered[isAllowed ? (path === '' ? 'root' : 'child') : 'withheld'].add(type);
+      return isAllowed;
+    };
+    const events = typesTaken(activeStates(actor.snapshot)).flatMap((descriptor) => {
+      if (!descriptor.endsWith('*')) return isOutside(descriptor) ? this.#events(descriptor, actor) : [];
+      const types = outside?.filter((type) => fitsDescriptor(type, descriptor)) ?? (path === '' ? [descriptor] : []);
+      return types.flatMap((type) => this.#events(type, actor)).filter(({ type }) => isOutside(type));
+    });
+    return events.map((send) => (path === '' ? { send } : { send, to: path }));
+  }
+
+  #relays(actor: PureActorState): readonly AppStep[] {
+    const { ref, kind, path } = actor;
+    const parent = ref._parent && this.#world.open.actors.get(ref._parent);
+    if (this.#hasCases(actor, 'relay')) return this.#given(actor, 'relay');
+    if (!parent || kind === 'other' || (kind === 'callback' && !canSend(Object(ref.logic).config))) return [];
+    const accepted = typesTaken(activeStates(parent.snapshot));
+    const fits = (descriptors: readonly string[]) => (type: string) =>
+      descriptors.some((each) => fitsDescriptor(type, each));
+    const written = writtenTypesOf(ref.logic).filter(fits(descriptorsOf(parent.ref.logic as never)));
+    if (written.length === 0)
+      this.#app.assumptions.add(
+        `The code of ${actorTitle(path)} does not show its events, so it may send any; give them as "relay" cases.`,
+      );
+    const types =
+      written.length > 0
+        ? written.filter(fits(accepted))
+        : accepted.filter((type) => !this.#app.isInternal(type, parent.path));
+    return types.flatMap((type) => this.#events(type, parent)).map((event) => ({ relay: path, event }));
+  }
+
+  #events(type: string, to: PureActorState) {
+    return this.#member.payloads.events(type, this.#world, this.#limit, { ...to, context: to.snapshot.context });
+  }
+
+  #hasCases({ path, ref, src }: PureActorState, kind: 'relay' | 'fail'): boolean {
+    return [path, ref.id, src].some((name) => this.#member.payloads.options?.actors?.[name]?.[kind]);
+  }
+
+  #given(actor: PureActorState, kind: 'relay' | 'fail'): readonly AppStep[] {
+    const steps = this.#hasCases(actor, kind) ? this.#values(actor, kind) : [];
+    for (const step of steps)
+      if ('relay' in step) this.#app.noteSent(step.event.type, pathOf(actor.ref._parent ?? actor.ref));
+    return steps;
+  }
+
+  #values(actor: PureActorState, kind: 'done' | 'fail' | 'relay' | 'next'): readonly AppStep[] {
+    return this.#member.payloads
+      .values(kind, actor, this.#world, this.#limit)
+      .map((value) => stimulusOf(kind, actor.path, value));
+  }
+}

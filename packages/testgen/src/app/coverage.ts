@@ -1,0 +1,39 @@
+import { activeStates } from '@synod/statechart';
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import type { MemberStep } from './state.ts';
+
+/** Collects what the steps of a search have reached and depended on. */
+export class AppCoverage {
+  steps = 0;
+  readsClock = false;
+  drawsRandom = false;
+  isNondeterministic = false;
+  readonly #entered = new Set<string>();
+  readonly #counted = new WeakSet<object>();
+
+  add(members: readonly MemberStep[], isStep: boolean, readsClock: boolean): void {
+    if (isStep) this.steps++;
+    this.readsClock ||= readsClock;
+    for (const { world } of members) {
+      if (!world) continue;
+      this.drawsRandom ||= world.open.drawn > 0;
+      this.isNondeterministic ||= world.twin !== undefined;
+      for (const { snapshot } of world.open.actors.values()) {
+        const states = activeStates(snapshot);
+        if (!this.#counted.has(states)) for (const { id } of states) this.#entered.add(id);
+        this.#counted.add(states);
+      }
+    }
+  }
+
+  /** Returns the outermost states that were never active. States that can be left within a step are not listed. */
+  unreached({ root }: AnyStateMachine, isChild: boolean): readonly string[] {
+    const visit = (node: AnyStateNode): readonly string[] => {
+      if (this.#entered.has(node.id)) return Object.values(node.states).flatMap(visit);
+      const isBrief =
+        node.always || node.type === 'history' || (node.type === 'final' && (isChild || node.parent !== root));
+      return isBrief ? [] : [node.id];
+    };
+    return visit(root);
+  }
+}

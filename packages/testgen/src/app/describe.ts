@@ -1,0 +1,107 @@
+import { canonical, truncateText } from '@synod/protocol';
+import type { EventObject, StateValue } from 'xstate';
+import { withActorPaths } from '../play/refs.ts';
+import { actorTitle, eventTitle } from '../targets/titles.ts';
+import { displayValueOnOneLine } from '../write/literal.ts';
+import { activeActorsOf } from './member.ts';
+import type { AppFailure, AppResult } from './result.ts';
+import type { AppState, AppTransition, MemberStep } from './state.ts';
+import type { AppStep } from './step.ts';
+
+const show = (value: unknown): string => truncateText(displayValueOnOneLine(withActorPaths(value)), 160);
+const showEvent = ({ type, ...fields }: EventObject): string =>
+  Object.keys(fields).length > 0 ? `${type} ${show(fields)}` : type;
+const showPath = (path: string): string => path.split('/').map(actorTitle).reverse().join(' in ');
+const withValue = (value: unknown): string => (value === undefined ? '' : ` with ${show(value)}`);
+
+export const counted = (count: number, noun: string, plural = `${noun}s`): string =>
+  `${count.toLocaleString('en')} ${count === 1 ? noun : plural}`;
+
+const statesIn = (value: StateValue = {}): readonly string[] =>
+  typeof value === 'string'
+    ? [value]
+    : Object.entries(value).flatMap(([key, inner]) =>
+        statesIn(inner).length > 0 ? statesIn(inner).map((each) => `${key}.${each}`) : key,
+      );
+
+/** Describes the start and each step of a run: what happens, and then its consequences. */
+export function tellRun(run: readonly AppTransition[]): AppFailure['story'] {
+  return run.map(({ step, state, members }, index) => {
+    const before = run[index - 1]?.state;
+    const time = before && state.zone.nowMs > before.zone.nowMs ? `at ${state.zone.nowMs} ms, ` : '';
+    const guards = step?.guards ? `, with the guards ${show(step.guards)}` : '';
+    const place = step?.on && !('from' in step) ? `${step.on}: ` : '';
+    const shared = before ? changedFields(before.shared, state.shared) : [];
+    const posted = state.messages.filter((message) => !message.isAtRisk && !before?.messages.includes(message));
+    const restarted = state.calls.filter(
+      (call) =>
+        call.ref && step && !('effect' in step) && before?.calls.some((old) => old.ref === call.ref && old !== call),
+    );
+    return [
+      step ? `${time}${place}${tellStep(step, members[0], before)}${guards}` : `start${withValue(state.input)}`,
+      ...members.flatMap((each) => tellChanges(each, before)),
+      ...restarted.map(({ path, input }) => `${showPath(path)} starts again${withValue(input)}`),
+      ...posted.map(({ to, event }) => `${showEvent(event)} is sent to ${to.name}`),
+      ...(shared.length > 0 ? [`shared: ${shared.join(', ')}`] : []),
+    ];
+  });
+}
+
+function tellStep(step: AppStep, taken: MemberStep | undefined, before: AppState | undefined): string {
+  if ('send' in step) return `${showEvent(step.send)} arrives${step.to ? ` at ${showPath(step.to)}` : ''}`;
+  if ('wait' in step) return `${step.wait} ms have passed`;
+  if ('overdue' in step) return `the time for "${step.overdue}" is over`;
+  if ('fire' in step) return `the timer "${eventTitle(step.fire)}"${step.of ? ` of ${showPath(step.of)}` : ''} fires`;
+  if ('effect' in step)
+    return `${step.abandoned ? 'the abandoned call of ' : ''}${showPath(step.effect)} takes effect${withValue(step.input)}`;
+  if ('deliver' in step) return `${step.on} receives ${showEvent(step.deliver)} from ${step.from}`;
+  if ('lose' in step) return `${showEvent(step.lose)} from ${step.from} to ${step.on} is lost`;
+  if ('crash' in step)
+    return `${step.crash.includes('/') ? 'the owner of' : 'node'} ${step.crash} crashes and starts again`;
+  if ('relay' in step) return `${showPath(step.relay)} sends ${showEvent(step.event)}`;
+  if ('next' in step) return `${showPath(step.next)} yields ${show(step.value)}`;
+  // A fake decides how its promise settles.
+  const { kind, path, output, error } = Object(taken?.input.action);
+  const world = taken && before?.worlds.get(taken.member);
+  const actor = world && activeActorsOf(world).filter((each) => each.path === path)[step.nth ?? 0];
+  const call = `${showPath(path)}${actor?.input === undefined ? '' : ` (${show(actor.input)})`}`;
+  return kind === 'done' ? `${call} resolves${withValue(output)}` : `${call} rejects${withValue(error)}`;
+}
+
+function tellChanges({ member, world, result }: MemberStep, before: AppState | undefined): readonly string[] {
+  const titleOf = (path: string) => showPath(path) || member.name || member.machine.id;
+  const events = (result?.sent ?? []).map(
+    ({ path, event, isStopped }) =>
+      `${titleOf(path)} ${isStopped ? 'has stopped, and misses' : 'gets'} ${showEvent(event)}`,
+  );
+  const changes = [...(world?.open.actors.values() ?? [])].flatMap(({ ref, path, kind, snapshot }) => {
+    if (kind !== 'machine' && kind !== 'transition') return [];
+    const was = before?.worlds.get(member)?.open.actors.get(ref)?.snapshot;
+    const entered = statesIn(snapshot.value).filter((state) => !statesIn(was?.value).includes(state));
+    const fields = was ? changedFields(was.context, snapshot.context) : [];
+    const text = `${entered.length > 0 ? ` → ${entered.join(', ')}` : ''}${fields.length > 0 ? `: ${fields.join(', ')}` : ''}`;
+    return text ? titleOf(path) + text : [];
+  });
+  return [...events, ...changes];
+}
+
+const changedFields = (before: unknown, after: unknown): readonly string[] =>
+  Object.entries(Object(after))
+    .filter(([field, value]) => canonical(withActorPaths(value)) !== canonical(withActorPaths(Object(before)[field])))
+    .map(([field, value]) => `${field} = ${show(value)}`);
+
+/** Formats a failure: the violated property, the reason, and the run. */
+export const describeAppFailure = ({ property, message, steps, story, seed }: AppFailure): readonly string[] => [
+  `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`,
+  ...story.flatMap(([step, ...consequences], index) => [
+    `${String(index).padStart(3)}. ${step}`,
+    ...consequences.map((line) => `       ${line}`),
+  ]),
+];
+
+/** Formats the size and the bounds of a search. */
+export const describeAppCoverage = ({ runs, states, steps, bounds, unreached }: AppResult): readonly string[] => [
+  `${runs === undefined ? '' : `${counted(runs, 'random run')}, `}${counted(states, 'state')}, ${counted(steps, 'step')}.`,
+  ...bounds,
+  ...(unreached.length > 0 ? [`No step ended in: ${unreached.join(', ')}.`] : []),
+];

@@ -1,0 +1,249 @@
+import { missingGlobalAdvice } from '@synod/files/modules';
+import { canonical, describeError, isSynodError, SynodError } from '@synod/protocol';
+import {
+  logicKindOf,
+  type PureActorRef,
+  type PureStepResult,
+  pathOf,
+  toEmitEffect,
+  VirtualEnvironment,
+  withVirtualEnvironment,
+} from '@synod/statechart';
+import type { EventObject } from 'xstate';
+import { deepCopy } from '../deep-copy.ts';
+import type { MachineViolation } from '../property/property.ts';
+import { NO_ERRORS, violationOfError } from '../property/walk.ts';
+import { actorTitle } from '../targets/titles.ts';
+import { splitGuardedInput } from '../world/guarded-input.ts';
+import type { App } from './app.ts';
+import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
+import { appOptionsError } from './options.ts';
+import type { AppState, FakeCall, FakeOutcome, MemberStep, MessageInFlight } from './state.ts';
+
+export const NO_STOPPED_RECEIVERS = 'No event is sent to a stopped actor';
+
+/** Retries would otherwise pile up equal messages and abandoned calls without end. */
+const MAX_COPIES = 2;
+
+/** The address to which `sendToEntity` sends. */
+const ENTITY_OUTBOX = 'outbox@synod.entities';
+
+/** The errors of a step that XState would have too. */
+const MACHINE_ERRORS = /_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/;
+
+type Input = Omit<MemberInput, 'atMs'>;
+
+/** The state of an app during one step. It implements the guarantees of messages, `persist` and entities. */
+export class AppDraft {
+  readonly state: { -readonly [K in keyof AppState]: AppState[K] };
+  readonly members: MemberStep[] = [];
+  readonly violations: MachineViolation[] = [];
+  /** How often the clock was read before the step. */
+  readonly clockReads = VirtualEnvironment.clockReads;
+  isFatal = false;
+  readonly #app: App;
+
+  constructor(app: App, state: AppState) {
+    this.#app = app;
+    this.state = { ...state };
+  }
+
+  spend(what: keyof AppState['left']): void {
+    const { left } = this.state;
+    if (left[what] !== Infinity) this.state.left = { ...left, [what]: left[what] - 1 };
+  }
+
+  start(member: AppMember): void {
+    const given = member === this.#app.main ? this.state.input : this.#app.inputs.get(member)?.[0];
+    const { input, guards } = splitGuardedInput(given);
+    this.run(member, { action: { kind: 'start', input }, guards });
+  }
+
+  /** Steps a machine. If it fails, the runtime refuses the event or restarts the machine; plain XState stops it. */
+  run(member: AppMember, input: Input): void {
+    const failure = this.#attempt(member, input);
+    if (!failure) return;
+    this.violations.push(failure);
+    if (member.name === '' || input.action.kind === 'start' || failure.kind === 'loop') this.isFatal = true;
+    else if (input.action.kind !== 'send') this.#restart(member);
+  }
+
+  /** Lets a promise have its effect on the shared state. */
+  perform(call: FakeCall): void {
+    const shared = deepCopy(this.state.shared);
+    const outcome = this.#runFake(call, shared);
+    this.state.shared = shared;
+    this.state.calls = this.state.calls.flatMap((each) =>
+      each !== call ? each : call.ref ? { ...call, outcome } : [],
+    );
+  }
+
+  remove(message: MessageInFlight): void {
+    this.state.messages = this.state.messages.filter((each) => each !== message);
+  }
+
+  deliver(message: MessageInFlight, input: Input): void {
+    const { from, to, event, create } = message;
+    this.remove(message);
+    if (create && !this.state.worlds.has(to)) this.run(to, { action: { kind: 'start', input: create.input } });
+    const status = this.state.worlds.get(to)?.status;
+    if (!to.isEntity || event.type === 'entity.undelivered') {
+      if (status === 'active') this.run(to, input);
+      return;
+    }
+    if (status === 'active' && !this.#attempt(to, input)) return;
+    const code = status === 'active' ? 'EVENT_REFUSED' : status ? 'ENTITY_DONE' : 'ENTITY_NOT_FOUND';
+    const [name, ...id] = to.name.split('/');
+    const notice = { type: 'entity.undelivered', name, id: id.join('/'), event, code };
+    this.#post({ from, to: from, event: notice });
+  }
+
+  /** Crashes a node. Its messages may not have left yet, and those for it may be in its mailboxes. */
+  crash(node: string): void {
+    this.state.messages = this.state.messages.flatMap((message) => {
+      const ends = [message.from, message.to].filter((member) => member.node === node).length;
+      if (ends === 0 || message.to.isEntity) return message;
+      return ends === 2 ? [] : { ...message, isAtRisk: true };
+    });
+    for (const member of this.state.worlds.keys()) if (member.node === node) this.#restart(member);
+  }
+
+  #restart(member: AppMember): void {
+    const world = this.state.worlds.get(member);
+    this.#abandonCalls(member, []);
+    if (!member.isDurable) this.start(member);
+    else if (world) for (const { ref } of activeActorsOf(world)) this.#beginCall(member, ref);
+  }
+
+  /** Steps a machine, or leaves it unchanged and returns its failure. */
+  #attempt(member: AppMember, given: Input): MachineViolation | undefined {
+    const input = { ...given, atMs: this.state.zone.nowMs };
+    const before = input.action.kind === 'start' ? undefined : this.state.worlds.get(member);
+    const taken = takeMemberStep(member, before, input);
+    const { world, result, failure } = taken;
+    this.members.push(taken);
+    if (failure || !world || !result) return failure;
+    this.state.worlds = new Map(this.state.worlds).set(member, world);
+    for (const ref of result.born) this.#beginCall(member, ref);
+    if (this.state.calls.length > 0)
+      this.#abandonCalls(
+        member,
+        activeActorsOf(world).map(({ ref }) => ref),
+      );
+    this.#route(member, result, input.action.kind === 'send' ? input.action.event.type : undefined);
+    return undefined;
+  }
+
+  #route(from: AppMember, { sent, emitted }: PureStepResult, received: string | undefined): void {
+    for (const { path, event, isStopped } of sent) {
+      if (event.type !== received) this.#app.noteSent(event.type, path);
+      if (!isStopped) continue;
+      const message = `"${event.type}" is sent to ${actorTitle(path) || from.machine.id}, which has stopped.`;
+      this.violations.push({ property: NO_STOPPED_RECEIVERS, kind: 'stopped', message, place: event.type });
+    }
+    for (const effect of emitted.map(({ event }) => toEmitEffect(event))) {
+      if (effect.kind !== 'send' || effect.unfit) continue;
+      for (const address of effect.to) this.#send(from, address, effect.message, received);
+    }
+  }
+
+  #send(from: AppMember, address: string, message: EventObject, received: string | undefined): void {
+    const forEntity = address === ENTITY_OUTBOX ? Object(message) : undefined;
+    const to = forEntity ? this.#app.entity(forEntity.name, forEntity.id) : this.#app.members.get(address);
+    if (!to) {
+      this.#app.assumptions.add(
+        `Messages to ${forEntity?.name ?? address} are discarded, because it is not in "deploy".`,
+      );
+      return;
+    }
+    if (forEntity && !from.isEntity) throw appOptionsError(`${from.name} uses sendToEntity, so deploy it as an entity`);
+    const event: EventObject = forEntity?.event ?? message;
+    if (event.type !== received) this.#app.noteSent(event.type, '');
+    const isCopy = (each: MessageInFlight) =>
+      each.from === from && each.to === to && canonical(each.event) === canonical(event);
+    if (
+      !forEntity &&
+      from.node !== to.node &&
+      this.#app.limits.drops > 0 &&
+      this.state.messages.filter(isCopy).length >= MAX_COPIES
+    )
+      this.#app.assumptions.add(`At most ${MAX_COPIES} equal messages are in flight; further ones are lost.`);
+    else
+      this.#post({ from, to, event, ...(forEntity && 'input' in forEntity && { create: { input: forEntity.input } }) });
+  }
+
+  /** Adds a message. The list is sorted by sender and receiver, so that equal states have equal keys. */
+  #post(message: MessageInFlight): void {
+    const channelOf = ({ from, to }: MessageInFlight) => `${from.name} ${to.name}`;
+    const index = this.state.messages.findLastIndex((each) => channelOf(each) <= channelOf(message));
+    this.state.messages = this.state.messages.toSpliced(index + 1, 0, message);
+  }
+
+  #beginCall(member: AppMember, ref: PureActorRef): void {
+    const kind = logicKindOf(ref.logic);
+    if (kind !== 'promise' && kind !== 'other') return;
+    const { fakes = {}, shared } = this.#app.options;
+    const path = pathOf(ref);
+    const name = [path, ref.id, ref.src].find((each) => typeof each === 'string' && Object.hasOwn(fakes, each));
+    const fake = fakes[name as string];
+    if (!fake) return;
+    this.#app.used.add(name);
+    const call = { member, path, input: ref.options.input, fake, ref };
+    // Without shared state, it does not matter when a fake runs.
+    this.state.calls = [...this.state.calls, shared ? call : { ...call, outcome: this.#runFake(call, shared) }];
+  }
+
+  /** Detaches the calls whose actors are gone. Stopping an actor does not undo its request, so they can still have their effect. */
+  #abandonCalls(member: AppMember, active: readonly PureActorRef[]): void {
+    const kept: FakeCall[] = [];
+    for (const call of this.state.calls) {
+      const isCopy = (each: FakeCall) =>
+        !each.ref &&
+        each.member === member &&
+        each.path === call.path &&
+        canonical(each.input) === canonical(call.input);
+      if (call.member !== member || (call.ref && active.includes(call.ref))) kept.push(call);
+      else if (call.outcome) continue;
+      else if (kept.filter(isCopy).length < MAX_COPIES) kept.push({ ...call, ref: undefined });
+      else this.#app.assumptions.add(`At most ${MAX_COPIES} equal calls of stopped promises are pending.`);
+    }
+    this.state.calls = kept;
+  }
+
+  #runFake({ fake, input, path }: FakeCall, shared: unknown): FakeOutcome {
+    let output: unknown;
+    try {
+      const environment = new VirtualEnvironment({ now: this.state.zone.nowMs }, 0);
+      output = withVirtualEnvironment(environment, () => fake({ input: deepCopy(input), shared }));
+    } catch (error) {
+      if (!(error instanceof TypeError || error instanceof ReferenceError)) return { error };
+      throw appOptionsError(`the fake of "${path}" has a bug: ${describeError(error)}`);
+    }
+    if (!(output instanceof Promise)) return { output };
+    output.catch(() => {});
+    throw appOptionsError(`the fake of "${path}" returned a promise; make it synchronous`);
+  }
+}
+
+function takeMemberStep(member: AppMember, before: MemberStep['world'], input: MemberInput): MemberStep {
+  try {
+    const { world, result } = member.take(before, input);
+    if (world.status !== 'error') return { member, input, world, result };
+    const place = input.action.kind === 'fail' ? input.action.path : '';
+    const advice = place && ` of ${actorTitle(place)}; add onError`;
+    const message = `Nobody handles the error "${describeError(world.error)}"${advice}.`;
+    return {
+      member,
+      input,
+      failure: { property: NO_ERRORS, kind: 'error', message, place: place.replaceAll(/#\d+/g, '') },
+    };
+  } catch (thrown) {
+    const error = isSynodError(thrown) ? thrown : new SynodError('ACTION_THREW', describeError(thrown));
+    if (!MACHINE_ERRORS.test(error.code) || missingGlobalAdvice(error) !== undefined) throw error;
+    return {
+      member,
+      input,
+      failure: { place: error.code, ...violationOfError(error, error.code === 'MACHINE_LOOPS') },
+    };
+  }
+}

@@ -1,0 +1,98 @@
+import { activeStates, type PureActorState } from '@synod/statechart';
+import type { AnyStateMachine } from 'xstate';
+import { sentEventTypesOf } from '../payloads/sent-events.ts';
+import type { MachineViolation } from '../property/property.ts';
+import { actorTitle, eventTitle } from '../targets/titles.ts';
+import type { App } from './app.ts';
+import { type AppMember, activeActorsOf } from './member.ts';
+import type { AppState, AppTransition } from './state.ts';
+import type { StepCause } from './step.ts';
+
+export const NO_DEADLOCK = 'No deadlock';
+export const NO_LOOPS = 'No endless loops';
+
+/** Something that the app must still achieve. It is violated in a state from which no sequence of helpful steps achieves it. */
+export interface Goal {
+  readonly violation: MachineViolation;
+  readonly helpful: readonly StepCause[];
+  /** Whether a step achieves the goal although the next state has it again. */
+  isProgress?(transition: AppTransition): boolean;
+}
+
+const UNAIDED: readonly StepCause[] = ['app', 'source'];
+const AIDED: readonly StepCause[] = [...UNAIDED, 'outside'];
+
+const BUSY_LOOP: Goal = {
+  violation: { property: NO_LOOPS, kind: 'loop', message: 'Timers with a delay of 0 keep setting each other.' },
+  helpful: AIDED,
+};
+
+export function goalsOf(app: App, state: AppState): readonly Goal[] {
+  const goals = [...state.awaited.keys()].map(({ name, kind }): Goal => {
+    const message =
+      kind === 'leadsTo'
+        ? 'It is due, but no promise, timer, callback or message can make it hold any more.'
+        : 'It never held, and no further steps can make it hold.';
+    return { violation: { property: name, kind, message }, helpful: kind === 'leadsTo' ? UNAIDED : AIDED };
+  });
+  if ([...state.worlds.values()].some(({ open, status }) => status === 'active' && open.timers[0]?.dueMs === 0))
+    goals.push(BUSY_LOOP);
+  const deadlock = !app.options.ignore?.includes('deadlock') && deadlockOf(state);
+  return deadlock ? [...goals, deadlock] : goals;
+}
+
+interface Waiter {
+  readonly member: AppMember;
+  readonly actor: PureActorState;
+  /** The events of its active states. Those that the machine takes in any state are offers, so they do not count. */
+  readonly awaits: readonly string[];
+}
+
+/** Finds machines that wait in a cycle. They are deadlocked if none of them can ever take a transition again. */
+function deadlockOf({ worlds }: AppState): Goal | undefined {
+  const machines = [...worlds].flatMap(([member, world]) =>
+    activeActorsOf(world).flatMap((actor) => (actor.kind === 'machine' ? { member, actor } : [])),
+  );
+  if (machines.length < 2) return undefined;
+  let cycle: readonly Waiter[] = machines.map((each) => ({
+    ...each,
+    awaits: activeStates(each.actor.snapshot).flatMap((node) => (node.parent ? [...node.transitions.keys()] : [])),
+  }));
+  for (let size = -1; size !== cycle.length; ) {
+    const all = cycle;
+    size = all.length;
+    cycle = all.filter(
+      (one) => all.some((other) => awaitedFrom(one, other)) && all.some((other) => awaitedFrom(other, one)),
+    );
+  }
+  if (cycle.length === 0) return undefined;
+  const titleOf = ({ member, actor }: Waiter) => actorTitle(actor.path) || member.name || member.machine.id;
+  const waits = cycle.map((one) => {
+    const type = cycle.map((other) => awaitedFrom(one, other)).find(Boolean) as string;
+    return `${titleOf(one)} waits for "${eventTitle(type)}"`;
+  });
+  return {
+    violation: {
+      property: NO_DEADLOCK,
+      kind: 'deadlock',
+      message: `${waits.join(', ')}, and nothing else can move them.`,
+    },
+    helpful: AIDED,
+    isProgress: ({ members }) =>
+      members.some(({ member, result }) =>
+        result?.transitions.some(({ actor }) =>
+          cycle.some((each) => each.member === member && each.actor.path === actor),
+        ),
+      ),
+  };
+}
+
+/** Returns an event type that one machine waits for and the other can send. */
+function awaitedFrom(one: Waiter, other: Waiter): string | undefined {
+  if (one === other) return undefined;
+  const { ref } = other.actor;
+  const { up, down, remote } = sentEventTypesOf(ref.logic as AnyStateMachine);
+  if (one.member !== other.member) return one.awaits.find((type) => remote.includes(type));
+  if (ref._parent !== one.actor.ref) return one.awaits.find((type) => down.includes(type));
+  return one.awaits.find((type) => up.includes(type) || type === `xstate.done.actor.${ref.id}`);
+}

@@ -1,0 +1,139 @@
+import { actorOf, isPlain, isPlainObject, nodeOf } from '@synod/protocol';
+import {
+  createPureMachine,
+  inputFromTrace,
+  type PureActorRef,
+  type PureActorState,
+  type PureMachine,
+  type PureStepInput,
+  type PureStepResult,
+  seedFrom,
+  type WholeAppOptions,
+  withSender,
+} from '@synod/statechart';
+import type { AnyStateMachine } from 'xstate';
+import { deepCopy } from '../deep-copy.ts';
+import { mutationsAsAssigns } from '../in-place/as-assign.ts';
+import { memoizeWeak } from '../memoize.ts';
+import type { PayloadSource } from '../payloads/create.ts';
+import { withErrorClasses } from '../payloads/error-classes.ts';
+import { isActorRef } from '../play/refs.ts';
+import type { GuardResults } from '../test-case.ts';
+import { DeterminismCheck } from '../world/determinism.ts';
+import { guardResultsOf, withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
+import { StateKeys } from '../world/key.ts';
+import { type LazySubjectState, LazySubjectStep } from '../world/world.ts';
+import { sendingOf } from './actions.ts';
+import type { DeployedMachine } from './options.ts';
+
+/** What happens to one machine in a step of the app. */
+export interface MemberInput {
+  readonly action: PureStepInput | { readonly kind: 'start'; readonly input: unknown };
+  readonly atMs: number;
+  readonly guards?: GuardResults | undefined;
+  readonly sender?: string | undefined;
+}
+
+/** Returns the active actors, including those that their parent no longer lists because another has taken their id. */
+export const activeActorsOf = memoizeWeak(({ open, status }: LazySubjectState): readonly PureActorState[] =>
+  [...open.actors.values()].filter(
+    ({ started, snapshot }) => status === 'active' && started && snapshot.status === 'active',
+  ),
+);
+
+/** Returns the actor references in a context. */
+const refsIn: (value: object) => readonly object[] = memoizeWeak((value) => {
+  if (isActorRef(value)) return [value];
+  const parts =
+    value instanceof Map || value instanceof Set ? [...value.values()] : isPlain(value) ? Object.values(value) : [];
+  return parts.flatMap((part) => (typeof part === 'object' && part !== null ? refsIn(part) : []));
+});
+
+/** One root machine of an app, with its children, as a pure function. */
+export class AppMember {
+  /** The address, `entity/id`, or empty for an app that is not deployed. */
+  readonly name: string;
+  /** What crashes with this machine. Each entity may have its own owner. */
+  readonly node: string;
+  readonly isEntity: boolean;
+  readonly isDurable: boolean;
+  readonly machine: AnyStateMachine;
+  readonly payloads: PayloadSource;
+  readonly wholeApp: WholeAppOptions;
+  /** The custom actions that send events but were not run. */
+  readonly skippedActions = new Set<string>();
+  hasGuardStubs = false;
+  readonly #pure: PureMachine;
+  readonly #keys = new StateKeys();
+  readonly #repeats: DeterminismCheck;
+
+  constructor(machine: AnyStateMachine, payloads: PayloadSource, place?: DeployedMachine) {
+    const actor = place && 'address' in place ? place : undefined;
+    const entity = place && 'entity' in place ? place : undefined;
+    this.name = entity ? `${entity.entity}/${entity.id}` : (actor?.address ?? '');
+    this.node = actor ? nodeOf(this.name) : this.name;
+    this.isEntity = entity !== undefined;
+    this.isDurable = this.isEntity || actor?.persist === true;
+    this.machine = machine;
+    this.payloads = payloads;
+    this.wholeApp = {
+      id: actor ? actorOf(this.name) : (entity?.id ?? machine.id),
+      runsAction: (action) => {
+        if (sendingOf(action) === 'mixed') this.skippedActions.add(action.name || '(inline)');
+        return sendingOf(action) === 'only';
+      },
+    };
+    const prepare = (each: AnyStateMachine) => {
+      this.hasGuardStubs ||= withGuardStubs(each) !== each;
+      return withGuardStubs(mutationsAsAssigns(each));
+    };
+    this.#pure = createPureMachine(machine, { wholeApp: this.wholeApp, prepare });
+    this.#repeats = new DeterminismCheck(machine, this.#keys);
+  }
+
+  /** @throws SynodError as `TestSubject.step`. */
+  take(before: LazySubjectState | undefined, input: MemberInput): { world: LazySubjectState; result: PureStepResult } {
+    return withGuardResults(input.guards, () => {
+      void before?.key;
+      const result = this.#compute(before, input);
+      const taken = new LazySubjectStep(result, before, this.#keys);
+      const other = before?.twin ?? before;
+      this.#repeats.check(taken, before, () => new LazySubjectStep(this.#compute(other, input), other, this.#keys));
+      return { world: taken.world, result };
+    });
+  }
+
+  /** Returns the possible results of the guards that the app provides later. */
+  guardResults(before: LazySubjectState | undefined, input: MemberInput): readonly (GuardResults | undefined)[] {
+    return before && !this.hasGuardStubs ? [undefined] : guardResultsOf(() => this.#compute(before, input));
+  }
+
+  /** Copies an action for the machine, with the fields that the runtime adds. */
+  prepare({ action, sender, atMs }: MemberInput): MemberInput['action'] {
+    const copy = withErrorClasses(this.machine, deepCopy(action));
+    if (this.name === '') return copy;
+    if (copy.kind === 'send') return { ...copy, event: withSender(copy.event, sender, atMs) };
+    if (copy.kind !== 'start' || !isPlainObject(copy.input ?? {})) return copy;
+    const given = Object(copy.input);
+    const hidden = Object.entries({ self: this.name, seed: seedFrom(this.name) }).filter(
+      ([field]) => !(field in given),
+    );
+    return { ...copy, input: inputFromTrace({ ...given, 'synod.hidden': Object.fromEntries(hidden) }) };
+  }
+
+  /** Extends a state's key by the actors that share an id, and by which of them each reference means. */
+  readonly keyOf = memoizeWeak((world: LazySubjectState): number => {
+    const actors = activeActorsOf(world);
+    const indexOf = (ref: object | PureActorRef) => actors.findIndex((actor) => actor.ref === ref);
+    const parts = actors.map(({ kind, path, input, snapshot }) =>
+      kind === 'machine' ? refsIn(Object(snapshot.context)).map(indexOf) : `${path}:${this.#keys.values.of(input)}`,
+    );
+    return this.#keys.values.ofText(`${world.key}|${parts.join(';')}`);
+  });
+
+  #compute(before: LazySubjectState | undefined, input: MemberInput): PureStepResult {
+    const action = this.prepare(input);
+    if (action.kind === 'start') return this.#pure.start(action.input, input.atMs);
+    return this.#pure.step({ ...(before as LazySubjectState).open, now: input.atMs }, action);
+  }
+}

@@ -1,0 +1,93 @@
+import { type RandomStream, streamOf } from '@synod/protocol';
+import { minimiseSteps } from '../property/minimise.ts';
+import type { App } from './app.ts';
+import { appChoices } from './choices.ts';
+import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
+import { goalsOf } from './goals.ts';
+import { type Suspect, searchOn, tryAppStep, violationKey } from './search.ts';
+import type { AppState, AppTransition } from './state.ts';
+import { type AppStep, isEventStep } from './step.ts';
+import { startApp } from './transition.ts';
+
+export const DEFAULT_RUN_LENGTH = 100;
+const MAX_CHANGE_POINTS = 3;
+/** How many states are searched after a run, to see whether it is stuck. */
+const LOOKAHEAD = 100;
+
+/**
+ * Takes random runs by probabilistic concurrency testing (Burckhardt et al., 2010). Each promise, timer and channel has a random priority.
+ * The highest goes first, and drops to the lowest at a few random steps. So one answer can be late for a whole run.
+ */
+export class RandomAppRuns {
+  readonly suspects = new Map<string, Suspect>();
+  runs = 0;
+  readonly #app: App;
+  readonly #keys = new Set<string>();
+
+  constructor(app: App) {
+    this.#app = app;
+  }
+
+  get states(): number {
+    return this.#keys.size;
+  }
+
+  take(seed: number): void {
+    const app = this.#app;
+    const random = streamOf(seed, 'app');
+    const { maxDepth = DEFAULT_RUN_LENGTH } = app.options;
+    // The length of a run is not known in advance, so early change points are more likely.
+    const changes = Array.from({ length: random.integer(0, MAX_CHANGE_POINTS) }, () =>
+      Math.floor(maxDepth ** random.next()),
+    );
+    const priorities = new Map<string, number>();
+    const input = random.pick(app.inputs.get(app.main) ?? []);
+    const run = [startApp(app, input)];
+    while (run.length <= maxDepth && !lastOf(run).isFatal) {
+      const [name, taken] = this.#choose(lastOf(run).state, priorities, random) ?? [];
+      if (name === undefined || !taken?.step) break;
+      // Events and repeating timers never run out, so a fixed priority would starve everything else.
+      if (isEventStep(taken.step) || 'fire' in taken.step) priorities.delete(name);
+      else if (changes.includes(run.length)) priorities.set(name, random.next() / maxDepth);
+      run.push(taken);
+    }
+    this.runs++;
+    for (const { state } of run) this.#keys.add(app.keyOf(state));
+    const open = goalsOf(app, lastOf(run).state).map(({ violation }) => violation);
+    for (const key of new Set([...run.flatMap(({ violations }) => violations), ...open].map(violationKey))) {
+      const first = !this.suspects.has(key) && this.#suspectIn(run, key);
+      if (!first) continue;
+      const retake = (steps: readonly AppStep[]) => this.#suspectIn(followSteps(app, input, steps), key);
+      const shortest = retake(minimiseSteps(first.steps, (steps) => retake(steps) !== undefined));
+      this.suspects.set(key, { ...(shortest ?? first), seed });
+    }
+  }
+
+  #choose(state: AppState, priorities: Map<string, number>, random: RandomStream): [string, AppTransition] | undefined {
+    const choices = [...appChoices(this.#app, state)];
+    for (const [name, [step]] of choices)
+      if (!priorities.has(name) || (step && ('send' in step || 'crash' in step))) priorities.set(name, random.next());
+    choices.sort(([a], [b]) => (priorities.get(b) as number) - (priorities.get(a) as number));
+    for (const [name, steps] of choices) {
+      const shuffled = random.shuffle(steps.filter((step) => state.left.events > 0 || !isEventStep(step)));
+      // Most races need several promises that succeed.
+      if (random.chance(0.7)) shuffled.sort((a, b) => Number('fail' in a) - Number('fail' in b));
+      for (const step of shuffled) {
+        const taken = tryAppStep(this.#app, state, step);
+        if (typeof taken === 'object') return [name, taken];
+      }
+    }
+    return undefined;
+  }
+
+  #suspectIn(run: TakenRun, key: string): Suspect | undefined {
+    const last = lastOf(run);
+    for (const [index, { violations }] of run.entries()) {
+      const violation = violations.find((each) => violationKey(each) === key);
+      if (violation) return { violation, input: last.state.input, steps: stepsOf(run).slice(0, index) };
+    }
+    const goal = goalsOf(this.#app, last.state).find(({ violation }) => violationKey(violation) === key);
+    const stuck = goal && searchOn(this.#app, last, goal.violation.property, LOOKAHEAD);
+    return stuck && { ...stuck, steps: [...stepsOf(run), ...stuck.steps] };
+  }
+}

@@ -1,0 +1,65 @@
+import { describeIssues, SynodError, withPatchedGlobals } from '@synod/protocol';
+import * as v from 'valibot';
+import type { AnyStateMachine } from 'xstate';
+import { App } from './app.ts';
+import { confirmSuspect, followSteps, lastOf, stepsOf } from './confirm.ts';
+import { describeAppFailure } from './describe.ts';
+import { type AppOptions, appOptionsError } from './options.ts';
+import { type RunInspector, repeatsUnderXState } from './real-run.ts';
+import type { AppFailure, AppRun } from './result.ts';
+import { type Suspect, searchOn } from './search.ts';
+import { APP_STEP_SCHEMA, type AppStep } from './step.ts';
+import { propertyNamesOf } from './summary.ts';
+
+/** How many states are searched after the last step. */
+const LOOKAHEAD = 3_000;
+
+/**
+ * Takes those steps of a run that are still possible, and then lets the pending promises, timers and messages finish in every order.
+ * Returns the violation of the run's property, if there is one.
+ * @throws SynodError `NOTHING_JUDGED` if no step is possible, `CHECK_INCOMPLETE`, or an error of `searchMachine`.
+ */
+export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOptions = {}): AppFailure | undefined {
+  const app = new App(machine, options);
+  const { issues } = v.safeParse(v.object({ steps: v.array(APP_STEP_SCHEMA) }), run);
+  if (issues) throw appOptionsError(describeIssues(issues as never));
+  if (!propertyNamesOf(app).includes(run.property)) throw appOptionsError(`there is no property "${run.property}"`);
+  // A changed delay moves the steps, so their order is also tried without their times.
+  const untimed = run.steps.map(({ atMs: _, ...step }) => step as AppStep);
+  const suspect = withPatchedGlobals(() => suspectOf(app, run) ?? suspectOf(app, { ...run, steps: untimed }));
+  const failure = suspect && confirmSuspect(app, suspect);
+  if (failure) return failure;
+  if (suspect) throw new SynodError('CHECK_INCOMPLETE', [...app.gaps].join('\n'));
+  const taken = followSteps(app, run.input, untimed);
+  if (taken.length === 1 && untimed.length > 0)
+    throw new SynodError('NOTHING_JUDGED', 'No step of the run is possible any more; check the machine again.');
+  const error = lastOf(taken).isFatal ? lastOf(taken).violations[0] : undefined;
+  return error && confirmSuspect(app, { violation: error, input: run.input, steps: stepsOf(taken) });
+}
+
+function suspectOf(app: App, { property, input, steps }: AppRun): Suspect | undefined {
+  const whole = followSteps(app, input, steps);
+  const end = whole.findIndex(({ violations }) => violations.some((each) => each.property === property));
+  const run = end < 0 ? whole : whole.slice(0, end + 1);
+  const found = searchOn(app, lastOf(run), property, end < 0 ? LOOKAHEAD : 0);
+  return found && { ...found, steps: [...stepsOf(run), ...found.steps] };
+}
+
+/**
+ * A regression test for a run that a check has found.
+ * @throws Error if `replayRun` finds a violation.
+ */
+export function checkRun(machine: AnyStateMachine, run: AppRun, options: AppOptions = {}): void {
+  const failure = replayRun(machine, run, options);
+  if (failure) throw new Error(describeAppFailure(failure).join('\n'));
+}
+
+/** Takes a run under XState, and passes on its inspection events. */
+export function inspectRun(
+  machine: AnyStateMachine,
+  { input, steps }: AppRun,
+  options: AppOptions,
+  inspect: RunInspector,
+): void {
+  repeatsUnderXState(followSteps(new App(machine, options), input, steps), inspect);
+}

@@ -1,0 +1,35 @@
+import type { MachineViolation } from '../property/property.ts';
+import type { AppStep } from './step.ts';
+
+/** A run of an app as data. */
+export interface AppRun {
+  /** The name of the property that the run violated. */
+  readonly property: string;
+  readonly input?: unknown;
+  readonly steps: readonly AppStep[];
+}
+
+/** A violation with its run, which XState has repeated. */
+export interface AppFailure extends MachineViolation, AppRun {
+  /** The start and each step in words, followed by its consequences. */
+  readonly story: readonly (readonly string[])[];
+  /** The seed of the random run. */
+  readonly seed?: number;
+}
+
+export interface AppResult {
+  /** `holds` applies within `bounds`, and with `seeds` only to the runs taken. */
+  readonly verdict: 'holds' | 'violated' | 'unknown';
+  readonly failures: readonly AppFailure[];
+  readonly properties: readonly { readonly name: string; readonly verdict: AppResult['verdict'] }[];
+  readonly states: number;
+  readonly steps: number;
+  /** The number of random runs, with `seeds`. */
+  readonly runs?: number;
+  /** What the search assumed, in sentences. */
+  readonly bounds: readonly string[];
+  /** What the search could not cover, with advice. Any entry prevents the verdict `holds`. */
+  readonly gaps: readonly string[];
+  /** The ids of the outermost states that no run entered. */
+  readonly unreached: readonly string[];
+}

@@ -1,0 +1,168 @@
+import { missingGlobalAdvice } from '@synod/files/modules';
+import { isSynodError } from '@synod/protocol';
+import { VirtualEnvironment } from '@synod/statechart';
+import type { MachineViolation } from '../property/property.ts';
+import type { App } from './app.ts';
+import { appChoices } from './choices.ts';
+import { type Goal, goalsOf } from './goals.ts';
+import type { AppState, AppTransition } from './state.ts';
+import { type AppStep, causeOf, isEventStep, type StepCause } from './step.ts';
+import { takeAppStep } from './transition.ts';
+
+/** A violation that XState has not repeated yet. */
+export interface Suspect {
+  readonly violation: MachineViolation;
+  readonly input: unknown;
+  readonly steps: readonly AppStep[];
+  /** Whether the violation is a goal that the last state can no longer achieve. */
+  readonly isStuck?: boolean;
+  readonly seed?: number;
+}
+
+interface SearchNode {
+  readonly parent: SearchNode | undefined;
+  readonly step: AppStep | undefined;
+  readonly depth: number;
+  readonly input: unknown;
+  /** Dropped once the node is expanded. */
+  state: AppState | undefined;
+  readonly goals: readonly OpenGoal[];
+}
+
+/** A goal in one state. */
+interface OpenGoal {
+  readonly goal: Goal;
+  readonly node: SearchNode;
+  /** The helpful steps that leave the goal open. */
+  readonly next: { readonly step: AppStep; readonly to: OpenGoal }[];
+  /** Whether a step achieves the goal, or might with other times, random numbers or bounds. */
+  hasExit: boolean;
+}
+
+export const violationKey = ({ property, place = '' }: MachineViolation): string => `${property}\n${place}`;
+
+/** Takes a step. If the machine cannot be run that way, records the reason as a gap and returns `unknown`. */
+export function tryAppStep(app: App, state: AppState, step: AppStep): AppTransition | undefined | 'unknown' {
+  try {
+    return takeAppStep(app, state, step);
+  } catch (error) {
+    if (!isSynodError(error) || /^(PROPERTY_|CHECK_OPTIONS|CONTEXT_MUTATED)/.test(error.code)) throw error;
+    app.gaps.add(`A step was left out: ${missingGlobalAdvice(error) ?? error.message}`);
+    return 'unknown';
+  }
+}
+
+/** A breadth-first search of an app's states. */
+export class AppSearch {
+  /** The first, and so the shortest, run for each violation. */
+  readonly suspects = new Map<string, Suspect>();
+  readonly #app: App;
+  readonly #causes: readonly StepCause[] | undefined;
+  readonly #known = new Map<string, SearchNode>();
+  readonly #nodes: SearchNode[] = [];
+  #expanded = 0;
+
+  /** With `causes`, the search takes only steps that have one of them. */
+  constructor(app: App, starts: readonly AppTransition[], causes?: readonly StepCause[]) {
+    this.#app = app;
+    this.#causes = causes;
+    for (const start of starts) this.#add({ ...start, step: undefined }, undefined);
+  }
+
+  get states(): number {
+    return this.#nodes.length;
+  }
+
+  /** All runs with this many steps are covered. Undefined once the search is complete. */
+  get depth(): number | undefined {
+    return this.#nodes[this.#expanded]?.depth;
+  }
+
+  /** Takes all steps from the next state. */
+  expand(): void {
+    const node = this.#nodes[this.#expanded++] as SearchNode;
+    const state = node.state as AppState;
+    node.state = undefined;
+    for (const steps of appChoices(this.#app, state).values()) for (const step of steps) this.#take(node, state, step);
+  }
+
+  #take(node: SearchNode, state: AppState, step: AppStep): void {
+    const helped = node.goals.filter(({ goal }) => goal.helpful.includes(causeOf(step)));
+    const isExcluded = this.#causes?.includes(causeOf(step)) === false;
+    if (isExcluded || (isEventStep(step) && state.left.events <= 0)) {
+      for (const open of helped) open.hasExit = true;
+      return;
+    }
+    const { clockReads } = VirtualEnvironment;
+    const taken = tryAppStep(this.#app, state, step);
+    if (!taken) return;
+    const isCertain =
+      taken !== 'unknown' &&
+      VirtualEnvironment.clockReads === clockReads &&
+      taken.members.every(
+        ({ member, world }) => !world || world.open.drawn === (state.worlds.get(member)?.open.drawn ?? 0),
+      );
+    const next = taken === 'unknown' ? undefined : this.#add(taken, node);
+    for (const open of helped) {
+      const to = next?.goals.find(({ goal }) => goal.violation.property === open.goal.violation.property);
+      if (to && isCertain && !open.goal.isProgress?.(taken)) open.next.push({ step, to });
+      else if (next || !isCertain || open.goal.isProgress) open.hasExit = true;
+    }
+  }
+
+  #add({ state, step, violations, isFatal }: AppTransition, parent: SearchNode | undefined): SearchNode | undefined {
+    const goals: OpenGoal[] = [];
+    const node = { parent, step, depth: parent ? parent.depth + 1 : 0, input: state.input, state, goals };
+    for (const violation of violations)
+      if (!this.suspects.has(violationKey(violation)))
+        this.suspects.set(violationKey(violation), { violation, input: state.input, steps: stepsTo(node) });
+    if (isFatal) return undefined;
+    const key = this.#app.keyOf(state);
+    const known = this.#known.get(key);
+    if (known) return known;
+    for (const goal of goalsOf(this.#app, state)) goals.push({ goal, node, next: [], hasExit: false });
+    this.#known.set(key, node);
+    this.#nodes.push(node);
+    return node;
+  }
+
+  /** Adds a suspect for each goal that some state can no longer achieve. A state that is not expanded yet may achieve any. */
+  findStuck(): void {
+    const all = this.#nodes.flatMap(({ goals }) => goals);
+    const earlier = new Map(all.map((open) => [open, [] as OpenGoal[]]));
+    for (const open of all) for (const { to } of open.next) earlier.get(to)?.push(open);
+    const hopeful = new Set(all.filter(({ hasExit, node }) => hasExit || node.state));
+    for (const open of hopeful) for (const each of earlier.get(open) ?? []) hopeful.add(each);
+    const stuck = all.filter((open) => !hopeful.has(open));
+    // A dead end shows best what went wrong. Otherwise the run goes on until it repeats a state.
+    for (const open of [...stuck.filter(({ next }) => next.length === 0), ...stuck]) {
+      const { violation } = open.goal;
+      if (this.suspects.has(violationKey(violation))) continue;
+      const steps = stepsTo(open.node);
+      const visited = new Set(open.goal.isProgress ? [] : [open]);
+      for (const {
+        next: [first],
+      } of visited) {
+        if (!first) break;
+        steps.push(first.step);
+        visited.add(first.to);
+      }
+      this.suspects.set(violationKey(violation), { violation, input: open.node.input, steps, isStuck: true });
+    }
+  }
+}
+
+function stepsTo(last: SearchNode): AppStep[] {
+  const steps: AppStep[] = [];
+  for (let node: SearchNode | undefined = last; node?.step; node = node.parent) steps.push(node.step);
+  return steps.reverse();
+}
+
+/** Searches on from the end of a run, for at most `most` states. Returns the violation of `property`, with the further steps. */
+export function searchOn(app: App, last: AppTransition, property: string, most: number): Suspect | undefined {
+  const goal = goalsOf(app, last.state).find(({ violation }) => violation.property === property);
+  const search = new AppSearch(app, [last], goal?.helpful ?? ['app']);
+  while (search.depth !== undefined && search.states < most) search.expand();
+  search.findStuck();
+  return [...search.suspects.values()].find(({ violation }) => violation.property === property);
+}

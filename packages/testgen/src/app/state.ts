@@ -1,0 +1,67 @@
+import type { PureActorRef, PureStepResult } from '@synod/statechart';
+import type { EventObject } from 'xstate';
+import type { MachineViolation } from '../property/property.ts';
+import type { LazySubjectState } from '../world/world.ts';
+import type { AppMember, MemberInput } from './member.ts';
+import type { AppProperty, PromiseFake } from './options.ts';
+import type { AppStep } from './step.ts';
+import type { StepTiming, TimeZone } from './zone.ts';
+
+export type FakeOutcome = { readonly output: unknown } | { readonly error: unknown };
+
+/** A started promise that has a fake. */
+export interface FakeCall {
+  readonly member: AppMember;
+  readonly path: string;
+  readonly input: unknown;
+  readonly fake: PromiseFake;
+  /** Undefined once the actor has stopped or crashed. */
+  readonly ref: PureActorRef | undefined;
+  /** Set once the fake has run. */
+  readonly outcome?: FakeOutcome;
+}
+
+export interface MessageInFlight {
+  readonly from: AppMember;
+  readonly to: AppMember;
+  readonly event: EventObject;
+  /** Set if the message creates a missing entity. */
+  readonly create?: { readonly input: unknown };
+  /** Whether its sender or receiver has crashed, so that losing it does not count as a drop. */
+  readonly isAtRisk?: boolean;
+}
+
+/** The immutable state of an app and its surroundings. */
+export interface AppState {
+  /** The input of the first machine. */
+  readonly input: unknown;
+  readonly worlds: ReadonlyMap<AppMember, LazySubjectState>;
+  readonly calls: readonly FakeCall[];
+  readonly messages: readonly MessageInFlight[];
+  readonly shared: unknown;
+  readonly zone: TimeZone;
+  /** The `eventually` and `leadsTo` properties that must still hold, with the steps counted towards `withinSteps`. */
+  readonly awaited: ReadonlyMap<AppProperty, number>;
+  /** How many more of each the run may have. */
+  readonly left: { readonly events: number; readonly crashes: number; readonly drops: number };
+}
+
+/** What one machine did in a step. A step that threw has no `world`. */
+export interface MemberStep {
+  readonly member: AppMember;
+  readonly input: MemberInput;
+  readonly world?: LazySubjectState;
+  readonly result?: PureStepResult;
+  readonly failure?: MachineViolation | undefined;
+}
+
+/** A step that was taken, or the start. */
+export interface AppTransition {
+  readonly step: AppStep | undefined;
+  readonly timing: StepTiming;
+  readonly state: AppState;
+  readonly members: readonly MemberStep[];
+  readonly violations: readonly MachineViolation[];
+  /** Whether an error has ended the run. */
+  readonly isFatal: boolean;
+}

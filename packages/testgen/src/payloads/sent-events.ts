@@ -1,0 +1,60 @@
+import { invocationsOf, logicKindOf, PARENT } from '@synod/statechart';
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { memoizeWeak } from '../memoize.ts';
+import { parseFunction } from './infer/source.ts';
+import { eventTypesIn } from './relay.ts';
+
+/** The event types that the source code of one machine sends, by receiver. An unknown receiver counts as both `up` and `down`. */
+export type SentEventTypes = Readonly<Record<'self' | 'up' | 'down' | 'remote', readonly string[]>>;
+
+/** Returns a state and all states below it. */
+export const stateNodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
+  node,
+  ...Object.values(node.states).flatMap(stateNodesOf),
+];
+
+/** Returns the type of an event, or the literal event types in a function. */
+export function eventTypesOf(event: unknown): readonly string[] {
+  if (typeof event !== 'function') return typeof Object(event).type === 'string' ? [Object(event).type] : [];
+  const syntax = parseFunction(event as () => unknown);
+  return syntax ? eventTypesIn(syntax.body) : [];
+}
+
+/** Reads which events a machine's actions send. The events of its callbacks and observables count as `self`. */
+export const sentEventTypesOf = memoizeWeak((machine: AnyStateMachine): SentEventTypes => {
+  const sent: Record<keyof SentEventTypes, string[]> = { self: [], up: [], down: [], remote: [] };
+  const inline = stateNodesOf(machine.root).flatMap(({ entry, exit, transitions, always = [] }) => [
+    ...entry,
+    ...exit,
+    ...[...transitions.values(), always].flat().flatMap(({ actions }) => actions),
+  ]);
+  for (const action of [...inline, ...Object.values(machine.implementations.actions)])
+    if (typeof action === 'function')
+      for (const [receiver, event] of sendsOf(action)) sent[receiver].push(...eventTypesOf(event));
+  const logics = [
+    ...Object.values(machine.implementations.actors),
+    ...invocationsOf(machine).map(({ logic }) => logic),
+  ];
+  for (const logic of logics)
+    if (['callback', 'events'].includes(logicKindOf(logic as never)))
+      sent.self.push(...eventTypesOf(Object(logic).config));
+  return sent;
+});
+
+function* sendsOf(action: object): Generator<readonly [keyof SentEventTypes, unknown]> {
+  const { type, to, event, collect, expressions, messages } = Object(action);
+  if (expressions) yield ['remote', messages?.[0] ?? expressions[1]];
+  else if (type === 'xstate.raise') yield ['self', event];
+  else if (type === 'xstate.sendTo') {
+    if (to === PARENT || typeof to !== 'string') yield ['up', event];
+    if (to !== PARENT) yield ['down', event];
+  } else if (collect || type === undefined) {
+    const code = collect ?? action;
+    if (/\bsend(To|Parent)?\b/.test(String(code)))
+      yield* [
+        ['up', code],
+        ['down', code],
+      ] as const;
+    else if (/\braise\b/.test(String(code))) yield ['self', code];
+  }
+}
