@@ -1,22 +1,13 @@
-import { basename } from 'node:path';
 import { writeText } from '@synod/files';
 import { referenceOf } from '@synod/files/modules';
-import type { Recording } from '@synod/inspector';
-import { ActorObserver, isPlainObject, type TraceRecord, type XStateInspectionEvent } from '@synod/protocol';
+import { isPlainObject } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
 import { EXIT, failureLine, type Output, successLine } from '@synod/terminal/output';
-import {
-  type AppOptions,
-  type AppRun,
-  describeAppFailure,
-  inspectRun,
-  type PropertyReplay,
-  replayRun,
-  writeRegressionTest,
-} from '@synod/testgen';
+import { type AppRun, describeAppFailure, type PropertyReplay, replayRun, writeRegressionTest } from '@synod/testgen';
 import { loadCases } from '../generate/cases.ts';
 import { importPath, languageOf, relativeImportOf } from '../generate/run.ts';
 import { openInspector } from '../inspect/run.ts';
+import { recordAppRun } from '../property/recording.ts';
 import type { PropertySource } from '../property/source.ts';
 import { loadAppSource } from './source.ts';
 
@@ -39,7 +30,7 @@ export async function replayAppRun(
   const run = { property: file.broken.property, input: file.input, steps: file.run ?? [] };
   const options = { ...source.options, ...file.settings };
   if (flags.inspect) {
-    await openInspector({ recording: recordRun(path, file, source, run, options) }, flags.port, output);
+    await openInspector({ recording: recordAppRun(path, file, source.subject, run, options) }, flags.port, output);
     return EXIT.ok;
   }
   if (flags.asTest) {
@@ -81,14 +72,4 @@ async function testOf(
   }
   const globals = setup !== undefined && { setup: importPath(setup, out) };
   return writeRegressionTest(run, { ...machine, ...globals, language: languageOf(out), exported, settings });
-}
-
-function recordRun(
-  path: string,
-  file: PropertyReplay,
-  { subject }: PropertySource,
-  run: AppRun,
-  options: AppOptions,
-): Recording {
-  return TODO;
 }

@@ -86,9 +86,8 @@ export class StepExecution implements ActionHost {
   /** Takes over a new actor by redirecting its methods to the current step, so that XState never starts it. */
   adopt(ref: PureActorRef): void {
     const shared = this.#shared;
-    const { draft } = this;
-    nameUnnamed(ref, (kind) => draft.count(kind));
-    const { path } = draft.add(ref);
+    nameUnnamed(ref, (kind) => this.draft.count(kind));
+    const { path } = this.draft.add(ref);
     Object.assign(ref, {
       _initState: () => shared.current.#initialise(ref),
       start: () => shared.current.begin(ref),

@@ -77,7 +77,7 @@ export class AppMember {
     this.machine = machine;
     this.payloads = payloads;
     this.wholeApp = {
-      id: actor ? actorOf(this.name) : (entity?.id ?? machine.id),
+      id: actor ? actorOf(this.name) : entity ? `${entity.entity}:${entity.id}` : machine.id,
       runsAction: (action) => {
         if (sendingOf(action) === 'mixed') this.skippedActions.add(action.name || '(inline)');
         return sendingOf(action) === 'only';
@@ -111,9 +111,10 @@ export class AppMember {
   /** Copies an action for the machine, with the fields that the runtime adds. */
   prepare({ action, sender, atMs }: MemberInput): MemberInput['action'] {
     const copy = withErrorClasses(this.machine, deepCopy(action));
-    if (this.name === '') return copy;
+    if (this.name === '' || this.isEntity) return copy;
     if (copy.kind === 'send') return { ...copy, event: withSender(copy.event, sender, atMs) };
     if (copy.kind !== 'start' || !isPlainObject(copy.input ?? {})) return copy;
+    if (copy.input === undefined && !/\bself\b|\bseed\b/.test(String(this.machine.config.context))) return copy;
     const given = Object(copy.input);
     const hidden = Object.entries({ self: this.name, seed: seedFrom(this.name) }).filter(
       ([field]) => !(field in given),

@@ -114,7 +114,7 @@ function planMessage(
     const input = {
       action: { kind: 'send', event: message.event },
       guards,
-      sender: to.isEntity ? undefined : step.from,
+      sender: step.from,
     } as const;
     return { input, apply: (draft) => draft.deliver(message, input) };
   }
@@ -154,7 +154,7 @@ function planMachineStep(
     action =
       'error' in call.outcome ? { kind: 'fail', path, ...call.outcome } : { kind: 'done', path, ...call.outcome };
   }
-  const input = { action: { ...action, nth }, guards, sender: member.isEntity ? undefined : CLIENT };
+  const input = { action: { ...action, nth }, guards, sender: CLIENT };
   return {
     input,
     apply: (draft) => {

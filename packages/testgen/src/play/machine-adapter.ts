@@ -1,4 +1,4 @@
-import { assert, isMachine, SynodError, withPatchedGlobals } from '@synod/protocol';
+import { assert, describeLogicAs, isMachine, SynodError, withPatchedGlobals } from '@synod/protocol';
 import {
   ActorStandIn,
   logicKindOf,
@@ -222,8 +222,10 @@ export class MachineRun implements Implementation {
     assert(logic, 'an actor has logic');
     const { wholeApp, runActions = false } = this.#options;
     if (wholeApp && logicKindOf(logic) === 'transition') return;
-    actor.logic = isMachine(logic)
-      ? withRecordedActions(isChild ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic))) : logic, {
+    const prepared =
+      isChild && isMachine(logic) ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic))) : logic;
+    actor.logic = isMachine(prepared)
+      ? withRecordedActions(prepared, {
           runs: wholeApp?.runsAction ?? (() => runActions),
           hosted: this.#options.hosted ?? false,
           action: (type, params) => {
@@ -231,6 +233,7 @@ export class MachineRun implements Implementation {
           },
         })
       : standInLogic(logic, (event) => this.#tell(pathOf(actor), event));
+    if (this.#options.inspect) describeLogicAs(actor.logic, prepared);
   }
 
   #tell(to: ActorPath, event: EventObject): void {
