@@ -1,4 +1,4 @@
-import { actorOf, isPlain, isPlainObject, nodeOf } from '@synod/protocol';
+import { type Address, actorOf, isPlain, isPlainObject, nodeOf } from '@synod/protocol';
 import {
   createPureMachine,
   inputFromTrace,
@@ -71,13 +71,13 @@ export class AppMember {
     const actor = place && 'address' in place ? place : undefined;
     const entity = place && 'entity' in place ? place : undefined;
     this.name = entity ? `${entity.entity}/${entity.id}` : (actor?.address ?? '');
-    this.node = actor ? nodeOf(this.name) : this.name;
+    this.node = actor ? nodeOf(this.name as Address) : this.name;
     this.isEntity = entity !== undefined;
     this.isDurable = this.isEntity || actor?.persist === true;
     this.machine = machine;
     this.payloads = payloads;
     this.wholeApp = {
-      id: actor ? actorOf(this.name) : entity ? `${entity.entity}:${entity.id}` : machine.id,
+      id: actor ? actorOf(this.name as Address) : this.name || machine.id,
       runsAction: (action) => {
         if (sendingOf(action) === 'mixed') this.skippedActions.add(action.name || '(inline)');
         return sendingOf(action) === 'only';
@@ -112,7 +112,7 @@ export class AppMember {
   prepare({ action, sender, atMs }: MemberInput): MemberInput['action'] {
     const copy = withErrorClasses(this.machine, deepCopy(action));
     if (this.name === '' || this.isEntity) return copy;
-    if (copy.kind === 'send') return { ...copy, event: withSender(copy.event, sender, atMs) };
+    if (copy.kind === 'send') return { ...copy, event: withSender(copy.event, sender as Address, atMs) };
     if (copy.kind !== 'start' || !isPlainObject(copy.input ?? {})) return copy;
     if (copy.input === undefined && !/\bself\b|\bseed\b/.test(String(this.machine.config.context))) return copy;
     const given = Object(copy.input);

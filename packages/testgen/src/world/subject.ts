@@ -85,7 +85,7 @@ export const toTestSubject = (machine: AnyStateMachine | TestSubject): TestSubje
     ? (machine as TestSubject)
     : createSubject(machine as AnyStateMachine);
 
-export function toPureStepInput(stimulus: Stimulus): PureStepInput {
+export function toPureStepInput(stimulus: Stimulus): Exclude<PureStepInput, { kind: 'fire' }> {
   if ('send' in stimulus) return { kind: 'send', event: stimulus.send, ...(stimulus.to && { path: stimulus.to }) };
   if ('wait' in stimulus) return { kind: 'wait', ms: stimulus.wait };
   if ('done' in stimulus) return { kind: 'done', path: stimulus.done, output: stimulus.output };
