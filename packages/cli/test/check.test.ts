@@ -6,8 +6,8 @@ import { emptyDirectory, startCommand, synod } from '@synod/test-support/command
 import { describe, expect, it } from 'vitest';
 import { LOCK } from './support/lock.ts';
 
-/** A module that exports no protocol. */
-const OTHER = fileURLToPath(new URL('./fixtures/counter.mjs', import.meta.url));
+/** A module that exports neither a protocol nor a machine. */
+const OTHER = fileURLToPath(new URL('./support/lock.ts', import.meta.url));
 
 interface CheckJson {
   readonly states: number;

@@ -56,7 +56,8 @@ export async function runAppCheck(
   const begun = performance.now();
   const result = await interruptible((signal) => {
     const status = createStatusLine(output);
-    const onProgress = (states: number) => status.update(countWithNoun(states, 'state'));
+    const onProgress = (states: number) =>
+      performance.now() - begun > 1_000 && status.update(countWithNoun(states, 'state'));
     return searchMachine(machine, {
       ...options,
       ...pick(flags, [...SETTINGS, ...LIMITS]),

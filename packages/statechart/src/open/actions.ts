@@ -1,4 +1,5 @@
 import type { EventObject } from 'xstate';
+import { notAnActorError } from './failures.ts';
 import type { PureActorRef } from './open-world.ts';
 
 type Params = { readonly [name: string]: unknown };
@@ -74,6 +75,7 @@ function sendTo(host: ActionHost, ref: PureActorRef, params: Params): void {
   if (typeof delay === 'number') return host.arm(ref, timerRequestOf(params, target, delay));
   const event = params.event as EventObject & { readonly data?: unknown };
   const { id } = ref;
+  if (typeof Object(target)._send !== 'function') throw notAnActorError(id, event.type);
   // XState converts an `xstate.error` event to an error of the sending actor.
   if (event.type === 'xstate.error')
     host.relay(target, { type: `xstate.error.actor.${id}`, error: event.data, actorId: id } as EventObject);

@@ -51,6 +51,12 @@ export const systemIdTakenError = (id: string, holder: string, other: string): S
     `The actors ${holder} and ${other} both use the system id "${id}"; give each its own.`,
   );
 
+export const notAnActorError = (who: string, type: string): SynodError =>
+  new SynodError(
+    'ACTION_THREW',
+    `${who} sends "${type}" to a value that is not an actor; give sendTo an actor or the id of a child.`,
+  );
+
 export const delayInvalidError = (who: string, id: string, delay: number): SynodError =>
   new SynodError(
     'DELAY_INVALID',

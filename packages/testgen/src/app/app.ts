@@ -38,6 +38,7 @@ export class App {
   /** Set when the app sends an event that was already sent from outside, so that the search must start again. */
   isStale = false;
   readonly #internal = { root: new Set(['entity.undelivered']), child: new Set<string>() };
+  readonly #descriptors: readonly string[];
   readonly #machine: AnyStateMachine;
   readonly #values = new ValueInterner();
 
@@ -64,10 +65,14 @@ export class App {
     this.main = [...this.inputs.keys()][0] as AppMember;
     const roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
     for (const root of roots) this.#readSentEvents(root);
-    const descriptors = roots.flatMap(machineAndDescendants).flatMap(eventDescriptorsOf);
-    const unknown = options.outside?.find((type) => !descriptors.some((each) => fitsDescriptor(type, each)));
+    this.#descriptors = roots.flatMap(machineAndDescendants).flatMap(eventDescriptorsOf);
+    const unknown = options.outside?.find((type) => !this.handles(type));
     if (unknown !== undefined)
       throw appOptionsError(`"outside" lists the event "${unknown}", which no machine handles`);
+  }
+
+  handles(type: string): boolean {
+    return this.#descriptors.some((each) => fitsDescriptor(type, each));
   }
 
   /** Returns an entity, whether or not it exists in a run. Undefined if its kind is not deployed. */

@@ -120,7 +120,10 @@ class ActorChoices {
       );
     const relays = kind === 'promise' || kind === 'observable' ? this.#given(actor, 'relay') : this.#relays(actor);
     // A callback fails only if its own code throws.
-    if (kind === 'callback') return [...relays, ...this.#given(actor, 'fail')];
+    if (kind === 'callback') {
+      this.#app.assumptions.add('A callback fails only if it has "fail" cases.');
+      return [...relays, ...this.#given(actor, 'fail')];
+    }
     const isFaked = this.#state.calls.some((call) => call.ref === ref);
     return [
       ...relays,

@@ -1,4 +1,4 @@
-import { activeStates } from '@synod/statechart';
+import { activeStates, transitionRefs } from '@synod/statechart';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { MemberStep } from './state.ts';
 
@@ -9,13 +9,15 @@ export class AppCoverage {
   drawsRandom = false;
   isNondeterministic = false;
   readonly #entered = new Set<string>();
+  readonly #taken = new Set<string>();
   readonly #counted = new WeakSet<object>();
 
   add(members: readonly MemberStep[], isStep: boolean, readsClock: boolean): void {
     if (isStep) this.steps++;
     this.readsClock ||= readsClock;
-    for (const { world } of members) {
-      if (!world) continue;
+    for (const { world, result } of members) {
+      if (!world || !result) continue;
+      for (const { transition } of result.transitions) this.#taken.add(transition);
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;
       for (const { snapshot } of world.open.actors.values()) {
@@ -27,12 +29,16 @@ export class AppCoverage {
   }
 
   /** Returns the outermost states that were never active. States that can be left within a step are not listed. */
-  unreached({ root }: AnyStateMachine, isChild: boolean): readonly string[] {
+  unreached(machine: AnyStateMachine, isChild: boolean): readonly string[] {
+    const { root } = machine;
+    const refOf = transitionRefs(machine);
+    const wasLeft = ({ transitions }: AnyStateNode) =>
+      [...transitions.values()].flat().some((each) => this.#taken.has(refOf(each)));
     const visit = (node: AnyStateNode): readonly string[] => {
       if (this.#entered.has(node.id)) return Object.values(node.states).flatMap(visit);
       const isBrief =
         node.always || node.type === 'history' || (node.type === 'final' && (isChild || node.parent !== root));
-      return isBrief ? [] : [node.id];
+      return isBrief || wasLeft(node) ? [] : [node.id];
     };
     return visit(root);
   }

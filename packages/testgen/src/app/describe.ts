@@ -11,7 +11,6 @@ import type { AppStep } from './step.ts';
 const show = (value: unknown): string => truncateText(displayValueOnOneLine(withActorPaths(value)), 160);
 const showEvent = ({ type, ...fields }: EventObject): string =>
   Object.keys(fields).length > 0 ? `${type} ${show(fields)}` : type;
-const showPath = (path: string): string => path.split('/').map(actorTitle).reverse().join(' in ');
 const withValue = (value: unknown): string => (value === undefined ? '' : ` with ${show(value)}`);
 
 export const counted = (count: number, noun: string, plural = `${noun}s`): string =>
@@ -24,8 +23,24 @@ const statesIn = (value: StateValue = {}): readonly string[] =>
         statesIn(inner).length > 0 ? statesIn(inner).map((each) => `${key}.${each}`) : key,
       );
 
+type PathTitle = (path: string) => string;
+
+/** Names the actors of a run. An invocation without an id gets the name of its logic, if that has one. */
+function pathTitleOf(run: readonly AppTransition[]): PathTitle {
+  const names = new Map<string, string>();
+  for (const { id, src } of run.flatMap(({ members }) => members).flatMap(({ result }) => result?.born ?? []))
+    if (actorTitle(id) !== id && typeof src === 'string' && !src.startsWith('xstate.')) names.set(id, src);
+  return (path) =>
+    path
+      .split('/')
+      .map((id) => names.get(id) ?? actorTitle(id))
+      .reverse()
+      .join(' in ');
+}
+
 /** Describes the start and each step of a run: what happens, and then its consequences. */
 export function tellRun(run: readonly AppTransition[]): AppFailure['story'] {
+  const showPath = pathTitleOf(run);
   return run.map(({ step, state, members }, index) => {
     const before = run[index - 1]?.state;
     const time = before && state.zone.nowMs > before.zone.nowMs ? `at ${state.zone.nowMs} ms, ` : '';
@@ -38,8 +53,10 @@ export function tellRun(run: readonly AppTransition[]): AppFailure['story'] {
         call.ref && step && !('effect' in step) && before?.calls.some((old) => old.ref === call.ref && old !== call),
     );
     return [
-      step ? `${time}${place}${tellStep(step, members[0], before)}${guards}` : `start${withValue(state.input)}`,
-      ...members.flatMap((each) => tellChanges(each, before)),
+      step
+        ? `${time}${place}${tellStep(step, members[0], before, showPath)}${guards}`
+        : `start${withValue(state.input)}`,
+      ...members.flatMap((each) => tellChanges(each, before, showPath)),
       ...restarted.map(({ path, input }) => `${showPath(path)} starts again${withValue(input)}`),
       ...posted.map(({ to, event }) => `${showEvent(event)} is sent to ${to.name}`),
       ...(shared.length > 0 ? [`shared: ${shared.join(', ')}`] : []),
@@ -47,7 +64,12 @@ export function tellRun(run: readonly AppTransition[]): AppFailure['story'] {
   });
 }
 
-function tellStep(step: AppStep, taken: MemberStep | undefined, before: AppState | undefined): string {
+function tellStep(
+  step: AppStep,
+  taken: MemberStep | undefined,
+  before: AppState | undefined,
+  showPath: PathTitle,
+): string {
   if ('send' in step) return `${showEvent(step.send)} arrives${step.to ? ` at ${showPath(step.to)}` : ''}`;
   if ('wait' in step) return `${step.wait} ms have passed`;
   if ('overdue' in step) return `the time for "${step.overdue}" is over`;
@@ -68,7 +90,11 @@ function tellStep(step: AppStep, taken: MemberStep | undefined, before: AppState
   return kind === 'done' ? `${call} resolves${withValue(output)}` : `${call} rejects${withValue(error)}`;
 }
 
-function tellChanges({ member, world, result }: MemberStep, before: AppState | undefined): readonly string[] {
+function tellChanges(
+  { member, world, result }: MemberStep,
+  before: AppState | undefined,
+  showPath: PathTitle,
+): readonly string[] {
   const titleOf = (path: string) => showPath(path) || member.name || member.machine.id;
   const events = (result?.sent ?? []).map(
     ({ path, event, isStopped }) =>

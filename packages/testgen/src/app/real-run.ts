@@ -9,7 +9,7 @@ import type { AppTransition, MemberStep } from './state.ts';
 import { effectiveDelay } from './zone.ts';
 
 /** A step with more inspection events is an endless loop. */
-const MAX_INSPECTIONS = 50_000;
+const MAX_INSPECTIONS = 20_000;
 
 /** Receives XState's inspection events, with the deployed machine and the number of the step. */
 export type RunInspector = (event: InspectionEvent, machine: string, step: number) => void;

@@ -31,7 +31,9 @@ export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOpt
   if (failure) return failure;
   if (suspect) throw new SynodError('CHECK_INCOMPLETE', [...app.gaps].join('\n'));
   const taken = followSteps(app, run.input, untimed);
-  if (taken.length === 1 && untimed.length > 0)
+  // A guard may now refuse an event, but an event that no machine knows was probably renamed.
+  const isKnown = (step: AppStep) => !('send' in step) || app.handles(step.send.type);
+  if (untimed.length > 0 && !stepsOf(taken).some(isKnown))
     throw new SynodError('NOTHING_JUDGED', 'No step of the run is possible any more; check the machine again.');
   const error = lastOf(taken).isFatal ? lastOf(taken).violations[0] : undefined;
   return error && confirmSuspect(app, { violation: error, input: run.input, steps: stepsOf(taken) });

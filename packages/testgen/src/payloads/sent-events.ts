@@ -1,4 +1,4 @@
-import { invocationsOf, logicKindOf, PARENT } from '@synod/statechart';
+import { invocationsOf, logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { memoizeWeak } from '../memoize.ts';
 import { parseFunction } from './infer/source.ts';
@@ -40,6 +40,16 @@ export const sentEventTypesOf = memoizeWeak((machine: AnyStateMachine): SentEven
       sent.self.push(...eventTypesOf(Object(logic).config));
   return sent;
 });
+
+/** Returns the event types that a machine's child machines send to it. */
+export const childEventTypesOf = memoizeWeak(
+  (machine: AnyStateMachine): ReadonlySet<string> =>
+    new Set(
+      machineAndDescendants(machine)
+        .slice(1)
+        .flatMap((child) => sentEventTypesOf(child).up),
+    ),
+);
 
 function* sendsOf(action: object): Generator<readonly [keyof SentEventTypes, unknown]> {
   const { type, to, event, collect, expressions, messages } = Object(action);

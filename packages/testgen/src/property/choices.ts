@@ -1,3 +1,5 @@
+import type { PayloadSource } from '../payloads/create.ts';
+import { childEventTypesOf } from '../payloads/sent-events.ts';
 import { stimulusOf, withGuardVariants } from '../search/stimuli.ts';
 import type { Payloads, SubjectState, TestSubject } from '../subject.ts';
 import type { Stimulus } from '../test-case.ts';
@@ -9,18 +11,23 @@ const VALUES = 8;
 /** One possible next step. Calling it returns a stimulus for each candidate payload. */
 export type StimulusChoice = () => readonly Stimulus[];
 
-/** Lists the possible next steps in a deterministic order. */
+/** Lists the possible next steps in a deterministic order. An event that children send comes from outside only if it has cases. */
 export function stimulusChoices(
   subject: TestSubject,
   payloads: Payloads,
   world: SubjectState,
 ): readonly StimulusChoice[] {
   if (world.status !== 'active') return [];
-  const sends = subject.accepts(world).map(
-    (type): StimulusChoice =>
-      () =>
-        payloads.events(type, world, VALUES).map((send) => ({ send })),
-  );
+  const isOutside = (type: string) =>
+    !childEventTypesOf(subject.machine).has(type) || (payloads as PayloadSource).options?.events?.[type];
+  const sends = subject
+    .accepts(world)
+    .filter(isOutside)
+    .map(
+      (type): StimulusChoice =>
+        () =>
+          payloads.events(type, world, VALUES).map((send) => ({ send })),
+    );
   const others = subject.pending(world).map((pending): StimulusChoice => {
     if (pending.kind === 'wait')
       return () => (pending.ms > 1 ? [{ wait: pending.ms }, { wait: pending.ms - 1 }] : [{ wait: pending.ms }]);

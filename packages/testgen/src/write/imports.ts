@@ -28,5 +28,10 @@ export function formatImports(
   // Sort as formatters do: Node's modules first, then packages, then paths.
   const near = (from: string) => (from.startsWith('.') || from.startsWith('/') ? 1 : from.startsWith('node:') ? -1 : 0);
   imports.sort((a, b) => near(a.from) - near(b.from) || (a.from < b.from ? -1 : 1));
-  return imports.map(({ from, text }) => `import ${text} from ${stringLiteral(from)};\n`).join('');
+  const merged: ImportClause[] = [];
+  for (const { from, text } of imports) {
+    const isJoined = merged.at(-1)?.from === from && merged.at(-1)?.text.endsWith(' }') && text.startsWith('{');
+    merged.push({ from, text: isJoined ? `${merged.pop()?.text.slice(0, -2)},${text.slice(1)}` : text });
+  }
+  return merged.map(({ from, text }) => `import ${text} from ${stringLiteral(from)};\n`).join('');
 }

@@ -1,0 +1,31 @@
+/** @module-tag exhaustive */
+
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { refused } from '@synod/test-support/command/refused';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
+import { expect, it } from 'vitest';
+
+const MODULE = fileURLToPath(new URL('./fixtures/counter.mjs', import.meta.url));
+const [COUNTER, SOUND] = [`${MODULE}#counterMachine`, `${MODULE}#soundMachine`];
+
+it.each(['check', 'sim'])('synod %s saves a run of a machine that repeats', async (command) => {
+  const file = join(await emptyDirectory(), 'found.json');
+  const { code, out } = await synod(command, COUNTER, '--save', file);
+  expect(out).toContain('1. JUMP { by: 7 } arrives');
+  expect(code).toBe(1);
+  expect((await synod('replay', file)).out).toContain('The run repeats');
+});
+
+it('ends with status 3 if the search was cut off', async () => {
+  const { code, out } = await synod('check', SOUND, '--max-depth', '2');
+  expect(out).toContain('It covered all runs of up to 2 steps');
+  expect(code).toBe(3);
+});
+
+it.each([
+  [SOUND, '--nodes'],
+  ['raft', '--max-events'],
+])('refuses an option that does not apply: case %#', async (name, flag) => {
+  expect((await refused('check', name, flag, '3')).says).toContain(`${flag} does not apply`);
+});

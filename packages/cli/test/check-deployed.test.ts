@@ -1,0 +1,74 @@
+import { sendToEntity } from '@synod/entities';
+import { sendToActor } from '@synod/protocol';
+import { type AppOptions, searchMachine } from '@synod/testgen';
+import { expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+
+const log = (field: string) => ({
+  actions: assign(({ context, event }) => ({ log: context.log + event[field] })) as never,
+});
+const receiver = createMachine({ context: { log: '' }, on: { N: log('n') } });
+
+/** Returns every log that the machine `name` can have. */
+async function logsOf(machine: AnyStateMachine, name: string, options: AppOptions): Promise<string> {
+  const logs = new Set<string>();
+  const { gaps } = await searchMachine(machine, {
+    ...options,
+    properties: [
+      { name: 'log', kind: 'always', holds: ({ machines }) => !!logs.add(Object(machines[name]?.context).log ?? '') },
+    ],
+  });
+  expect(gaps).toEqual([]);
+  return [...logs].sort().join(' ').trim();
+}
+
+it.each([
+  ['r@b', true, {}, '1 12'],
+  ['r@b', true, { drops: 1 }, '1 12 2'],
+  ['r@b', true, { crashes: 1 }, '1 12 2'],
+  ['r@b', true, { reorder: true }, '1 12 2 21'],
+  ['r@a', true, { drops: 1, crashes: 1, reorder: true }, '1 12'],
+  ['r@a', false, { crashes: 1 }, '1 11 112 12 121 1212'],
+] as const)('delivers two messages to %s, with persist %s and %j', async (address, persist, faults, logs) => {
+  const sender = createMachine({ entry: [1, 2].map((n) => sendToActor(address, { type: 'N', n })) as never });
+  const deploy = [
+    { address: 's@a', persist },
+    { address, machine: receiver, persist: true },
+  ];
+  expect(await logsOf(sender, address, { deploy, crashes: 0, drops: 0, ...faults })).toBe(logs);
+});
+
+it('delivers the messages of entities once and in order, or tells the sender', async () => {
+  const sender = createMachine({
+    context: { log: '' },
+    entry: [
+      sendToEntity('r', '1', { type: 'N', n: 1 }, { input: {} }),
+      sendToEntity('r', '1', { type: 'N', n: 2 }),
+      sendToEntity('r', '2', { type: 'N', n: 3 }),
+    ],
+    on: { 'entity.undelivered': log('code') },
+  });
+  const deploy = [
+    { entity: 's', id: '1' },
+    { entity: 'r', machine: receiver },
+  ];
+  expect(await logsOf(sender, 'r/1', { deploy })).toBe('1 12');
+  expect(await logsOf(sender, 's/1', { deploy })).toBe('ENTITY_NOT_FOUND');
+});
+
+it.each([
+  ['a crash', { crashes: 1, cases: { actors: { charge: { fail: [] } } } }],
+  ['a rejection without onError', { crashes: 0, ignore: ['error'] }],
+] as const)('charges twice after %s, unless the call has a key', async (_, faults) => {
+  const check = (key?: string) =>
+    searchMachine(createMachine({ invoke: { id: 'charge', src: fromPromise(async () => {}), input: key } }), {
+      ...faults,
+      first: true,
+      deploy: [{ entity: 'order', id: '17' }],
+      shared: [] as unknown[],
+      fakes: { charge: ({ input, shared }) => (input && shared.includes(input)) || shared.push(input) },
+      properties: [{ name: 'once', kind: 'always', holds: ({ shared }) => shared.length <= 1 }],
+    });
+  expect((await check()).failures[0]?.steps).toHaveLength(3);
+  expect((await check('17')).verdict).toBe('holds');
+});

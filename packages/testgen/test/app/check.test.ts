@@ -1,0 +1,251 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  fromCallback,
+  fromPromise,
+  fromTransition,
+  sendParent,
+  sendTo,
+  spawnChild,
+  stopChild,
+} from 'xstate';
+import {
+  type AppOptions,
+  type AppProperty,
+  type AppRun,
+  checkMachine,
+  checkRun,
+  createSubject,
+  explore,
+  searchMachine,
+} from '../../src/index.ts';
+
+const work = fromPromise(async () => {});
+const never = (state: string): AppProperty => ({
+  name: `never ${state}`,
+  kind: 'always',
+  holds: ({ value }) => value !== state,
+});
+const chart = (states: object, rest = {}): AnyStateMachine =>
+  createMachine({ initial: Object.keys(states)[0], states, ...rest } as never);
+const kindsOf = async (machine: AnyStateMachine, options: AppOptions = {}) => {
+  const { failures, verdict, gaps } = await searchMachine(machine, options);
+  return verdict === 'unknown' ? gaps : failures.map(({ kind }) => kind);
+};
+const NEVER_BAD = { properties: [never('bad')] };
+
+describe('timers', () => {
+  /** Two timers of `ms` follow GO. The state `bad` needs a timer of 100 ms from the start to fire between them. */
+  const racing = (ms: number) =>
+    chart({
+      on: {
+        initial: 'idle',
+        after: { 100: [{ guard: ({ context }: { context: { half: boolean } }) => context.half, target: 'bad' }, 'ok'] },
+        states: {
+          idle: { on: { GO: 'first' } },
+          first: { after: { [ms]: 'second' } },
+          second: { entry: assign({ half: true }), after: { [ms]: '#ok' } },
+        },
+      },
+      ok: { id: 'ok' },
+      bad: {},
+    });
+
+  it('finds an order that needs an event in the middle of a delay', async () => {
+    const { failures } = await searchMachine(racing(10), NEVER_BAD);
+    expect(failures[0]?.steps.map(({ atMs }) => atMs)).toEqual([80, 90, 100]);
+  });
+
+  it.each([
+    [99, ['always']],
+    [100, []],
+    [101, []],
+  ])('takes only orders that a delay of %i allows', async (ms, kinds) => {
+    expect(await kindsOf(racing(ms), NEVER_BAD)).toEqual(kinds);
+  });
+
+  it('gives no verdict on an app that reads the clock, until it has pauses', async () => {
+    const machine = chart({ a: { on: { GO: { guard: () => performance.now() > 5_000, target: 'bad' } } }, bad: {} });
+    expect(await kindsOf(machine, NEVER_BAD)).toEqual([expect.stringContaining('reads the clock')]);
+    expect(await kindsOf(machine, { ...NEVER_BAD, waits: [9_000], maxEvents: 2 })).toEqual(['always']);
+  });
+});
+
+describe('outside events', () => {
+  const parentOf = (event: never) =>
+    chart({
+      a: { on: { GO: 'b', TAKE: 'bad' } },
+      b: { invoke: { src: createMachine({ entry: sendParent(event) }) } },
+      bad: {},
+    });
+  const type = 'TAKE';
+
+  it.each([{ type }, () => ({ type })])('leaves out what a child sends, unless it is listed', async (event) => {
+    expect(await kindsOf(parentOf(event as never), NEVER_BAD)).toEqual([]);
+    expect(await kindsOf(parentOf(event as never), { ...NEVER_BAD, outside: [type] })).toEqual(['always']);
+  });
+
+  it('are left out of property tests too, unless they have cases', async () => {
+    const [machine, options] = [parentOf({ type } as never), { ...(NEVER_BAD as object), runs: 10, roundTrip: false }];
+    expect((await explore(machine, options)).failures).toEqual([]);
+    expect((await explore(machine, { ...options, values: { events: { TAKE: [{}] } } })).failures).toHaveLength(1);
+  });
+
+  it('says where an endless search was cut off, and holds within a stated bound', async () => {
+    const counter = createMachine({
+      context: { n: 0 },
+      on: { UP: { actions: assign({ n: ({ context }) => context.n + 1 }) } },
+    });
+    await expect(checkMachine(counter, { maxStates: 10 })).rejects.toThrow('all runs of up to 9 steps');
+    expect((await checkMachine(counter, { maxEvents: 3 })).bounds.join()).toContain('at most 3 events');
+  });
+});
+
+describe('built-in checks', () => {
+  const waiter = chart({ a: { on: { PING: { actions: sendParent({ type: 'PONG' }) } } } });
+  const waiting = (more = {}) =>
+    chart({
+      a: { invoke: { id: 'c', src: waiter }, on: { PONG: { actions: sendTo('c', { type: 'PING' }) } }, ...more },
+      b: {},
+    });
+  const stopping = createMachine({
+    context: ({ spawn }) => ({ ref: spawn(createMachine({}), { id: 'c' }) }),
+    on: { STOP: { actions: stopChild('c') }, TELL: { actions: sendTo(({ context }) => context.ref, { type: 'HI' }) } },
+  });
+
+  it.each([
+    ['a rejection without onError', chart({ a: { invoke: { src: work } } }), ['error']],
+    ['a missing child', chart({ a: { on: { GO: { actions: sendTo('gone', { type: 'HI' }) } } } }), ['error']],
+    ['a stopped child', stopping, ['stopped']],
+    ['eventless transitions', chart({ a: { on: { GO: 'b' } }, b: { always: 'c' }, c: { always: 'b' } }), ['loop']],
+    ['timers without delay', chart({ a: { after: { 0: 'b' } }, b: { after: { 0: 'a' } } }), ['loop']],
+    ['endless answers', waiting({ after: { 5: { actions: sendTo('c', { type: 'PING' }) } } }), ['loop']],
+    ['a circular wait', waiting(), ['deadlock']],
+    ['a circular wait with a timeout', waiting({ after: { 5: 'b' } }), []],
+  ])('judges %s', async (_, machine, kinds) => expect(await kindsOf(machine)).toEqual(kinds));
+
+  it('throws, as XState does, if the target of sendTo is not an actor', () => {
+    const machine = createMachine({ entry: sendTo(() => ({}) as never, { type: 'HI' }) });
+    expect(() => createSubject(machine).start(undefined)).toThrow('not an actor');
+  });
+});
+
+describe('actors', () => {
+  it('runs reducers, and actions that only send', async () => {
+    const machine = createMachine({
+      invoke: {
+        systemId: 'n',
+        src: fromTransition((n) => n + 1, 0),
+        onSnapshot: { guard: ({ event }) => event.snapshot.context === 2, target: '.bad' },
+      },
+      initial: 'a',
+      states: { a: { on: { GO: { actions: ({ system }) => system.get('n').send({ type: 'UP' }) } } }, bad: {} },
+    });
+    expect(await kindsOf(machine, NEVER_BAD)).toEqual(['always']);
+  });
+
+  it('lets a callback send only its own events, and only while it runs', async () => {
+    const src = fromCallback(({ sendBack }) => sendBack({ type: 'TICK' }));
+    const machine = chart({ a: { invoke: { src }, on: { TICK: 'b' } }, b: { on: { TICK: 'bad' } }, bad: {} });
+    expect((await checkMachine(machine, NEVER_BAD)).unreached).toEqual(['(machine).bad']);
+  });
+
+  it.each([{}, { seeds: { from: 1, to: 30 } }])(
+    'finds the late answer of an actor whose id was reused, with %j',
+    async (random) => {
+      const machine = createMachine({
+        context: { asked: 0, shown: 0 },
+        on: {
+          ASK: {
+            actions: [
+              assign({ asked: ({ context }) => context.asked + 1 }),
+              spawnChild(work, { id: 'ask', input: ({ context }: { context: { asked: number } }) => context.asked }),
+            ],
+          },
+          'xstate.done.actor.ask': { actions: assign({ shown: ({ event }) => event.output }) },
+        },
+      });
+      const { failures } = await searchMachine(machine, {
+        ...random,
+        maxEvents: 2,
+        ignore: ['error'],
+        fakes: { ask: ({ input }) => input },
+        properties: [{ name: 'newer', kind: 'step', holds: (a, b) => a.context.shown <= b.context.shown }],
+      });
+      expect(failures[0]?.steps.slice(2)).toMatchObject([{ done: 'ask', nth: 1 }, { done: 'ask' }]);
+    },
+  );
+
+  it('lets a promise have its effect after its actor has stopped', async () => {
+    const machine = chart({ a: { invoke: { id: 'save', src: work }, on: { CANCEL: 'b' } }, b: {} });
+    const checked = checkMachine(machine, {
+      shared: { saves: 0 },
+      fakes: { save: ({ shared }) => shared.saves++ },
+      properties: [
+        { name: 'quiet', kind: 'step', holds: (a, b) => a.value === 'a' || a.shared.saves === b.shared.saves },
+      ],
+    });
+    await expect(checked).rejects.toThrow('the abandoned call of save takes effect');
+  });
+});
+
+describe('liveness', () => {
+  const loader = (onError: string, more = {}) =>
+    chart({
+      idle: { on: { GO: 'busy' } },
+      busy: { invoke: { src: work, onDone: 'ok', onError }, ...more },
+      pause: { after: { 10: 'busy' } },
+      stuck: { on: { GO: 'busy' } },
+      spin: { after: { 5: { target: 'spin', reenter: true } } },
+      ok: {},
+    });
+  const ends = (more = {}): AppOptions => ({
+    properties: [
+      {
+        name: 'ends',
+        kind: 'leadsTo',
+        when: ({ value }) => value === 'busy',
+        holds: ({ value }) => value === 'ok',
+        ...more,
+      },
+    ],
+  });
+
+  it.each([
+    ['pause', {}, []],
+    ['stuck', {}, ['leadsTo']],
+    ['spin', {}, ['leadsTo']],
+    ['pause', { withinSteps: 3 }, ['leadsTo']],
+    ['ok', { withinMs: 50 }, []],
+    ['ok', { withinMs: 49 }, ['leadsTo']],
+    ['stuck', { kind: 'eventually' }, []],
+    ['spin', { kind: 'eventually' }, ['eventually']],
+  ])('judges a failure that leads to %s, with %j', async (onError, more, kinds) => {
+    const machine = loader(onError, { after: { 50: 'ok' } });
+    expect(await kindsOf(machine, ends(more))).toEqual(kinds);
+  });
+
+  it('gives no verdict on a property that was never due', async () => {
+    await expect(checkMachine(loader('ok'), ends({ when: () => false }))).rejects.toMatchObject({
+      code: 'CHECK_INCOMPLETE',
+    });
+  });
+
+  it('keeps a random run as a test that fails until the fix', async () => {
+    const { failures } = await searchMachine(loader('spin'), { ...ends(), seeds: { from: 1, to: 30 }, maxDepth: 8 });
+    const run = failures[0] as AppRun;
+    expect(() => checkRun(loader('spin'), run, ends())).toThrow('"ends" is violated');
+    expect(() => checkRun(loader('pause'), run, ends())).not.toThrow();
+    expect(() => checkRun(chart({ other: {} }), run, ends())).toThrow('No step of the run');
+  });
+});
+
+it.each([{ maxEvent: 1 }, { outside: ['TYPO'] }, { crashes: 1 }, { deploy: [] }, { fakes: { p: async () => {} } }])(
+  'refuses the options %j',
+  async (options) => {
+    const machine = chart({ a: { invoke: { id: 'p', src: work } } });
+    await expect(searchMachine(machine, options as AppOptions)).rejects.toMatchObject({ code: 'CHECK_OPTIONS' });
+  },
+);
