@@ -1,11 +1,12 @@
 import { describeError, isPlainObject, SECRET_PLACEHOLDER } from '@synod/protocol';
-import { isMachineSnapshot } from 'xstate';
+import * as xstate from 'xstate';
 import {
   type EncodedFields,
   type EncodedValue,
   encodeFieldName,
   OMITTED_FIELDS_KEY,
   type OmittedValue,
+  SNAPSHOT_FIELDS,
 } from '../pure/app/values.ts';
 import { isCredentialField, withoutCredentials } from './credentials.ts';
 import type { RawRead } from './guard-reads.ts';
@@ -80,7 +81,7 @@ export class ValueEncoder {
     const { redact, serialize } = this.#options;
     const isHidden = typeof redact === 'function' ? redact(value, [...this.#path]) : redact?.includes(key) || undefined;
     if (isHidden) return SECRET_PLACEHOLDER;
-    if (isHidden === false || (key === 'value' && isMachineSnapshot(holder))) this.#secrecy = 'shown';
+    if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
     else if (this.#secrecy === 'default' && isCredentialField(holder, key, value)) this.#secrecy = 'credential';
     return serialize ? serialize(value, [...this.#path]) : value;
   }
@@ -113,7 +114,7 @@ export class ValueEncoder {
     this.#around.push(value);
     try {
       if (Array.isArray(value)) return this.#items(value, depth);
-      if (isMachineSnapshot(value)) return this.fields(value, ['status', 'value', 'context', 'output', 'error'], depth);
+      if (xstate.isMachineSnapshot(value)) return this.fields(value, SNAPSHOT_FIELDS, depth);
       return isPlain ? this.fields(value, Object.keys(value), depth) : this.#instance(value, depth);
     } finally {
       this.#around.pop();

@@ -1,7 +1,9 @@
-import { compareVectors, vectorMerge } from '@synod/clocks';
+import { compareVectors, type VectorClock, vectorMerge } from '@synod/clocks';
 import {
+  type Address,
   address,
   defineSpecification,
+  type Evidence,
   inRole,
   type Member,
   type NodeView,
@@ -9,6 +11,7 @@ import {
   replacing,
   upTo,
 } from '@synod/protocol';
+import { describeFirst, describeFirstPair } from '../_shared/evidence.ts';
 import { act, type CausalContext } from './context.ts';
 import { causal } from './machine.ts';
 import { createReceiveAction } from './rules.ts';
@@ -16,18 +19,45 @@ import { createReceiveAction } from './rules.ts';
 const contextsOf = (nodes: readonly NodeView[]) => inRole<CausalContext>(nodes, 'member').map(({ context }) => context);
 const deliveredBy = ({ self, delivered }: CausalContext) => delivered?.[self] ?? {};
 
+/** Describes an actor that has delivered something with the clock `needed`, if its own clock lacks a part of that. */
+const describeMissingCause = (
+  actor: Address,
+  what: string,
+  needed: VectorClock,
+  own: VectorClock,
+): Evidence | undefined =>
+  describeFirst(
+    Object.entries(needed),
+    ([sender, count]) =>
+      count > (own[sender] ?? 0) && {
+        summary: `${actor} has delivered ${what}, but not message ${count} of ${sender}, which came before it.`,
+        facts: [
+          { actor, label: 'has delivered', value: what },
+          { actor, label: 'has not delivered', value: `message ${count} of ${sender}`, isWrong: true },
+        ],
+      },
+  );
+
 const properties: readonly Property[] = [
   {
     name: 'Causal Order',
+    about: 'A member delivers a message only after all that its sender had sent or delivered before.',
     source: 'Birman et al.: whoever has delivered a message has delivered all that happened before',
     kind: 'always',
     holds: (nodes) =>
       contextsOf(nodes).every((member) =>
         (member.log ?? []).every(({ clock }) => vectorMerge(deliveredBy(member), clock) === deliveredBy(member)),
       ),
+    evidence: (nodes) =>
+      describeFirst(contextsOf(nodes), (member) =>
+        describeFirst(member.log, ({ sender, clock }) =>
+          describeMissingCause(member.self, `message ${clock[sender]} of ${sender}`, clock, deliveredBy(member)),
+        ),
+      ),
   },
   {
     name: 'Nothing Forgotten',
+    about: 'A sender keeps each of its messages until all members have delivered it.',
     source: 'a message that somebody lacks is in the log of its sender',
     kind: 'always',
     holds: (nodes) => {
@@ -39,6 +69,13 @@ const properties: readonly Property[] = [
         return own.length >= (deliveredBy(sender)[self] ?? 0) - oldest;
       });
     },
+    evidence: (nodes) =>
+      describeFirstPair(contextsOf(nodes), (sender, member) => {
+        const { self, log } = sender;
+        const has = deliveredBy(member)[self] ?? 0;
+        const dropped = (deliveredBy(sender)[self] ?? 0) - log.filter((entry) => entry.sender === self).length;
+        return dropped > has && `${self} has dropped its message ${has + 1}, which ${member.self} still lacks.`;
+      }),
   },
 ];
 
@@ -79,6 +116,7 @@ export const specification = defineSpecification({
           ...properties,
           {
             name: 'Everywhere',
+            about: 'Every member delivers every message in the end.',
             source: 'every message is eventually delivered by all members',
             kind: 'eventually',
             holds: (nodes) =>

@@ -1,4 +1,12 @@
-import { type Address, inRole, type NodeView, type ObservedStep, type Oracle, type Property } from '@synod/protocol';
+import {
+  type Address,
+  describeEvent,
+  inRole,
+  type NodeView,
+  type ObservedStep,
+  type Oracle,
+  type Property,
+} from '@synod/protocol';
 import { type KeyValueCommand, sameStateAtSameIndex } from '../_shared/replicated/index.ts';
 import { isVoterIn, knownIdentityIn, latestConfiguration, otherServersIn } from './configuration.ts';
 import type { RaftContext } from './context.ts';
@@ -101,11 +109,21 @@ class ReadLog {
  */
 const readsAreConfirmed: Oracle = {
   name: 'Reads Are Confirmed',
+  about: 'A read is answered only with all earlier commits, and only while a majority still backs the leader.',
   source: 'dissertation §6.4',
   observe: () => {
     const reads = new ReadLog();
     return (step) => step.after.role !== 'server' || reads.add(step);
   },
+  evidence: ({ after }, nodes) => ({
+    summary: `${after.actor} answers a read, or relies on its lease, without proof that its state is current.`,
+    facts: inRole<RaftContext>(nodes, 'server').map(({ actor, context }) => ({
+      actor,
+      label: `in term ${context.currentTerm} has applied`,
+      value: context.lastApplied,
+      isWrong: actor === after.actor,
+    })),
+  }),
 };
 
 const keyOf = ({ id, starts, nonce }: DiskIdentity): string => `${id} ${starts} ${nonce}`;
@@ -116,6 +134,7 @@ const keyOf = ({ id, starts, nonce }: DiskIdentity): string => `${id} ${starts} 
  */
 const copiesAreRefused: Oracle = {
   name: 'Old Disks Are Refused',
+  about: "A leader never takes an older copy of a server's disk for the current one.",
   source: 'figure 2: persistent state on all servers',
   observe: () => {
     const parents = new Map<string, string>();
@@ -139,11 +158,14 @@ const copiesAreRefused: Oracle = {
       });
     };
   },
+  evidence: ({ after }) =>
+    `The leader ${after.actor} has recorded a disk that is not the successor of the one it knew.`,
 };
 
 /** A snapshot must carry the last configuration among the entries that it replaces. */
 const snapshotsHaveConfiguration: Oracle = {
   name: 'Snapshots Have Their Configuration',
+  about: 'A snapshot includes the last membership change among the entries that it replaces.',
   source: '§7',
   observe: () => {
     const committed = new Set<number>();
@@ -158,16 +180,26 @@ const snapshotsHaveConfiguration: Oracle = {
       return [...committed].every((index) => index <= own || index > lastIncludedIndex);
     };
   },
+  evidence: ({ after }) => {
+    const { configurations, lastIncludedIndex } = after.context as RaftContext;
+    const own = configurations.findLast(({ index }) => index <= lastIncludedIndex)?.index ?? 0;
+    return `The snapshot of ${after.actor} ends at entry ${lastIncludedIndex}, but has the outdated configuration of entry ${own}.`;
+  },
 };
 
 /** Creates an oracle that checks only the steps in which a server is leader both before and after the event. */
 const atLeaders = (
   name: string,
+  about: string,
   source: string,
   holds: (before: RaftContext, event: RaftEvent, after: RaftContext) => boolean,
+  mistake: string,
 ): Oracle => ({
   name,
+  about,
   source,
+  evidence: ({ after, event }) =>
+    `On ${describeEvent(event ?? {})} from ${Object(event).from}, the leader ${after.actor} ${mistake}.`,
   observe: () => (step) => {
     const [before, after] = [step.before as Server | undefined, step.after as Server];
     if (after.role !== 'server' || !before || !step.event || !isLeader(before) || !isLeader(after)) return true;
@@ -178,20 +210,28 @@ const atLeaders = (
 /** A grant extends the lease by no more than its sender has promised. */
 const leasesEndInTime = atLeaders(
   'Leases End In Time',
+  "A grant extends a leader's lease by no more than its sender has promised.",
   'dissertation §6.4.1',
   (before, event, after) =>
     event.type !== 'LeaseGranted' || endOfLease(after) <= Math.max(endOfLease(before), event.at + event.forMs),
+  'extends its lease beyond that time',
 );
 
 /** A leader stops counting an acknowledgement when the follower refuses that entry. */
-const lostEntriesAreNoticed = atLeaders('Lost Entries Are Noticed', '§5.3', (before, event, after) => {
-  if (event.type !== 'AppendEntriesReply' || event.success || event.term !== after.currentTerm) return true;
-  return (
-    !isSenderDiskRecognised(before, event) ||
-    event.prevLogIndex === 0 ||
-    event.prevLogIndex !== after.matchIndex[event.from]
-  );
-});
+const lostEntriesAreNoticed = atLeaders(
+  'Lost Entries Are Noticed',
+  "A leader stops counting a follower's copy of an entry once the follower reports that it lacks it.",
+  '§5.3',
+  (before, event, after) => {
+    if (event.type !== 'AppendEntriesReply' || event.success || event.term !== after.currentTerm) return true;
+    return (
+      !isSenderDiskRecognised(before, event) ||
+      event.prevLogIndex === 0 ||
+      event.prevLogIndex !== after.matchIndex[event.from]
+    );
+  },
+  'still counts the refused entry',
+);
 
 export const raftOracles: readonly Oracle[] = [
   readsAreConfirmed,
@@ -204,6 +244,7 @@ export const raftOracles: readonly Oracle[] = [
 /** A candidate counts its own vote only if it has the disk that its configuration names. */
 const lostDisksDoNotVote: Property = {
   name: 'Lost Disks Do Not Vote',
+  about: 'A server that has lost its disk does not stand for election as a voter.',
   source: 'figure 2: persistent state on all servers',
   kind: 'step',
   holds: (_, after) => {
@@ -221,6 +262,7 @@ const lostDisksDoNotVote: Property = {
 /** The log of a leader does not grow while it lets another server take over. */
 const transferFreezesLog: Property = {
   name: 'A Transfer Freezes The Log',
+  about: 'A leader appends no entries while it hands over to a successor.',
   source: 'dissertation §3.10',
   kind: 'step',
   holds: (before, after) => {
@@ -233,6 +275,7 @@ const transferFreezesLog: Property = {
 export const extensionProperties: readonly Property[] = [
   {
     name: 'Same Index, Same State',
+    about: 'Servers that have applied the same number of entries have the same state.',
     source: '§2 and §7',
     kind: 'always',
     holds: (nodes) => sameStateAtSameIndex(inRole<RaftContext>(nodes, 'server')),

@@ -7,6 +7,7 @@ import {
   type Property,
   replacing,
 } from '@synod/protocol';
+import { describeFirstPair, describeHolders, namesOf } from '../_shared/evidence.ts';
 import {
   isAccurateSuspicion,
   isMutexRequestAllowed,
@@ -23,12 +24,15 @@ const processesOf = (nodes: readonly NodeView[]) => inRole<MutexContext>(nodes, 
 const properties: readonly Property[] = [
   {
     name: 'Mutual Exclusion',
+    about: 'At most one process is in the critical section at a time.',
     source: 'at most one process is in its critical section',
     kind: 'always',
     holds: (nodes) => processesOf(nodes).filter(({ value }) => value === 'critical').length <= 1,
+    evidence: (nodes) => describeHolders(processesOf(nodes).filter(({ value }) => value === 'critical')),
   },
   {
     name: 'Order',
+    about: 'A process enters the critical section only if no earlier request is waiting.',
     source: 'the earlier request is served first, by sequence number and then by name',
     kind: 'always',
     holds: (nodes) => {
@@ -38,15 +42,41 @@ const properties: readonly Property[] = [
       const [first] = requests.sort(compareLamport);
       return requests.every((request) => request.value !== 'critical' || request === first);
     },
+    evidence: (nodes) =>
+      describeFirstPair(processesOf(nodes), (one, other) => {
+        const requestOf = ({ actor, context }: typeof one) => ({ process: actor, timestamp: context.sequenceNumber });
+        return (
+          one.value === 'critical' &&
+          other.value !== 'idle' &&
+          compareLamport(requestOf(other), requestOf(one)) < 0 &&
+          `${one.actor} is in the critical section, although the request of ${other.actor} comes first.`
+        );
+      }),
   },
 ];
 
 /** Together with the property Order, this progress property rules out starvation. */
 const progress: Property = {
   name: 'Progress',
+  about: 'If processes ask for the critical section, one of them gets it in the end.',
   source: 'there is no deadlock, and nobody starves',
   kind: 'eventually',
   holds: (nodes) => processesOf(nodes).some(({ value }) => value === 'critical'),
+  evidence: (nodes) => {
+    const waiting = processesOf(nodes).filter(({ value }) => value === 'requesting');
+    const waits = waiting.flatMap(({ actor, context: { peers, replied } }) =>
+      peers
+        .filter((peer) => !replied.includes(peer))
+        .map((on) => ({
+          actor,
+          on,
+          reason: processesOf(nodes).some((each) => each.actor === on)
+            ? 'it has not replied'
+            : 'it is down, and cannot reply',
+        })),
+    );
+    return { summary: `No request of ${namesOf(waiting)} is ever granted.`, waits };
+  },
 };
 
 const isReleased = (asked: ExternalRequest, nodes: readonly NodeView[]) =>

@@ -9,6 +9,7 @@ import {
   upTo,
 } from '@synod/protocol';
 import { hashRing } from '@synod/quorum';
+import { listOf } from '../_shared/evidence.ts';
 import type { OwnerContext, OwnerInput } from './context.ts';
 import { areSameMembers, haveSameTokens, ringOwnerOf } from './placement.ts';
 import {
@@ -93,11 +94,14 @@ const scenario =
         ...(count > 1 && !favouriteIsOlder ? [entityMoves] : []),
         {
           name: 'Convergence',
+          about: 'In the end, each shard is served by the live instance that should own it.',
           source: 'each shard is served by its owner on the ring of the live instances',
           kind: 'eventually',
           holds: (nodes) =>
             liveInstances(nodes).some(({ member }) => member.isLeaving) === favouriteLeaves &&
             isOwnershipSettled(nodes),
+          evidence: (nodes) =>
+            `The shards never settle: the table lists ${listOf(ownershipStoreOf(nodes).members.map(({ id }) => id))}; alive: ${listOf(liveInstances(nodes).map(({ member }) => member.id))}.`,
         },
       ],
     };

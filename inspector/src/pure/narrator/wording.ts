@@ -1,12 +1,14 @@
-import { shortenStateText } from '../chart/active.ts';
+import { formatStateValue } from '../chart/active.ts';
 import { isRecordObject } from '../lists.ts';
 import { shortEventName } from '../store/record-text.ts';
 import type { TraceStore } from '../store/trace-store.ts';
 import { RECORD_KIND_CODES } from '../system/read.ts';
 import type { TracedActor } from '../system/state.ts';
+import type { MutatedStep } from '../system/verdicts.ts';
 import { formatDuration, type TimeUnit } from '../time-text.ts';
+import { describeEffects, stateDifference } from './effects.ts';
 import type { Narration } from './lines.ts';
-import { type Phrasebook, phrasebookOf, type StepPhrase, stateKeys } from './phrasebook.ts';
+import { type Phrasebook, phrasebookOf, type StepPhrase } from './phrasebook.ts';
 import {
   fieldsText,
   fillStoryTemplate,
@@ -21,7 +23,6 @@ import {
 /** Maximum number of records searched for a step's cause. */
 const MAX_BACK = 20_000;
 const MAX_FOUND = 1_000;
-const MAX_STATE_CHARACTERS = 40;
 
 /** Describes single records in sentences, parsing only the records that it needs. */
 export class RecordDescriber {
@@ -76,25 +77,91 @@ export class RecordDescriber {
     return -1;
   }
 
-  /** Describes a step. `before` is the text of the previous state. */
-  step(index: number, book: Phrasebook, { sentence, transition }: StepPhrase, before: string): Narration {
+  /** The actor's state before a step, as text. */
+  stateBefore(step: number): string {
+    const receive = this.before(step, RECORD_KIND_CODES.receive);
+    return receive < 0 ? '' : this.#trace.state(receive);
+  }
+
+  /**
+   * Describes the step of a record. Templates are written for the original protocol, so a mutated step keeps its
+   * template only if the mutation does not touch it, or its values show the difference. `instead` is the original's sentence.
+   */
+  stepAt(index: number, mutated?: MutatedStep): Narration & { readonly instead?: string | undefined } {
+    const [book, before, taken] = [this.#book(index), this.stateBefore(index), this.#trace.taken(index)];
+    const plain = { who: this.#who(index), text: withFullStop(this.#effects(index, before)) };
+    if (!book) return plain;
+    const phrase = book.step(before, this.#trace.state(index), taken);
+    const own = phrase.sentence ? this.step(index, book, phrase, before) : plain;
+    const original = mutated?.original;
+    if (!original) return mutated ? plain : own;
+    const other = book.step(before, formatStateValue(original.state), original.transitions);
+    const instead = other.sentence ? this.step(index, book, other, before, original.context).text : undefined;
+    if (`${original.transitions}` !== `${taken}`) return { ...plain, instead };
+    if (instead !== own.text) return { ...plain, text: own.text, instead };
+    const isVouchedFor = phrase.changes !== undefined || !original.replaced.includes(phrase.occasion ?? '');
+    const isUntouched = original.hasSameMessages && isVouchedFor;
+    return isUntouched ? { ...plain, text: own.text } : { ...plain, instead };
+  }
+
+  /** Describes a step by its effects: `receives Request from n2, goes to critical and sends Reply to n2`. */
+  #effects(index: number, before: string): string {
+    const trace = this.#trace;
+    const [{ event, from }, after] = [this.#trigger(index), trace.state(index)];
+    const receivers = new Map<string, string[]>();
+    for (let at = index + 1; at < trace.length && trace.kind(at) === 'send' && trace.at(at) === trace.at(index); at++)
+      receivers.set(trace.label(at), [...(receivers.get(trace.label(at)) ?? []), this.named(trace.other(at))]);
+    const changed = this.#changed(index).filter(([field]) => this.#hasChanged(index, field));
+    const state = before === after ? undefined : stateDifference(after, before);
+    return describeEffects({ event, from, state, changed, receivers }, this.named);
+  }
+
+  /** Whether a step gave a field another value. Its record also lists fields that it replaced with an equal value. */
+  #hasChanged(index: number, field: string): boolean {
+    const receive = this.before(index, RECORD_KIND_CODES.receive);
+    return receive < 0 || JSON.stringify(this.#field(receive, field)) !== JSON.stringify(this.#field(index, field));
+  }
+
+  /** Whether the protocol has a sentence of its own for a step. */
+  hasTemplate = (index: number): boolean =>
+    Boolean(
+      this.#book(index)?.step(this.stateBefore(index), this.#trace.state(index), this.#trace.taken(index)).sentence,
+    );
+
+  #book(index: number): Phrasebook | undefined {
+    const chart = this.actorOf(this.#trace.actor(index))?.chart;
+    return chart && phrasebookOf(chart);
+  }
+
+  /** The event of a step, and its sender. */
+  #trigger(index: number): { readonly event: { readonly type: string }; readonly from: string } {
     const receive = this.before(index, RECORD_KIND_CODES.receive);
     const record = receive < 0 ? undefined : this.#trace.peekRecord(receive);
     const event = record?.type === 'receive' ? record.event : { type: this.#trace.label(index) };
+    return { event, from: receive < 0 ? '' : this.#trace.other(receive) };
+  }
+
+  /** Whether a step did what its template says. Only in a model run do a step's messages follow it at once. */
+  #hasEffect(index: number, { changes }: StepPhrase, before: string): boolean {
+    const trace = this.#trace;
+    if (changes !== undefined) return this.#hasChanged(index, changes);
+    if (this.#unit === 'ms' || before !== trace.state(index) || this.#changed(index).length > 0) return true;
+    return index + 1 < trace.length && trace.kind(index + 1) === 'send';
+  }
+
+  /** Describes a step. `before` is the text of the previous state. `context` replaces fields of the recorded context. */
+  step(index: number, book: Phrasebook, phrase: StepPhrase, before: string, context?: object): Narration {
+    const { sentence, transition } = phrase;
+    if (sentence && !context && !this.#hasEffect(index, phrase, before))
+      return { who: this.#who(index), text: withFullStop(this.#effects(index, before)) };
+    const { event, from } = this.#trigger(index);
     const description = typeof transition?.description === 'string' ? transition.description : undefined;
     const [summary, sections] = splitCitations(description ?? book.message(event.type) ?? '');
     const cited = typeof transition?.source === 'string' ? [...sections, transition.source] : sections;
-    const from = receive < 0 ? '' : this.#trace.other(receive);
-    if (sentence)
-      return this.#filled(
-        index,
-        book,
-        sentence,
-        { event, from: from || undefined, description: summary || undefined },
-        cited,
-      );
+    const given = { ...context, event, from: from || Reflect.get(event, 'from'), description: summary || undefined };
+    if (sentence) return this.#filled(index, book, sentence, given, cited);
     const detail = summary === '' ? undefined : withFullStop(summary);
-    const text = withFullStop(this.#plainStep(index, before, event, from));
+    const text = withFullStop(this.#unit === 'step' ? this.#effects(index, before) : this.#plainStep(index, before));
     return { who: this.#who(index), text, detail, sources: sourcesOf(book, cited) };
   }
 
@@ -149,6 +216,7 @@ export class RecordDescriber {
     const [bare, sections] = splitCitations(sentence);
     const context = (field: string): unknown => {
       if (field === 'timeout') return this.#timeout(index);
+      if (field === 'before') return this.#fieldsBefore(index, bare);
       if (field === 'timer') return this.#timer(index);
       return Object.hasOwn(given, field) ? given[field as keyof object] : this.#field(index, field);
     };
@@ -163,7 +231,8 @@ export class RecordDescriber {
   }
 
   /** Describes a step without a template: `goes from follower to candidate after its election timeout`. */
-  #plainStep(index: number, before: string, event: { readonly type: string }, from: string): string {
+  #plainStep(index: number, before: string): string {
+    const { event, from } = this.#trigger(index);
     const after = this.#trace.state(index);
     const name = shortEventName(event.type);
     const isTimer = event.type.startsWith('xstate.after.');
@@ -177,6 +246,13 @@ export class RecordDescriber {
     const [changes, changed] = [this.changes(index), joinWithAnd(this.#changed(index).map(([field]) => field))];
     const effect = changes ? `sets ${changes}` : changed && `changes ${changed}`;
     return isTimer ? `${effect || 'acts'} after ${wait}` : `receives ${what}${effect && ` and ${effect}`}`;
+  }
+
+  /** The values that a template's `{before.FIELD}` placeholders had before a step. */
+  #fieldsBefore(index: number, template: string): object {
+    const receive = this.before(index, RECORD_KIND_CODES.receive);
+    const names = receive < 0 ? [] : (template.match(/(?<=before\.)\w+/g) ?? []);
+    return Object.fromEntries(names.map((name) => [name, this.#field(receive, name)]));
   }
 
   /** The name of the timer that led to a step: `ack timeout`. */
@@ -226,9 +302,3 @@ export class RecordDescriber {
 
 const sourcesOf = (book: Phrasebook, sections: readonly string[]) =>
   sections.map((text) => ({ text, url: book.urlOf(text) }));
-
-/** A short state text. For parallel regions, keeps only the states that differ from `other`. */
-export function stateDifference(state: string, other: string): string {
-  const own = state.includes(', ') ? stateKeys(state).filter((key) => !stateKeys(other).includes(key)) : [];
-  return shortenStateText(own.length > 0 ? own.join(', ') : state, MAX_STATE_CHARACTERS);
-}

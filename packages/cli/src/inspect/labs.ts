@@ -1,8 +1,17 @@
 import type { Lab, Recording } from '@synod/inspector';
-import { type Model, type Specification, SynodError, type TraceRecord, withMutant } from '@synod/protocol';
+import {
+  encodeTrace,
+  formatCompact,
+  type Model,
+  type Specification,
+  SynodError,
+  type TraceRecord,
+  withMutant,
+} from '@synod/protocol';
 import type { ReplayFile } from '@synod/simulator';
-import { behaviourOf, firstDifference } from '@synod/trace';
+import { behaviourOf, firstDifference, type TraceDifference } from '@synod/trace';
 import { type FaultOptions, faultArguments, withFaults } from '../check/faults.ts';
+import { mutationOf } from '../diagnosis/diagnose.ts';
 import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
 import { findModel, findMutant, modelNodeCount } from '../specifications.ts';
 import { ModelLab } from './model-lab.ts';
@@ -26,12 +35,39 @@ export interface LabModelOptions extends FaultOptions {
  * @throws SynodError `RUN_NOT_REPEATABLE`, and the errors of `simulate`.
  */
 export function labOfReplay(specification: Specification, file: ReplayFile): SimulationLab {
-  return repeating(new SimulationLab(specification, file), file.trace);
+  return repeating(new SimulationLab(specification, file), (records) =>
+    firstDifference(file.trace.map(behaviourOf), records.map(behaviourOf)),
+  );
+}
+
+/**
+ * Removes from a model's run what depends on the path by which a search first reached each state: the fields that the
+ * model ignores, and changes of a field to an equal value.
+ */
+function withoutPathDependence(records: readonly TraceRecord[], ignored: readonly string[] = []): TraceRecord[] {
+  const values = new Map<string, string>();
+  const news = (actor: string, fields: unknown) =>
+    Object.entries(Object(fields)).flatMap(([name, value]) => {
+      const [key, text] = [`${actor} ${name}`, formatCompact(value)];
+      if (ignored.includes(name) || values.get(key) === text) return [];
+      values.set(key, text);
+      return [[name, text] as const];
+    });
+  return records.map((given) => {
+    const record = JSON.parse(encodeTrace(given)) as TraceRecord;
+    if (record.type === 'spawn') return { ...record, context: Object.fromEntries(news(record.actor, record.context)) };
+    return record.type === 'transition'
+      ? { ...record, changed: Object.fromEntries(news(record.actor, record.changed)) }
+      : given;
+  });
 }
 
 /** Returns the lab if its run equals the recorded one. Otherwise the inspector would show another run than the one in the file. */
-function repeating<L extends Lab>(lab: L, recorded: readonly TraceRecord[]): L {
-  const difference = firstDifference(recorded.map(behaviourOf), lab.first.records.map(behaviourOf));
+function repeating<L extends Lab>(
+  lab: L,
+  compare: (records: readonly TraceRecord[]) => TraceDifference | undefined,
+): L {
+  const difference = compare(lab.first.records);
   if (!difference) return lab;
   throw new SynodError(
     'RUN_NOT_REPEATABLE',
@@ -48,7 +84,11 @@ export function labOfCounterexample(specification: Specification, file: Countere
   const model = findModel(specification, name);
   const choice = { nodes, ...faults, ...(mutant && { mutant }) };
   const found = { ...modelWith(specification, model, choice), ...(verdicts && { searchVerdicts: verdicts }) };
-  return repeating(new ModelLab(titleOf(specification, model, nodes, choice), found, file), file.trace);
+  const comparable = (records: readonly TraceRecord[]) =>
+    withoutPathDependence(records.map(behaviourOf), found.configuration.ignored);
+  const compare = (records: readonly TraceRecord[]) => firstDifference(comparable(file.trace), comparable(records));
+  const title = titleOf(specification, model, nodes, choice);
+  return repeating(new ModelLab(title, found, { ...file, isSameTrace: (trace) => !compare(trace) }), compare);
 }
 
 /**
@@ -70,7 +110,12 @@ export function labOfModel(specification: Specification, choice: LabModelOptions
 
 function modelWith(specification: Specification, model: Model, { nodes, mutant, ...faults }: LabModelOptions) {
   const { roles } = mutant === undefined ? specification : withMutant(specification, findMutant(specification, mutant));
-  return { roles, configuration: withFaults(model.configure(modelNodeCount(model, nodes)), faults) };
+  return {
+    roles,
+    scenario: model.about,
+    mutation: mutationOf(specification, mutant),
+    configuration: withFaults(model.configure(modelNodeCount(model, nodes)), faults),
+  };
 }
 
 function titleOf(

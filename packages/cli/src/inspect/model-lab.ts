@@ -1,8 +1,10 @@
-import { ModelBrowser, type ModelRun } from '@synod/checker';
+import { type Counterexample, ModelBrowser, type ModelRun } from '@synod/checker';
 import type { GoOn, Lab, LabChoicePoint, LabGraph, LabRun } from '@synod/inspector';
 import { type CheckConfiguration, type Roles, SynodError } from '@synod/protocol';
+import { withDiagnosis } from '../diagnosis/diagnose.ts';
+import type { Mutation } from '../diagnosis/mutant.ts';
+import { decidingStepOfModel } from '../diagnosis/passing.ts';
 import type { PropertyVerdict } from '../saved-runs/counterexample-file.ts';
-import { withConflictingSteps } from './blame.ts';
 import { unknownVerdicts, verdictsOfRun } from './checker-run.ts';
 import { choiceLabel } from './choice-words.ts';
 import { stepEndIndexes, stepSpans } from './spans.ts';
@@ -11,6 +13,7 @@ import { stepEndIndexes, stepSpans } from './spans.ts';
 const USUAL_WALK = 20;
 
 interface Walked extends LabRun {
+  readonly source: Source;
   readonly model: ModelRun;
   /** The cumulative number of records after initialisation and after each step. */
   readonly ends: readonly number[];
@@ -18,10 +21,21 @@ interface Walked extends LabRun {
 
 interface Modelled {
   readonly configuration: CheckConfiguration;
+  /** What the model is about. */
+  readonly scenario?: string;
   readonly roles: Roles;
+  readonly mutation?: Mutation | undefined;
   /** The verdicts of an earlier search. */
   readonly searchVerdicts?: readonly PropertyVerdict[];
 }
+
+/** The model of a run. A lab has two if it also shows a mutant's original. */
+type Source = Modelled & { readonly browser: ModelBrowser };
+
+const sourceOf = (modelled: Modelled): Source => ({
+  ...modelled,
+  browser: new ModelBrowser(modelled.configuration, modelled.roles),
+});
 
 /** A model to step through by hand. */
 export class ModelLab implements Lab<Walked> {
@@ -29,28 +43,24 @@ export class ModelLab implements Lab<Walked> {
   readonly goesOn = 'at random';
   readonly untilMs = false;
   readonly first: Walked;
-  readonly #browser: ModelBrowser;
-  readonly #configuration: CheckConfiguration;
-  readonly #searchVerdicts: readonly PropertyVerdict[] | undefined;
+  readonly #source: Source;
 
   /**
    * `saved`: the run to start with. Default: the initial state.
    * @throws SynodError `MODEL_INVALID`, or `RUN_NOT_REPEATABLE` if the model does not have this run.
    */
-  constructor(title: string, { configuration, roles, searchVerdicts }: Modelled, saved?: Saved) {
+  constructor(title: string, modelled: Modelled, saved?: Saved) {
     this.title = title;
-    this.#browser = new ModelBrowser(configuration, roles);
-    this.#configuration = configuration;
-    this.#searchVerdicts = searchVerdicts;
+    this.#source = sourceOf(modelled);
     const steps = saved?.steps ?? [];
     const text = steps.length > 0 ? 'the saved run' : 'the initial state';
-    this.first = this.#walked(follow(this.#browser, steps), 0, text, saved);
+    this.first = this.#walked(this.#source, follow(this.#source.browser, saved ?? { steps }), 0, text, saved);
   }
 
   async choices(run: Walked, at: number): Promise<LabChoicePoint> {
     const steps = stepsOf(run, at);
-    const { choices, ended } = this.#browser.choices(run.model, steps);
-    const state = this.#browser.stateOf(run.model, steps);
+    const { choices, ended } = run.source.browser.choices(run.model, steps);
+    const state = run.source.browser.stateOf(run.model, steps);
     return {
       records: run.ends[steps] ?? 0,
       choices: choices.map(({ id, action, node, text }) => ({
@@ -67,40 +77,65 @@ export class ModelLab implements Lab<Walked> {
 
   async take(run: Walked, at: number, choice: string): Promise<Walked> {
     const steps = stepsOf(run, at);
-    return this.#walked(this.#browser.take(run.model, steps, choice), run.ends[steps] ?? 0);
+    return this.#walked(run.source, run.source.browser.take(run.model, steps, choice), run.ends[steps] ?? 0);
   }
 
   async goOn(run: Walked, at: number, { steps: count = USUAL_WALK, seed = 1 }: GoOn): Promise<Walked> {
     const steps = stepsOf(run, at);
-    const walked = this.#browser.walk(run.model, steps, { count, seed });
-    return this.#walked(walked, run.ends[steps] ?? 0, `at random, seed ${seed}`);
+    const walked = run.source.browser.walk(run.model, steps, { count, seed });
+    return this.#walked(run.source, walked, run.ends[steps] ?? 0, `at random, seed ${seed}`);
   }
 
   async graph(limit: number): Promise<LabGraph> {
-    return this.#browser.graph(limit);
+    return this.#source.browser.graph(limit);
   }
 
   async visit(state: number): Promise<Walked> {
-    return this.#walked(this.#browser.visit(state), 0, `a shortest run to state ${state}`);
+    return this.#walked(this.#source, this.#source.browser.visit(state), 0, `a shortest run to state ${state}`);
   }
 
   async counterexample(): Promise<Walked> {
-    const found = this.#browser.counterexample();
-    if (found) return this.#walked(found.run, 0, `a counterexample to ${found.property || 'an assertion'}`);
+    const found = this.#source.browser.counterexample();
+    if (found)
+      return this.#walked(this.#source, found.run, 0, `a counterexample to ${found.property || 'an assertion'}`);
     throw new SynodError(
       'NO_COUNTEREXAMPLE',
       'Found no run that violates an "always" or "step" property; synod check searches further, and checks "eventually" properties too.',
     );
   }
 
-  #walked(model: ModelRun, shared: number, text?: string, saved?: Saved): Walked {
-    const told = this.#browser.tell(model);
+  async correctRun({ source, model, verdicts }: Walked): Promise<Walked> {
+    const { browser, configuration, roles, mutation } = source;
+    const diagnosis = verdicts?.diagnosis;
+    if (mutation && diagnosis?.deciding?.comparedWith === 'original') {
+      const original = sourceOf({ configuration, roles: { ...roles, [mutation.mutant.role]: mutation.original } });
+      const run = followWherePossible(original.browser, browser.tell(model).steps);
+      return this.#walked(original, run, 0, 'the same steps without the mutant, where possible');
+    }
+    const found = diagnosis && browser.nearestPassing(model, diagnosis.property);
+    if (found) return this.#walked(source, found.run, 0, 'the nearest passing run');
+    throw new SynodError('NO_PASSING_RUN', 'Found no passing run near this one; choose other steps in the lab.');
+  }
+
+  #walked(source: Source, model: ModelRun, shared: number, text?: string, saved?: Saved): Walked {
+    const told = source.browser.tell(model);
     const { steps, trace, tracks } = told;
     const run = { ...told, ...(saved?.cycleFrom !== undefined && { cycleFrom: saved.cycleFrom }) };
-    const judged = verdictsOfRun(run, this.#searchVerdicts ?? unknownVerdicts(tracks), saved?.property);
-    const verdicts = withConflictingSteps(judged, trace, this.#configuration);
+    const { configuration, roles, mutation, scenario, searchVerdicts } = source;
+    const judged = verdictsOfRun(run, searchVerdicts ?? unknownVerdicts(tracks), saved?.property);
+    const verdicts = withDiagnosis(judged, {
+      configuration,
+      roles,
+      mutation,
+      scenario,
+      records: trace,
+      property: saved?.property,
+      changes: () => source.browser.changes(model),
+      nearestPassing: (property) => decidingStepOfModel(source.browser, model, property),
+    });
     const wrong = verdicts.properties.find(({ at, verdict }) => at && verdict === 'violated');
     return {
+      source,
       model,
       records: trace,
       shared,
@@ -119,6 +154,7 @@ interface Saved {
   readonly steps: readonly Step[];
   readonly property?: string;
   readonly cycleFrom?: number | undefined;
+  isSameTrace?(trace: Counterexample['trace']): boolean;
 }
 
 /** The number of steps that are complete after this many records. */
@@ -128,13 +164,46 @@ const stepsOf = ({ ends }: Walked, at: number): number =>
     ends.findLastIndex((end) => end <= at),
   );
 
-function follow(browser: ModelBrowser, steps: readonly Step[]): ModelRun {
-  return steps.reduce((run, { action, text }, index) => {
-    const next = browser.choices(run, index).choices.find((each) => each.action === action && each.text === text);
-    if (next) return browser.take(run, index, next.id);
-    throw new SynodError(
-      'RUN_NOT_REPEATABLE',
-      `The protocol has changed since this run was recorded: step ${index + 1} ("${text}") is no longer possible. Search for a new run with synod check.`,
-    );
+/** Maximum number of dead ends that `follow` backs out of. */
+const MAX_DEAD_ENDS = 2_000;
+
+/** Takes the steps of a saved run. Several choices may have the same text, for example if they differ only in secrets. */
+function follow(browser: ModelBrowser, { steps, property, isSameTrace }: Saved): ModelRun {
+  const isSaved = ({ trace, tracks }: Counterexample) => {
+    const track = tracks.find(({ name, kind }) => name === property && kind !== 'eventually');
+    return (!track || track.changes.at(-1)?.[1] === (track.kind === 'sometimes')) && isSameTrace?.(trace) !== false;
+  };
+  let [longest, deadEnds] = [browser.start, 0];
+  const open = [longest];
+  while (open.length > 0 && deadEnds < MAX_DEAD_ENDS) {
+    const run = open.pop() as ModelRun;
+    const { length } = run.actions;
+    const step = steps[length];
+    if (!step && isSaved(browser.tell(run))) return run;
+    if (length > longest.actions.length) longest = run;
+    const next = step
+      ? browser.choices(run, length).choices.filter(({ action, text }) => action === step.action && text === step.text)
+      : [];
+    open.push(...next.reverse().map(({ id }) => browser.take(run, length, id)));
+    if (next.length === 0) deadEnds++;
+  }
+  const { length } = longest.actions;
+  if (length === steps.length) return longest;
+  throw new SynodError(
+    'RUN_NOT_REPEATABLE',
+    `The protocol has changed since this run was recorded: step ${length + 1} ("${steps[length]?.text}") is no longer possible. Search for a new run with synod check.`,
+  );
+}
+
+/** Takes the steps of another protocol's run. Messages may differ in their fields, and impossible steps are skipped. */
+function followWherePossible(browser: ModelBrowser, steps: readonly Step[]): ModelRun {
+  const withoutFields = (text: string) => text.replace(/\{.*\}/, '');
+  return steps.reduce((run, { action, text }) => {
+    const { length } = run.actions;
+    const similar = browser
+      .choices(run, length)
+      .choices.filter((each) => each.action === action && withoutFields(each.text) === withoutFields(text));
+    const next = similar.find((each) => each.text === text) ?? similar[0];
+    return next ? browser.take(run, length, next.id) : run;
   }, browser.start);
 }
