@@ -121,11 +121,13 @@ export interface PureStepResult {
   readonly born: readonly PureActorRef[];
 }
 
-/** The input of one step. Actors are identified by path. `nth` selects among all active actors with that path, listed or not. */
+/**
+ * The input of one step. Actors are identified by path. `nth` selects among all active actors with that path, listed or not.
+ * `fire` fires one timer without advancing time.
+ */
 export type PureStepInput = {
   readonly nth?: number;
-} & /** Fires the timer at this index, and leaves the time and the other timers as they are. */
-(
+} & (
   | { readonly kind: 'fire'; readonly index: number }
   | { readonly kind: 'send'; readonly event: EventObject; readonly path?: string }
   | { readonly kind: 'wait'; readonly ms: number }
