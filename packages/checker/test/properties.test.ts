@@ -54,7 +54,7 @@ describe('leadsTo', () => {
   });
 
   it('is violated by a cycle that only sends stale messages', () => {
-    const actions = send(() => ({ to: ear, message: { type: 'Word' } })) as never;
+    const actions = send(() => ({ to: ear, message: { type: 'Word' } }) as never) as never;
     const machine = createMachine({
       initial: 'on',
       states: { on: { after: { 1: { target: 'on', reenter: true, actions } } } },
