@@ -1,0 +1,45 @@
+import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { few } from '@synod/test-support/few';
+import { loadMachine, loadTypes, type MachineProperty, searchMachine } from '@synod/testgen';
+import { describe, expect, it } from 'vitest';
+
+const folder = new URL('../races/', import.meta.url);
+
+/** Each race, the property that it violates, and the steps of its shortest run. */
+const RACES = [
+  ['reordered-responses', 'Phrases are in the order of speech', 4],
+  ['cancelled-work', 'An idle runner leaves no page outdated', 3],
+  ['circular-wait', 'No deadlock', 2],
+  ['deferred-write', 'The editor shows the stored style', 2],
+  ['dirty-flag', 'An idle bundler has built the latest source', 3],
+  ['dropped-response', 'Every response is accepted', 4],
+  ['early-notification', 'A confirmed sign-up ends', 3],
+  ['missing-child', 'No errors are thrown', 1],
+  ['skipped-setup', 'The form is configured before it is shown', 2],
+  ['spent-timer', 'A waiting value is applied unless the user types again', 4],
+  ['stale-response', 'A signed-in user has tokens', 2],
+] as const;
+
+async function search(name: string, version: 'racy' | 'fixed') {
+  const reference = `${fileURLToPath(folder)}${name}.ts#${version}`;
+  const { machine, exports } = await loadMachine(reference);
+  const properties = (exports.properties ?? []) as MachineProperty[];
+  expect(properties.length).toBeLessThanOrEqual(1);
+  return searchMachine(machine, { properties, cases: { types: await loadTypes(reference, machine) }, maxSeconds: 10 });
+}
+
+it('lists every race of the folder', () => {
+  expect(RACES.map(([name]) => `${name}.ts`).sort()).toEqual(readdirSync(folder).sort());
+});
+
+describe.each(few(RACES, 1))('%s', (name, property, steps) => {
+  it('is found with its shortest run', async () => {
+    const { failures } = await search(name, 'racy');
+    expect(failures.map((failure) => [failure.property, failure.steps.length])).toEqual([[property, steps]]);
+  });
+
+  it('holds when it is fixed', async () => {
+    expect(await search(name, 'fixed')).toMatchObject({ verdict: 'holds', gaps: [] });
+  });
+});
