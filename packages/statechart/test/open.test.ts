@@ -95,6 +95,7 @@ describe('createPureMachine', () => {
 describe('timers', () => {
   const [source, other] = [{}, {}] as unknown as [PureActorRef, PureActorRef];
   const timer = (id: string, dueMs: number, more: Partial<PureTimer> = {}): PureTimer => ({
+    token: {},
     source,
     target: source,
     id,

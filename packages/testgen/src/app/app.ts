@@ -17,6 +17,9 @@ import {
 } from './options.ts';
 import type { AppState } from './state.ts';
 
+/** XState 4's own events. Migrated machines may still have handlers for them. */
+const V4_EVENT = /^(done\.(invoke|state)|error\.platform)\b/;
+
 export const DEFAULT_VALUES = 3;
 
 /** The machines and settings of a check, and what its steps have revealed about them. */
@@ -83,7 +86,7 @@ export class App {
 
   /** Whether the app itself sends this event type to a root machine, or to a child if `path` is not empty. */
   isInternal(type: string, path: string): boolean {
-    return this.#internal[path === '' ? 'root' : 'child'].has(type);
+    return this.#internal[path === '' ? 'root' : 'child'].has(type) || V4_EVENT.test(type);
   }
 
   /** Records an event that the app has sent. Its source code does not show computed types. */

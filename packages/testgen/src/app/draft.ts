@@ -124,6 +124,7 @@ export class AppDraft {
     this.members.push(taken);
     if (failure || !world || !result) return failure;
     this.state.worlds = new Map(this.state.worlds).set(member, world);
+    if (result.actions.length > 0) this.#app.assumptions.add('Custom actions with outside effects are not run.');
     for (const ref of result.born) this.#beginCall(member, ref);
     if (this.state.calls.length > 0)
       this.#abandonCalls(

@@ -47,7 +47,8 @@ export function tryAppStep(app: App, state: AppState, step: AppStep): AppTransit
     return takeAppStep(app, state, step);
   } catch (error) {
     if (!isSynodError(error) || /^(PROPERTY_|CHECK_OPTIONS|CONTEXT_MUTATED)/.test(error.code)) throw error;
-    app.gaps.add(`A step was left out: ${missingGlobalAdvice(error) ?? error.message}`);
+    const advice = missingGlobalAdvice(error) ? ' Define the global with --dom or --setup.' : '';
+    app.gaps.add(`A step was left out: ${error.message}${advice}`);
     return 'unknown';
   }
 }

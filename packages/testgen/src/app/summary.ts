@@ -28,6 +28,7 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
   const failures = [...suspects.values()]
+    .filter((suspect) => !isDueToInput(app, suspect))
     .flatMap((suspect) => confirmSuspect(app, suspect) ?? [])
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
@@ -52,10 +53,18 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
     states,
     steps,
     ...(runs !== undefined && { runs }),
-    bounds: [...boundsOf(app)],
+    bounds: [...boundsOf(app), ...(isViolated(NO_ERRORS) ? app.main.payloads.notes : [])],
     gaps,
     unreached: [...new Set(unreached)],
   };
+}
+
+/** Whether an error probably comes from an inferred input that lacks something. If so, records a gap. */
+function isDueToInput({ main, gaps }: App, { violation: { kind, message }, input, steps }: Suspect): boolean {
+  const isInferred = input !== undefined && main.payloads.options?.inputs === undefined;
+  if (kind !== 'error' || !isInferred || (steps.length > 0 && !message.includes('is not a function'))) return false;
+  gaps.add(`The machine fails with an inferred input; give real ones as the cases "inputs". ${message}`);
+  return true;
 }
 
 function* gapsOf({ coverage, options, members, used }: App): Generator<string> {

@@ -76,7 +76,7 @@ describe('timers', () => {
 describe('outside events', () => {
   const parentOf = (event: never) =>
     chart({
-      a: { on: { GO: 'b', TAKE: 'bad' } },
+      a: { on: { GO: 'b', TAKE: 'bad', 'done.invoke.old': 'bad' } },
       b: { invoke: { src: createMachine({ entry: sendParent(event) }) } },
       bad: {},
     });
@@ -126,8 +126,18 @@ describe('built-in checks', () => {
     ['a circular wait with a timeout', waiting({ after: { 5: 'b' } }), []],
   ])('judges %s', async (_, machine, kinds) => expect(await kindsOf(machine)).toEqual(kinds));
 
+  it('does not blame the machine for a function that an inferred input lacks', async () => {
+    const seal = (library: { seal(): object }) => library.seal();
+    const machine = createMachine({
+      context: ({ input }) => ({ library: (input as { library: never }).library }),
+      on: { GO: { actions: assign(({ context }) => seal(Object(context.library))) } },
+    });
+    expect(await kindsOf(machine)).toEqual([expect.stringContaining('inferred input')]);
+    expect(await kindsOf(machine, { cases: { inputs: [{ library: {} }] } })).toEqual(['error']);
+  });
+
   it('throws, as XState does, if the target of sendTo is not an actor', () => {
-    const machine = createMachine({ entry: sendTo(() => ({}) as never, { type: 'HI' }) });
+    const machine = createMachine({ entry: sendTo(() => ({}) as string, { type: 'HI' }) });
     expect(() => createSubject(machine).start(undefined)).toThrow('not an actor');
   });
 });
@@ -138,7 +148,7 @@ describe('actors', () => {
       invoke: {
         systemId: 'n',
         src: fromTransition((n) => n + 1, 0),
-        onSnapshot: { guard: ({ event }) => event.snapshot.context === 2, target: '.bad' },
+        onSnapshot: { guard: ({ event }) => Object(event.snapshot).context === 2, target: '.bad' },
       },
       initial: 'a',
       states: { a: { on: { GO: { actions: ({ system }) => system.get('n').send({ type: 'UP' }) } } }, bad: {} },
