@@ -1,13 +1,14 @@
 import { machineAndDescendants } from '@synod/protocol';
 import { NO_ERRORS } from '../property/walk.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
-import { confirmSuspect } from './confirm.ts';
+import { appChoices } from './choices.ts';
+import { confirmSuspect, followSteps, lastOf } from './confirm.ts';
 import { counted } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
 import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
 import type { AppResult } from './result.ts';
-import type { Suspect } from './search.ts';
+import { type Suspect, tryAppStep } from './search.ts';
 
 const BUILT_IN = { error: NO_ERRORS, stopped: NO_STOPPED_RECEIVERS, loop: NO_LOOPS, deadlock: NO_DEADLOCK };
 
@@ -28,7 +29,7 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
   const failures = [...suspects.values()]
-    .filter((suspect) => !isDueToInput(app, suspect))
+    .filter((suspect) => !isDueToInput(app, suspect) && !isDueToResult(app, suspect))
     .flatMap((suspect) => confirmSuspect(app, suspect) ?? [])
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
@@ -65,6 +66,25 @@ function isDueToInput({ main, gaps }: App, { violation: { kind, message }, input
   if (kind !== 'error' || !isInferred || (steps.length > 0 && !message.includes('is not a function'))) return false;
   gaps.add(`The machine fails with an inferred input; give real ones as the cases "inputs". ${message}`);
   return true;
+}
+
+/** Whether an error comes from the guessed result of an untyped promise, because another guess passes. If so, records a gap. */
+function isDueToResult(app: App, { violation: { kind, message }, input, steps }: Suspect): boolean {
+  const last = Object(steps.at(-1));
+  const result = 'done' in last ? 'done' : 'fail';
+  const cases = `actors["${last[result]?.split('/').at(-1)}"].${result}`;
+  const notes = app.members.get(last.on ?? '')?.payloads.notes;
+  if (kind !== 'error' || !notes?.some((note) => note.includes(cases))) return false;
+  const { state } = lastOf(followSteps(app, input, steps.slice(0, -1)));
+  const others = [...appChoices(app, state).values()]
+    .flat()
+    .filter((step) => Object(step)[result] === last[result] && step.on === last.on && step.nth === last.nth);
+  const passes = others
+    .map((step) => tryAppStep(app, state, step))
+    .some((taken) => typeof taken === 'object' && taken.members.every(({ failure }) => !failure));
+  if (passes)
+    app.gaps.add(`The machine fails with an inferred result; give real ones as the cases ${cases}. ${message}`);
+  return passes;
 }
 
 function* gapsOf({ coverage, options, members, used }: App): Generator<string> {

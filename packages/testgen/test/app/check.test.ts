@@ -76,7 +76,7 @@ describe('timers', () => {
 describe('outside events', () => {
   const parentOf = (event: never) =>
     chart({
-      a: { on: { GO: 'b', TAKE: 'bad', 'done.invoke.old': 'bad' } },
+      a: { on: { GO: 'b', TAKE: 'bad' } },
       b: { invoke: { src: createMachine({ entry: sendParent(event) }) } },
       bad: {},
     });
@@ -91,6 +91,10 @@ describe('outside events', () => {
     const [machine, options] = [parentOf({ type } as never), { ...(NEVER_BAD as object), runs: 10, roundTrip: false }];
     expect((await explore(machine, options)).failures).toEqual([]);
     expect((await explore(machine, { ...options, values: { events: { TAKE: [{}] } } })).failures).toHaveLength(1);
+  });
+
+  it('leaves out the built-in events of XState 4', async () => {
+    expect(await kindsOf(chart({ a: { on: { GO: 'a', 'done.invoke.old': 'bad' } }, bad: {} }), NEVER_BAD)).toEqual([]);
   });
 
   it('says where an endless search was cut off, and holds within a stated bound', async () => {
