@@ -93,6 +93,10 @@ describe('outside events', () => {
     expect((await explore(machine, { ...options, values: { events: { TAKE: [{}] } } })).failures).toHaveLength(1);
   });
 
+  it('leaves out the built-in events of XState 4', async () => {
+    expect(await kindsOf(chart({ a: { on: { GO: 'a', 'done.invoke.old': 'bad' } }, bad: {} }), NEVER_BAD)).toEqual([]);
+  });
+
   it('says where an endless search was cut off, and holds within a stated bound', async () => {
     const counter = createMachine({
       context: { n: 0 },
@@ -126,8 +130,18 @@ describe('built-in checks', () => {
     ['a circular wait with a timeout', waiting({ after: { 5: 'b' } }), []],
   ])('judges %s', async (_, machine, kinds) => expect(await kindsOf(machine)).toEqual(kinds));
 
+  it('does not blame the machine for a function that an inferred input lacks', async () => {
+    const seal = (library: { seal(): object }) => library.seal();
+    const machine = createMachine({
+      context: ({ input }) => ({ library: (input as { library: never }).library }),
+      on: { GO: { actions: assign(({ context }) => seal(Object(context.library))) } },
+    });
+    expect(await kindsOf(machine)).toEqual([expect.stringContaining('inferred input')]);
+    expect(await kindsOf(machine, { cases: { inputs: [{ library: {} }] } })).toEqual(['error']);
+  });
+
   it('throws, as XState does, if the target of sendTo is not an actor', () => {
-    const machine = createMachine({ entry: sendTo(() => ({}) as never, { type: 'HI' }) });
+    const machine = createMachine({ entry: sendTo(() => ({}) as string, { type: 'HI' }) });
     expect(() => createSubject(machine).start(undefined)).toThrow('not an actor');
   });
 });
@@ -138,7 +152,7 @@ describe('actors', () => {
       invoke: {
         systemId: 'n',
         src: fromTransition((n) => n + 1, 0),
-        onSnapshot: { guard: ({ event }) => event.snapshot.context === 2, target: '.bad' },
+        onSnapshot: { guard: ({ event }) => Object(event.snapshot).context === 2, target: '.bad' },
       },
       initial: 'a',
       states: { a: { on: { GO: { actions: ({ system }) => system.get('n').send({ type: 'UP' }) } } }, bad: {} },
