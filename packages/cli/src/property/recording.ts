@@ -3,9 +3,12 @@ import { type Recording, recordApp } from '@synod/inspector';
 import type { TraceRecord } from '@synod/protocol';
 import {
   type AnyEvent,
+  type AppOptions,
+  type AppRun,
   applyStimulus,
   asXStateEvent,
   describeFailure,
+  inspectRun,
   machineAdapter,
   type PropertyReplay,
   type TestSubject,
@@ -35,8 +38,42 @@ export async function recordPropertyRun(
     [step, lastStepAt] = [step + 1, records.length];
     await applyStimulus(run, each);
   }
-  const { property: name, message } = file.broken;
   const [verdict = ''] = describeFailure({ ...file, ...file.broken, foundIn: file.steps.length });
+  return recordingOf(path, file, verdict, records, lastStepAt);
+}
+
+/** Records a run of `synod check` or `synod sim`. Each deployed machine appears as a node. */
+export function recordAppRun(
+  path: string,
+  file: PropertyReplay,
+  { machine }: TestSubject,
+  run: AppRun,
+  options: AppOptions,
+): Recording {
+  const records: TraceRecord[] = [];
+  const nodes = new Map<string, ReturnType<typeof recordApp>>();
+  let [step, lastStepAt] = [0, 0];
+  inspectRun(machine, run, options, (event, name, index) => {
+    if (index > step) [step, lastStepAt] = [index, records.length];
+    const node = (name || machine.id).match(/\w+/g)?.join('-') ?? 'app';
+    if (!nodes.has(node))
+      nodes.set(
+        node,
+        recordApp(node, (record) => records.push({ ...asInApp(record), at: step })),
+      );
+    nodes.get(node)?.(event);
+  });
+  return recordingOf(path, file, `${run.property} is violated: ${file.broken.message}`, records, lastStepAt);
+}
+
+function recordingOf(
+  path: string,
+  file: PropertyReplay,
+  verdict: string,
+  records: readonly TraceRecord[],
+  lastStepAt: number,
+): Recording {
+  const { property: name, message } = file.broken;
   const at = [Math.min(lastStepAt, records.length - 1), records.length] as const;
   return {
     unit: 'step',

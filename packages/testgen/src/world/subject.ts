@@ -86,7 +86,7 @@ export const toTestSubject = (machine: AnyStateMachine | TestSubject): TestSubje
     ? (machine as TestSubject)
     : createSubject(machine as AnyStateMachine);
 
-export function toPureStepInput(stimulus: Stimulus): PureStepInput {
+export function toPureStepInput(stimulus: Stimulus): Exclude<PureStepInput, { kind: 'fire' }> {
   if ('send' in stimulus) return { kind: 'send', event: stimulus.send, ...(stimulus.to && { path: stimulus.to }) };
   if ('wait' in stimulus) return { kind: 'wait', ms: stimulus.wait };
   if ('done' in stimulus) return { kind: 'done', path: stimulus.done, output: stimulus.output };
@@ -127,7 +127,7 @@ function accepts(world: SubjectState, actor: ActorPath = ''): readonly string[] 
 }
 
 /** Memoised, because many snapshots share their list of active states. */
-const typesTaken = memoizeWeak((states: ReturnType<typeof activeStates>): readonly string[] => {
+export const typesTaken = memoizeWeak((states: ReturnType<typeof activeStates>): readonly string[] => {
   const inOrder = [...states].sort((a, b) => a.order - b.order);
   const types = inOrder.flatMap((node) => [...node.transitions.keys()]);
   return [...new Set(types)].filter((type) => !type.startsWith('xstate.'));
