@@ -2,47 +2,40 @@ import type { NetworkView, NodeView, Property } from '@synod/protocol';
 import type { SafraContext } from './machine.ts';
 
 type Nodes = readonly NodeView<SafraContext>[];
-type CountWork = (nodes: Nodes, network: NetworkView) => number;
 
-const workInFlight: CountWork = (_, { inFlight }) => inFlight.filter(({ message }) => message.type === 'Work').length;
+const workInFlight = ({ inFlight }: NetworkView) => inFlight.filter(({ message }) => message.type === 'Work').length;
 const sumOfCounters = (nodes: Nodes) => nodes.reduce((sum, { context }) => sum + context.counter, 0);
 const isDetected = (nodes: Nodes) => nodes.some(({ value }) => value === 'terminated');
+const hasTerminated = (nodes: Nodes, network: NetworkView) =>
+  nodes.every(({ value }) => value !== 'active') && workInFlight(network) === 0;
 
-function terminationProperties(countWork: CountWork): readonly Property<SafraContext>[] {
-  const hasTerminated = (nodes: Nodes, network: NetworkView) =>
-    nodes.every(({ value }) => value !== 'active') && countWork(nodes, network) === 0;
-  return [
-    {
-      name: 'Termination Detection',
-      about: 'Termination is announced only if all nodes are passive and no work is in flight.',
-      source: 'EWD998.tla, TerminationDetection',
-      kind: 'always',
-      holds: (nodes, network) => !isDetected(nodes) || hasTerminated(nodes, network),
-      evidence: (nodes) => {
-        const active = nodes.find(({ value }) => value === 'active');
-        return `Termination is announced while ${active ? `${active.node} is active` : 'work is in flight'}.`;
-      },
+export const properties: readonly Property<SafraContext>[] = [
+  {
+    name: 'Termination Detection',
+    about: 'Termination is announced only if all nodes are passive and no work is in flight.',
+    source: 'EWD998.tla, TerminationDetection',
+    kind: 'always',
+    holds: (nodes, network) => !isDetected(nodes) || hasTerminated(nodes, network),
+    evidence: (nodes) => {
+      const active = nodes.find(({ value }) => value === 'active');
+      return `Termination is announced while ${active ? `${active.node} is active` : 'work is in flight'}.`;
     },
-    {
-      name: 'Liveness',
-      about: 'Once all nodes are passive and no work is in flight, the initiator eventually detects it.',
-      source: 'EWD998.tla, Liveness',
-      kind: 'leadsTo',
-      when: hasTerminated,
-      holds: isDetected,
-      evidence: () => 'The computation has terminated, but the initiator never announces it.',
-    },
-  ];
-}
-
-export const modelProperties: readonly Property<SafraContext>[] = [
-  ...terminationProperties(workInFlight),
+  },
+  {
+    name: 'Liveness',
+    about: 'Once all nodes are passive and no work is in flight, the initiator eventually detects it.',
+    source: 'EWD998.tla, Liveness',
+    kind: 'leadsTo',
+    when: hasTerminated,
+    holds: isDetected,
+    evidence: () => 'The computation has terminated, but the initiator never announces it.',
+  },
   {
     name: 'Counting',
     about: 'The counters of all nodes add up to the number of messages of work in flight.',
     source: 'EWD998.tla, P0',
     kind: 'always',
-    holds: (nodes, network) => sumOfCounters(nodes) === workInFlight(nodes, network),
+    holds: (nodes, network) => sumOfCounters(nodes) === workInFlight(network),
   },
   {
     name: 'No Deadlock',
@@ -52,6 +45,3 @@ export const modelProperties: readonly Property<SafraContext>[] = [
     holds: isDetected,
   },
 ];
-
-/** The simulator does not show the network. By "Counting", the counters give the same number. */
-export const simulationProperties = terminationProperties(sumOfCounters);

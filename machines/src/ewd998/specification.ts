@@ -1,6 +1,6 @@
 import { address, type CheckConfiguration, defineSpecification, type NodeView, replacing, upTo } from '@synod/protocol';
 import { act, guard, type SafraContext, safra } from './machine.ts';
-import { modelProperties, simulationProperties } from './properties.ts';
+import { properties } from './properties.ts';
 
 function ring(count: number) {
   const nodes = upTo(count).map((number) => `n${number}`);
@@ -20,7 +20,7 @@ const requestsOf = (count: number) =>
 
 const boundedRing = (count: number, maxCounter: number): CheckConfiguration => ({
   members: ring(count),
-  properties: modelProperties,
+  properties,
   requests: requestsOf(count).map((request) => ({ ...request, times: 'always' })),
   requestMayCome: ({ to, event }, nodes) =>
     event.type === 'work.done' ||
@@ -33,7 +33,7 @@ export const specification = defineSpecification({
   name: 'ewd998',
   title: 'Termination detection (EWD998)',
   roles: { node: safra },
-  properties: modelProperties,
+  properties,
   models: [
     {
       name: 'ring',
@@ -60,7 +60,7 @@ export const specification = defineSpecification({
       about: 'The nodes send work to each other for a second, and then finish whatever reaches them.',
       configure: ({ nodes, seconds = 10 }) => ({
         members: ring(nodes),
-        properties: simulationProperties,
+        properties,
         faults: ['delay', 'reorder', 'pause'],
         requests: upTo(Math.ceil(seconds * 4)).flatMap((round) =>
           requestsOf(nodes)

@@ -24,7 +24,7 @@ export function checkPropertyKinds({ properties }: ClusterConfiguration): void {
   }
 }
 
-const NETWORK_READ = new Error('only the checker shows the network to properties');
+const NETWORK_READ = new Error('this host does not show the network to properties');
 
 const NO_NETWORK: NetworkView = {
   get inFlight(): never {

@@ -85,7 +85,6 @@ export {
   type NetworkView,
   type NodeView,
   type Property,
-  type ResponseProperty,
   restrictToRole,
   type StateProperty,
   type StepProperty,

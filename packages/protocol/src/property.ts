@@ -66,26 +66,24 @@ interface PropertyBase {
   readonly about?: string;
 }
 
-// Hosts always pass one `network`. It is a rest parameter, so that a test can call `holds(nodes)` without one.
-interface StatePredicate<TContext> extends PropertyBase {
-  holds(nodes: readonly NodeView<TContext>[], ...network: NetworkView[]): boolean;
-  /** Describes a state that violates the property. Called for reports, never during a search. A string is a summary. */
-  evidence?(nodes: readonly NodeView<TContext>[], ...network: NetworkView[]): Evidence | string | undefined;
-}
-
-/** A predicate over all actors of a cluster and, in the checker, its network. */
-export interface StateProperty<TContext = unknown> extends StatePredicate<TContext> {
+/**
+ * A predicate over all actors of a cluster and its network. Hosts always pass one `network`; it is a rest parameter, so that a test can call
+ * `holds(nodes)`.
+ */
+export interface StateProperty<TContext = unknown> extends PropertyBase {
   /**
    * `always`: holds in every state. `sometimes`: holds in some reachable state. `eventually`: holds at some point of every fair path.
+   * `leadsTo`: on every fair path, holds in or after each state in which `when` is true; `when ~> holds` in TLA+.
    * `deadlock`: holds in every state that only a fault can change, so it describes the states in which a run may end.
    */
-  readonly kind: 'always' | 'sometimes' | 'eventually' | 'deadlock';
-}
-
-/** On every fair path, whenever `when` is true, `holds` is true in that state or a later one: `when ~> holds` in TLA+. */
-export interface ResponseProperty<TContext = unknown> extends StatePredicate<TContext> {
-  readonly kind: 'leadsTo';
-  when(nodes: readonly NodeView<TContext>[], ...network: NetworkView[]): boolean;
+  readonly kind: 'always' | 'sometimes' | 'eventually' | 'leadsTo' | 'deadlock';
+  holds(nodes: readonly NodeView<TContext>[], ...network: NetworkView[]): boolean;
+  /** The condition of a `leadsTo` property, which must have one. */
+  when?(nodes: readonly NodeView<TContext>[], ...network: NetworkView[]): boolean;
+  /** Describes a state that violates the property. Called for reports, never during a search. A string is a summary. */
+  evidence?(nodes: readonly NodeView<TContext>[], ...network: NetworkView[]): Evidence | string | undefined;
+  /** @hidden */
+  toLocaleString(): string;
 }
 
 /** A predicate over each step of each actor that stays up: it compares the actor before and after. */
@@ -94,13 +92,19 @@ export interface StepProperty<TContext = unknown> extends PropertyBase {
   holds(before: NodeView<TContext>, after: NodeView<TContext>): boolean;
   /** Describes a step that violates the property. A string is a summary. */
   evidence?(before: NodeView<TContext>, after: NodeView<TContext>): Evidence | string | undefined;
+  /** @hidden */
+  toLocaleString?: unknown;
 }
 
-/** A property that a protocol guarantees. It receives the actors in the order of the configuration's members. */
+/**
+ * A property that a protocol guarantees. It receives the actors in the order of the configuration's members.
+ * @privateRemarks The last member makes `toLocaleString`, which every object inherits, a discriminant. TypeScript then takes a literal without
+ * `kind` for a step property, and infers the parameters in `{ ...property, holds: (before, after) => … }`.
+ */
 export type Property<TContext = unknown> =
   | StateProperty<TContext>
-  | ResponseProperty<TContext>
-  | StepProperty<TContext>;
+  | StepProperty<TContext>
+  | (StepProperty<TContext> & { toLocaleString?: undefined });
 
 /** The actors with this role. The caller states the type of their context. */
 export const inRole = <TContext>(nodes: readonly NodeView[], role: string): readonly NodeView<TContext>[] =>
@@ -111,14 +115,15 @@ export function restrictToRole(role: string, property: Property): Property {
   if (property.kind === 'step')
     return {
       ...property,
-      holds: (before: NodeView, after: NodeView) => before.role !== role || property.holds(before, after),
+      holds: (before, after) => before.role !== role || property.holds(before, after),
     };
+  const when = property.when?.bind(property);
   return {
     ...property,
     holds: (nodes: readonly NodeView[], network: NetworkView) => property.holds(inRole(nodes, role), network),
     evidence: (nodes: readonly NodeView[], network: NetworkView) => property.evidence?.(inRole(nodes, role), network),
-    ...('when' in property && {
-      when: (nodes: readonly NodeView[], network: NetworkView) => property.when(inRole(nodes, role), network),
+    ...(when && {
+      when: (nodes: readonly NodeView[], network: NetworkView) => when(inRole(nodes, role), network),
     }),
   };
 }

@@ -24,7 +24,7 @@ import {
   withHostValues,
 } from '@synod/protocol';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import type { CoverageCallback, NodeResources, SimHost } from './host.ts';
+import type { CoverageCallback, NodeResources, SimHost, UnsentMessage } from './host.ts';
 import type { ScheduledEvent } from './queue.ts';
 import { millis } from './time.ts';
 import { SimTimers } from './timers.ts';
@@ -89,6 +89,15 @@ export class SimActor {
   get snapshot(): Snapshot {
     assert(this.#snapshot, `${this.address} has not started`);
     return this.#snapshot;
+  }
+
+  /** The messages that wait for the disk. */
+  get unsent(): readonly UnsentMessage[] {
+    return this.#outbox
+      .flatMap(({ outputs }) => outputs)
+      .flatMap((output) =>
+        output.kind === 'send' && !isSentBeforeDurable(output) ? { ...output, sender: this.index } : [],
+      );
   }
 
   /** Starts a new incarnation from the durable state on disk. */

@@ -148,6 +148,7 @@ export class SimCluster implements SimHost {
       } else atOnce = 0;
       this.now = next.at;
       this.dispatch(next);
+      this.#observer.settled?.();
     }
   }
 
@@ -213,12 +214,11 @@ export class SimCluster implements SimHost {
     const from = sender.node.index;
     const receiver = this.#byAddress.get(to);
     if (sender.node.blocked && receiver?.node !== sender.node) {
-      this.nodes[from]?.deferredSends.push(() => this.send(index, to, message));
+      this.nodes[from]?.deferredSends.push({ sender: index, to, message });
       return;
     }
     const envelope = this.recorder?.send(millis(this.now), sender.address, to, message);
-    const counts = this.network.sent;
-    counts[from] = (counts[from] as number) + 1;
+    this.network.sent[from] = (this.network.sent[from] as number) + 1;
     if (!receiver) return this.#drop(envelope, 'dead-letter');
     const target = receiver.node.index;
     const sent = {

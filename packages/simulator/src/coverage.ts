@@ -13,8 +13,6 @@ export interface Coverage {
   readonly transitions: Readonly<Record<string, RoleCoverage>>;
   /** For each `sometimes` property, whether it was reached. */
   readonly sometimes: Readonly<Record<string, boolean>>;
-  /** The properties that only the checker can judge, if any: deadlocks, and those that read the network. */
-  readonly unjudged?: readonly string[] | undefined;
   /** The clients' operations. Those that neither returned nor failed are open. */
   readonly operations: { readonly invoked: number; readonly returned: number; readonly failed: number };
   /** The number of faults that took effect, by kind. Each kind that was asked for is listed, also with 0. */
@@ -95,11 +93,9 @@ export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
     name,
     reached || (a.sometimes[name] ?? false),
   ]);
-  const unjudged = [...new Set([...(a.unjudged ?? []), ...(b.unjudged ?? [])])].sort();
   return {
     transitions: { ...a.transitions, ...Object.fromEntries(transitions) },
     sometimes: { ...a.sometimes, ...Object.fromEntries(sometimes) },
-    ...(unjudged.length > 0 && { unjudged }),
     operations: added(a.operations, b.operations),
     faults: added(a.faults, b.faults),
     checks: added(a.checks, b.checks),

@@ -45,3 +45,10 @@ export interface NodeResources {
 
 /** A callback for the transitions that a role's actors take; undefined if coverage is off. */
 export type CoverageCallback = TakenTransitions | undefined;
+
+/** A message that has not left its node yet. `sender` is the index of an actor. */
+export interface UnsentMessage {
+  readonly sender: number;
+  readonly to: Address;
+  readonly message: Message;
+}

@@ -2,11 +2,11 @@ import {
   type Address,
   evaluateProperty,
   evaluateWithoutNetwork,
+  type NetworkView,
   type NodeView,
   type ObservedStep,
   type Oracle,
   type Property,
-  type ResponseProperty,
   type StateProperty,
   type StepProperty,
 } from '@synod/protocol';
@@ -19,24 +19,25 @@ export interface ProgressGoal {
   reached(views: readonly NodeView[]): boolean;
 }
 
-type MonitoredProperty = StateProperty | ResponseProperty;
-
 /** Checks a run's properties. Each is evaluated after every step that may have changed its result. */
 export class PropertyMonitor {
-  /** The properties that only the checker can judge: deadlocks, and those that have read the network. */
-  readonly unjudged: Set<Property>;
+  /** A bit mask of the properties that have read the network. They are evaluated after every event. */
+  #readers = 0;
+  /** The network, while the cluster is between two events. */
+  #network: NetworkView | undefined;
+  readonly #deadlocks: readonly StateProperty[];
   readonly #views: TrackedViews;
   readonly #always: readonly StateProperty[];
   readonly #steps: readonly StepProperty[];
   readonly #eventually: readonly StateProperty[];
   readonly #sometimes: readonly StateProperty[];
-  readonly #responses: readonly ResponseProperty[];
+  readonly #responses: readonly StateProperty[];
   /** The `leadsTo` properties whose `when` has been true since `holds` last was. */
-  readonly #awaited = new Set<ResponseProperty>();
-  /** Those of them that have been awaited since the faults healed. Later ones may lack the time to come true. */
-  #overdue = new Set<ResponseProperty>();
-  readonly #triggered = new Set<ResponseProperty>();
-  readonly #numbers: ReadonlyMap<MonitoredProperty, number>;
+  readonly #awaited = new Set<StateProperty>();
+  /** The `leadsTo` properties that have been awaited since the faults healed. Later ones may lack the time to come true. */
+  #overdue = new Set<StateProperty>();
+  #wasTriggered = false;
+  readonly #numbers: ReadonlyMap<StateProperty, number>;
   readonly #reached = new Set<StateProperty>();
   readonly #onViolation: (violation: Omit<Violation, 'atMs'>) => void;
   readonly #onReached: (property: string) => void;
@@ -56,10 +57,9 @@ export class PropertyMonitor {
     this.#onReached = onReached;
     this.#steps = properties.filter((property) => property.kind === 'step');
     const ofStates = properties.filter((property) => property.kind !== 'step');
-    const of = (kind: StateProperty['kind']) =>
-      ofStates.filter((property): property is StateProperty => property.kind === kind);
-    this.#responses = properties.filter((property) => property.kind === 'leadsTo');
-    this.unjudged = new Set(of('deadlock'));
+    const of = (kind: StateProperty['kind']) => ofStates.filter((property) => property.kind === kind);
+    this.#responses = of('leadsTo');
+    this.#deadlocks = of('deadlock');
     [this.#always, this.#eventually, this.#sometimes] = [of('always'), of('eventually'), of('sometimes')];
     // Bit 0 is reserved for the progress goal.
     this.#numbers = new Map(ofStates.map((property, index) => [property, index + 1]));
@@ -71,13 +71,12 @@ export class PropertyMonitor {
 
   /** Whether each `sometimes` property was reached, by name. */
   get sometimes(): Readonly<Record<string, boolean>> {
-    const judged = this.#sometimes.filter((property) => !this.unjudged.has(property));
-    return Object.fromEntries(judged.map((property) => [property.name, this.#reached.has(property)]));
+    return Object.fromEntries(this.#sometimes.map((property) => [property.name, this.#reached.has(property)]));
   }
 
   /** Whether the run has had to satisfy an `eventually` or `leadsTo` property. */
   get hasLiveness(): boolean {
-    return [...this.#eventually, ...this.#triggered].some((property) => !this.unjudged.has(property));
+    return this.#eventually.length > 0 || this.#wasTriggered;
   }
 
   get goalReached(): boolean {
@@ -133,30 +132,48 @@ export class PropertyMonitor {
     }
   }
 
-  #follow(property: ResponseProperty): void {
+  /** Evaluates the properties that read the network. Within an event, a step's messages may not be sent yet. */
+  checkNetwork(network: NetworkView): void {
+    if (this.#readers === 0) return;
+    this.#due |= this.#readers;
+    this.#network = network;
+    this.check();
+    this.#network = undefined;
+  }
+
+  /** Evaluates the `deadlock` properties of a cluster that has come to rest. */
+  checkEnd(network: NetworkView): void {
+    for (const property of this.#deadlocks)
+      if (!this.#holds(property, property.holds, network)) this.#broken(property, undefined);
+  }
+
+  #follow(property: StateProperty): void {
     if (this.#holds(property, property.when)) {
-      this.#triggered.add(property);
+      this.#wasTriggered = true;
       this.#awaited.add(property);
     }
-    if (!this.#awaited.has(property) || this.#holds(property) === false) return;
+    if (!this.#awaited.has(property) || !this.#holds(property)) return;
     this.#awaited.delete(property);
     this.#overdue.delete(property);
   }
 
   /** Returns the `eventually` properties that do not hold now, and the `leadsTo` properties that are overdue. */
-  missing(): readonly MonitoredProperty[] {
-    return [...this.#eventually.filter((property) => this.#holds(property) === false), ...this.#overdue];
+  missing(network: NetworkView): readonly StateProperty[] {
+    return [
+      ...this.#eventually.filter((property) => !this.#holds(property, property.holds, network)),
+      ...this.#overdue,
+    ];
   }
 
-  #bit = (property: MonitoredProperty): number => propertyBit(this.#numbers.get(property) as number);
+  #bit = (property: StateProperty): number => propertyBit(this.#numbers.get(property) as number);
 
-  /** Evaluates a condition of a property. Returns undefined if the property cannot be judged. */
-  #holds(property: MonitoredProperty, condition = property.holds): boolean | undefined {
-    if (this.unjudged.has(property)) return undefined;
-    const result = this.#views.ask(this.#bit(property), (views) =>
-      evaluateWithoutNetwork(property.name, (network) => condition.call(property, views, network)),
-    );
-    if (result === undefined) this.unjudged.add(property);
+  /** Evaluates a condition of a property. Returns undefined if it needs the network and must wait for `checkNetwork`. */
+  #holds(property: StateProperty, condition = property.holds, network = this.#network): boolean | undefined {
+    const result = this.#views.ask(this.#bit(property), (views) => {
+      const ask = (given: NetworkView) => condition.call(property, views, given);
+      return network ? evaluateProperty(property.name, () => ask(network)) : evaluateWithoutNetwork(property.name, ask);
+    });
+    if (result === undefined) this.#readers |= this.#bit(property);
     return result;
   }
 

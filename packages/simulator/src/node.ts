@@ -2,7 +2,7 @@ import { type DurableChange, streamOf, toTimedEvent } from '@synod/protocol';
 import type { SimActor } from './actor.ts';
 import { NodeClock } from './clock.ts';
 import { type DiskImage, type DiskOptions, SimDisk } from './disk.ts';
-import type { NodeResources, SimHost } from './host.ts';
+import type { NodeResources, SimHost, UnsentMessage } from './host.ts';
 import { ScheduledEvent } from './queue.ts';
 import { type Micros, micros, millis } from './time.ts';
 
@@ -23,7 +23,7 @@ export class SimNode implements NodeResources {
   /** Events that arrived while the node was paused or blocked. */
   backlog: ScheduledEvent[] = [];
   /** Sends that were deferred while the node was blocked. */
-  deferredSends: (() => void)[] = [];
+  deferredSends: UnsentMessage[] = [];
   readonly #host: SimHost;
   /** The active faults that keep the node down, pause it, block it, or change its clock's rate. */
   #down = 0;
@@ -160,7 +160,7 @@ export class SimNode implements NodeResources {
     const { backlog, deferredSends } = this;
     this.backlog = [];
     this.deferredSends = [];
-    for (const send of deferredSends) send();
+    for (const { sender, to, message } of deferredSends) this.#host.send(sender, to, message);
     return backlog;
   }
 

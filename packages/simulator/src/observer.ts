@@ -15,6 +15,8 @@ export interface SimObserver {
   emitted(actor: Address, event: EventObject): void;
   failed(actor: Address, error: unknown): void;
   fault(scheduled: ScheduledEvent): void;
+  /** Called after each event of the queue, once its messages are sent. */
+  settled?(): void;
   stepped?: ((step: ObservedStep) => void) | undefined;
   /** Called after a write has become durable, or a message was handled. */
   occurred?: ((occasion: ForkTrigger, kind: string, node: number) => void) | undefined;

@@ -146,7 +146,7 @@ const replaySchema = v.strictObject({
   violation: v.optional(
     v.strictObject({
       property: text,
-      kind: v.picklist(['always', 'step', 'eventually', 'leadsTo', 'assertion', 'progress', 'history']),
+      kind: v.picklist(['always', 'step', 'eventually', 'leadsTo', 'deadlock', 'assertion', 'progress', 'history']),
       atMs: v.number(),
       message: text,
       part: v.optional(text),

@@ -1,5 +1,5 @@
 import { drawHistory, judgeLinearizable } from '@synod/checker/history';
-import { LINEARIZABILITY, type Specification, type TraceRecord } from '@synod/protocol';
+import { LINEARIZABILITY, type NetworkView, type Specification, type TraceRecord } from '@synod/protocol';
 import { Recorder } from '@synod/trace';
 import { SimCluster } from './cluster.ts';
 import { type Coverage, TransitionCounter } from './coverage.ts';
@@ -9,6 +9,7 @@ import { HistoryRecorder } from './history.ts';
 import { FaultInjector, faultableNodes } from './injector.ts';
 import { MajorityForks } from './majority.ts';
 import { PropertyMonitor, startOracles } from './monitor.ts';
+import { isAtRest, networkViewOf } from './network-view.ts';
 import type { ForkTrigger, SimObserver } from './observer.ts';
 import { resolveSimulationPlan, type SimulateOptions, type SimulationPlan } from './options.ts';
 import { micros, millis } from './time.ts';
@@ -84,6 +85,7 @@ function faultsOf({ schedule, seconds, configuration: { members, progress } }: S
 class SimulationRun {
   readonly #plan: SimulationPlan;
   readonly #cluster: SimCluster;
+  readonly #network: NetworkView;
   readonly #monitor: PropertyMonitor;
   readonly #injector: FaultInjector;
   readonly #history = new HistoryRecorder();
@@ -116,6 +118,7 @@ class SimulationRun {
       covered: options.coverage === false ? undefined : this.#counter.covered,
       mayContinue: controller && ((cluster) => controller.mayContinue(cluster, configuration, plan.schedule)),
     });
+    this.#network = networkViewOf(this.#cluster);
     this.#injector = new FaultInjector(this.#cluster, faultsOf(plan), configuration);
     this.#cluster.start();
     const views = this.#isRunning ? this.#cluster.actors.map((_, index) => this.#cluster.view(index)) : [];
@@ -126,6 +129,7 @@ class SimulationRun {
       options.onReached,
     );
     if (this.#isRunning) this.#monitor.check();
+    this.#checkNetwork();
   }
 
   /** Runs the first phase: faults occur, and the safety properties must hold. */
@@ -139,6 +143,7 @@ class SimulationRun {
     if (!this.#isRunning) return;
     const { progress, majority } = this.#plan.configuration;
     this.#injector.heal();
+    this.#checkNetwork();
     if (!this.#isRunning) return;
     const before = this.#history.returned;
     const healed = [...this.#monitor.views];
@@ -153,10 +158,11 @@ class SimulationRun {
     while (this.#isRunning && this.#cluster.now < end && !this.#hasProgressed()) {
       this.#cluster.run(Math.min(end, this.#cluster.now + micros(PROGRESS_CHECK_MS)));
     }
+    if (this.#isRunning && isAtRest(this.#cluster)) this.#monitor.checkEnd(this.#network);
     if (!this.#isRunning) return;
     // Lost disks may have left no majority. The protocol guarantees no progress then.
     if (!this.#hasProgressed() && majority?.isMajority(this.#monitor.views) === false) return;
-    const missing = this.#monitor.missing();
+    const missing = this.#monitor.missing(this.#network);
     this.#progressJudged = progress !== undefined || this.#monitor.hasLiveness;
     const within = `within ${millis(end) - this.#plan.seconds * 1_000} ms of the healing of all ${progress?.whileDeaf ? 'other ' : ''}faults`;
     if (progress && !this.#monitor.goalReached) {
@@ -211,14 +217,12 @@ class SimulationRun {
     const { properties, oracles = [], object } = this.#plan.configuration;
     const { invoked, returned, failed } = this.#history;
     const { echoes, steps } = this.#cluster;
-    const { unjudged } = this.#monitor;
-    const judged = properties.filter((property) => !unjudged.has(property));
-    const hasSafety = oracles.length > 0 || judged.some(({ kind }) => kind === 'always' || kind === 'step');
+    const hasSafety =
+      oracles.length > 0 || properties.some(({ kind }) => ['always', 'step', 'deadlock'].includes(kind));
     const isJudged = this.#historyJudged && returned > 0;
     return {
       transitions: this.#counter.transitions,
       sometimes: this.#monitor.sometimes,
-      ...(unjudged.size > 0 && { unjudged: [...unjudged].map(({ name }) => name).sort() }),
       operations: { invoked, returned, failed },
       faults: {
         ...Object.fromEntries(this.#plan.asked.map((kind) => [kind, 0])),
@@ -245,12 +249,16 @@ class SimulationRun {
     if (failure) this.#violated(failure);
   }
 
+  #checkNetwork(): void {
+    if (this.#isRunning) this.#monitor.checkNetwork(this.#network);
+  }
+
   get #isRunning(): boolean {
     return !this.#cluster.over;
   }
 
   #hasProgressed(): boolean {
-    return this.#monitor.goalReached && this.#monitor.missing().length === 0;
+    return this.#monitor.goalReached && this.#monitor.missing(this.#network).length === 0;
   }
 
   #observer(): SimObserver {
@@ -261,6 +269,7 @@ class SimulationRun {
         if (this.#history.add(actor, event, this.#cluster.now) && this.#isHealed) this.#monitor.checkGoal();
       },
       failed: (part, error) => this.#violated(assertionViolation(part, error, this.#plan.describeCause?.(error))),
+      settled: () => this.#checkNetwork(),
       stepped: startOracles(this.#plan.configuration.oracles ?? [], (violation) => this.#violated(violation)),
       occurred: this.#forks && ((occasion, kind, node) => this.#forkAfter(occasion, kind, node)),
       fault: (scheduled) => {

@@ -4,7 +4,15 @@ import { type Address, AssertionError, describeError } from '@synod/protocol';
  * The kind of a violation: the kind of the property; `assertion` if a machine threw; `progress` if the cluster made no progress after all
  * faults healed; `history` if the clients' history is not linearizable.
  */
-export type ViolationKind = 'always' | 'step' | 'eventually' | 'leadsTo' | 'assertion' | 'progress' | 'history';
+export type ViolationKind =
+  | 'always'
+  | 'step'
+  | 'eventually'
+  | 'leadsTo'
+  | 'deadlock'
+  | 'assertion'
+  | 'progress'
+  | 'history';
 
 /** A violation in a run. */
 export interface Violation {

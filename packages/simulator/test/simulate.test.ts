@@ -176,14 +176,32 @@ describe('the healed cluster', () => {
     expect([violations.map(({ kind }) => kind), coverage.checks.progress]).toEqual([kinds, progress]);
   });
 
-  it('lists deadlocks and properties over the network as not judged', () => {
-    const properties: Property[] = [
-      { name: 'Ends', source: 'test', kind: 'deadlock', holds: () => false },
-      { name: 'Quiet', source: 'test', kind: 'always', holds: (_, { inFlight }) => inFlight.length < 0 },
-    ];
-    const { violations, coverage } = simulate(only({ ticker }, alone, { properties }), second);
-    expect(violations).toEqual([]);
-    expect(mergeCoverage(coverage, coverage)).toMatchObject({ unjudged: ['Ends', 'Quiet'], checks: { safety: 0 } });
+  it.each([
+    ['at rest', silent(setup({}).createMachine({})), ['deadlock']],
+    ['with a timer', ticker, []],
+  ])('judges a deadlock property of a cluster %s', (_, role, kinds) => {
+    const properties: Property[] = [{ name: 'Ends', source: 'test', kind: 'deadlock', holds: () => false }];
+    const { violations } = simulate(only({ ticker: role }, alone, { properties }), second);
+    expect(violations.map(({ kind }) => kind)).toEqual(kinds);
+  });
+
+  it.each([
+    [0, ['always']],
+    [100, []],
+  ])('judges a limit of %i messages in flight', (most, kinds) => {
+    const few: Property = {
+      name: 'Few',
+      source: 'test',
+      kind: 'always',
+      holds: (_, { inFlight }) => inFlight.length <= most,
+    };
+    const simulations = toys.simulations.map(
+      (each: Simulation): Simulation => ({
+        ...each,
+        configure: (size) => ({ ...each.configure(size), properties: [few] }),
+      }),
+    );
+    expect(simulate({ ...toys, simulations }, second).violations.map(({ kind }) => kind)).toEqual(kinds);
   });
 
   it('has all nodes up and no active fault', () => {

@@ -1,4 +1,10 @@
-import { evaluateProperty, type NetworkView, type NodeView, type StepProperty } from '@synod/protocol';
+import {
+  evaluateProperty,
+  type NetworkView,
+  type NodeView,
+  type StateProperty,
+  type StepProperty,
+} from '@synod/protocol';
 import { isLiveness } from '../reduce/sound-reductions.ts';
 import { StateExpansion } from '../space/expansion.ts';
 import { Interner } from '../space/interner.ts';
@@ -47,11 +53,14 @@ export class PropertyEvaluator {
   constructor(space: StateSpace) {
     this.#space = space;
     this.properties = space.properties.filter((each) => each.kind !== 'step');
-    const responses = this.properties.filter((each) => each.kind === 'leadsTo');
+    const responses = this.properties.filter((each): each is StateProperty => each.kind === 'leadsTo');
     this.#responses = responses;
     this.#conditions = [
       ...this.properties.map((property) => conditionOf(property, space)),
-      ...responses.map((property) => ({ name: property.name, declared: property.when.bind(property) })),
+      ...responses.map((property) => ({
+        name: property.name,
+        declared: property.when?.bind(property) as Condition['declared'],
+      })),
       { name: 'within', declared: space.configuration.within ?? (() => true) },
     ];
   }

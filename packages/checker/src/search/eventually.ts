@@ -1,4 +1,4 @@
-import type { ResponseProperty, StateProperty } from '@synod/protocol';
+import type { StateProperty } from '@synod/protocol';
 import { counterexampleOf } from '../counterexample.ts';
 import type { Normaliser } from '../reduce/normaliser.ts';
 import type { PropertyResult } from '../result.ts';
@@ -12,7 +12,7 @@ import type { StateSearch } from './search.ts';
 /** The verdict on a property of kind `eventually` or `leadsTo`. */
 export function judgeEventually(
   search: StateSearch,
-  property: StateProperty | ResponseProperty,
+  property: StateProperty,
   complete: boolean,
   normaliser: Normaliser,
 ): PropertyResult {

@@ -1,5 +1,5 @@
 import type { DescribedFact } from '@synod/inspector';
-import type { NetworkView, NodeView, ResponseProperty, StateProperty } from '@synod/protocol';
+import type { NetworkView, NodeView, StateProperty } from '@synod/protocol';
 import { type DescribedEvidence, evidenceOfState } from './evidence.ts';
 import type { RunStates } from './run-states.ts';
 import { describeValue } from './values.ts';
@@ -7,11 +7,7 @@ import { describeValue } from './values.ts';
 const MAX_MESSAGES = 6;
 
 /** The evidence for a state of a model. It lists the messages in flight if the property reads them. */
-export function evidenceWithNetwork(
-  property: StateProperty | ResponseProperty,
-  run: RunStates,
-  network: NetworkView,
-): DescribedEvidence {
+export function evidenceWithNetwork(property: StateProperty, run: RunStates, network: NetworkView): DescribedEvidence {
   let isRead = false;
   const watched: NetworkView = {
     connected: network.connected,

@@ -42,14 +42,7 @@ export function verdictsOfSimulation(configuration: SimulationConfiguration, hel
   const { violations } = result;
   const history = clientHistory(trace, configuration.object);
   const end: Span = [marks.at(-1) ?? 0, trace.length];
-  const run: SimulatedRun = {
-    violations,
-    isOver: choices === undefined,
-    end,
-    reached,
-    marks,
-    unjudged: result.coverage.unjudged ?? [],
-  };
+  const run: SimulatedRun = { violations, isOver: choices === undefined, end, reached, marks };
   const declared = [
     ...configuration.properties.map((property) => judged(property, run)),
     ...(configuration.progress ? [progress(configuration.progress.about, run)] : []),
@@ -70,16 +63,13 @@ interface SimulatedRun {
   /** Whether the run has ended and is not just paused. */
   readonly isOver: boolean;
   readonly end: Span;
-  readonly unjudged: readonly string[];
   readonly reached: StoppedRun['reached'];
   readonly marks: StoppedRun['marks'];
 }
 
 function judged({ name, kind, source }: Property, run: SimulatedRun): JudgedProperty {
   const { violations, end } = run;
-  if (run.unjudged.includes(name))
-    return { name, kind, source, verdict: 'open', message: 'not checked: only synod check judges it' };
-  const isSafety = kind !== 'eventually' && kind !== 'leadsTo';
+  const isSafety = kind !== 'eventually' && kind !== 'leadsTo' && kind !== 'deadlock';
   const violation = violations.find((each) => each.property === name && each.kind === kind);
   if (violation)
     return {

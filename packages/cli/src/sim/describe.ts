@@ -101,7 +101,7 @@ function describeChecks({ safety, progress, forks, histories, unjudgedHistories 
   return `checked: ${parts.join(', ')}`;
 }
 
-function describeCoverage({ transitions, sometimes, operations, faults, checks, unjudged }: Coverage): string[] {
+function describeCoverage({ transitions, sometimes, operations, faults, checks }: Coverage): string[] {
   const roles = Object.entries(transitions).flatMap(([role, { taken, missing }]) => [
     `${role}: ${taken.length} of ${taken.length + missing.length} transitions taken${missing.length > 0 ? '; never taken:' : ''}`,
     ...missing.map((ref) => paint('dim', `  ${plainRef(ref)}`, process.stdout)),
@@ -118,9 +118,6 @@ function describeCoverage({ transitions, sometimes, operations, faults, checks, 
       : []),
     describeFaults(faults),
     describeChecks(checks),
-    ...(unjudged
-      ? [`not checked: ${unjudged.join(', ')}; only synod check judges deadlocks and properties that read the network`]
-      : []),
   ];
 }
 

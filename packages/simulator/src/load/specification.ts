@@ -20,7 +20,9 @@ export async function loadSpecification(reference: SpecificationReference): Prom
   const { module } = reference;
   const { specification } = (await loaded(reference)) as { readonly specification?: Specification };
   if (specification?.roles && specification.simulations) return specification;
-  throw notFound(`${module} has no export "specification"; export what defineSpecification returns.`);
+  throw notFound(
+    `${module} has no export "specification"; export what defineSpecification returns, or an XState machine for check and sim.`,
+  );
 }
 
 async function loaded(reference: SpecificationReference): Promise<object> {
