@@ -1,5 +1,6 @@
 /** @module-tag exhaustive */
 
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { refused } from '@synod/test-support/command/refused';
@@ -28,4 +29,24 @@ it.each([
   ['raft', '--max-events'],
 ])('refuses an option that does not apply: case %#', async (name, flag) => {
   expect((await refused('check', name, flag, '3')).says).toContain(`${flag} does not apply`);
+});
+
+async function moduleWith(text: string): Promise<string> {
+  const file = join(await emptyDirectory(), 'app.mjs');
+  writeFileSync(file, text);
+  return file;
+}
+
+it.each([
+  ["import './gone.mjs';", /^.{0,12}MODULE_/],
+  ["import './gone.mjs'; export const specification = {};", /SPECIFICATION_NOT_FOUND/],
+  [`export { soundMachine, properties } from '${MODULE}'; export const check = { properties: [] };`, /CHECK_OPTIONS/],
+])('names the cause if a module cannot be checked: case %#', async (text, says) => {
+  expect((await refused('check', await moduleWith(text))).says).toMatch(says);
+});
+
+it('says that it does not use the cases of a module with several machines, and saves nothing with --no-save', async () => {
+  const { out, err } = await synod('check', COUNTER, '--no-save', '--first');
+  expect(err).toContain('The export "cases" is not used');
+  expect(out).not.toContain('synod replay');
 });

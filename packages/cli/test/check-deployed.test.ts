@@ -57,9 +57,9 @@ it('delivers the messages of entities once and in order, or tells the sender', a
 });
 
 it.each([
-  ['a crash', { crashes: 1, cases: { actors: { charge: { fail: [] } } } }],
-  ['a rejection without onError', { crashes: 0, ignore: ['error'] }],
-] as const)('charges twice after %s, unless the call has a key', async (_, faults) => {
+  ['a crash', { crashes: 1, cases: { actors: { charge: { fail: [] } } } }, 4],
+  ['a rejection without onError', { crashes: 0, ignore: ['error'] }, 3],
+] as const)('charges twice after %s, unless the call has a key', async (_, faults, steps) => {
   const check = (key?: string) =>
     searchMachine(createMachine({ invoke: { id: 'charge', src: fromPromise(async () => {}), input: key } }), {
       ...faults,
@@ -69,6 +69,37 @@ it.each([
       fakes: { charge: ({ input, shared }) => (input && shared.includes(input)) || shared.push(input) },
       properties: [{ name: 'once', kind: 'always', holds: ({ shared }) => shared.length <= 1 }],
     });
-  expect((await check()).failures[0]?.steps).toHaveLength(3);
+  expect((await check()).failures[0]?.steps).toHaveLength(steps);
   expect((await check('17')).verdict).toBe('holds');
 });
+
+it('fires the timers that ended while a node was down before those that they set', async () => {
+  const machine = createMachine({
+    initial: 'a',
+    after: { 250: { guard: ({ context }) => !context.isRenewed, target: '.expired' } },
+    states: {
+      a: { after: { 100: 'b' } },
+      b: { after: { 100: { actions: assign({ isRenewed: true }) } } },
+      expired: {},
+    },
+  });
+  const check = (crashes: number) =>
+    searchMachine(machine, {
+      crashes,
+      deploy: [{ address: 'lease@a', persist: true }],
+      properties: [{ name: 'renewed', kind: 'always', holds: ({ value }) => value !== 'expired' }],
+    });
+  expect([(await check(0)).verdict, (await check(1)).verdict]).toEqual(['holds', 'violated']);
+});
+
+it.each([{ type: 'N', n: 1 }, ({ event }: { event: object }) => event])(
+  'sends an event from outside only to the machine that passes it on',
+  async (message) => {
+    const N = { target: 'b', actions: sendToActor('r@b', message as never) as never };
+    const sender = createMachine({ initial: 'a', states: { a: { on: { N } }, b: {} } });
+    const deploy = [{ address: 's@a' }, { address: 'r@b', machine: receiver }];
+    const cases = { events: { N: [{ n: 1 }] } };
+    const result = await searchMachine(sender, { deploy, cases, crashes: 0, drops: 0, maxEvents: 2 });
+    expect(result).toMatchObject({ verdict: 'holds', states: 3 });
+  },
+);

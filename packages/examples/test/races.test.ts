@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { few } from '@synod/test-support/few';
-import { loadMachine, loadTypes, type MachineProperty, searchMachine } from '@synod/testgen';
+import { type AppRun, checkRun, loadMachine, loadTypes, type MachineProperty, searchMachine } from '@synod/testgen';
 import { describe, expect, it } from 'vitest';
 
 const folder = new URL('../races/', import.meta.url);
@@ -26,7 +26,14 @@ async function search(name: string, version: 'racy' | 'fixed') {
   const { machine, exports } = await loadMachine(reference);
   const properties = (exports.properties ?? []) as MachineProperty[];
   expect(properties.length).toBeLessThanOrEqual(1);
-  return searchMachine(machine, { properties, cases: { types: await loadTypes(reference, machine) }, maxSeconds: 10 });
+  const result = await searchMachine(machine, {
+    properties,
+    cases: { types: await loadTypes(reference, machine) },
+    maxSeconds: 10,
+  });
+  const regressionTestOf = (name: string) => () =>
+    checkRun(exports[name] as typeof machine, result.failures[0] as AppRun, { properties });
+  return { ...result, regressionTestOf };
 }
 
 it('lists every race of the folder', () => {
@@ -34,9 +41,11 @@ it('lists every race of the folder', () => {
 });
 
 describe.each(few(RACES, 1))('%s', (name, property, steps) => {
-  it('is found with its shortest run', async () => {
-    const { failures } = await search(name, 'racy');
+  it('is found with its shortest run, which fails as a test until the fix', async () => {
+    const { failures, regressionTestOf } = await search(name, 'racy');
     expect(failures.map((failure) => [failure.property, failure.steps.length])).toEqual([[property, steps]]);
+    expect(regressionTestOf('racy')).toThrow(property);
+    expect(regressionTestOf('fixed')).not.toThrow();
   });
 
   it('holds when it is fixed', async () => {

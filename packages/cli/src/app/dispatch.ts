@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { parseFilePath, usageError, wholeNumber } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
@@ -51,6 +51,6 @@ async function namesMachine(reference: string): Promise<boolean> {
   if (!stats?.isFile()) return !stats && reference.includes('#');
   const { exportsMachine } = await import('@synod/testgen/load');
   process.env.NODE_ENV ??= 'test';
-  // The loader of specifications reports a module that cannot be loaded.
-  return exportsMachine(reference).catch(() => false);
+  // If the module cannot be loaded, its text decides which loader reports that.
+  return exportsMachine(reference).catch(() => !/\bspecification\b/.test(readFileSync(reference, 'latin1')));
 }

@@ -8,8 +8,7 @@ import { loadCases } from '../generate/cases.ts';
 import { importPath, languageOf, relativeImportOf } from '../generate/run.ts';
 import { openInspector } from '../inspect/run.ts';
 import { recordAppRun } from '../property/recording.ts';
-import type { PropertySource } from '../property/source.ts';
-import { loadAppSource } from './source.ts';
+import { type AppSource, loadAppSource } from './source.ts';
 
 interface ReplayFlags {
   readonly module?: string;
@@ -55,7 +54,7 @@ export async function replayAppRun(
 
 async function testOf(
   file: PropertyReplay,
-  { subjects, beside }: PropertySource,
+  { subjects, beside, ignoresCases, options }: AppSource,
   run: AppRun,
   out?: string,
   setup?: string,
@@ -68,8 +67,19 @@ async function testOf(
     const given = file[key] === undefined ? undefined : referenceOf(file[key]);
     if (given && /\.jsonc?$/i.test(given.file)) Object.assign(settings, { cases: await loadCases(given.file) });
     else if (given) exported[key] = { module: importPath(given.file, out), name: given.name ?? 'default' };
-    else if (beside[key]) exported[key] = { module: machine.module, name: key };
+    else if (beside[key] && !(key === 'cases' && ignoresCases)) exported[key] = { module: machine.module, name: key };
   }
   const globals = setup !== undefined && { setup: importPath(setup, out) };
-  return writeRegressionTest(run, { ...machine, ...globals, language: languageOf(out), exported, settings });
+  const results = [...(options.cases?.types?.actors.values() ?? [])].flatMap(({ done, next }) => [done, next]);
+  const readsTypes = results.some(
+    (shape) => shape && shape.kind !== 'unknown' && !(shape.kind === 'literal' && shape.value === undefined),
+  );
+  return writeRegressionTest(run, {
+    ...machine,
+    ...globals,
+    language: languageOf(out),
+    exported,
+    settings,
+    readsTypes,
+  });
 }

@@ -52,7 +52,10 @@ export async function runAppCheck(
   const {
     subject: { machine },
     options,
+    ignoresCases,
   } = await loadAppSource(module, flags);
+  if (ignoresCases)
+    output.remark('The export "cases" is not used, because the module has several machines; add --cases MODULE#cases.');
   const begun = performance.now();
   const result = await interruptible((signal) => {
     const status = createStatusLine(output);

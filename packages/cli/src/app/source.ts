@@ -1,15 +1,26 @@
-import { isPlainObject } from '@synod/protocol';
+import { isPlainObject, SynodError } from '@synod/protocol';
 import type { AppOptions, PayloadSource } from '@synod/testgen';
 import { loadPropertySource, type PropertySource, type PropertySourceOptions } from '../property/source.ts';
 
+export interface AppSource extends PropertySource {
+  readonly options: AppOptions;
+  /** Whether the export `cases` does not apply, because the module has several machines. */
+  readonly ignoresCases: boolean;
+}
+
 /** Loads a machine with the options of its check: the exports `check`, `properties` and `cases`, and the machine's types. */
-export async function loadAppSource(
-  reference: string,
-  given: PropertySourceOptions,
-): Promise<PropertySource & { readonly options: AppOptions }> {
+export async function loadAppSource(reference: string, given: PropertySourceOptions): Promise<AppSource> {
   const source = await loadPropertySource(reference, 1, given);
   const { beside, properties, payloads } = source;
   const check: AppOptions = isPlainObject(beside.check) ? beside.check : {};
-  const cases = { ...check.cases, ...(payloads as PayloadSource).options };
-  return { ...source, options: { ...check, cases, ...(properties.length !== 0 && { properties }) } };
+  const loaded = (payloads as PayloadSource).options;
+  const cases = { ...check.cases, ...loaded };
+  const ignoresCases =
+    given.cases === undefined && Object.keys(Object(beside.cases)).some((key) => !(key in Object(loaded)));
+  if (check.properties && beside.properties && check.properties !== beside.properties)
+    throw new SynodError(
+      'CHECK_OPTIONS',
+      `${reference} exports "properties" and "check.properties"; join them in one list.`,
+    );
+  return { ...source, ignoresCases, options: { ...check, cases, ...(properties.length !== 0 && { properties }) } };
 }

@@ -31,7 +31,7 @@ export interface CheckCommandOptions extends ModelSearchOptions {
   /** The URL of a NATS server. */
   readonly workers?: string;
   readonly trace: boolean;
-  readonly save?: string;
+  readonly save?: string | false;
   readonly property?: string;
   readonly json?: boolean;
 }
@@ -124,7 +124,7 @@ async function report(
     text.push(...describeExplanation(narrateCounterexample(specification, file)?.explanation));
   }
   output.result(text.join('\n'), { ...facts, ...(options.trace ? result : withoutTraces(result)) });
-  if (save !== undefined) saveRun(save, about, shown[0], result.properties, output);
+  if (save) saveRun(save, about, shown[0], result.properties, output);
   const code = checkExitCode(result);
   return code === EXIT.ok && isFaultless ? EXIT.unknown : code;
 }

@@ -38,6 +38,7 @@ export function addCheckCommand(program: Command): void {
   withAppOptions(addSearchOptions(command))
     .option('--no-trace', 'do not print counterexamples')
     .option('--save <file>', 'save the first counterexample, for synod replay and synod inspect', parseFilePath)
+    .option('--no-save', 'for a machine: do not save each violation as synod-check-MACHINE.json')
     .option(
       '--property <name>',
       'show and save the run for this property; for a "sometimes" property, a run that reaches it',

@@ -25,6 +25,7 @@ export class ActorTreeDraft {
   #timers: readonly PureTimer[];
   #unnamed: ActorTreeState['unnamed'];
   #now: number;
+  #removed: ActorTreeState['removed'];
 
   constructor(before: ActorTreeState) {
     this.#before = before;
@@ -33,6 +34,7 @@ export class ActorTreeDraft {
     this.#timers = before.timers;
     this.#unnamed = before.unnamed;
     this.#now = before.now;
+    this.#removed = before.removed;
   }
 
   /** Returns the resulting state, or the original object if nothing changed. */
@@ -53,6 +55,7 @@ export class ActorTreeDraft {
       unnamed: this.#unnamed,
       now: this.#now,
       drawn,
+      removed: this.#removed,
     };
   }
 
@@ -78,9 +81,9 @@ export class ActorTreeDraft {
     return this.#actors.get(ref);
   }
 
-  /** Returns an actor's snapshot. A removed actor has only the status `stopped`. */
+  /** Returns an actor's snapshot. Without `removed`, a removed actor has only the status `stopped`. */
   snapshotOf(ref: PureActorRef): PureActorState['snapshot'] {
-    return this.#actors.get(ref)?.snapshot ?? STOPPED;
+    return this.#actors.get(ref)?.snapshot ?? this.#removed?.get(ref) ?? STOPPED;
   }
 
   running(path: string, nth?: number): PureActorState {
@@ -131,6 +134,11 @@ export class ActorTreeDraft {
   /** Removes an actor and its descendants, and returns them. */
   remove(ref: PureActorRef): readonly PureActorRef[] {
     this.end(ref);
+    if (this.#removed) {
+      const last = this.snapshotOf(ref);
+      const stopped = last.status === 'active' ? ({ ...last, status: 'stopped' } as PureActorState['snapshot']) : last;
+      this.#removed = new Map(this.#removed).set(ref, stopped);
+    }
     this.#ownActors.delete(ref);
     const children = [...this.#actors.keys()].filter((child) => child._parent === ref);
     return [ref, ...children.flatMap((child) => this.remove(child))];

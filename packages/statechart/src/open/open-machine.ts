@@ -78,7 +78,10 @@ export function createPureMachine(
   };
   return {
     machine,
-    start: (input, now = 0) => run({ ...EMPTY, now }, (current) => current.start(machine, input)),
+    start: (input, now = 0) =>
+      run({ ...EMPTY, now, ...(wholeApp?.keepsRemoved && { removed: new Map() }) }, (current) =>
+        current.start(machine, input),
+      ),
     step: (world, stimulus) => run(world, (current) => current.apply(stimulus)),
   };
 }

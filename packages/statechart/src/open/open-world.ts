@@ -51,6 +51,8 @@ export interface ActorTreeState {
   readonly now: number;
   /** How many steps drew random numbers so far. */
   readonly drawn: number;
+  /** The last snapshots of removed actors, which a kept reference can still read. Recorded only with `keepsRemoved`. */
+  readonly removed?: ReadonlyMap<PureActorRef, PureActorState['snapshot']> | undefined;
 }
 
 /** Counts the unnamed actors and timers of each kind. */
@@ -102,6 +104,8 @@ export interface SentEvent {
 export interface WholeAppOptions {
   /** The id of the root actor. */
   readonly id: string;
+  /** Whether a removed actor's reference keeps its last snapshot, as in XState. */
+  readonly keepsRemoved: boolean;
   /** Whether to run the custom action with this implementation. */
   runsAction(implementation: (...args: never[]) => unknown): boolean;
 }

@@ -6,6 +6,10 @@ const HARMLESS_METHODS = new Set(
   'send get getSnapshot matches can has forEach map filter find includes at keys values entries'.split(' '),
 );
 
+/** Replaces the names that JavaScript and XState give to an inline action. */
+export const actionTitle = (name: string): string =>
+  ['', '(anonymous)', 'actions', 'entry', 'exit'].includes(name) ? '(inline)' : name;
+
 const nodesIn = (node: AnyNode): readonly AnyNode[] => [node, ...astChildren(node).flatMap(nodesIn)];
 
 /** Returns the variable with which an expression such as `system.get('a').send` begins. */
@@ -16,7 +20,7 @@ function variableOf(node: AnyNode): string | undefined {
   return node.type === 'Identifier' ? node.name : undefined;
 }
 
-/** Whether a function calls `send` on something that it got as an argument: never, as its only effect, or among other effects. */
+/** Whether a function calls `send` on something that it got as an argument: never, as its only effect besides logging, or among other effects. */
 export const sendingOf = memoizeWeak((fn: (...args: never[]) => unknown): 'never' | 'only' | 'mixed' => {
   const syntax = parseFunction(fn);
   const nodes = syntax ? nodesIn(syntax) : [];
@@ -26,7 +30,7 @@ export const sendingOf = memoizeWeak((fn: (...args: never[]) => unknown): 'never
   const locals = new Set([...patterns.flatMap(nodesIn).flatMap((node) => variableOf(node) ?? []), 'Object']);
   const isLocal = (node: AnyNode) => locals.has(variableOf(node) ?? '');
   const methods = nodes.flatMap((node) => {
-    if (node.type !== 'CallExpression') return [];
+    if (node.type !== 'CallExpression' || variableOf(node) === 'console') return [];
     const { callee } = node;
     return (callee.type === 'MemberExpression' && isLocal(callee) && propertyKeyName(callee.property)) || '';
   });

@@ -1,12 +1,13 @@
 import { fitsDescriptor, machineAndDescendants } from '@synod/protocol';
 import type { AnyStateMachine } from 'xstate';
+import { memoizeWeak } from '../memoize.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { eventDescriptorsOf } from '../payloads/options.ts';
-import { sentEventTypesOf } from '../payloads/sent-events.ts';
 import { validateProperties } from '../property/monitor.ts';
 import { withGuards } from '../world/guarded-input.ts';
 import { ValueInterner } from '../world/values.ts';
 import { AppCoverage } from './coverage.ts';
+import { hiddenStateIds } from './hidden-state.ts';
 import { AppMember, activeActorsOf } from './member.ts';
 import {
   type AppOptions,
@@ -15,10 +16,8 @@ import {
   type DeployedMachine,
   validateAppOptions,
 } from './options.ts';
+import { OutsideEvents } from './outside.ts';
 import type { AppState } from './state.ts';
-
-/** XState 4's own events. Migrated machines may still have handlers for them. */
-const V4_EVENT = /^(done\.(invoke|state)|error\.platform)\b/;
 
 export const DEFAULT_VALUES = 3;
 
@@ -34,16 +33,20 @@ export class App {
   coverage = new AppCoverage();
   readonly gaps = new Set<string>();
   readonly assumptions = new Set<string>();
-  /** The event types that were sent from outside, and those that were withheld. */
-  readonly offered = { root: new Set<string>(), child: new Set<string>(), withheld: new Set<string>() };
   /** The properties and fakes that some run has put to use. */
   readonly used = new Set<unknown>();
   /** Set when the app sends an event that was already sent from outside, so that the search must start again. */
   isStale = false;
-  readonly #internal = { root: new Set(['entity.undelivered']), child: new Set<string>() };
   readonly #descriptors: readonly string[];
   readonly #machine: AnyStateMachine;
   readonly #values = new ValueInterner();
+  readonly #hiddenStateOf = hiddenStateIds(this.#values);
+  readonly #outsideOf = memoizeWeak((root: AnyStateMachine) => {
+    const { deploy = [], outside } = this.options;
+    const machines = deploy.map((place) => place.machine ?? this.#machine);
+    const own = machines.indexOf(root);
+    return new OutsideEvents(root, machines.toSpliced(own, 1), outside);
+  });
 
   /** @throws SynodError `CHECK_OPTIONS`, `PROPERTY_INVALID`, or an error of `createPayloads`. */
   constructor(machine: AnyStateMachine, options: AppOptions) {
@@ -67,7 +70,6 @@ export class App {
     }
     this.main = [...this.inputs.keys()][0] as AppMember;
     const roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
-    for (const root of roots) this.#readSentEvents(root);
     this.#descriptors = roots.flatMap(machineAndDescendants).flatMap(eventDescriptorsOf);
     const unknown = options.outside?.find((type) => !this.handles(type));
     if (unknown !== undefined)
@@ -84,17 +86,9 @@ export class App {
     return this.members.get(`${entity}/${id}`) ?? (kind && this.#add({ ...kind, entity, id }));
   }
 
-  /** Whether the app itself sends this event type to a root machine, or to a child if `path` is not empty. */
-  isInternal(type: string, path: string): boolean {
-    return this.#internal[path === '' ? 'root' : 'child'].has(type) || V4_EVENT.test(type);
-  }
-
-  /** Records an event that the app has sent. Its source code does not show computed types. */
-  noteSent(type: string, path: string): void {
-    const level = path === '' ? 'root' : 'child';
-    if (this.isInternal(type, path)) return;
-    this.#internal[level].add(type);
-    if (!this.options.outside && this.offered[level].delete(type)) this.isStale = true;
+  /** Records an event that the app has sent, because source code does not show computed types. */
+  noteSent(to: AppMember, type: string, path: string): void {
+    if (to.outside.markInternal(type, path)) this.isStale = true;
   }
 
   /** Discards the results of runs that had an impossible outside event. */
@@ -105,10 +99,17 @@ export class App {
     this.used.clear();
   }
 
-  keyOf({ input, worlds, calls, messages, shared, zone, awaited, left }: AppState): string {
+  keyOf({ input, worlds, calls, messages, shared, zone, awaited, left, down, expired }: AppState): string {
     const id = (value: unknown) => this.#values.of(value);
-    const parts: unknown[] = [id(shared), zone.key, id(left)];
-    if (this.options.deploy) parts.push(id(input));
+    const parts: unknown[] = [id(shared), this.#hiddenStateOf(shared), zone.key, id(left)];
+    if (this.options.deploy) {
+      const tokens = [...worlds.values()].flatMap(({ open }) => open.timers.map(({ token }) => token));
+      parts.push(
+        id(input),
+        id(down),
+        expired.map((token) => tokens.indexOf(token)),
+      );
+    }
     if (this.options.waits?.length) parts.push(zone.nowMs);
     for (const [member, world] of worlds) parts.push(member.name, member.keyOf(world));
     for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
@@ -129,18 +130,13 @@ export class App {
       ...place?.cases,
       ...(place && 'input' in place && { inputs: [place.input] }),
     };
-    const member = new AppMember(machine, createPayloads(machine, { seed: 1, ...cases }), place);
+    const member = new AppMember(
+      machine,
+      createPayloads(machine, { seed: 1, ...cases }),
+      this.#outsideOf(machine),
+      place,
+    );
     this.members.set(member.name, member);
     return member;
-  }
-
-  #readSentEvents(root: AnyStateMachine): void {
-    for (const machine of machineAndDescendants(root)) {
-      const { self, up, down, remote } = sentEventTypesOf(machine);
-      for (const type of [...remote, ...(machine === root ? self : up)]) this.#internal.root.add(type);
-      // A child gets an event that the root also handles through the root.
-      for (const type of [...down, ...(machine === root ? eventDescriptorsOf(root) : [...self, ...up])])
-        this.#internal.child.add(type);
-    }
   }
 }

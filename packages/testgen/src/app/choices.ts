@@ -29,12 +29,17 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     }));
     choices.set(
       `${member?.name} ${name} ${nth}`,
-      member ? placed.flatMap((step) => withGuards(app, state, member, step)) : placed,
+      member
+        ? placed
+            .flatMap((step) => withGuards(app, state, member, step))
+            .flatMap((step) => withDraws(app, state, member, step))
+        : placed,
     );
   };
   for (const [member, world] of state.worlds) {
     const actors = new ActorChoices(app, state, member, world);
-    for (const actor of activeActorsOf(world)) add(`actor ${actor.path}`, actors.of(actor), member);
+    if (!state.down.includes(member.node))
+      for (const actor of activeActorsOf(world)) add(`actor ${actor.path}`, actors.of(actor), member);
     for (const { event, source } of world.open.timers) {
       const of = pathOf(source);
       add(`timer ${of} ${event.type}`, [{ fire: event.type, ...(of && { of }) }], member);
@@ -60,6 +65,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     );
   if (state.left.crashes > 0)
     for (const crash of new Set([...state.worlds.keys()].map(({ node }) => node))) add(`crash ${crash}`, [{ crash }]);
+  for (const restart of state.down) add(`restart ${restart}`, [{ restart }]);
   for (const { name } of state.awaited.keys()) add(`overdue ${name}`, [{ overdue: name }]);
   for (const wait of app.options.waits ?? []) add(`wait ${wait}`, [{ wait }]);
   return choices;
@@ -73,6 +79,14 @@ function withGuards(app: App, state: AppState, member: AppMember, step: AppStep)
   return member
     .guardResults(world, { ...input, atMs: state.zone.nowMs })
     .map((guards) => (guards ? { ...step, guards } : step));
+}
+
+function withDraws(app: App, state: AppState, member: AppMember, step: AppStep): readonly AppStep[] {
+  const { draws = 1 } = app.options;
+  const world = state.worlds.get(member);
+  const input = draws > 1 && planStep(app, state, step)?.input;
+  if (!world || !input || !member.draws(world, { ...input, atMs: state.zone.nowMs })) return [step];
+  return Array.from({ length: draws }, (_, draw) => ({ ...step, draw }));
 }
 
 const descriptorsOf = memoizeWeak(eventDescriptorsOf);
@@ -135,19 +149,10 @@ class ActorChoices {
 
   #outsideEvents(actor: PureActorState): readonly AppStep[] {
     const { path } = actor;
-    const {
-      offered,
-      options: { outside },
-    } = this.#app;
+    const { outside } = this.#app.options;
     // The runtime offers no way to reach a child.
     if (path !== '' && this.#member.name !== '') return [];
-    const isOutside = (type: string) => {
-      const isAllowed = outside
-        ? outside.includes(type) && (path === '' || !descriptorsOf(this.#member.machine).includes(type))
-        : !this.#app.isInternal(type, path);
-      offered[isAllowed ? (path === '' ? 'root' : 'child') : 'withheld'].add(type);
-      return isAllowed;
-    };
+    const isOutside = (type: string) => this.#member.outside.offers(type, path);
     const events = typesTaken(activeStates(actor.snapshot)).flatMap((descriptor) => {
       if (!descriptor.endsWith('*')) return isOutside(descriptor) ? this.#events(descriptor, actor) : [];
       const types = outside?.filter((type) => fitsDescriptor(type, descriptor)) ?? (path === '' ? [descriptor] : []);
@@ -172,7 +177,7 @@ class ActorChoices {
     const types =
       written.length > 0
         ? written.filter(fits(accepted))
-        : accepted.filter((type) => !this.#app.isInternal(type, parent.path));
+        : accepted.filter((type) => !this.#member.outside.isInternal(type, parent.path));
     return types.flatMap((type) => this.#events(type, parent)).map((event) => ({ relay: path, event }));
   }
 
@@ -187,7 +192,7 @@ class ActorChoices {
   #given(actor: PureActorState, kind: 'relay' | 'fail'): readonly AppStep[] {
     const steps = this.#hasCases(actor, kind) ? this.#values(actor, kind) : [];
     for (const step of steps)
-      if ('relay' in step) this.#app.noteSent(step.event.type, pathOf(actor.ref._parent ?? actor.ref));
+      if ('relay' in step) this.#app.noteSent(this.#member, step.event.type, pathOf(actor.ref._parent ?? actor.ref));
     return steps;
   }
 

@@ -1,5 +1,6 @@
 import { activeStates, transitionRefs } from '@synod/statechart';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { actionTitle } from './actions.ts';
 import type { MemberStep } from './state.ts';
 
 /** Collects what the steps of a search have reached and depended on. */
@@ -8,6 +9,8 @@ export class AppCoverage {
   readsClock = false;
   drawsRandom = false;
   isNondeterministic = false;
+  hasRacingTimers = false;
+  readonly skippedActions = new Set<string>();
   readonly #entered = new Set<string>();
   readonly #taken = new Set<string>();
   readonly #counted = new WeakSet<object>();
@@ -18,6 +21,8 @@ export class AppCoverage {
     for (const { world, result } of members) {
       if (!world || !result) continue;
       for (const { transition } of result.transitions) this.#taken.add(transition);
+      for (const { type } of result.actions) this.skippedActions.add(actionTitle(type));
+      this.hasRacingTimers ||= world.open.timers.length > 1;
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;
       for (const { snapshot } of world.open.actors.values()) {

@@ -12,6 +12,7 @@ const show = (value: unknown): string => truncateText(displayValueOnOneLine(with
 const showEvent = ({ type, ...fields }: EventObject): string =>
   Object.keys(fields).length > 0 ? `${type} ${show(fields)}` : type;
 const withValue = (value: unknown): string => (value === undefined ? '' : ` with ${show(value)}`);
+const nodeTitle = (node: string): string => `${node.includes('/') ? 'the owner of' : 'node'} ${node}`;
 
 export const counted = (count: number, noun: string, plural = `${noun}s`): string =>
   `${count.toLocaleString('en')} ${count === 1 ? noun : plural}`;
@@ -47,11 +48,13 @@ export function tellRun(run: readonly AppTransition[]): AppFailure['story'] {
     const guards = step?.guards ? `, with the guards ${show(step.guards)}` : '';
     const place = step?.on && !('from' in step) ? `${step.on}: ` : '';
     const shared = before ? changedFields(before.shared, state.shared) : [];
-    const posted = state.messages.filter((message) => !message.isAtRisk && !before?.messages.includes(message));
-    const restarted = state.calls.filter(
-      (call) =>
-        call.ref && step && !('effect' in step) && before?.calls.some((old) => old.ref === call.ref && old !== call),
-    );
+    const posted =
+      step && 'crash' in step ? [] : state.messages.filter((message) => !before?.messages.includes(message));
+    const born = members.flatMap(({ result }) => result?.born ?? []);
+    const restarted =
+      step && 'effect' in step
+        ? []
+        : state.calls.filter((call) => call.ref && !born.includes(call.ref) && !before?.calls.includes(call));
     return [
       step
         ? `${time}${place}${tellStep(step, members[0], before, showPath)}${guards}`
@@ -73,13 +76,14 @@ function tellStep(
   if ('send' in step) return `${showEvent(step.send)} arrives${step.to ? ` at ${showPath(step.to)}` : ''}`;
   if ('wait' in step) return `${step.wait} ms have passed`;
   if ('overdue' in step) return `the time for "${step.overdue}" is over`;
-  if ('fire' in step) return `the timer "${eventTitle(step.fire)}"${step.of ? ` of ${showPath(step.of)}` : ''} fires`;
+  if ('fire' in step)
+    return `the timer "${eventTitle(step.fire)}"${step.of ? ` of ${showPath(step.of)}` : ''} ${taken ? 'fires' : 'ends while its node is down'}`;
   if ('effect' in step)
     return `${step.abandoned ? 'the abandoned call of ' : ''}${showPath(step.effect)} takes effect${withValue(step.input)}`;
   if ('deliver' in step) return `${step.on} receives ${showEvent(step.deliver)} from ${step.from}`;
   if ('lose' in step) return `${showEvent(step.lose)} from ${step.from} to ${step.on} is lost`;
-  if ('crash' in step)
-    return `${step.crash.includes('/') ? 'the owner of' : 'node'} ${step.crash} crashes and starts again`;
+  if ('crash' in step) return `${nodeTitle(step.crash)} crashes`;
+  if ('restart' in step) return `${nodeTitle(step.restart)} starts again`;
   if ('relay' in step) return `${showPath(step.relay)} sends ${showEvent(step.event)}`;
   if ('next' in step) return `${showPath(step.next)} yields ${show(step.value)}`;
   // A fake decides how its promise settles.
@@ -87,7 +91,9 @@ function tellStep(
   const world = taken && before?.worlds.get(taken.member);
   const actor = world && activeActorsOf(world).filter((each) => each.path === path)[step.nth ?? 0];
   const call = `${showPath(path)}${actor?.input === undefined ? '' : ` (${show(actor.input)})`}`;
-  return kind === 'done' ? `${call} resolves${withValue(output)}` : `${call} rejects${withValue(error)}`;
+  const [ends, fails] =
+    actor?.kind === 'promise' || actor?.kind === 'other' ? ['resolves', 'rejects'] : ['completes', 'fails'];
+  return kind === 'done' ? `${call} ${ends}${withValue(output)}` : `${call} ${fails}${withValue(error)}`;
 }
 
 function tellChanges(

@@ -18,11 +18,18 @@ import { splitGuardedInput } from '../world/guarded-input.ts';
 import type { App } from './app.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import { appOptionsError } from './options.ts';
-import type { AppState, FakeCall, FakeOutcome, MemberStep, MessageInFlight } from './state.ts';
+import {
+  type AppState,
+  expiredTimersOf,
+  type FakeCall,
+  type FakeOutcome,
+  type MemberStep,
+  type MessageInFlight,
+} from './state.ts';
 
 export const NO_STOPPED_RECEIVERS = 'No event is sent to a stopped actor';
 
-/** Retries would otherwise pile up equal messages and abandoned calls without end. */
+/** The maximum of equal messages, and of equal abandoned calls. Retries would otherwise pile them up without end. */
 const MAX_COPIES = 2;
 
 /** The address to which `sendToEntity` sends. */
@@ -54,9 +61,13 @@ export class AppDraft {
   }
 
   start(member: AppMember): void {
+    this.run(member, this.#startOf(member));
+  }
+
+  #startOf(member: AppMember): Input {
     const given = member === this.#app.main ? this.state.input : this.#app.inputs.get(member)?.[0];
     const { input, guards } = splitGuardedInput(given);
-    this.run(member, { action: { kind: 'start', input }, guards });
+    return { action: { kind: 'start', input }, guards };
   }
 
   /** Steps a machine. If it fails, the runtime refuses the event or restarts the machine; plain XState stops it. */
@@ -105,6 +116,19 @@ export class AppDraft {
       if (ends === 0 || message.to.isEntity) return message;
       return ends === 2 ? [] : { ...message, isAtRisk: true };
     });
+    this.state.down = [...this.state.down, node].sort();
+    for (const member of this.state.worlds.keys()) {
+      if (member.node !== node) continue;
+      this.#abandonCalls(member, []);
+      if (member.isDurable) continue;
+      // Properties see a machine that is down in the state in which it will start.
+      const { world } = takeMemberStep(member, undefined, { ...this.#startOf(member), atMs: this.state.zone.nowMs });
+      if (world) this.state.worlds = new Map(this.state.worlds).set(member, world);
+    }
+  }
+
+  restartNode(node: string): void {
+    this.state.down = this.state.down.filter((each) => each !== node);
     for (const member of this.state.worlds.keys()) if (member.node === node) this.#restart(member);
   }
 
@@ -117,14 +141,14 @@ export class AppDraft {
 
   /** Steps a machine, or leaves it unchanged and returns its failure. */
   #attempt(member: AppMember, given: Input): MachineViolation | undefined {
-    const input = { ...given, atMs: this.state.zone.nowMs };
-    const before = input.action.kind === 'start' ? undefined : this.state.worlds.get(member);
+    const before = given.action.kind === 'start' ? undefined : this.state.worlds.get(member);
+    const isLate = expiredTimersOf(this.state, member).length > 0;
+    const input = { ...given, atMs: this.state.zone.nowMs, isLate };
     const taken = takeMemberStep(member, before, input);
     const { world, result, failure } = taken;
     this.members.push(taken);
     if (failure || !world || !result) return failure;
     this.state.worlds = new Map(this.state.worlds).set(member, world);
-    if (result.actions.length > 0) this.#app.assumptions.add('Custom actions with outside effects are not run.');
     for (const ref of result.born) this.#beginCall(member, ref);
     if (this.state.calls.length > 0)
       this.#abandonCalls(
@@ -137,7 +161,7 @@ export class AppDraft {
 
   #route(from: AppMember, { sent, emitted }: PureStepResult, received: string | undefined): void {
     for (const { path, event, isStopped } of sent) {
-      if (event.type !== received) this.#app.noteSent(event.type, path);
+      if (event.type !== received) this.#app.noteSent(from, event.type, path);
       if (!isStopped) continue;
       const message = `"${event.type}" is sent to ${actorTitle(path) || from.machine.id}, which has stopped.`;
       this.violations.push({ property: NO_STOPPED_RECEIVERS, kind: 'stopped', message, place: event.type });
@@ -159,18 +183,25 @@ export class AppDraft {
     }
     if (forEntity && !from.isEntity) throw appOptionsError(`${from.name} uses sendToEntity, so deploy it as an entity`);
     const event: EventObject = forEntity?.event ?? message;
-    if (event.type !== received) this.#app.noteSent(event.type, '');
+    if (event.type !== received || to.machine !== from.machine) this.#app.noteSent(to, event.type, '');
+    const isAtRisk = !forEntity && this.state.down.includes(to.node);
     const isCopy = (each: MessageInFlight) =>
       each.from === from && each.to === to && canonical(each.event) === canonical(event);
     if (
       !forEntity &&
       from.node !== to.node &&
-      this.#app.limits.drops > 0 &&
+      (isAtRisk || this.#app.limits.drops > 0) &&
       this.state.messages.filter(isCopy).length >= MAX_COPIES
     )
       this.#app.assumptions.add(`At most ${MAX_COPIES} equal messages are in flight; further ones are lost.`);
     else
-      this.#post({ from, to, event, ...(forEntity && 'input' in forEntity && { create: { input: forEntity.input } }) });
+      this.#post({
+        from,
+        to,
+        event,
+        ...(isAtRisk && { isAtRisk }),
+        ...(forEntity && 'input' in forEntity && { create: { input: forEntity.input } }),
+      });
   }
 
   /** Adds a message. The list is sorted by sender and receiver, so that equal states have equal keys. */

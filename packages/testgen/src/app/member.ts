@@ -17,14 +17,18 @@ import { mutationsAsAssigns } from '../in-place/as-assign.ts';
 import { memoizeWeak } from '../memoize.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import { withErrorClasses } from '../payloads/error-classes.ts';
+import { membersUsedBy } from '../payloads/infer/used.ts';
 import { isActorRef } from '../play/refs.ts';
 import type { GuardResults } from '../test-case.ts';
 import { DeterminismCheck } from '../world/determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
 import { StateKeys } from '../world/key.ts';
+import { maskedContextOf } from '../world/masked.ts';
 import { type LazySubjectState, LazySubjectStep } from '../world/world.ts';
-import { sendingOf } from './actions.ts';
+import { actionTitle, sendingOf } from './actions.ts';
+import { hiddenStateIds } from './hidden-state.ts';
 import type { DeployedMachine } from './options.ts';
+import type { OutsideEvents } from './outside.ts';
 
 /** What happens to one machine in a step of the app. */
 export interface MemberInput {
@@ -32,7 +36,13 @@ export interface MemberInput {
   readonly atMs: number;
   readonly guards?: GuardResults | undefined;
   readonly sender?: string | undefined;
+  readonly draw?: number | undefined;
+  /** Whether a timer of the machine has ended while its node was down, and has not fired yet. */
+  readonly isLate?: boolean;
 }
+
+/** Returns the count that seeds a step's random numbers. The sequences of different `draw`s never overlap. */
+export const drawnFor = (drawn: number, { draw = 0 }: MemberInput): number => drawn + draw * 1_000_003;
 
 /** Returns the active actors, including those that their parent no longer lists because another has taken their id. */
 export const activeActorsOf = memoizeWeak(({ open, status }: LazySubjectState): readonly PureActorState[] =>
@@ -59,15 +69,17 @@ export class AppMember {
   readonly isDurable: boolean;
   readonly machine: AnyStateMachine;
   readonly payloads: PayloadSource;
+  readonly outside: OutsideEvents;
   readonly wholeApp: WholeAppOptions;
   /** The custom actions that send events but were not run. */
-  readonly skippedActions = new Set<string>();
+  readonly skippedSenders = new Set<string>();
   hasGuardStubs = false;
   readonly #pure: PureMachine;
   readonly #keys = new StateKeys();
+  readonly #hiddenStateOf = hiddenStateIds(this.#keys.values);
   readonly #repeats: DeterminismCheck;
 
-  constructor(machine: AnyStateMachine, payloads: PayloadSource, place?: DeployedMachine) {
+  constructor(machine: AnyStateMachine, payloads: PayloadSource, outside: OutsideEvents, place?: DeployedMachine) {
     const actor = place && 'address' in place ? place : undefined;
     const entity = place && 'entity' in place ? place : undefined;
     this.name = entity ? `${entity.entity}/${entity.id}` : (actor?.address ?? '');
@@ -76,10 +88,12 @@ export class AppMember {
     this.isDurable = this.isEntity || actor?.persist === true;
     this.machine = machine;
     this.payloads = payloads;
+    this.outside = outside;
     this.wholeApp = {
       id: actor ? actorOf(this.name as Address) : this.name || machine.id,
+      keepsRemoved: membersUsedBy(machine).has('getSnapshot'),
       runsAction: (action) => {
-        if (sendingOf(action) === 'mixed') this.skippedActions.add(action.name || '(inline)');
+        if (sendingOf(action) === 'mixed') this.skippedSenders.add(actionTitle(action.name));
         return sendingOf(action) === 'only';
       },
     };
@@ -108,6 +122,15 @@ export class AppMember {
     return before && !this.hasGuardStubs ? [undefined] : guardResultsOf(() => this.#compute(before, input));
   }
 
+  /** Whether a step draws random numbers. A step that throws may have drawn some. */
+  draws(before: LazySubjectState, input: MemberInput): boolean {
+    try {
+      return withGuardResults(input.guards, () => this.#compute(before, input)).world.drawn > before.open.drawn;
+    } catch {
+      return true;
+    }
+  }
+
   /** Copies an action for the machine, with the fields that the runtime adds. */
   prepare({ action, sender, atMs }: MemberInput): MemberInput['action'] {
     const copy = withErrorClasses(this.machine, deepCopy(action));
@@ -122,19 +145,28 @@ export class AppMember {
     return { ...copy, input: inputFromTrace({ ...given, 'synod.hidden': Object.fromEntries(hidden) }) };
   }
 
-  /** Extends a state's key by the actors that share an id, and by which of them each reference means. */
+  /** Extends a state's key by the actors that share an id, by which of them each reference means, and by the hidden state of contexts. */
   readonly keyOf = memoizeWeak((world: LazySubjectState): number => {
     const actors = activeActorsOf(world);
-    const indexOf = (ref: object | PureActorRef) => actors.findIndex((actor) => actor.ref === ref);
+    const indexOf = (ref: object) => {
+      const last = world.open.removed?.get(ref as PureActorRef);
+      return last
+        ? `r${this.#keys.values.of([last.status, last.value, last.context, last.output])}`
+        : actors.findIndex((actor) => actor.ref === ref);
+    };
     const parts = actors.map(({ kind, path, input, snapshot }) =>
       kind === 'machine' ? refsIn(Object(snapshot.context)).map(indexOf) : `${path}:${this.#keys.values.of(input)}`,
     );
-    return this.#keys.values.ofText(`${world.key}|${parts.join(';')}`);
+    const hidden = [...world.open.actors.values()].map(({ snapshot }) =>
+      this.#hiddenStateOf(maskedContextOf(snapshot.context)),
+    );
+    return this.#keys.values.ofText(`${world.key}|${parts.join(';')}|${hidden}`);
   });
 
   #compute(before: LazySubjectState | undefined, input: MemberInput): PureStepResult {
     const action = this.prepare(input);
     if (action.kind === 'start') return this.#pure.start(action.input, input.atMs);
-    return this.#pure.step({ ...(before as LazySubjectState).open, now: input.atMs }, action);
+    const { open } = before as LazySubjectState;
+    return this.#pure.step({ ...open, now: input.atMs, drawn: drawnFor(open.drawn, input) }, action);
   }
 }

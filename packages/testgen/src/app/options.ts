@@ -1,6 +1,6 @@
 import { describeIssues, isAddress, isMachine, SynodError } from '@synod/protocol';
 import * as v from 'valibot';
-import type { AnyStateMachine } from 'xstate';
+import type { AnyStateMachine, StateValue } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import type { MachineState } from '../property/property.ts';
 import type { Stimulus } from '../test-case.ts';
@@ -9,7 +9,9 @@ import type { Stimulus } from '../test-case.ts';
 export interface AppSnapshot<TContext = unknown, TShared = unknown> extends MachineState<TContext> {
   readonly shared: TShared;
   /** The machines of `deploy`, by address or as `entity/id`. */
-  readonly machines: Readonly<Record<string, MachineState>>;
+  readonly machines: Readonly<Record<string, AppSnapshot>>;
+  readonly matches: (state: StateValue) => boolean;
+  readonly hasTag: (tag: string) => boolean;
 }
 
 /** A property in the form of `MachineProperty`, whose functions get an `AppSnapshot`. */
@@ -60,6 +62,8 @@ export interface AppOptions<TContext = unknown, TShared = unknown> {
   readonly reorder?: boolean;
   /** For an app that reads the clock, the pauses to try between steps, in milliseconds. */
   readonly waits?: readonly number[];
+  /** For an app that draws random numbers, how many sequences to try in each step that draws. */
+  readonly draws?: number;
   /** Built-in checks to turn off. */
   readonly ignore?: readonly ('error' | 'stopped' | 'deadlock')[];
   /** Maximum outside events, events of callbacks and pauses in a run. Default: no limit. */
@@ -114,6 +118,7 @@ const schema = v.partial(
     drops: from(0),
     reorder: v.boolean(),
     waits: v.array(from(1)),
+    draws: from(1),
     ignore: v.array(v.picklist(['error', 'stopped', 'deadlock'])),
     maxEvents: from(0),
     maxValues: from(1),

@@ -1,6 +1,6 @@
 import { snapshotOf, VirtualEnvironment } from '@synod/statechart';
 import { evaluateProperty } from '../property/monitor.ts';
-import type { MachineState, MachineViolation } from '../property/property.ts';
+import type { MachineViolation } from '../property/property.ts';
 import type { Stimulus } from '../test-case.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import type { App } from './app.ts';
@@ -32,12 +32,20 @@ class SnapshotView implements AppSnapshot {
     return this.#world.actors;
   }
 
+  get matches(): AppSnapshot['matches'] {
+    return (state) => snapshotOf(this.#world.open).matches(state);
+  }
+
+  get hasTag(): AppSnapshot['hasTag'] {
+    return (tag) => snapshotOf(this.#world.open).hasTag(tag);
+  }
+
   get atMs(): number {
     VirtualEnvironment.clockReads++;
     return this.#state.zone.nowMs;
   }
 
-  get machines(): Record<string, MachineState> {
+  get machines(): AppSnapshot['machines'] {
     return Object.fromEntries(
       [...this.#state.worlds].map(([{ name }, world]) => [name, new SnapshotView(this.#state, world)]),
     );

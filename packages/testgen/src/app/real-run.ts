@@ -4,7 +4,7 @@ import type { AnyActorRef, AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { MachineRun } from '../play/machine-adapter.ts';
 import { withActorPaths } from '../play/refs.ts';
 import { standInDoneEvent, standInFailEvent, standInNextEvent } from '../play/stand-in.ts';
-import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
+import { type AppMember, activeActorsOf, drawnFor, type MemberInput } from './member.ts';
 import type { AppTransition, MemberStep } from './state.ts';
 import { effectiveDelay } from './zone.ts';
 
@@ -35,13 +35,19 @@ class RealMember {
   readonly #run: MachineRun;
   readonly #actors: AnyActorRef[] = [];
   readonly #history: MemberStep[] = [];
+  #nowMs = 0;
   #listener: (event: InspectionEvent) => void = () => {};
 
   constructor(member: AppMember) {
     this.#member = member;
     const { setTimeout } = this.#clock;
     const clock = Object.assign(this.#clock, {
-      setTimeout: (fire: () => void, ms: number) => setTimeout(fire, effectiveDelay(ms)),
+      setTimeout: (fire: () => void, ms: number) =>
+        setTimeout(() => {
+          // A timer that ended while its node was down fires late.
+          this.#clock.now = this.#nowMs;
+          fire();
+        }, effectiveDelay(ms)),
     });
     this.#run = new MachineRun(member.machine, undefined, {
       clock,
@@ -96,8 +102,9 @@ class RealMember {
     // XState warns of each event for a stopped actor, which the report already says.
     console.warn = () => {};
     try {
-      if (this.#clock.fireNext(input.atMs - 1)) return 'impossible';
-      this.#clock.now = input.atMs;
+      if (!input.isLate && this.#clock.fireNext(input.atMs - 1)) return 'impossible';
+      this.#nowMs = input.atMs;
+      this.#run.continue({ now: input.atMs, drawn: drawnFor(this.#run.drawn, input) });
       this.#run.setGuards(input.guards ?? {});
       let isPossible = true;
       if (action.kind === 'start') this.#run.start(action.input);

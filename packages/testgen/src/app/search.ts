@@ -24,7 +24,7 @@ interface SearchNode {
   readonly step: AppStep | undefined;
   readonly depth: number;
   readonly input: unknown;
-  /** Dropped once the node is expanded. */
+  /** The state is dropped once the node is expanded. */
   state: AppState | undefined;
   readonly goals: readonly OpenGoal[];
 }
@@ -162,7 +162,7 @@ function stepsTo(last: SearchNode): AppStep[] {
 /** Searches on from the end of a run, for at most `most` states. Returns the violation of `property`, with the further steps. */
 export function searchOn(app: App, last: AppTransition, property: string, most: number): Suspect | undefined {
   const goal = goalsOf(app, last.state).find(({ violation }) => violation.property === property);
-  const search = new AppSearch(app, [last], goal?.helpful ?? ['app']);
+  const search = new AppSearch(app, [last], goal?.helpful ?? ['app', 'abandoned']);
   while (search.depth !== undefined && search.states < most) search.expand();
   search.findStuck();
   return [...search.suspects.values()].find(({ violation }) => violation.property === property);

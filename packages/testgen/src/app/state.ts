@@ -15,7 +15,7 @@ export interface FakeCall {
   readonly path: string;
   readonly input: unknown;
   readonly fake: PromiseFake;
-  /** Undefined once the actor has stopped or crashed. */
+  /** Undefined once the actor has stopped, crashed or rejected. */
   readonly ref: PureActorRef | undefined;
   /** Set once the fake has run. */
   readonly outcome?: FakeOutcome;
@@ -39,10 +39,14 @@ export interface AppState {
   readonly calls: readonly FakeCall[];
   readonly messages: readonly MessageInFlight[];
   readonly shared: unknown;
+  /** The nodes that have crashed and not started again, sorted. */
+  readonly down: readonly string[];
+  /** The tokens of the stored timers that ended while their node was down, in the order in which they will fire. */
+  readonly expired: readonly object[];
   readonly zone: TimeZone;
   /** The `eventually` and `leadsTo` properties that must still hold, with the steps counted towards `withinSteps`. */
   readonly awaited: ReadonlyMap<AppProperty, number>;
-  /** How many more of each the run may have. */
+  /** How many more events and faults the run may have. */
   readonly left: { readonly events: number; readonly crashes: number; readonly drops: number };
 }
 
@@ -65,3 +69,7 @@ export interface AppTransition {
   /** Whether an error has ended the run. */
   readonly isFatal: boolean;
 }
+
+/** Returns the tokens of a machine's timers that ended while its node was down. */
+export const expiredTimersOf = ({ expired, worlds }: AppState, member: AppMember): readonly object[] =>
+  expired.filter((token) => worlds.get(member)?.open.timers.some((timer) => timer.token === token));

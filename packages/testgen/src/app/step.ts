@@ -4,14 +4,15 @@ import type { ActorPath, AnyEvent, GuardResults, Stimulus } from '../test-case.t
 /** One step of an app's run. Local actors handle all events that it causes before the next step. */
 export type AppStep = (
   | Stimulus
-  /** The timer that sends this event type fires. */
+  /** The timer that sends this event type fires, or ends while its node is down. */
   | { readonly fire: string; readonly of?: ActorPath }
-  /** The fake of a promise runs. `abandoned` means that its actor has stopped or crashed. */
+  /** The fake of a promise runs. `abandoned` means that its actor has stopped, crashed or rejected. */
   | { readonly effect: ActorPath; readonly input?: unknown; readonly abandoned?: true }
   | { readonly deliver: AnyEvent; readonly from: string }
   | { readonly lose: AnyEvent; readonly from: string }
-  /** A node, or the owner of an entity, crashes and starts again. */
+  /** A node, or the owner of an entity, crashes. */
   | { readonly crash: string }
+  | { readonly restart: string }
   /** The `withinMs` of this property has passed. */
   | { readonly overdue: string }
 ) & {
@@ -20,6 +21,8 @@ export type AppStep = (
   /** Selects among actors, timers or messages with the same name, oldest first. Default: 0. */
   readonly nth?: number;
   readonly guards?: GuardResults;
+  /** Selects the sequence of the step's random numbers. Default: 0. */
+  readonly draw?: number;
   /** The time of the step. Default: any possible time. */
   readonly atMs?: number;
 };
@@ -27,11 +30,11 @@ export type AppStep = (
 const text = v.string();
 const event = v.looseObject({ type: text });
 const amount = v.pipe(v.number(), v.minValue(0));
-const common = { on: v.optional(text), nth: v.optional(amount), atMs: v.optional(amount) };
+const common = { on: v.optional(text), nth: v.optional(amount), draw: v.optional(amount), atMs: v.optional(amount) };
 
 export const APP_STEP_SCHEMA = v.union(
   [
-    ...['done', 'fail', 'next', 'fire', 'effect', 'crash', 'overdue'].map((key) => ({ [key]: text })),
+    ...['done', 'fail', 'next', 'fire', 'effect', 'crash', 'restart', 'overdue'].map((key) => ({ [key]: text })),
     { send: event },
     { wait: amount },
     { relay: text, event },
@@ -41,12 +44,13 @@ export const APP_STEP_SCHEMA = v.union(
   'expected a step of a run',
 );
 
-/** Who causes a step: a user, a callback or observable, a fault, or the app's own timers, promises and messages. */
-export type StepCause = 'outside' | 'source' | 'fault' | 'app';
+/** Who causes a step: a user, a callback or observable, a fault, an abandoned call, or the app's own timers, promises and messages. */
+export type StepCause = 'outside' | 'source' | 'fault' | 'abandoned' | 'app';
 
 export function causeOf(step: AppStep): StepCause {
   if ('send' in step) return 'outside';
   if ('relay' in step || 'next' in step || 'wait' in step) return 'source';
+  if ('abandoned' in step) return 'abandoned';
   return 'crash' in step || 'lose' in step ? 'fault' : 'app';
 }
 

@@ -1,14 +1,14 @@
-import { machineAndDescendants } from '@synod/protocol';
+import { machineAndDescendants, truncateText } from '@synod/protocol';
 import { NO_ERRORS } from '../property/walk.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
-import { appChoices } from './choices.ts';
-import { confirmSuspect, followSteps, lastOf } from './confirm.ts';
+import { confirmSuspect } from './confirm.ts';
 import { counted } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
+import { gapOfGuessedValue } from './guesses.ts';
 import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
 import type { AppResult } from './result.ts';
-import { type Suspect, tryAppStep } from './search.ts';
+import type { Suspect } from './search.ts';
 
 const BUILT_IN = { error: NO_ERRORS, stopped: NO_STOPPED_RECEIVERS, loop: NO_LOOPS, deadlock: NO_DEADLOCK };
 
@@ -29,8 +29,11 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
   const failures = [...suspects.values()]
-    .filter((suspect) => !isDueToInput(app, suspect) && !isDueToResult(app, suspect))
-    .flatMap((suspect) => confirmSuspect(app, suspect) ?? [])
+    .flatMap((suspect) => {
+      const gap = gapOfGuessedValue(app, suspect);
+      if (gap) app.gaps.add(gap);
+      return gap ? [] : (confirmSuspect(app, suspect) ?? []);
+    })
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
   const undecided = app.properties
@@ -60,49 +63,27 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
   };
 }
 
-/** Whether an error probably comes from an inferred input that lacks something. If so, records a gap. */
-function isDueToInput({ main, gaps }: App, { violation: { kind, message }, input, steps }: Suspect): boolean {
-  const isInferred = input !== undefined && main.payloads.options?.inputs === undefined;
-  if (kind !== 'error' || !isInferred || (steps.length > 0 && !message.includes('is not a function'))) return false;
-  gaps.add(`The machine fails with an inferred input; give real ones as the cases "inputs". ${message}`);
-  return true;
-}
-
-/** Whether an error comes from the guessed result of an untyped promise, because another guess passes. If so, records a gap. */
-function isDueToResult(app: App, { violation: { kind, message }, input, steps }: Suspect): boolean {
-  const last = Object(steps.at(-1));
-  const result = 'done' in last ? 'done' : 'fail';
-  const cases = `actors["${last[result]?.split('/').at(-1)}"].${result}`;
-  const notes = app.members.get(last.on ?? '')?.payloads.notes;
-  if (kind !== 'error' || !notes?.some((note) => note.includes(cases))) return false;
-  const { state } = lastOf(followSteps(app, input, steps.slice(0, -1)));
-  const others = [...appChoices(app, state).values()]
-    .flat()
-    .filter((step) => Object(step)[result] === last[result] && step.on === last.on && step.nth === last.nth);
-  const passes = others
-    .map((step) => tryAppStep(app, state, step))
-    .some((taken) => typeof taken === 'object' && taken.members.every(({ failure }) => !failure));
-  if (passes)
-    app.gaps.add(`The machine fails with an inferred result; give real ones as the cases ${cases}. ${message}`);
-  return passes;
-}
-
 function* gapsOf({ coverage, options, members, used }: App): Generator<string> {
   if (coverage.steps === 0) yield 'No step was possible; list the events that come from outside in "outside".';
   if (coverage.readsClock && !options.waits)
     yield 'The app reads the clock, and only the earliest time of each step was tried; give pauses as "waits", or [] if the time decides nothing.';
+  if (coverage.drawsRandom && !options.draws)
+    yield 'The app draws random numbers, and only one sequence was tried; give the number of sequences as "draws", or 1 if they only make ids.';
   if (coverage.isNondeterministic)
     yield 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.';
-  for (const name of new Set([...members.values()].flatMap(({ skippedActions }) => [...skippedActions])))
+  for (const name of new Set([...members.values()].flatMap(({ skippedSenders }) => [...skippedSenders])))
     yield `The action "${name}" calls send() among other effects, so it was not run; send with sendTo, or in an action of its own.`;
   for (const name of Object.keys(options.fakes ?? {}))
     if (!used.has(name)) yield `No run started a promise "${name}", which has a fake; check its name.`;
 }
 
-function* boundsOf({ options, offered, limits, coverage, assumptions, inputs, main }: App): Generator<string> {
-  const { maxEvents, maxValues = DEFAULT_VALUES, maxDepth = DEFAULT_RUN_LENGTH, waits } = options;
-  const outside = [...new Set([...offered.root, ...offered.child])].sort();
-  const withheld = [...offered.withheld].filter((type) => !outside.includes(type)).sort();
+function* boundsOf({ options, members, limits, coverage, assumptions, inputs, main }: App): Generator<string> {
+  const { maxEvents, maxValues = DEFAULT_VALUES, maxDepth = DEFAULT_RUN_LENGTH, waits, draws } = options;
+  const all = [...members.values()];
+  const outside = [...new Set(all.flatMap((member) => member.outside.offered))].sort();
+  const withheld = [...new Set(all.flatMap((member) => [...member.outside.withheld]))]
+    .filter((type) => !outside.includes(type))
+    .sort();
   yield `Outside events: ${outside.join(', ') || 'none'}.`;
   if (withheld.length > 0) yield `Not sent from outside: ${withheld.join(', ')}.`;
   if (maxEvents !== undefined) yield `A run has at most ${counted(maxEvents, 'event')} from outside or from callbacks.`;
@@ -111,6 +92,9 @@ function* boundsOf({ options, offered, limits, coverage, assumptions, inputs, ma
   if (options.deploy)
     yield `Faults: at most ${counted(limits.crashes, 'crash', 'crashes')} and ${counted(limits.drops, 'dropped message')}; messages ${options.reorder ? 'may change' : 'keep'} their order.`;
   if (waits) yield `Pauses for code that reads the clock: ${waits.map((ms) => `${ms} ms`).join(', ') || 'none'}.`;
-  if (coverage.drawsRandom) yield 'Random numbers follow one fixed sequence.';
+  if (draws) yield `Random numbers: ${counted(draws, 'sequence')} for each step that draws.`;
+  if (coverage.hasRacingTimers) yield 'Steps take no time, so they never delay a timer.';
+  if (coverage.skippedActions.size > 0)
+    yield `Custom actions that were not run: ${truncateText([...coverage.skippedActions].sort().join(', '), 200)}.`;
   yield* assumptions;
 }

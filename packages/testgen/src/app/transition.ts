@@ -7,7 +7,7 @@ import type { App } from './app.ts';
 import { AppDraft } from './draft.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import { judgeStep } from './properties.ts';
-import type { AppState, AppTransition } from './state.ts';
+import { type AppState, type AppTransition, expiredTimersOf } from './state.ts';
 import { type AppStep, isEventStep } from './step.ts';
 import { type Deadline, effectiveDelay, type StepTiming, TimeZone } from './zone.ts';
 
@@ -22,7 +22,15 @@ interface StepPlan {
 }
 
 export function startApp(app: App, input: unknown): AppTransition {
-  const empty = { worlds: new Map(), calls: [], messages: [], awaited: new Map(), zone: TimeZone.initial };
+  const empty = {
+    worlds: new Map(),
+    calls: [],
+    messages: [],
+    down: [],
+    expired: [],
+    awaited: new Map(),
+    zone: TimeZone.initial,
+  };
   const state = { ...empty, input, shared: app.options.shared, left: app.limits };
   const draft = new AppDraft(app, state);
   for (const member of app.inputs.keys()) draft.start(member);
@@ -54,20 +62,26 @@ function finish(
     const judged = judgeStep(app, before, state, step);
     violations.push(...judged.violations);
     state.awaited = judged.awaited;
+    if (state.expired.length > 0)
+      state.expired = [...state.worlds.keys()].flatMap((member) => expiredTimersOf(state, member));
     state.zone = state.zone.with(deadlinesOf(state));
   }
   app.coverage.add(members, step !== undefined, VirtualEnvironment.clockReads > draft.clockReads);
   return { step, timing, state, members, violations, isFatal };
 }
 
-function deadlinesOf({ worlds, awaited }: AppState): readonly Deadline[] {
+function deadlinesOf({ worlds, awaited, down, expired }: AppState): readonly Deadline[] {
   const deadlines: Deadline[] = [];
-  // No time passes in the pure machine, so `dueMs` is still the whole delay.
-  for (const [{ name }, { open, status }] of worlds)
-    for (const { token, dueMs } of status === 'active' ? open.timers : [])
-      deadlines.push({ token, delayMs: effectiveDelay(dueMs), owner: name });
+  for (const [{ name, node, isDurable }, { open, status }] of worlds) {
+    const isDown = down.includes(node);
+    if (status !== 'active' || (isDown && !isDurable)) continue;
+    // No time passes in the pure machine, so `dueMs` is still the whole delay.
+    for (const { token, dueMs } of open.timers)
+      if (!expired.includes(token)) deadlines.push({ token, delayMs: effectiveDelay(dueMs), owner: name });
+      else if (!isDown) deadlines.push({ token, delayMs: 0 });
+  }
   for (const property of awaited.keys())
-    if (property.kind === 'leadsTo' && Number.isFinite(property.withinMs))
+    if (property.kind === 'leadsTo' && Number.isFinite(Number(property.withinMs ?? Infinity)))
       deadlines.push({ token: property, delayMs: Math.floor(property.withinMs as number) + 1 });
   return deadlines;
 }
@@ -84,11 +98,14 @@ export function planStep(app: App, state: AppState, step: AppStep): StepPlan | u
       draft.spend('crashes');
       draft.crash(step.crash);
     };
-    return state.left.crashes > 0 ? { apply } : undefined;
+    return state.left.crashes > 0 && !state.down.includes(step.crash) ? { apply } : undefined;
   }
+  if ('restart' in step)
+    return state.down.includes(step.restart) ? { apply: (draft) => draft.restartNode(step.restart) } : undefined;
   const member = app.members.get(step.on ?? app.main.name);
   if (!member) return undefined;
   if ('from' in step) return planMessage(app, state, member, step);
+  if ('fire' in step) return planTimer(state, member, step);
   if (!('effect' in step)) return planMachineStep(state, member, step);
   const calls = state.calls.filter(
     (call) => call.member === member && call.path === step.effect && !call.outcome && !call.ref === !!step.abandoned,
@@ -105,15 +122,17 @@ function planMessage(
   to: AppMember,
   step: Extract<AppStep, { from: string }>,
 ): StepPlan | undefined {
-  const { nth = 0, guards } = step;
+  const { nth = 0, guards, draw } = step;
   const message = state.messages.filter((each) => each.to === to && each.from.name === step.from)[nth];
   if (!message) return undefined;
   const isReliable = to.isEntity || message.from.node === to.node;
   if (nth > 0 && (isReliable || !app.options.reorder)) return undefined;
   if ('deliver' in step) {
+    if (state.down.includes(to.node)) return undefined;
     const input = {
       action: { kind: 'send', event: message.event },
       guards,
+      draw,
       sender: step.from,
     } as const;
     return { input, apply: (draft) => draft.deliver(message, input) };
@@ -127,39 +146,37 @@ function planMessage(
   };
 }
 
-function planMachineStep(
-  state: AppState,
-  member: AppMember,
-  step: Extract<AppStep, Stimulus | { fire: string }>,
-): StepPlan | undefined {
-  const { nth = 0, guards } = step;
-  const world = state.worlds.get(member);
-  if (world?.status !== 'active') return undefined;
-  if ('fire' in step) {
-    const { timers } = world.open;
-    const timer = timers.filter(({ event, source }) => event.type === step.fire && pathOf(source) === (step.of ?? ''))[
-      nth
-    ];
-    if (!timer) return undefined;
-    const input = { action: { kind: 'fire', index: timers.indexOf(timer) }, guards } as const;
-    return { input, timing: { fires: state.zone.indexOf(timer.token) }, apply: (draft) => draft.run(member, input) };
+function planTimer(state: AppState, member: AppMember, step: Extract<AppStep, { fire: string }>): StepPlan | undefined {
+  const { fire, of = '', nth = 0, guards, draw } = step;
+  const timers = state.worlds.get(member)?.open.timers ?? [];
+  const timer = timers.filter(({ event, source }) => event.type === fire && pathOf(source) === of)[nth];
+  const timing = { fires: state.zone.indexOf(timer?.token) };
+  if (!timer || timing.fires < 0) return undefined;
+  if (state.down.includes(member.node)) {
+    const apply = (draft: AppDraft) => {
+      draft.state.expired = [...state.expired, timer.token];
+    };
+    return { timing, apply };
   }
+  const [next = timer.token] = expiredTimersOf(state, member);
+  const input = { action: { kind: 'fire', index: timers.indexOf(timer) }, guards, draw } as const;
+  return next === timer.token ? { input, timing, apply: (draft) => draft.run(member, input) } : undefined;
+}
+
+function planMachineStep(state: AppState, member: AppMember, step: Extract<AppStep, Stimulus>): StepPlan | undefined {
+  const { nth = 0, guards, draw } = step;
+  const world = state.worlds.get(member);
+  if (world?.status !== 'active' || state.down.includes(member.node)) return undefined;
   let action = toPureStepInput(step);
   const path = ('path' in action && action.path) || '';
   const actor = activeActorsOf(world).filter((each) => each.path === path)[nth];
   if (!actor) return undefined;
-  const call = 'done' in step || 'fail' in step ? state.calls.find(({ ref }) => ref === actor.ref) : undefined;
-  if (call && 'done' in step) {
+  const call = 'done' in step && state.calls.find(({ ref }) => ref === actor.ref);
+  if (call) {
     if (!call.outcome) return undefined;
     action =
       'error' in call.outcome ? { kind: 'fail', path, ...call.outcome } : { kind: 'done', path, ...call.outcome };
   }
-  const input = { action: { ...action, nth }, guards, sender: CLIENT };
-  return {
-    input,
-    apply: (draft) => {
-      if (call) draft.state.calls = state.calls.filter((each) => each !== call);
-      draft.run(member, input);
-    },
-  };
+  const input = { action: { ...action, nth }, guards, draw, sender: CLIENT };
+  return { input, apply: (draft) => draft.run(member, input) };
 }

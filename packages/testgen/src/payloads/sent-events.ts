@@ -1,7 +1,8 @@
 import { invocationsOf, logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart';
+import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { memoizeWeak } from '../memoize.ts';
-import { parseFunction } from './infer/source.ts';
+import { astChildren, parseFunction } from './infer/source.ts';
 import { eventTypesIn } from './relay.ts';
 
 /** The event types that the source code of one machine sends, by receiver. An unknown receiver counts as both `up` and `down`. */
@@ -59,12 +60,35 @@ function* sendsOf(action: object): Generator<readonly [keyof SentEventTypes, unk
     if (to === PARENT || typeof to !== 'string') yield ['up', event];
     if (to !== PARENT) yield ['down', event];
   } else if (collect || type === undefined) {
-    const code = collect ?? action;
-    if (/\bsend(To|Parent)?\b/.test(String(code)))
-      yield* [
-        ['up', code],
-        ['down', code],
-      ] as const;
-    else if (/\braise\b/.test(String(code))) yield ['self', code];
+    const syntax = parseFunction(collect ?? action);
+    if (syntax) yield* sendsIn(syntax.body, eventTypesIn(syntax.body));
   }
+}
+
+const RECEIVERS_BY_CALLEE = new Map<string, readonly (keyof SentEventTypes)[]>([
+  ['raise', ['self']],
+  ['self.send', ['self']],
+  ['sendParent', ['up']],
+  ['sendTo', ['up', 'down']],
+  ['send', ['up', 'down']],
+  ['sendToActor', ['remote']],
+  ['sendToEntity', ['remote']],
+]);
+
+/** Finds the calls that send. A call without a literal event may send any of `written`, the event types in its function. */
+function* sendsIn(node: AnyNode, written: readonly string[]): Generator<readonly [keyof SentEventTypes, unknown]> {
+  if (node.type === 'CallExpression') {
+    const own = node.arguments.flatMap(eventTypesIn);
+    for (const receiver of RECEIVERS_BY_CALLEE.get(calleeName(node.callee)) ?? [])
+      for (const type of own.length > 0 ? own : written) yield [receiver, { type }];
+  }
+  for (const child of astChildren(node)) yield* sendsIn(child, written);
+}
+
+function calleeName(node: AnyNode): string {
+  // Loaders compile the call of an import to `(0, module.name)()`.
+  if (node.type === 'SequenceExpression') return calleeName(node.expressions.at(-1) as AnyNode);
+  if (node.type === 'MemberExpression')
+    return `${calleeName(node.object) === 'self' ? 'self.' : ''}${calleeName(node.property)}`;
+  return node.type === 'Identifier' ? node.name : '';
 }

@@ -181,8 +181,8 @@ export class MachineRun implements Implementation {
     return this.#running.getPersistedSnapshot();
   }
 
-  /** Copies the time and the random state from another run. Call it before `start`. */
-  continue({ now, drawn }: MachineRun): void {
+  /** Sets the time and the random state, for example to those of another run. */
+  continue({ now, drawn }: Pick<MachineRun, 'now' | 'drawn'>): void {
     this.#clock.now = now;
     this.#environment = new VirtualEnvironment(this.#clock, drawn);
   }

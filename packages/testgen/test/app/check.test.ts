@@ -3,6 +3,7 @@ import {
   type AnyStateMachine,
   assign,
   createMachine,
+  enqueueActions,
   fromCallback,
   fromPromise,
   fromTransition,
@@ -93,6 +94,35 @@ describe('outside events', () => {
     expect((await explore(machine, { ...options, values: { events: { TAKE: [{}] } } })).failures).toHaveLength(1);
   });
 
+  it('sends an event that machines only pass down', async () => {
+    const passOn = { actions: sendTo(({ self }) => self.getSnapshot().children.c, { type }) };
+    const child = createMachine({ invoke: { id: 'c', src: createMachine({}) }, on: { TAKE: passOn } });
+    const machine = chart(
+      { a: { on: { TAKE: { ...passOn, target: 'bad' } } }, bad: {} },
+      { invoke: { id: 'c', src: child } },
+    );
+    expect(await kindsOf(machine, NEVER_BAD)).toEqual(['always']);
+  });
+
+  it('sends a child the event that it passes up', async () => {
+    const src = createMachine({ on: { TAKE: { actions: sendParent({ type }) } } });
+    const { failures } = await searchMachine(
+      chart({ a: { invoke: { id: 'c', src }, on: { TAKE: 'bad' } }, bad: {} }),
+      NEVER_BAD,
+    );
+    expect(failures[0]?.steps).toMatchObject([{ send: { type }, to: 'c' }]);
+  });
+
+  it('tells the events that an action raises from those that it sends or emits', async () => {
+    const actions = enqueueActions(({ enqueue }) => {
+      enqueue.raise({ type: 'TAKE' });
+      enqueue.emit({ type: 'GO' });
+      enqueue.sendParent({ type: 'GO' });
+    });
+    const machine = chart({ a: { on: { GO: { target: 'b', actions }, TAKE: 'bad' } }, b: {}, bad: {} });
+    expect(await kindsOf(machine, NEVER_BAD)).toEqual([]);
+  });
+
   it('leaves out the built-in events of XState 4', async () => {
     expect(await kindsOf(chart({ a: { on: { GO: 'a', 'done.invoke.old': 'bad' } }, bad: {} }), NEVER_BAD)).toEqual([]);
   });
@@ -105,6 +135,65 @@ describe('outside events', () => {
     await expect(checkMachine(counter, { maxStates: 10 })).rejects.toThrow('all runs of up to 9 steps');
     expect((await checkMachine(counter, { maxEvents: 3 })).bounds.join()).toContain('at most 3 events');
   });
+});
+
+describe('states', () => {
+  it('differ by private fields', async () => {
+    class Flag {
+      readonly #isSet: boolean;
+      constructor(isSet: boolean) {
+        this.#isSet = isSet;
+      }
+      read() {
+        return this.#isSet;
+      }
+    }
+    const guard = ({ context }: { context: { flag: Flag } }) => context.flag.read();
+    const GO = [{ guard, target: 'bad' }, { actions: assign({ flag: () => new Flag(true) }) }];
+    expect(
+      await kindsOf(chart({ a: { on: { GO } }, bad: {} }, { context: { flag: new Flag(false) } }), NEVER_BAD),
+    ).toEqual(['always']);
+  });
+
+  it('differ by the last snapshot of a stopped child', async () => {
+    const machine = createMachine({
+      context: ({ spawn }) => ({ form: spawn(chart({ clean: { on: { EDIT: 'dirty' } }, dirty: {} }), { id: 'f' }) }),
+      initial: 'a',
+      states: {
+        a: { on: { CLOSE: { target: 'b', actions: stopChild('f') } } },
+        b: { on: { GO: { guard: ({ context }) => context.form.getSnapshot().value === 'dirty', target: 'bad' } } },
+        bad: {},
+      },
+    });
+    expect(await kindsOf(machine, NEVER_BAD)).toEqual(['always']);
+  });
+
+  it.each([
+    ['a record', {}, (all: never, key: string) => ({ ...Object(all), [key]: 1 }), Object.keys],
+    ['a set', new Set(), (all: never, key: string) => new Set([...(all as []), key]), (all: []) => [...all]],
+  ])('differ by the order within %s', async (_, all, add, list) => {
+    const note = { actions: assign(({ context, event }) => ({ all: add(context.all as never, event.type) })) };
+    const guard = ({ context }: { context: { all: never } }) => list(context.all).join('') === 'BA';
+    const machine = chart(
+      { a: { on: { A: note, B: note, END: { guard, target: 'bad' } } }, bad: {} },
+      { context: { all } },
+    );
+    expect(await kindsOf(machine, NEVER_BAD)).toEqual(['always']);
+  });
+
+  it.each([{}, { seeds: { from: 1, to: 5 } }])(
+    'have no verdict with random numbers until draws are set: %j',
+    async (more) => {
+      const machine = chart({
+        a: { on: { GO: [{ guard: () => Math.random() < 0.05, target: 'bad' }, 'b'] } },
+        b: {},
+        bad: {},
+      });
+      expect(await kindsOf(machine, { ...NEVER_BAD, ...more })).toEqual([expect.stringContaining('random numbers')]);
+      const seeds = 'seeds' in more && { seeds: { from: 1, to: 100 } };
+      expect(await kindsOf(machine, { ...NEVER_BAD, ...seeds, draws: 100 })).toEqual(['always']);
+    },
+  );
 });
 
 describe('built-in checks', () => {
@@ -138,6 +227,42 @@ describe('built-in checks', () => {
     });
     expect(await kindsOf(machine)).toEqual([expect.stringContaining('inferred input')]);
     expect(await kindsOf(machine, { cases: { inputs: [{ library: {} }] } })).toEqual(['error']);
+  });
+
+  const tokenOf = (value: unknown) => (value as { user: { token: string } }).user.token;
+  const signIn = (assigner: (args: { context: never; event: never }) => object, more = {}) =>
+    chart(
+      {
+        a: {
+          invoke: { id: 'p', src: work, onDone: { target: 'b', actions: assign(assigner as never) }, onError: 'c' },
+        },
+        b: more,
+        c: {},
+      },
+      { context: { kept: null } },
+    );
+  const outputOf = (event: object) => Object.values(event)[1];
+
+  it.each([
+    ['at once', signIn(({ event }) => ({ kept: tokenOf(outputOf(event)) }))],
+    [
+      'later',
+      signIn(({ event }) => ({ kept: outputOf(event) }), {
+        after: { 5: { guard: ({ context }: never) => tokenOf(Object(context).kept) } },
+      }),
+    ],
+  ])('does not blame the machine for a guessed result that it reads %s', async (_, machine) => {
+    expect(await kindsOf(machine)).toEqual([expect.stringContaining('actors["p"].done')]);
+    expect(await kindsOf(machine, { cases: { actors: { p: { done: [{}] } } } })).toEqual(['error']);
+  });
+
+  it('blames the machine for an error that no result avoids', async () => {
+    expect(await kindsOf(signIn(({ context }) => ({ kept: tokenOf(Object(context).kept) })))).toEqual(['error']);
+  });
+
+  it('names the custom actions that it did not run', async () => {
+    const { bounds } = await checkMachine(chart({ a: { on: { GO: { actions: 'beep' } } } }));
+    expect(bounds).toContain('Custom actions that were not run: beep.');
   });
 
   it('throws, as XState does, if the target of sendTo is not an actor', () => {
@@ -192,16 +317,21 @@ describe('actors', () => {
     },
   );
 
-  it('lets a promise have its effect after its actor has stopped', async () => {
-    const machine = chart({ a: { invoke: { id: 'save', src: work }, on: { CANCEL: 'b' } }, b: {} });
+  it.each([
+    ['its actor has stopped', { invoke: { id: 'save', src: work }, on: { CANCEL: 'b' } }],
+    ['it has rejected', { invoke: { id: 'save', src: work, onError: 'b' } }],
+  ])('lets a promise have its effect after %s, or never', async (_, a) => {
+    const machine = chart({ a, b: {} });
     const checked = checkMachine(machine, {
       shared: { saves: 0 },
       fakes: { save: ({ shared }) => shared.saves++ },
       properties: [
         { name: 'quiet', kind: 'step', holds: (a, b) => a.value === 'a' || a.shared.saves === b.shared.saves },
+        { name: 'saved', kind: 'leadsTo', when: ({ value }) => value === 'b', holds: ({ shared }) => shared.saves > 0 },
       ],
     });
     await expect(checked).rejects.toThrow('the abandoned call of save takes effect');
+    await expect(checked).rejects.toThrow('"saved" is violated');
   });
 });
 
@@ -220,7 +350,7 @@ describe('liveness', () => {
       {
         name: 'ends',
         kind: 'leadsTo',
-        when: ({ value }) => value === 'busy',
+        when: ({ matches }) => matches('busy'),
         holds: ({ value }) => value === 'ok',
         ...more,
       },
@@ -244,6 +374,12 @@ describe('liveness', () => {
   it('gives no verdict on a property that was never due', async () => {
     await expect(checkMachine(loader('ok'), ends({ when: () => false }))).rejects.toMatchObject({
       code: 'CHECK_INCOMPLETE',
+    });
+  });
+
+  it('refuses a bound that is not a number', async () => {
+    await expect(checkMachine(loader('ok'), ends({ withinMs: '5s' }))).rejects.toMatchObject({
+      code: 'PROPERTY_INVALID',
     });
   });
 

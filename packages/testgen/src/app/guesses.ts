@@ -1,0 +1,84 @@
+import { canonical } from '@synod/protocol';
+import { schemasOf } from '../payloads/options.ts';
+import { constrainsValues } from '../payloads/types/shape.ts';
+import type { App } from './app.ts';
+import { appChoices } from './choices.ts';
+import { followSteps, lastOf } from './confirm.ts';
+import { type AppMember, activeActorsOf } from './member.ts';
+import type { Suspect } from './search.ts';
+import type { AppState } from './state.ts';
+import type { AppStep } from './step.ts';
+
+const RESULT_FIELDS = { done: 'output', fail: 'error', next: 'value' } as const;
+
+/** The value of a step that has no cases, schema or type. */
+interface Guess {
+  /** Where the user can give cases. */
+  readonly cases: string;
+  /** The step with an object in place of a missing value. */
+  readonly filled: readonly AppStep[];
+  /** The step with other values. */
+  readonly others: readonly AppStep[];
+}
+
+/** If an error probably comes from a value that the search had to guess, returns the gap to report in its place. */
+export function gapOfGuessedValue(app: App, { violation, input, steps }: Suspect): string | undefined {
+  const { kind, message } = violation;
+  if (kind !== 'error' || message.endsWith('add onError.')) return undefined;
+  const isInferred = input !== undefined && app.main.payloads.options?.inputs === undefined;
+  if (isInferred && (steps.length === 0 || message.includes('is not a function')))
+    return `The machine fails with an inferred input; give real ones as the cases "inputs". ${message}`;
+  const run = followSteps(app, input, steps);
+  for (const [index, step] of steps.entries()) {
+    const before = run[index]?.state;
+    const guess = before && guessIn(app, before, step);
+    if (!guess || (message.includes(' of null') && !canonical(step).includes('null'))) continue;
+    const endsOtherwise = (other: AppStep) => {
+      const again = followSteps(app, input, steps.with(index, other));
+      return again.length === run.length && !lastOf(again).violations.some((each) => each.message === message);
+    };
+    if ([...guess.filled, ...(index === steps.length - 1 ? guess.others : [])].some(endsOtherwise))
+      return `The machine fails with an inferred value; give real ones as the cases ${guess.cases}. ${message}`;
+  }
+  return undefined;
+}
+
+function guessIn(app: App, state: AppState, step: AppStep): Guess | undefined {
+  const member = app.members.get(step.on ?? '');
+  if (!member) return undefined;
+  const { options = {} } = member.payloads;
+  const given = [options, schemasOf(member.machine, options.schemas)];
+  if ('send' in step) {
+    const { type, ...fields } = step.send;
+    if (given.some(({ events }) => events?.[type]) || options.types?.events.has(type)) return undefined;
+    const others = Object.keys(fields).flatMap((field) =>
+      [{}, undefined].map((value) => ({ ...step, send: { ...step.send, [field]: value } })),
+    );
+    return { cases: `events["${type}"]`, filled: [], others };
+  }
+  const kind = (['done', 'fail', 'next'] as const).find((each) => each in step);
+  if (!kind) return undefined;
+  const path: string = Object(step)[kind];
+  const names = namesOfActor(state, member, path);
+  const isKnown = (name: string) => {
+    const shape = kind === 'fail' ? undefined : options.types?.actors.get(name)?.[kind];
+    return given.some(({ actors }) => actors?.[name]?.[kind]) || (shape && constrainsValues(shape));
+  };
+  if (names.some(isKnown)) return undefined;
+  const withValue = (value: unknown) => ({ ...step, [RESULT_FIELDS[kind]]: value });
+  const samples = [...appChoices(app, state).values()]
+    .flat()
+    .filter((each) => Object(each)[kind] === path && each.on === step.on && each.nth === step.nth);
+  return {
+    cases: `actors["${names[0]}"].${kind}`,
+    filled: Object(step)[RESULT_FIELDS[kind]] == null ? [withValue({})] : [],
+    others: [...samples, withValue(undefined)],
+  };
+}
+
+/** Returns the names by which cases can refer to an actor, the most readable first. */
+function namesOfActor(state: AppState, member: AppMember, path: string): readonly string[] {
+  const world = state.worlds.get(member);
+  const actor = world && activeActorsOf(world).find((each) => each.path === path);
+  return (actor ? [actor.src, actor.ref.id, path] : [path]).filter((name) => !name.startsWith('xstate.'));
+}
