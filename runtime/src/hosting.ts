@@ -6,7 +6,7 @@ import type { System } from './system.ts';
 
 export { type ActorJournal, type JournalEntry, JournaledCell, type JournalStep } from './cells/journaled-cell.ts';
 export { wallTime } from './clock.ts';
-export { changePages, readPages, type SortedPages } from './storage/sorted-pages.ts';
+export { changePages, readPages, type SortedPages, sortableKey } from './storage/sorted-pages.ts';
 export { storageFullError } from './storage/storage-errors.ts';
 
 /** The cell host, the cells and the transport of a system. */

@@ -100,6 +100,7 @@ class Faulty implements FaultyStorage {
   #faultyTable(table: StorageTable): StorageTable {
     return {
       read: (query) => table.read(query),
+      reader: () => table.reader(),
       write: async (changes) => {
         if (this.#faults.isFull && serialize(changes).length > SMALL_BYTES) throw storageFullError(FULL);
         await this.#delayed(table.write(changes));

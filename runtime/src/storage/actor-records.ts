@@ -12,6 +12,7 @@ import {
   keyAfterPrefix,
   parseKey,
   RecordError,
+  TABLES_PREFIX,
 } from './records.ts';
 
 /** The number of keys or records to read before yielding to the event loop. */
@@ -54,6 +55,8 @@ export async function* scanValues(
   let start = actorPrefix(prefix).subarray(0, -1);
   // 0xff never occurs in UTF-8, so it sorts after every name.
   const end = Buffer.concat([start, Buffer.from([0xff])]);
+  const firstActor = keyAfterPrefix(TABLES_PREFIX);
+  if (start.compare(firstActor) < 0) start = firstActor;
   for (let count = 1; ; count++) {
     const database = opened();
     const [first] = [...database.getKeys({ start, end, limit: 1 })];

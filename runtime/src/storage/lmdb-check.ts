@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
+import { DeferredLeaves } from './deferred-leaves.ts';
 import {
   assertIntact,
   CorruptFileError,
@@ -17,7 +18,7 @@ import {
  * that no page is used twice or is both used and free. The caller checks the contents of the records.
  */
 
-/** Called with each record in the order of keys. */
+/** Called with each record. Records that are not deferred come in the order of their keys. */
 export type OnRecord = (key: Buffer, value: Buffer) => void;
 
 /** How many free pages may lie beyond the end of the file. LMDB writes a page only when it is used. */
@@ -28,23 +29,39 @@ const NO_SUBDIRECTORY = 0x4000;
 /** The number of pages to read before yielding to the event loop. */
 const TURN_PAGES = 2_000;
 
+/** Leaves are deferred only after this many pages, so a small file is checked completely. */
+const EAGER_PAGES = 1_000;
+
+export interface DataFileCheck {
+  /** The file's last transaction. */
+  readonly transaction: number;
+  readonly deferred: DeferredLeaves;
+  /** Ends the check of the deferred leaves. Needed only after a check with `deferrable`. */
+  close(): void;
+}
+
 /**
- * Checks `file`, reading each used page once.
- * @returns the file's last transaction.
+ * Checks `file`, reading each used page once. Leaves whose keys all begin with `deferrable` may be left for later.
  * @throws CorruptFileError, or the error of `onRecord`.
  */
-export async function checkDataFile(file: string, onRecord: OnRecord): Promise<{ transaction: number }> {
+export async function checkDataFile(file: string, onRecord: OnRecord, deferrable?: Buffer): Promise<DataFileCheck> {
   const fd = openSync(file, 'r');
+  let staysOpen = false;
   try {
     const pages = Math.floor(fstatSync(fd).size / PAGE_SIZE);
     assertIntact(pages >= 2, 'it is cut off');
     const meta = currentMeta(fd, pages);
     const check = new Check(fd, pages, meta);
-    await check.main(onRecord);
+    const deferred = await check.main(onRecord, deferrable);
     await check.free();
-    return { transaction: meta.transaction };
+    staysOpen = !deferred.isEmpty;
+    const close = () => {
+      deferred.stop();
+      if (staysOpen) closeSync(fd);
+    };
+    return { transaction: meta.transaction, deferred, close };
   } finally {
-    closeSync(fd);
+    if (!staysOpen) closeSync(fd);
   }
 }
 
@@ -81,13 +98,34 @@ interface Counts {
   entries: number;
 }
 
+/** The check of one tree. */
+interface Walk {
+  readonly tree: LmdbTree;
+  readonly compare: (a: Buffer, b: Buffer) => number;
+  readonly onRecord: OnRecord;
+  readonly counts: Counts;
+}
+
+/** A bound of the keys of a page. Undefined: no bound. */
+type Bound = Buffer | undefined;
+
+const [USED, FREE] = [1, 2];
+
+const hasPrefix = (key: Bound, prefix: Buffer): key is Buffer => prefix.every((byte, at) => key?.[at] === byte);
+
+function checkCounts({ tree, counts }: Walk): void {
+  for (const kind of ['branchPages', 'leafPages', 'overflowPages', 'entries'] as const)
+    assertIntact(counts[kind] === tree[kind], `a tree has ${counts[kind]} ${kind} and should have ${tree[kind]}`);
+}
+
 class Check {
   readonly #fd: number;
   readonly #pages: number;
   readonly #meta: Current;
-  /** 1 for each page in use. */
+  /** `USED` or `FREE` for each page that is known so far. */
   readonly #used: Uint8Array;
   #read = 0;
+  #nextTurn = TURN_PAGES;
 
   constructor(fd: number, pages: number, meta: Current) {
     this.#fd = fd;
@@ -99,7 +137,7 @@ class Check {
   /**
    * Checks the tree of records. Its root must be from the last transaction, because each transaction writes a record.
    */
-  async main(onRecord: OnRecord): Promise<void> {
+  async main(onRecord: OnRecord, deferrable: Buffer | undefined): Promise<DeferredLeaves> {
     const { main, transaction, isCopy } = this.#meta;
     if (main.root !== undefined && main.root < this.#pages) {
       const newest = isCopy ? 1 : transaction;
@@ -108,7 +146,7 @@ class Check {
         'its root page is not from its last transaction',
       );
     }
-    await this.#tree(main, Buffer.compare, onRecord);
+    return this.#tree(main, Buffer.compare, onRecord, deferrable);
   }
 
   /**
@@ -140,50 +178,64 @@ class Check {
       }
       assertIntact(first >= 2 && first + length - 1 <= this.#meta.lastPage, 'a free page does not exist');
       const end = Math.min(first + length, this.#pages);
-      for (let page = first; page < end; page++)
-        assertIntact(this.#used[page] === 0, `page ${page} is both free and in use`);
+      for (let page = first; page < end; page++) {
+        assertIntact(this.#used[page] !== USED, `page ${page} is both free and in use`);
+        this.#used[page] = FREE;
+      }
     }
   }
 
-  async #tree(tree: LmdbTree, compare: (a: Buffer, b: Buffer) => number, onRecord: OnRecord): Promise<void> {
+  async #tree(tree: LmdbTree, compare: Walk['compare'], onRecord: OnRecord, deferrable?: Buffer) {
     const counts: Counts = { branchPages: 0, leafPages: 0, overflowPages: 0, entries: 0 };
-    let last: Buffer | undefined;
-    const visit = async (page: number, depth: number, least: Buffer | undefined): Promise<void> => {
+    const walk: Walk = { tree, compare, onRecord, counts };
+    const deferred = new DeferredLeaves({
+      leaf: (page, low, high) => this.#page(walk, page, tree.depth, low, high),
+      finish: () => checkCounts(walk),
+    });
+    const visit = async (page: number, depth: number, low: Bound, high: Bound): Promise<void> => {
       assertIntact(depth <= Math.min(tree.depth, MAX_DEPTH), 'a tree is deeper than it says');
-      this.#use(page, 1);
-      if (++this.#read % TURN_PAGES === 0) await new Promise((resolve) => setImmediate(resolve));
-      const { isLeaf, nodes, transaction } = readLmdbPage(this.#fd, page);
-      assertIntact(transaction <= this.#meta.transaction, `page ${page} is from the future`);
-      assertIntact(isLeaf === (depth === tree.depth), `page ${page} is at the wrong depth`);
-      counts[isLeaf ? 'leafPages' : 'branchPages']++;
-      let floor = least;
+      if (this.#read >= this.#nextTurn) {
+        this.#nextTurn = this.#read + TURN_PAGES;
+        await new Promise((resolve) => setImmediate(resolve));
+      }
+      const nodes = this.#page(walk, page, depth, low, high);
       for (const [slot, node] of nodes.entries()) {
-        // LMDB ignores the first key of a branch page, which is often empty. The first child inherits the branch's
-        // lower bound.
-        if (node.kind === 'branch' && slot === 0) {
-          await visit(node.child, depth + 1, floor);
-          continue;
-        }
-        // Within a leaf, both bounds are the previous key.
-        const isBelow = floor !== undefined && floor !== last && compare(floor, node.key) > 0;
-        if (isBelow || (last !== undefined && compare(last, node.key) >= 0))
-          throw new CorruptFileError(`the keys of page ${page} are out of order`);
-        floor = node.key;
-        if (node.kind === 'branch') {
-          await visit(node.child, depth + 1, floor);
-          continue;
-        }
-        if (node.key.length === 0) throw new CorruptFileError(`page ${page} has a record without a key`);
-        last = node.key;
-        counts.entries++;
-        onRecord(node.key, this.#value(node, counts));
+        if (node.kind !== 'branch') return;
+        this.#use(node.child, 1);
+        const [from, to] = [slot === 0 ? low : node.key, nodes[slot + 1]?.key ?? high];
+        const mayWait = deferrable && depth + 1 === tree.depth && this.#read > EAGER_PAGES;
+        if (mayWait && hasPrefix(from, deferrable) && hasPrefix(to, deferrable)) deferred.add(node.child, from, to);
+        else await visit(node.child, depth + 1, from, to);
       }
     };
-    if (tree.root !== undefined) await visit(tree.root, 1, undefined);
-    else assertIntact(tree.depth === 0, 'a tree has lost its root');
-    for (const kind of ['branchPages', 'leafPages', 'overflowPages', 'entries'] as const) {
-      assertIntact(counts[kind] === tree[kind], `a tree has ${counts[kind]} ${kind} and should have ${tree[kind]}`);
+    if (tree.root !== undefined) {
+      this.#use(tree.root, 1);
+      await visit(tree.root, 1, undefined, undefined);
+    } else assertIntact(tree.depth === 0, 'a tree has lost its root');
+    if (deferred.isEmpty) checkCounts(walk);
+    return deferred;
+  }
+
+  /** Checks one page, whose keys must lie in `[low, high)`, and passes its records on. */
+  #page({ tree, compare, onRecord, counts }: Walk, page: number, depth: number, low: Bound, high: Bound) {
+    const { isLeaf, nodes, transaction } = readLmdbPage(this.#fd, page);
+    this.#read++;
+    assertIntact(transaction <= this.#meta.transaction, `page ${page} is from the future`);
+    assertIntact(isLeaf === (depth === tree.depth), `page ${page} is at the wrong depth`);
+    counts[isLeaf ? 'leafPages' : 'branchPages']++;
+    const outOfOrder = `the keys of page ${page} are out of order`;
+    let last: Bound;
+    // LMDB ignores the first key of a branch page, which is often empty.
+    for (const node of isLeaf ? nodes : nodes.slice(1)) {
+      assertIntact(last ? compare(last, node.key) < 0 : !low || compare(low, node.key) <= 0, outOfOrder);
+      last = node.key;
+      if (node.kind === 'branch') continue;
+      if (node.key.length === 0) throw new CorruptFileError(`page ${page} has a record without a key`);
+      counts.entries++;
+      onRecord(node.key, this.#value(node, counts));
     }
+    assertIntact(!last || !high || compare(last, high) < 0, outOfOrder);
+    return nodes;
   }
 
   #value(node: Exclude<LmdbNode, { kind: 'branch' }>, counts: Counts): Buffer {
@@ -195,13 +247,13 @@ class Check {
   }
 
   #use(first: number, count: number): void {
-    assertIntact(
-      first >= 2 && count > 0 && first + count <= Math.min(this.#pages, this.#meta.lastPage + 1),
-      `page ${first} is cut off`,
-    );
+    if (!(first >= 2 && count > 0 && first + count <= Math.min(this.#pages, this.#meta.lastPage + 1)))
+      throw new CorruptFileError(`page ${first} is cut off`);
     for (let page = first; page < first + count; page++) {
-      assertIntact(this.#used[page] === 0, `page ${page} is used twice`);
-      this.#used[page] = 1;
+      const known = this.#used[page];
+      if (known)
+        throw new CorruptFileError(`page ${page} is ${known === USED ? 'used twice' : 'both free and in use'}`);
+      this.#used[page] = USED;
     }
   }
 }

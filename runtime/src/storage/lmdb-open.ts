@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { isSynodError } from '@synod/protocol';
 import type { open, RootDatabase } from 'lmdb';
 import { Preallocator, renameDurably, syncDirectory, WitnessFile } from './data-file.ts';
-import { checkDataFile } from './lmdb-check.ts';
+import { checkDataFile, type DataFileCheck, type OnRecord } from './lmdb-check.ts';
 import { CorruptFileError, PAGE_SIZE } from './lmdb-pages.ts';
 import {
   addChecksum,
@@ -15,6 +15,7 @@ import {
   RecordError,
   STORAGE_FORMAT_VERSION,
   type StorageIdentity,
+  TABLES_PREFIX,
 } from './records.ts';
 import { createRedoLog, type RedoContent, RedoLog, readRedoLog } from './redo-log.ts';
 import {
@@ -32,6 +33,7 @@ export type Database = RootDatabase<Buffer, Buffer>;
 export interface DataFileHandle {
   readonly path: string;
   readonly database: Database;
+  readonly check: DataFileCheck;
   readonly reserve: Preallocator;
   readonly witness: WitnessFile;
   readonly identity: StorageIdentity;
@@ -80,13 +82,15 @@ function makeWithParents(directory: string): void {
 }
 
 /**
- * Checks and opens the data file and the log in a locked `directory`. Creates them on first use.
+ * Checks and opens the data file and the log in a locked `directory`. Creates them on first use. With `defersTables`,
+ * the caller must check the leaves in `check.deferred` before LMDB uses them.
  * @throws SynodError `STORAGE_FOREIGN`, `STORAGE_VERSION`, `STORAGE_CORRUPT`, `STORAGE_UNAVAILABLE` or `STORAGE_FULL`.
  */
 export async function openDataFile(
   directory: string,
   expected: { readonly cluster: string; readonly node: string },
   maxBytes: number,
+  defersTables = false,
 ): Promise<DataFileHandle> {
   const path = join(directory, 'data.mdb');
   const logPath = join(directory, 'redo.log');
@@ -107,9 +111,10 @@ export async function openDataFile(
         log: null,
       });
     }
-    const { identity, transaction } = await checkAll(path, expected);
+    const { identity, check } = await checkAll(path, expected, defersTables);
+    closers.push(check.close);
     // Earlier formats had no commit numbers, and used LMDB's transaction numbers instead.
-    let redo: RedoContent = { number: identity.number ?? transaction, operations: [] };
+    let redo: RedoContent = { number: identity.number ?? check.transaction, operations: [] };
     if (identity.log) {
       checking = logPath;
       redo = readRedoLog(logPath, identity.log, redo.number);
@@ -119,22 +124,25 @@ export async function openDataFile(
     closers.push(() => reserve.close());
     const log = new RedoLog(logPath, identity.log ?? createRedoLog(logPath), maxBytes);
     closers.push(() => log.close());
-    return { path, database: await openDatabase(path), reserve, witness, identity, log, redo };
+    return { path, database: await openDatabase(path), check, reserve, witness, identity, log, redo };
   } catch (error) {
     for (const close of closers.reverse()) await close();
-    if (isSynodError(error)) throw error;
-    if (error instanceof CorruptFileError || error instanceof RecordError)
-      throw storageCorruptError(checking, error.message);
-    throw errnoOf(error) === 'EIO'
-      ? storageCorruptError(checking, 'the disk cannot read it')
-      : storageOpenError(path, error);
+    throw damageErrorOf(checking, error) ?? storageOpenError(path, error);
   }
 }
 
+/** Returns the coded error for a failed check of `path`, or undefined if the failure is no sign of damage. */
+export function damageErrorOf(path: string, error: unknown): Error | undefined {
+  if (isSynodError(error)) return error;
+  if (error instanceof CorruptFileError || error instanceof RecordError)
+    return storageCorruptError(path, error.message);
+  return errnoOf(error) === 'EIO' ? storageCorruptError(path, 'the disk cannot read it') : undefined;
+}
+
 /** Checks all pages and all records. */
-async function checkAll(path: string, expected: { readonly cluster: string; readonly node: string }) {
+async function checkAll(path: string, expected: { readonly cluster: string; readonly node: string }, defers: boolean) {
   let identity: StorageIdentity | undefined;
-  const { transaction } = await checkDataFile(path, (key, record) => {
+  const onRecord: OnRecord = (key, record) => {
     if (identity) {
       checkRecord(key, record);
       checkKey(key);
@@ -143,9 +151,10 @@ async function checkAll(path: string, expected: { readonly cluster: string; read
     if (!key.equals(IDENTITY_KEY)) throw new CorruptFileError('it has no identity record');
     identity = decodeRecord(key, record) as StorageIdentity;
     checkIdentity(path, identity, expected);
-  });
+  };
+  const check = await checkDataFile(path, onRecord, defers ? TABLES_PREFIX : undefined);
   if (!identity) throw new CorruptFileError('it is empty');
-  return { identity, transaction };
+  return { identity, check };
 }
 
 function checkIdentity(
@@ -195,7 +204,8 @@ async function openDatabase(path: string): Promise<Database> {
   } as Parameters<typeof open>[0] & { path: string }) as unknown as Database;
 }
 
-export async function closeDataFile({ database, reserve, witness, log }: DataFileHandle): Promise<void> {
+export async function closeDataFile({ database, check, reserve, witness, log }: DataFileHandle): Promise<void> {
+  check.close();
   await database.close();
   await reserve.close();
   log.close();

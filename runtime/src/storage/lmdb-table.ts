@@ -3,15 +3,15 @@
 import { assert } from '@synod/protocol';
 import type { RecordOperation } from './field-writes.ts';
 import type { LoggedFile } from './logged-file.ts';
-import { addChecksum, decodeHead, encodeHead, keyAfterPrefix, RecordError } from './records.ts';
+import { addChecksum, decodeHead, encodeHead, keyAfterPrefix, RecordError, TABLES_PREFIX } from './records.ts';
 import type { TableChange, TableReader } from './storage.ts';
 import { storageCorruptError } from './storage-errors.ts';
 
 /** LMDB's limit. A longer key would enter the log, and then fail every checkpoint. */
 const MAX_KEY_BYTES = 1_978;
 
-/** A table's keys have a space before its name. Actor names contain no spaces, so the keys cannot collide. */
-const keyStart = (table: string, text: string): Buffer => Buffer.from(`\x01 ${table}\0${text}`);
+const PREFIX = TABLES_PREFIX.toString();
+const keyStart = (table: string, text: string): Buffer => Buffer.from(`${PREFIX}${table}\0${text}`);
 const keyOf = (table: string, key: string): Buffer => keyStart(table, `${key}\0\0`);
 
 export const tableWrites = (table: string, changes: readonly TableChange[]): RecordOperation[] =>
@@ -29,6 +29,7 @@ export const tableReader = (file: LoggedFile, table: string): TableReader => ({
       (older, each) => each.get(key) ?? older,
       undefined,
     );
+    file.unchecked.checkAt(key);
     const record = logged ? logged.record && addChecksum(key, logged.record) : file.database.get(key);
     try {
       return record && (decodeHead(key, record) as { value: Uint8Array }).value;
@@ -41,9 +42,11 @@ export const tableReader = (file: LoggedFile, table: string): TableReader => ({
     // As Latin-1 text, keys sort in the order of their bytes.
     const logged = new Map(file.unapplied.flatMap((each) => each.between(start, end)));
     const found: string[] = [];
+    file.unchecked.checkAround(start);
     for (const key of file.database.getKeys({ start, end })) {
       const text = key.toString('latin1');
       if (!logged.has(text) && found.push(text) === limit) break;
+      file.unchecked.checkAround(key);
     }
     const last = found[limit - 1];
     for (const [text, { record }] of logged) if (record && (last === undefined || text < last)) found.push(text);

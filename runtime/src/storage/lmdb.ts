@@ -18,9 +18,8 @@ export type { LmdbStorage, LmdbStorageOptions };
  * Durable state in an LMDB file, with a write-ahead log. A write resolves when the log is synced to disk; LMDB gets it
  * later, in a batch. Writes that arrive during a sync share the next commit.
  *
- * `open` checks the whole file first, so a damaged file causes `STORAGE_CORRUPT` and never a crash, an empty state or
- * wrong values. LMDB maps the file into memory. If another program changes it while the process runs, checksums detect
- * damaged records, but damage to inner pages can crash the process.
+ * Each page is checked before its first use, so a damaged file causes `STORAGE_CORRUPT` and never a crash, an empty state
+ * or wrong values. If another program changes the file while the process runs, damage to inner pages can crash it.
  *
  * When a write fails, all writes queued behind it fail too. After `STORAGE_FULL`, an actor can recover and continue.
  * After `STORAGE_FAILED`, the content of the disk is unknown: the next `recover` opens and checks the file again.
@@ -111,7 +110,7 @@ class OnDisk implements LmdbStorage {
 
   /** Checks and opens the data file and its log, makes their content durable, and adds `starts` to the incarnation. */
   async #load(node: string, starts: number) {
-    const found = await openDataFile(this.#directory, { cluster: this.#cluster, node }, this.#maxBytes);
+    const found = await openDataFile(this.#directory, { cluster: this.#cluster, node }, this.#maxBytes, starts > 0);
     const file = new LoggedFile(found, () => this.#report());
     try {
       const incarnation = found.identity.incarnation + starts;
@@ -147,6 +146,7 @@ class OnDisk implements LmdbStorage {
         if (this.#use().file.failure) await this.#reopenOnce();
         return query(tableReader(this.#working(), name));
       },
+      reader: () => tableReader(this.#working(), name),
       write: async (changes) => this.#commitOne('', tableWrites(name, changes)),
     };
   }
@@ -261,7 +261,8 @@ class OnDisk implements LmdbStorage {
     const isFull = isSynodError(failure, 'STORAGE_FULL') || (!failure && isLowOnSpace);
     const state = isFull ? 'full' : failure ? 'failed' : 'ready';
     if (state === this.condition$.value.state) return;
-    if (state === 'failed') this.condition$.next({ state, where, reason: describeError((failure as Error).cause) });
+    const cause = (failure as Error | undefined)?.cause ?? failure;
+    if (state === 'failed') this.condition$.next({ state, where, reason: describeError(cause) });
     else this.condition$.next(state === 'full' ? { state, where, room } : { state });
     clearInterval(this.#pollTimer);
     if (state === 'full') this.#pollTimer = setInterval(() => this.#poll(), POLL_MS).unref();

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { isSynodError } from '@synod/protocol';
 import { DiskSpaceReserve, maxBatchBytes } from './disk-space.ts';
 import type { RecordOperation } from './field-writes.ts';
-import { closeDataFile, type DataFileHandle } from './lmdb-open.ts';
+import { closeDataFile, type DataFileHandle, damageErrorOf } from './lmdb-open.ts';
 import { PendingOperations } from './pending-operations.ts';
 import { addChecksum, encodeRecord, IDENTITY_KEY, STORAGE_FORMAT_VERSION, type StorageIdentity } from './records.ts';
 import { frameBytes } from './redo-frames.ts';
@@ -39,6 +39,9 @@ export class LoggedFile {
     this.#incarnation = file.identity.incarnation;
     this.#number = file.redo.number;
     this.#pending.add(file.redo.operations);
+    this.unchecked.start((error) =>
+      this.#fail(damageErrorOf(file.path, error) ?? storageFailedError(file.path, error)),
+    );
   }
 
   get path(): string {
@@ -48,6 +51,11 @@ export class LoggedFile {
   /** The LMDB database. It may lack logged commits until `settle` resolves. */
   get database(): DataFileHandle['database'] {
     return this.#file.database;
+  }
+
+  /** The leaves of tables that a reader must check before it uses `database`. */
+  get unchecked(): DataFileHandle['check']['deferred'] {
+    return this.#file.check.deferred;
   }
 
   /** The logged operations that `database` may lack, the older ones first. */
@@ -210,6 +218,10 @@ export class LoggedFile {
 
   async #transact(operations: readonly RecordOperation[]): Promise<void> {
     const { database } = this.#file;
+    for (const { key, record } of operations) {
+      if (record) this.unchecked.checkAt(key);
+      else this.unchecked.checkAround(key);
+    }
     await database.batch(() => {
       for (const { key, record } of operations)
         void (record ? database.put(key, addChecksum(key, record)) : database.remove(key));

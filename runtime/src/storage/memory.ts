@@ -112,11 +112,13 @@ class InMemory implements MemoryStorage {
 
   table(name: string): StorageTable {
     const pages = () => this.#tables.get(name) ?? [];
+    const reader = () => {
+      this.#assertOpen();
+      return readPages(pages());
+    };
     return {
-      read: async (query) => {
-        this.#assertOpen();
-        return query(readPages(pages()));
-      },
+      read: async (query) => query(reader()),
+      reader,
       write: async (changes) => {
         this.#assertOpen();
         return this.#enqueue(() => this.#tables.set(name, changePages(pages(), changes)));

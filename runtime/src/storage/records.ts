@@ -65,6 +65,9 @@ const [HEAD, ITEM] = [0x00, 0x01];
 
 export const IDENTITY_KEY: Buffer = Buffer.from([IDENTITY]);
 
+/** The key prefix of all tables. It ends with a space, which sorts before the name of any actor. */
+export const TABLES_PREFIX: Buffer = Buffer.from('\x01 ');
+
 /** Returns the key prefix of an actor. */
 export const actorPrefix = (actor: string): Buffer => Buffer.from(`\x01${actor}\x00`);
 

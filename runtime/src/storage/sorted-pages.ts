@@ -3,7 +3,7 @@
 
 import type { TableChange, TableReader } from './storage.ts';
 
-/** Consecutive entries: their keys, joined by NUL, and their values, each after its length in three bytes. Empty values at the end may be omitted. */
+/** Consecutive entries: their sortable keys, joined by NUL, and their values, each after its length in three bytes. Empty values at the end may be omitted. */
 type Page = readonly [keys: string, values: Uint8Array];
 
 /** Groups of pages, in the order of the keys. No group or page is empty. */
@@ -19,6 +19,18 @@ const LENGTH_BYTES = 3;
 
 const NO_BYTES = new Uint8Array(0);
 const bytesOfPage = (page: Page): number => page[0].length + page[1].length;
+
+const NOT_ASCII = /[\u0080-\uffff]/;
+
+/** Returns a text with one character for each byte of `key` in UTF-8. These texts sort like the keys on disk. */
+export const sortableKey = (key: string): string =>
+  NOT_ASCII.test(key) ? String.fromCharCode(...new TextEncoder().encode(key)) : key;
+
+function originalKey(sortable: string): string {
+  if (!NOT_ASCII.test(sortable)) return sortable;
+  const bytes = Uint8Array.from(sortable, (byte) => byte.charCodeAt(0));
+  return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
+}
 
 /** The index of the last of `count` pages that starts at or before `key`, or 0. */
 function search(count: number, pageAt: (at: number) => Page | undefined, key: string): number {
@@ -110,9 +122,10 @@ function groupsOf(pages: readonly Page[]): SortedPages {
 export function changePages(before: SortedPages, changes: readonly TableChange[]): SortedPages {
   const groups = before.slice();
   const steps = (page: Page | undefined) => (page ? Math.ceil(bytesOfPage(page) / MEASURE_BYTES) : 0);
-  for (const change of changes) {
-    const { groupAt, group, pageAt, page } = locate(groups, change[0]);
-    const pages = changePage(page, change);
+  for (const [text, value] of changes) {
+    const key = sortableKey(text);
+    const { groupAt, group, pageAt, page } = locate(groups, key);
+    const pages = changePage(page, [key, value]);
     const next = group.slice();
     next.splice(pageAt, 1, ...pages);
     if (pages.length === 1 && steps(pages[0]) <= steps(page)) groups[groupAt] = next;
@@ -122,18 +135,20 @@ export function changePages(before: SortedPages, changes: readonly TableChange[]
 }
 
 export const readPages = (groups: SortedPages): TableReader => ({
-  get(key) {
+  get(text) {
+    const key = sortableKey(text);
     const { page } = locate(groups, key);
     if (!page) return undefined;
     const { valueAt, isFound } = seek(page, key);
     return isFound ? page[1].subarray(valueAt + LENGTH_BYTES, skip(page[1], valueAt)) : undefined;
   },
-  keys(prefix, from, limit) {
+  keys(prefixText, fromText, limit) {
+    const [prefix, from] = [sortableKey(prefixText), sortableKey(fromText)];
     const found: string[] = [];
     for (let { groupAt, pageAt } = locate(groups, from); groupAt < groups.length; groupAt++, pageAt = 0)
       for (const [keys] of groups[groupAt]?.slice(pageAt) ?? [])
         for (const key of keys.split('\0'))
-          if (key >= from && (!key.startsWith(prefix) || found.push(key) === limit)) return found;
+          if (key >= from && (!key.startsWith(prefix) || found.push(originalKey(key)) === limit)) return found;
     return found;
   },
 });

@@ -17,7 +17,7 @@ export type TableChange = readonly [key: string, value: Uint8Array | undefined];
 export interface TableReader {
   /** The caller must not change the result. */
   get(key: string): Uint8Array | undefined;
-  /** The first `limit` keys with `prefix`, starting at `from`, which has that prefix. Keys sort by their UTF-8 or UTF-16 units. */
+  /** The first `limit` keys with `prefix`, starting at `from`, which has that prefix. Keys sort by their bytes in UTF-8. */
   keys(prefix: string, from: string, limit: number): string[];
 }
 
@@ -25,6 +25,8 @@ export interface TableReader {
 export interface StorageTable {
   /** Calls `query` with a reader that is valid during that call. It may see writes that have not resolved yet. */
   read<T>(query: (reader: TableReader) => T): Promise<T>;
+  /** Returns a reader that is valid until the caller awaits. Unlike `read`, it throws instead of reopening a failed storage. */
+  reader(): TableReader;
   /** Writes atomically and durably. After a failure, `read` shows whether the write took effect. */
   write(changes: readonly TableChange[]): Promise<void>;
 }
@@ -68,7 +70,7 @@ export interface Storage {
   readonly scan?:
     | ((field: string, prefix: string) => AsyncIterable<readonly [actor: string, value: unknown]>)
     | undefined;
-  /** The table of this name, which is empty at first. The local store of `synod/entities` needs it. */
+  /** The table of this name, which is empty at first. The local and the replicated store of `synod/entities` need it. */
   readonly table?: ((name: string) => StorageTable) | undefined;
   /** Waits for pending writes, then closes the storage. Idempotent. */
   close(): Promise<void>;

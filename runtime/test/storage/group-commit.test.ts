@@ -22,6 +22,7 @@ function onDatabase(error?: unknown) {
   const file = {
     path: 'data.mdb',
     database,
+    check: { deferred: { start: () => {}, checkAt: () => {} } },
     reserve: { size: 0, ensure: async () => {}, approach: async () => {} },
     witness: { note: () => {} },
     identity: { incarnation: 1 },

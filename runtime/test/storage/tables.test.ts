@@ -50,3 +50,18 @@ test.each([
     });
   }
 });
+
+test.each([
+  ['memory', createMemoryStorage],
+  ['LMDB', onDisk],
+])('a table in %s sorts keys by their bytes in UTF-8', async (_, create) => {
+  const storage = create();
+  await storage.open('a');
+  onTestFinished(() => storage.close());
+  const table = storage.table?.('t') as StorageTable;
+  const keys = ['z', 'é', '\ufeffx', 'ｚ', '😀'];
+  await table.write(keys.toReversed().map((key) => [key, Buffer.from(key)]));
+  expect(table.reader().keys('', '', 9)).toEqual(keys);
+  expect(table.reader().keys('', 'ｚ', 9)).toEqual(['ｚ', '😀']);
+  expect(table.reader().get('😀')).toHaveLength(4);
+});
