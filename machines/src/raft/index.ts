@@ -7,7 +7,7 @@ export type {
   RegisterClientReply,
   StateMachine,
 } from '../_shared/replicated/index.ts';
-export { applyCommand, register, sizeOf } from '../_shared/replicated/index.ts';
+export { applyCommand, firstStatePart, register, sizeOf } from '../_shared/replicated/index.ts';
 export type { RaftContext, RaftDurableState, RaftInput } from './context.ts';
 export type * from './deprecated.ts';
 export type { LeadershipTransfer, RaftEvent } from './events.ts';

@@ -26,5 +26,11 @@ export { register } from './register.ts';
 export { sameStateAtSameIndex } from './same-state.ts';
 export { type ApplyResult, EntryApplier, emptySessions, type ReplicatedState, type SessionRecord } from './sessions.ts';
 export { sizeOf } from './size.ts';
-export { type ReplicatedStatePart, restoreReplicatedState, saveReplicatedState, snapshotPart } from './snapshots.ts';
+export {
+  firstStatePart,
+  type ReplicatedStatePart,
+  restoreReplicatedState,
+  saveReplicatedState,
+  snapshotPart,
+} from './snapshots.ts';
 export { applyCommand, type SnapshotCodec, type StateMachine } from './state-machine.ts';

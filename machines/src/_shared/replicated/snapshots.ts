@@ -64,6 +64,12 @@ export function saveReplicatedState(
   return parts;
 }
 
+/** The first part that the state machine has saved, or undefined if `parts` has none. */
+export function firstStatePart(parts: Iterable<ReplicatedStatePart>): unknown {
+  for (const part of parts) if (part.kind === 'state') return part.state;
+  return undefined;
+}
+
 /** Rebuilds the replicated state from snapshot parts. An empty list means that no snapshot was saved yet. */
 export function restoreReplicatedState(machine: StateMachine, parts: Iterable<ReplicatedStatePart>): ReplicatedState {
   const sessions = new Map<number, SessionRecord>();

@@ -22,6 +22,16 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
   size?(state: State): number;
   /** How a state is stored and sent in parts, so that the log need not keep all commands. Without it, the log grows forever. */
   readonly snapshots?: SnapshotCodec<State>;
+  /** Only for Raft: set if the host keeps most of the state on disk, so that states and snapshots have only the recent changes. */
+  readonly external?: ExternalState<State>;
+}
+
+/** The part of a state that the host stores and copies. `apply` may read it. If `apply` throws, the server fails. */
+export interface ExternalState<State> {
+  /** Whether this server has the stored data that the snapshot with this first part refers to. */
+  has(firstPart: unknown): boolean;
+  /** Whether another server is copying the stored data. The log is not compacted meanwhile. */
+  isBeingCopied(state: State): boolean;
 }
 
 /** Splits states into parts of plain data, and builds them again. */
@@ -46,6 +56,8 @@ export function applyCommand<State, Command, Response>(
   try {
     return machine.apply(state, command, index);
   } catch (error) {
+    // A failed read of the disk is no result of the command: other servers have applied it.
+    if (machine.external) throw error;
     return [state, { error: describeError(error) }];
   }
 }

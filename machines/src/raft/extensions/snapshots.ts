@@ -1,5 +1,6 @@
 import { type Address, assert, type Received, Sequence } from '@synod/protocol';
 import {
+  firstStatePart,
   type ReplicatedStatePart,
   restoreReplicatedState,
   type StateMachine,
@@ -72,16 +73,18 @@ export const logEntryBytes = (stateMachine: StateMachine, entry: Entry): number 
 export const lacksCompactedEntries = (log: Log, prevLogIndex: number): boolean =>
   log.start > 0 && prevLogIndex <= log.start;
 
+const newTransfer = ({ log, lastIncludedIndex, configurations, snapshot }: RaftContext): SnapshotTransfer => ({
+  lastIncludedIndex,
+  lastIncludedTerm: termAt(log, lastIncludedIndex) as number,
+  lastConfig: configurations.findLast(({ index }) => index <= lastIncludedIndex) as IndexedConfiguration,
+  parts: snapshot,
+  offset: 0,
+});
+
 /** The next snapshot part for `peer`, or the first part of the current snapshot if no transfer is in progress. */
 export function nextSnapshotPart(server: RaftContext, peer: Address) {
-  const { currentTerm: term, log, lastIncludedIndex } = server;
-  const installation: SnapshotTransfer = server.installing[peer] ?? {
-    lastIncludedIndex,
-    lastIncludedTerm: termAt(log, lastIncludedIndex) as number,
-    lastConfig: server.configurations.findLast(({ index }) => index <= lastIncludedIndex) as IndexedConfiguration,
-    parts: server.snapshot,
-    offset: 0,
-  };
+  const term = server.currentTerm;
+  const installation = server.installing[peer] ?? newTransfer(server);
   const { parts, offset } = installation;
   const data = parts.at(offset) as ReplicatedStatePart;
   const message: InstallSnapshot = {
@@ -100,7 +103,9 @@ export function nextSnapshotPart(server: RaftContext, peer: Address) {
 /** Whether a snapshot is worth the cost of writing the whole state. On a full disk, it is due as soon as it fits and frees space. */
 function isSnapshotDue(stateMachine: StateMachine, server: RaftContext): boolean {
   const { sinceSnapshot, garbage, snapshot, settings } = server;
-  const size = snapshot.length / PARTS;
+  const { external } = stateMachine;
+  if (external?.isBeingCopied(server.replicated.state)) return false;
+  const size = external ? 0 : snapshot.length / PARTS;
   if (hasFullDisk(server))
     return garbage >= settings.snapshotBytes * Math.max(1 / 64, size / 4) && hasSpaceForSnapshot(stateMachine, server);
   return Math.max(sinceSnapshot, garbage) >= settings.snapshotBytes * Math.max(1, size);
@@ -117,11 +122,12 @@ const snapshotGuards = (stateMachine: StateMachine) => ({
   hasInstalled: guard('InstallSnapshotReply', (server, reply) => isInstalling(server, reply) && reply.done),
 });
 
-/** Keeps up to half of `snapshotBytes` of entries, for followers that are slightly behind. */
+/** Keeps up to half of `snapshotBytes` of entries, for followers that are slightly behind; more if they would have to copy external state. */
 const keptFrom = (stateMachine: StateMachine, server: RaftContext): number => {
   const { log, lastApplied, settings } = server;
   let start = lastApplied - 1;
-  for (let room = hasFullDisk(server) ? 0 : settings.snapshotBytes / 2; start > log.start; start--) {
+  const keptBytes = settings.snapshotBytes * (stateMachine.external ? 4 : 1 / 2);
+  for (let room = hasFullDisk(server) ? 0 : keptBytes; start > log.start; start--) {
     room -= logEntryBytes(stateMachine, log.at(start - 1) as Entry);
     if (room < 0) break;
   }
@@ -170,6 +176,7 @@ const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snap
 const snapshotActions = (stateMachine: StateMachine) => ({
   takeSnapshot: act((server) => ({
     change: { ...compactLog(stateMachine, server), configurations: configurationsForSnapshot(server) },
+    ...(stateMachine.external && { emit: { type: 'snapshotTaken', index: server.lastApplied } }),
   })),
 
   /** InstallSnapshot RPC, receiver (figure 13). The reply names the part that it needs next, so a transfer continues where it was interrupted. */
@@ -188,6 +195,11 @@ const snapshotActions = (stateMachine: StateMachine) => ({
     const isSame = incoming?.lastIncludedIndex === lastIncludedIndex && incoming.lastIncludedTerm === lastIncludedTerm;
     const known = isSame ? incoming.parts : Sequence.empty<ReplicatedStatePart>();
     const parts = offset === known.length ? known.append([data]) : known;
+    const part = stateMachine.external && firstStatePart(parts);
+    if (part !== undefined && !stateMachine.external?.has(part)) {
+      const emit = { type: 'snapshotDeferred', index: server.lastIncludedIndex, part } as const;
+      return { change: { incoming: null }, reply: reply(0, false), emit };
+    }
     const snapshot = { lastIncludedIndex, lastIncludedTerm, lastConfig, parts };
     if (!done || offset + 1 !== parts.length)
       return { change: { incoming: snapshot }, reply: reply(parts.length, false) };
@@ -207,6 +219,9 @@ const snapshotActions = (stateMachine: StateMachine) => ({
    * lost part.
    */
   sendNextPart: act('InstallSnapshotReply', (server, { from, offset }) => {
+    // A copy of external state fits only a recent snapshot, so the next heartbeat offers the newest one.
+    if (stateMachine.external && offset === 0)
+      return { change: { installing: { ...server.installing, [from]: newTransfer(server) } } };
     const before = server.installing[from] as SnapshotTransfer;
     if (offset === before.offset || offset >= before.parts.length) return {};
     const installing = { ...server.installing, [from]: { ...before, offset } };

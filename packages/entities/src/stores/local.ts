@@ -1,6 +1,6 @@
 import { emptyOwnershipTable, updateOwnership } from '@synod/machines/shard-ownership';
 import { SynodError } from '@synod/protocol';
-import type { StorageCondition, StorageTable } from '@synod/runtime';
+import type { StorageCondition, StorageTable, System } from '@synod/runtime';
 import { internalsOf, storageFullError } from '@synod/runtime/hosting';
 import type { EntityStore } from '../store.ts';
 import { planCommit, rowQueries } from './sorted-rows.ts';
@@ -9,6 +9,13 @@ const SHARDS_KEY = '#shards';
 
 /** Stores entities in the system's own storage, for one process. */
 export const localStore = (): EntityStore => ({ isExclusive: true, open });
+
+/** @throws SynodError `STORAGE_UNAVAILABLE` if the system's storage has no tables. */
+export function storageTableOf(system: System, name: string): StorageTable {
+  const table = internalsOf(system).host.storage.table?.(name);
+  if (table) return table;
+  throw new SynodError('STORAGE_UNAVAILABLE', 'This storage cannot store entities; give it the method table.');
+}
 
 /** Returns the stored number of shards. A new table gets `wanted`. */
 async function shardsOf(table: StorageTable, wanted: number): Promise<number> {
@@ -19,9 +26,7 @@ async function shardsOf(table: StorageTable, wanted: number): Promise<number> {
 }
 
 const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
-  const table = internalsOf(system).host.storage.table?.(name);
-  if (!table)
-    throw new SynodError('STORAGE_UNAVAILABLE', 'This storage cannot store entities; give it the method table.');
+  const table = storageTableOf(system, name);
   const shards = await shardsOf(table, wanted);
   let ownership = emptyOwnershipTable(shards);
   let disk: StorageCondition = { state: 'ready' };

@@ -5,21 +5,36 @@ import {
   type OwnershipUpdate,
   updateOwnership,
 } from '@synod/machines/shard-ownership';
-import { changePages, readPages, type SortedPages } from '@synod/runtime/hosting';
+import type { Replica } from '@synod/replicated/replica';
+import type { SortedPages } from '@synod/runtime/hosting';
 import * as v from 'valibot';
 import type { EntityWrite } from '../store.ts';
+import {
+  changeLayers,
+  dropLayersBefore,
+  type LayerRange,
+  NO_LAYERS,
+  type RowLayers,
+  readLayers,
+} from './row-layers.ts';
+import type { RowTables } from './row-tables.ts';
 import { planCommit } from './sorted-rows.ts';
 
 export interface EntityTableState {
   /** Null until the first command fixes the number of shards. */
   readonly ownership: OwnershipTable | null;
   readonly bytes: number;
-  readonly pages: SortedPages;
+  readonly rows: RowLayers;
 }
 
-/** `shards` is the number of shards that the sender uses. */
+/** `shards` is the number of shards that the sender uses. `layerBytes` is in the command, so that nodes with different settings build the same layers. */
 export type EntityTableCommand =
-  | { readonly type: 'commit'; readonly shards: number; readonly writes: readonly EntityWrite[] }
+  | {
+      readonly type: 'commit';
+      readonly shards: number;
+      readonly layerBytes: number;
+      readonly writes: readonly EntityWrite[];
+    }
   | { readonly type: 'ownership'; readonly shards: number; readonly update: OwnershipUpdate };
 
 /** The command had no effect if `shards` differs from the sender's. */
@@ -28,6 +43,11 @@ export interface EntityTableResponse {
   readonly refused?: readonly string[];
   readonly ownership?: OwnershipTable;
 }
+
+export type TableReplica = Replica<EntityTableState, EntityTableCommand, EntityTableResponse>;
+
+/** The first part of a snapshot. `groups` has the number of further parts for each layer. */
+type SnapshotHead = Omit<EntityTableState, 'rows'> & Omit<RowLayers, 'layers'> & { readonly groups: readonly number[] };
 
 const [text, number] = [v.string(), v.number()];
 const bytes = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
@@ -58,6 +78,14 @@ const write = v.object({
   data: v.nullable(bytes),
 });
 const ownership = v.object({ members: v.array(member), shards: v.array(v.object(shardOwner)) });
+const snapshotHead = v.object({
+  ownership: v.nullable(ownership),
+  bytes: number,
+  first: number,
+  open: number,
+  filled: number,
+  groups: v.array(number),
+});
 
 /** The approximate size of the field names and numbers of a write, a member or an assignment. */
 const ITEM_BYTES = 96;
@@ -65,28 +93,32 @@ const ITEM_BYTES = 96;
 const bytesOfWrite = ({ id, states, data }: EntityWrite): number =>
   states.reduce((sum, state) => sum + state.length, ITEM_BYTES + id.length + (data?.length ?? 0));
 
-/** The state machine that Raft replicates for the entities of one name. */
-export const entityTableMachine: StateMachine<EntityTableState, EntityTableCommand, EntityTableResponse> = {
-  initial: { ownership: null, bytes: 0, pages: [] },
+/** The state machine that Raft replicates for the entities of one name. Nodes differ in how many layers they have moved to `tables`, but read the same rows. */
+export const entityTableMachine = (
+  tables: RowTables,
+): StateMachine<EntityTableState, EntityTableCommand, EntityTableResponse> => ({
+  initial: { ownership: null, bytes: 0, rows: NO_LAYERS },
   apply(state, command) {
     const table = state.ownership ?? emptyOwnershipTable(command.shards);
     const shards = table.shards.length;
     if (shards !== command.shards) return [state, { shards }];
+    const stored = tables.select(state.rows);
+    const rows = dropLayersBefore(state.rows, stored.layers);
     if (command.type === 'ownership') {
       const ownership = updateOwnership(table, command.update);
       return [
-        { ...state, ownership },
+        { ...state, ownership, rows },
         { shards, ownership },
       ];
     }
-    const { changes, refused, growth } = planCommit(readPages(state.pages), table, command.writes);
+    const plan = planCommit(readLayers(rows, stored.table.reader()), table, command.writes);
     return [
-      { ownership: table, bytes: state.bytes + growth, pages: changePages(state.pages, changes) },
-      { shards, refused },
+      { ownership: table, bytes: state.bytes + plan.growth, rows: changeLayers(rows, plan, command.layerBytes) },
+      { shards, refused: plan.refused },
     ];
   },
   command: v.variant('type', [
-    v.object({ type: v.literal('commit'), shards, writes: v.array(write) }),
+    v.object({ type: v.literal('commit'), shards, layerBytes: number, writes: v.array(write) }),
     v.object({ type: v.literal('ownership'), shards, update }),
   ]),
   bytes: (command) =>
@@ -98,11 +130,16 @@ export const entityTableMachine: StateMachine<EntityTableState, EntityTableComma
   size: (state) => state.bytes,
   // Each group of pages becomes a snapshot part unchanged, so saving and restoring never iterate over rows.
   snapshots: {
-    save: ({ pages, ...head }) => [head, ...pages],
-    restore: ([head, ...pages]) => ({ ...(head as Omit<EntityTableState, 'pages'>), pages: pages as SortedPages }),
-    part: v.union([
-      v.pipe(v.array(v.strictTuple([text, bytes])), v.nonEmpty()),
-      v.object({ ownership: v.nullable(ownership), bytes: number }),
-    ]),
+    save: ({ rows: { layers, ...rows }, ...rest }) => [
+      { ...rest, ...rows, groups: layers.map((layer) => layer.length) } satisfies SnapshotHead,
+      ...layers.flat(),
+    ],
+    restore([head, ...parts]) {
+      const { ownership, bytes, groups, ...rows } = head as SnapshotHead;
+      const layers = groups.map((count) => parts.splice(0, count) as SortedPages);
+      return { ownership, bytes, rows: { ...rows, layers } };
+    },
+    part: v.union([v.pipe(v.array(v.strictTuple([text, bytes])), v.nonEmpty()), snapshotHead]),
   },
-};
+  external: { has: (head) => tables.has(head as LayerRange), isBeingCopied: ({ rows }) => tables.isHeld(rows) },
+});

@@ -1,20 +1,21 @@
 import type { RaftSettings } from '@synod/machines/raft';
-import { assert, SynodError } from '@synod/protocol';
+import { address, assert, nodeOf, SynodError } from '@synod/protocol';
 import {
+  askRequestHandler,
   type MemberChange,
-  type Replica,
   type ReplicaStatus,
   type RequestOptions,
   startReplica,
+  startRequestHandler,
 } from '@synod/replicated/replica';
-import { internalsOf, readPages } from '@synod/runtime/hosting';
+import { internalsOf } from '@synod/runtime/hosting';
+import * as v from 'valibot';
 import type { EntityStore, EntityTable } from '../store.ts';
-import {
-  type EntityTableCommand,
-  type EntityTableResponse,
-  type EntityTableState,
-  entityTableMachine,
-} from './replicated-state.ts';
+import { storageTableOf } from './local.ts';
+import { type EntityTableCommand, entityTableMachine, type TableReplica } from './replicated-state.ts';
+import { readLayers } from './row-layers.ts';
+import { RowTables, rowChunkSchema, rowKeySchema } from './row-tables.ts';
+import { RowWriter } from './row-writer.ts';
 import { rowQueries } from './sorted-rows.ts';
 
 export interface ReplicatedStoreOptions {
@@ -36,31 +37,55 @@ export interface ReplicatedEntityStore extends EntityStore {
   status(): Record<string, ReplicaStatus>;
 }
 
-type TableReplica = Replica<EntityTableState, EntityTableCommand, EntityTableResponse>;
+const SNAPSHOT_BYTES = 2_097_152;
+const LAYERS_PER_SNAPSHOT = 4;
 
-/** Stores entities on all nodes, with Raft. Each node keeps all rows in memory and in the system's storage. */
+/** The time limit for one chunk of a copy, in milliseconds. */
+const CHUNK_MS = 5_000;
+
+interface OpenGroup {
+  readonly replica: TableReplica;
+  readonly tables: RowTables;
+  readonly writer: RowWriter;
+}
+
+/** Stores entities on all nodes, with Raft. Each node keeps all rows in the system's storage, and recent changes in memory. */
 export function replicatedStore({ peers, join = false, raft }: ReplicatedStoreOptions): ReplicatedEntityStore {
   const names = new Map<TableReplica, string>();
   return {
     async open({ system, name, shards }) {
       const { clock } = internalsOf(system).host;
-      // An entry has up to 512 writes, so a node that catches up applies few entries in each step.
-      // The parts of a snapshot are about half full, so half the usual `snapshotBytes` keeps the log smaller than the state.
-      const settings = { maxApplied: 32, snapshotBytes: 2_097_152, ...raft };
-      const replica = await startReplica(entityTableMachine, {
+      const tables = new RowTables(name, (table) => storageTableOf(system, table), clock);
+      const replica = await startReplica(entityTableMachine(tables), {
         system,
         clock,
         peers,
         join,
-        raft: settings,
+        // An entry has up to 512 writes, so a node that catches up applies few entries in each step.
+        raft: { maxApplied: 32, snapshotBytes: SNAPSHOT_BYTES, ...raft },
         name: `${name}.store`,
       });
-      names.set(replica, name);
-      const close = () => {
-        names.delete(replica);
-        return replica.close();
+      const source = `${name}.rows`;
+      const writer = new RowWriter({
+        replica,
+        tables,
+        clock,
+        fetchChunk: async (leader, from) =>
+          v.parse(rowChunkSchema, await askRequestHandler(system, address(source, nodeOf(leader)), from, CHUNK_MS)),
+        failed: (error) => system.failed(`Storing the entities "${name}"`, error),
+      });
+      void system.closed.then(() => writer.close());
+      const serve = async (from: string) => {
+        await tables.hold();
+        return tables.select(replica.state.rows).table.chunkFrom(from);
       };
-      return { ...tableOn(replica, name, shards), close };
+      const handler = await startRequestHandler(system, source, rowKeySchema, serve);
+      names.set(replica, name);
+      const close = async () => {
+        names.delete(replica);
+        await Promise.all([writer.close(), handler.stop(), replica.close()]);
+      };
+      return { ...tableOn({ replica, tables, writer }, name, shards), close };
     },
     async changeMembers(change, options) {
       assert(names.size > 0, 'pass the store to entities() before changing its members');
@@ -70,7 +95,8 @@ export function replicatedStore({ peers, join = false, raft }: ReplicatedStoreOp
   };
 }
 
-function tableOn(replica: TableReplica, name: string, shards: number): Omit<EntityTable, 'close'> {
+function tableOn({ replica, tables, writer }: OpenGroup, name: string, shards: number): Omit<EntityTable, 'close'> {
+  const layerBytes = replica.context.settings.snapshotBytes / LAYERS_PER_SNAPSHOT;
   /** The shard count is checked on every call, because `open` returns before a majority has confirmed it. */
   const checkShards = (stored = shards): void => {
     if (stored === shards) return;
@@ -92,9 +118,14 @@ function tableOn(replica: TableReplica, name: string, shards: number): Omit<Enti
     ...rowQueries(async (query) => {
       await replica.catchUp();
       checkShards(replica.state.ownership?.shards.length);
-      return query(readPages(replica.state.pages));
+      const { rows } = replica.state;
+      return query(readLayers(rows, tables.select(rows).table.reader()));
     }),
-    updateOwnership: (update) => execute({ type: 'ownership', shards, update }, 'ownership'),
-    commit: (writes) => execute({ type: 'commit', shards, writes }, 'refused'),
+    async updateOwnership(update) {
+      // A node cannot load entities during a copy, so it must not hold a lease.
+      if (writer.needsCopy) await replica.catchUp();
+      return execute({ type: 'ownership', shards, update }, 'ownership');
+    },
+    commit: (writes) => execute({ type: 'commit', shards, layerBytes, writes }, 'refused'),
   };
 }

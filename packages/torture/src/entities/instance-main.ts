@@ -3,6 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import { PeerAddresses } from '@synod/cluster/node/addresses';
 import { type Entities, entities } from '@synod/entities';
 import { postgresStore } from '@synod/entities/postgres';
+import { replicatedStore } from '@synod/entities/replicated';
 import { describeError, isSynodError } from '@synod/protocol';
 import { createFaultyTransport, createLmdbStorage, createSystem, createWebSocketTransport } from '@synod/runtime';
 import { accountMachine, accountMigrations } from './account.ts';
@@ -43,7 +44,8 @@ async function start({ node, version, store }: InstanceConfig): Promise<void> {
     ...{ ...ACCOUNT_OPTIONS, system, version, migrate: accountMigrations(version) },
     machine: accountMachine(version, Date.now),
     ...('peers' in store
-      ? { peers: store.peers }
+      ? // Small snapshots make restarted nodes copy the leader's rows.
+        { store: replicatedStore({ peers: store.peers, raft: { snapshotBytes: 131_072 } }) }
       : { store: postgresStore(new (await loadPg()).Pool({ connectionString: store.databaseUrl, max: 4 })) }),
   };
   while (!accounts) {
