@@ -31,7 +31,7 @@ export type RaftEmitted =
   | { readonly type: 'snapshotInstalled'; readonly index: number }
   /** Only with external state: the snapshot up to `index` is durable. */
   | { readonly type: 'snapshotTaken'; readonly index: number }
-  /** The leader's snapshot, whose first part is `part`, waits until the host has copied its external state. The own snapshot ends at `index`. */
+  /** The leader's snapshot, whose first part is `part`, waits until the host has copied its external state. This server's snapshot ends at `index`. */
   | { readonly type: 'snapshotDeferred'; readonly index: number; readonly part: unknown }
   /** This server's disk is older than the other servers have recorded. It votes again once it has caught up. */
   | { readonly type: 'identityRefused' };

@@ -1,5 +1,5 @@
-/** How many leaves the background check reads at once, and how long it pauses in between. */
-const SLICE_LEAVES = 100;
+/** How long the background check works at a time, and how long it pauses in between. */
+const SLICE_MS = 2;
 const PAUSE_MS = 4;
 
 export interface LeafChecks {
@@ -58,8 +58,8 @@ export class DeferredLeaves {
   }
 
   /**
-   * Also checks the nearest unchecked leaves. Call before a cursor moves on from `key`, and before a removal, which may
-   * merge a leaf with either neighbour and then read the first key of the next one.
+   * Checks the leaf of `key` and the nearest unchecked leaves. Call before a removal, which may merge a leaf with either
+   * neighbour and then read the first key of the next one.
    */
   checkAround(key: Buffer): void {
     if (this.isEmpty) return;
@@ -67,6 +67,19 @@ export class DeferredLeaves {
     this.#check(at);
     if (at > this.#next) this.#check(this.#isChecked.lastIndexOf(0, at));
     for (let count = 0; count < 2; count++) this.#check(this.#isChecked.indexOf(0, Math.max(at, this.#next)));
+  }
+
+  /** Returns a function that checks the leaves ahead of a cursor. Call it with the cursor's start, and with each key. */
+  checkAhead(): (key: Buffer) => void {
+    let ahead = -1;
+    return (key) => {
+      const at = this.isEmpty ? Number.NEGATIVE_INFINITY : this.#leafOf(key);
+      if (at < ahead) return;
+      this.#check(at);
+      const next = this.#isChecked.indexOf(0, Math.max(at, this.#next));
+      this.#check(next);
+      ahead = next < 0 ? Number.POSITIVE_INFINITY : next;
+    };
   }
 
   /** The index of the last bound at or below `key`, or -1. */
@@ -94,7 +107,8 @@ export class DeferredLeaves {
 
   #checkSlice(): void {
     try {
-      for (let count = 0; count < SLICE_LEAVES; count++, this.#next++) this.#check(this.#next);
+      const end = performance.now() + SLICE_MS;
+      for (; this.#next < this.#pages.length && performance.now() < end; this.#next++) this.#check(this.#next);
       if (this.#next < this.#pages.length) return void this.#timer?.refresh();
       this.stop();
       this.#checks.finish();

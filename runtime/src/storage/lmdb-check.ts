@@ -104,6 +104,8 @@ interface Walk {
   readonly compare: (a: Buffer, b: Buffer) => number;
   readonly onRecord: OnRecord;
   readonly counts: Counts;
+  /** Whether to check only the headers of large values, to keep pauses short. Readers verify their checksums. */
+  readonly skipsLargeValues?: boolean;
 }
 
 /** A bound of the keys of a page. Undefined: no bound. */
@@ -189,7 +191,7 @@ class Check {
     const counts: Counts = { branchPages: 0, leafPages: 0, overflowPages: 0, entries: 0 };
     const walk: Walk = { tree, compare, onRecord, counts };
     const deferred = new DeferredLeaves({
-      leaf: (page, low, high) => this.#page(walk, page, tree.depth, low, high),
+      leaf: (page, low, high) => this.#page({ ...walk, skipsLargeValues: true }, page, tree.depth, low, high),
       finish: () => checkCounts(walk),
     });
     const visit = async (page: number, depth: number, low: Bound, high: Bound): Promise<void> => {
@@ -217,7 +219,8 @@ class Check {
   }
 
   /** Checks one page, whose keys must lie in `[low, high)`, and passes its records on. */
-  #page({ tree, compare, onRecord, counts }: Walk, page: number, depth: number, low: Bound, high: Bound) {
+  #page(walk: Walk, page: number, depth: number, low: Bound, high: Bound) {
+    const { tree, compare, onRecord, counts } = walk;
     const { isLeaf, nodes, transaction } = readLmdbPage(this.#fd, page);
     this.#read++;
     assertIntact(transaction <= this.#meta.transaction, `page ${page} is from the future`);
@@ -232,18 +235,19 @@ class Check {
       if (node.kind === 'branch') continue;
       if (node.key.length === 0) throw new CorruptFileError(`page ${page} has a record without a key`);
       counts.entries++;
-      onRecord(node.key, this.#value(node, counts));
+      if (node.kind === 'leaf') onRecord(node.key, node.value);
+      else this.#largeValue(walk, node);
     }
     assertIntact(!last || !high || compare(last, high) < 0, outOfOrder);
     return nodes;
   }
 
-  #value(node: Exclude<LmdbNode, { kind: 'branch' }>, counts: Counts): Buffer {
-    if (node.kind === 'leaf') return node.value;
+  #largeValue({ counts, onRecord, skipsLargeValues }: Walk, node: Extract<LmdbNode, { kind: 'big' }>): void {
     this.#use(node.page, node.pages);
     counts.overflowPages += node.pages;
     this.#read += node.pages;
-    return readOverflowValue(this.#fd, node);
+    if (skipsLargeValues) readOverflowValue(this.#fd, node, 1);
+    else onRecord(node.key, readOverflowValue(this.#fd, node));
   }
 
   #use(first: number, count: number): void {

@@ -111,7 +111,7 @@ export async function openDataFile(
         log: null,
       });
     }
-    const { identity, check } = await checkAll(path, expected, defersTables);
+    const { identity, check } = await checkFile(path, expected, defersTables);
     closers.push(check.close);
     // Earlier formats had no commit numbers, and used LMDB's transaction numbers instead.
     let redo: RedoContent = { number: identity.number ?? check.transaction, operations: [] };
@@ -139,8 +139,8 @@ export function damageErrorOf(path: string, error: unknown): Error | undefined {
   return errnoOf(error) === 'EIO' ? storageCorruptError(path, 'the disk cannot read it') : undefined;
 }
 
-/** Checks all pages and all records. */
-async function checkAll(path: string, expected: { readonly cluster: string; readonly node: string }, defers: boolean) {
+/** Checks the identity, the pages and the records. With `defers`, the leaves of large tables are left for later. */
+async function checkFile(path: string, expected: { readonly cluster: string; readonly node: string }, defers: boolean) {
   let identity: StorageIdentity | undefined;
   const onRecord: OnRecord = (key, record) => {
     if (identity) {

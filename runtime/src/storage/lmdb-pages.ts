@@ -151,13 +151,13 @@ function readNode(bytes: Buffer, start: number, isLeaf: boolean): [LmdbNode, siz
   return [{ kind: 'big', key, size: low, page, pages }, NODE_HEADER + keySize + OVERFLOW_POINTER];
 }
 
-/** Reads a value that is stored in overflow pages. */
-export function readOverflowValue(fd: number, node: Extract<LmdbNode, { kind: 'big' }>): Buffer {
-  const bytes = readPages(fd, node.page, node.pages);
+/** Reads a value that is stored in overflow pages. With fewer `pages`, it checks their header and returns only the start. */
+export function readOverflowValue(fd: number, node: Extract<LmdbNode, { kind: 'big' }>, pages = node.pages): Buffer {
+  const bytes = readPages(fd, node.page, pages);
   assertIntact(
     word(bytes, 0) === node.page && bytes.readUInt16LE(18) === OVERFLOW && bytes.readUInt32LE(20) === node.pages,
     `page ${node.page} is of the wrong kind`,
   );
-  assertIntact(HEADER + node.size <= bytes.length, `page ${node.page} is too small for its record`);
+  assertIntact(HEADER + node.size <= node.pages * PAGE_SIZE, `page ${node.page} is too small for its record`);
   return bytes.subarray(HEADER, HEADER + node.size);
 }

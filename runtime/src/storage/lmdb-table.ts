@@ -42,11 +42,12 @@ export const tableReader = (file: LoggedFile, table: string): TableReader => ({
     // As Latin-1 text, keys sort in the order of their bytes.
     const logged = new Map(file.unapplied.flatMap((each) => each.between(start, end)));
     const found: string[] = [];
-    file.unchecked.checkAround(start);
+    const checkAhead = file.unchecked.checkAhead();
+    checkAhead(start);
     for (const key of file.database.getKeys({ start, end })) {
       const text = key.toString('latin1');
       if (!logged.has(text) && found.push(text) === limit) break;
-      file.unchecked.checkAround(key);
+      checkAhead(key);
     }
     const last = found[limit - 1];
     for (const [text, { record }] of logged) if (record && (last === undefined || text < last)) found.push(text);

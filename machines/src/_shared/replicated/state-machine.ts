@@ -30,8 +30,10 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
 export interface ExternalState<State> {
   /** Whether this server has the stored data that the snapshot with this first part refers to. */
   has(firstPart: unknown): boolean;
-  /** Whether another server is copying the stored data. The log is not compacted meanwhile. */
-  isBeingCopied(state: State): boolean;
+  /** Whether the next snapshot should wait, because the stored data is being copied or updated. */
+  isBusy(): boolean;
+  /** The disk space that a snapshot of `state` needs, in bytes. */
+  snapshotSize(state: State): number;
 }
 
 /** Splits states into parts of plain data, and builds them again. */

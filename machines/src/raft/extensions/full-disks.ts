@@ -42,8 +42,10 @@ const isFull = ({ disks }: RaftContext, server: Address): boolean => disks !== n
 export const hasFullDisk = (server: RaftContext): boolean => isFull(server, server.self);
 
 /** Whether there is space for a snapshot, which is a little larger than the state. */
-export const hasSpaceForSnapshot = ({ size }: StateMachine, { disks, replicated }: RaftContext): boolean =>
-  disks === null || size === undefined || 1.1 * size(replicated.state) <= disks.room;
+export function hasSpaceForSnapshot({ size, external }: StateMachine, { disks, replicated }: RaftContext): boolean {
+  const bytesOf = external?.snapshotSize ?? size;
+  return disks === null || bytesOf === undefined || 1.1 * bytesOf(replicated.state) <= disks.room;
+}
 
 /** Whether a majority of the servers has responded recently and has disk space. */
 function majorityHasRoom(server: RaftContext): boolean {

@@ -63,6 +63,9 @@ export const snapshotExtension = (stateMachine: StateMachine) =>
 /** The number of snapshot parts that count as `snapshotBytes` of entries, so that a larger state is saved less often. */
 const PARTS = 16;
 
+/** While external state is busy, the log may grow to this multiple of `snapshotBytes`. */
+const MAX_DELAYED_SNAPSHOTS = 128;
+
 /** The size of an entry without its command, in bytes. */
 const ENTRY_BYTES = 64;
 
@@ -104,10 +107,10 @@ export function nextSnapshotPart(server: RaftContext, peer: Address) {
 function isSnapshotDue(stateMachine: StateMachine, server: RaftContext): boolean {
   const { sinceSnapshot, garbage, snapshot, settings } = server;
   const { external } = stateMachine;
-  if (external?.isBeingCopied(server.replicated.state)) return false;
   const size = external ? 0 : snapshot.length / PARTS;
   if (hasFullDisk(server))
     return garbage >= settings.snapshotBytes * Math.max(1 / 64, size / 4) && hasSpaceForSnapshot(stateMachine, server);
+  if (external?.isBusy()) return sinceSnapshot >= settings.snapshotBytes * MAX_DELAYED_SNAPSHOTS;
   return Math.max(sinceSnapshot, garbage) >= settings.snapshotBytes * Math.max(1, size);
 }
 

@@ -10,6 +10,7 @@ import type { SortedPages } from '@synod/runtime/hosting';
 import * as v from 'valibot';
 import type { EntityWrite } from '../store.ts';
 import {
+  bytesOfLayers,
   changeLayers,
   dropLayersBefore,
   type LayerRange,
@@ -141,5 +142,10 @@ export const entityTableMachine = (
     },
     part: v.union([v.pipe(v.array(v.strictTuple([text, bytes])), v.nonEmpty()), snapshotHead]),
   },
-  external: { has: (head) => tables.has(head as LayerRange), isBeingCopied: ({ rows }) => tables.isHeld(rows) },
+  external: {
+    has: (head) => tables.has(head as LayerRange),
+    isBusy: () => tables.isBusy,
+    // The layers are written twice: in the snapshot, and to the table.
+    snapshotSize: ({ rows }) => 2 * bytesOfLayers(rows),
+  },
 });

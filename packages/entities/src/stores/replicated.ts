@@ -75,11 +75,7 @@ export function replicatedStore({ peers, join = false, raft }: ReplicatedStoreOp
         failed: (error) => system.failed(`Storing the entities "${name}"`, error),
       });
       void system.closed.then(() => writer.close());
-      const serve = async (from: string) => {
-        await tables.hold();
-        return tables.select(replica.state.rows).table.chunkFrom(from);
-      };
-      const handler = await startRequestHandler(system, source, rowKeySchema, serve);
+      const handler = await startRequestHandler(system, source, rowKeySchema, (from) => writer.serveChunk(from));
       names.set(replica, name);
       const close = async () => {
         names.delete(replica);
@@ -123,7 +119,7 @@ function tableOn({ replica, tables, writer }: OpenGroup, name: string, shards: n
     }),
     async updateOwnership(update) {
       // A node cannot load entities during a copy, so it must not hold a lease.
-      if (writer.needsCopy) await replica.catchUp();
+      if (writer.isBehind) await replica.catchUp();
       return execute({ type: 'ownership', shards, update }, 'ownership');
     },
     commit: (writes) => execute({ type: 'commit', shards, layerBytes, writes }, 'refused'),

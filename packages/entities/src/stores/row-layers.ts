@@ -3,7 +3,7 @@
 import type { TableChange, TableReader } from '@synod/runtime';
 import { changePages, readPages, type SortedPages, sortableKey } from '@synod/runtime/hosting';
 
-/** The numbers of a state's oldest layer and of its open one. The state needs a table that has between `first` and `open` layers. */
+/** The numbers, from 0, of a state's oldest layer and of its open one. Its table must have all layers before `first`, but not the open one. */
 export interface LayerRange {
   readonly first: number;
   readonly open: number;
@@ -17,6 +17,8 @@ export interface RowLayers extends LayerRange {
 }
 
 export const NO_LAYERS: RowLayers = { first: 0, open: 0, layers: [[]], filled: 0 };
+
+const LAYER_SCAN_KEYS = 64;
 
 /** Marks a deleted key. No row or index key has a value of one byte. */
 const DELETED = new Uint8Array(1);
@@ -45,30 +47,42 @@ export function changesOfLayer({ first, layers }: RowLayers, number: number): Ta
   return layer.keys('', '', Number.POSITIVE_INFINITY).map((key) => [key, unlessDeleted(layer.get(key))]);
 }
 
+export const bytesOfLayers = ({ layers }: RowLayers): number =>
+  layers.flat(2).reduce((sum, [keys, values]) => sum + keys.length + values.length, 0);
+
+/** Yields the keys of `source` with their sortable form. It reads `count` at a time. */
+function* scan(source: TableReader, prefix: string, from: string, count: number) {
+  for (let next = from; ; ) {
+    const keys = source.keys(prefix, next, count);
+    for (const key of keys) yield { key, order: sortableKey(key), source };
+    if (keys.length < count) return undefined;
+    next = `${keys.at(-1)}\x01`;
+  }
+}
+
 /** Reads the layers and the table below them as one sorted map. */
 export function readLayers({ layers }: RowLayers, table: TableReader): TableReader {
-  const newestFirst = layers.map(readPages).reverse();
-  const inLayers = (key: string): Uint8Array | undefined => {
-    for (const layer of newestFirst) {
-      const value = layer.get(key);
-      if (value) return value;
-    }
-    return undefined;
-  };
+  const newestFirst = [table, ...layers.map(readPages)].reverse();
   return {
-    get: (key) => unlessDeleted(inLayers(key) ?? table.get(key)),
+    get(key) {
+      for (const source of newestFirst) {
+        const value = source.get(key);
+        if (value) return unlessDeleted(value);
+      }
+      return undefined;
+    },
     keys(prefix, from, limit) {
+      const scans = newestFirst.map((source) => scan(source, prefix, from, source === table ? limit : LAYER_SCAN_KEYS));
+      const heads = scans.map((each) => each.next().value);
       const found: string[] = [];
-      for (let next = from; ; ) {
-        const all = [...newestFirst, table].flatMap((source) => source.keys(prefix, next, limit));
-        const keys = new Map(all.map((key) => [sortableKey(key), key]));
-        // Beyond the first `limit` keys, a source may have keys that were not read.
-        for (const sortable of [...keys.keys()].sort().slice(0, limit)) {
-          const key = keys.get(sortable) as string;
-          if (inLayers(key)?.length !== DELETED.length && found.push(key) === limit) return found;
-          next = `${key}\x01`;
-        }
-        if (keys.size < limit) return found;
+      for (;;) {
+        const least = heads.reduce((best, head) => (head && (!best || head.order < best.order) ? head : best));
+        if (!least) return found;
+        const { key, source } = least;
+        if ((source === table || unlessDeleted(source.get(key))) && found.push(key) === limit) return found;
+        heads.forEach((head, at) => {
+          if (head?.key === key) heads[at] = scans[at]?.next().value;
+        });
       }
     },
   };

@@ -1,19 +1,19 @@
 import { SynodError } from '@synod/protocol';
 import type { Clock, StorageTable, TableChange, TableReader } from '@synod/runtime';
 import * as v from 'valibot';
-import type { LayerRange } from './row-layers.ts';
+import { changesOfLayer, type LayerRange, type RowLayers } from './row-layers.ts';
 
 /** The key of a table's number of layers. It sorts before all rows and index keys. */
 const LAYERS_KEY = '#layers';
 export const FIRST_ROW_KEY: string = 'a';
+export const AFTER_ROW_KEYS = '~';
 
 /** The limits of one chunk of a copy, and of one batch of deletions. */
 const CHUNK_KEYS = 2_000;
 const CHUNK_BYTES = 524_288;
 
-/** How long a table stays unchanged after another node has read a chunk, unless this many layers wait in memory. */
+/** How long Raft delays its next snapshot after another node has asked for a chunk. */
 const HOLD_MS = 10_000;
-const MAX_HELD_LAYERS = 512;
 
 export const rowKeySchema = v.pipe(v.string(), v.minValue(FIRST_ROW_KEY), v.maxBytes(1_700), v.excludes('\0'));
 
@@ -92,6 +92,7 @@ export class RowTables {
   readonly #name: string;
   readonly #tables: readonly [RowTable, RowTable];
   readonly #clock: Clock;
+  #isMoving = false;
   #heldUntil = Number.NEGATIVE_INFINITY;
 
   constructor(name: string, tableOf: (name: string) => StorageTable, clock: Clock) {
@@ -120,14 +121,23 @@ export class RowTables {
     await Promise.all(this.#tables.map((table) => table.idle()));
   }
 
-  /** Keeps the table unchanged for a while. Call before each chunk of another node's copy. */
-  hold(): Promise<void> {
-    this.#heldUntil = this.#clock.now() + HOLD_MS;
-    return this.idle();
+  /** Writes the next layer of `rows` to their table. */
+  async moveLayer(rows: RowLayers): Promise<void> {
+    const { table, layers } = this.select(rows);
+    this.#isMoving = true;
+    try {
+      await table.write(changesOfLayer(rows, layers), layers + 1);
+    } finally {
+      this.#isMoving = false;
+    }
   }
 
-  /** Whether the table and the Raft log must stay as they are, because another node is copying them. */
-  isHeld({ first, open }: LayerRange): boolean {
-    return this.#clock.now() < this.#heldUntil && open - first < MAX_HELD_LAYERS;
+  /** Delays the next Raft snapshot, which keeps the table unchanged and the log complete for another node's copy. */
+  hold(): void {
+    this.#heldUntil = this.#clock.now() + HOLD_MS;
+  }
+
+  get isBusy(): boolean {
+    return this.#isMoving || this.#clock.now() < this.#heldUntil;
   }
 }

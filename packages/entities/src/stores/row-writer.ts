@@ -2,11 +2,20 @@ import { firstStatePart } from '@synod/machines/raft';
 import { type Address, isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import type { TableReplica } from './replicated-state.ts';
-import { changesOfLayer, type LayerRange, NO_LAYERS } from './row-layers.ts';
-import { FIRST_ROW_KEY, type RowChunk, type RowTable, type RowTables } from './row-tables.ts';
+import type { LayerRange } from './row-layers.ts';
+import { AFTER_ROW_KEYS, FIRST_ROW_KEY, type RowChunk, type RowTable, type RowTables } from './row-tables.ts';
 
 /** The pause after a failed write or request, in milliseconds. */
 const RETRY_MS = 1_000;
+
+/** The pause after a copy has failed on this node's disk. The leader compacts its log meanwhile. */
+const COPY_RETRY_MS = 60_000;
+
+/** How often a node that has a copy waits for the log, for 5 seconds each time. */
+const CATCH_UP_ATTEMPTS = 24;
+
+/** How long the first chunk of a copy waits for the last snapshot's layers to reach the table, and how often it looks. */
+const [SETTLE_MS, POLL_MS] = [1_000, 20];
 
 export interface RowWriterParts {
   readonly replica: TableReplica;
@@ -36,6 +45,8 @@ export class RowWriter {
   /** The leader's snapshot that Raft has deferred, and how many entries this node had applied then. */
   #deferred: { readonly range: LayerRange; readonly lastApplied: number } | undefined;
   #spare = START_CLEARING;
+  #copyAfter = Number.NEGATIVE_INFINITY;
+  #isCatchingUp = false;
   #isBusy = false;
   #retry: { cancel(): void } | undefined;
   #isClosed = false;
@@ -51,8 +62,27 @@ export class RowWriter {
     });
   }
 
-  /** Whether this node cannot catch up without a copy of the leader's table. */
-  get needsCopy(): boolean {
+  /** Whether this node is copying the leader's table, or the log entries that follow it. */
+  get isBehind(): boolean {
+    return this.#needsCopy || this.#isCatchingUp;
+  }
+
+  /** Reads a chunk for another node's copy. */
+  async serveChunk(from: string): Promise<RowChunk> {
+    const { replica, tables, clock } = this.#parts;
+    const current = () => tables.select(replica.state.rows);
+    tables.hold();
+    for (let ms = 0; from === FIRST_ROW_KEY && ms < SETTLE_MS && current().layers < this.#savedLayers; ms += POLL_MS)
+      await new Promise<void>((resolve) => clock.setTimer(resolve, POLL_MS));
+    return current().table.chunkFrom(from);
+  }
+
+  /** The number of layers that were full when Raft took its last snapshot. */
+  get #savedLayers(): number {
+    return (firstStatePart(this.#parts.replica.context.snapshot) as LayerRange | undefined)?.open ?? 0;
+  }
+
+  get #needsCopy(): boolean {
     const { replica, tables } = this.#parts;
     return this.#deferred?.lastApplied === replica.context.lastApplied && !tables.has(this.#deferred.range);
   }
@@ -78,18 +108,17 @@ export class RowWriter {
 
   /** Starts the most urgent step, if there is one. */
   #nextStep(): Promise<void> | undefined {
-    const { replica, tables } = this.#parts;
-    const { lastIncludedIndex, snapshot, leader } = replica.context;
+    const { replica, tables, clock } = this.#parts;
+    const { lastIncludedIndex, leader } = replica.context;
     if (this.#isClosed || lastIncludedIndex !== this.#durableIndex) return undefined;
-    const durable = (firstStatePart(snapshot) as LayerRange | undefined) ?? NO_LAYERS;
     const { rows } = replica.state;
-    const { table, layers, spare } = tables.select(rows);
-    const { needsCopy } = this;
-    if (spare.layers !== null && (spare.layers <= durable.open || needsCopy)) {
+    const { layers, spare } = tables.select(rows);
+    const needsCopy = this.#needsCopy && clock.now() >= this.#copyAfter;
+    if (spare.layers !== null && (spare.layers <= this.#savedLayers || needsCopy)) {
       this.#spare = START_CLEARING;
       return spare.write([], null);
     }
-    if (layers < durable.open && !tables.isHeld(rows)) return table.write(changesOfLayer(rows, layers), layers + 1);
+    if (layers < this.#savedLayers) return tables.moveLayer(rows);
     if (spare.layers !== null) return undefined;
     if (this.#spare.phase === 'copying' && !needsCopy) this.#spare = START_CLEARING;
     if (this.#spare.phase === 'clearing') return this.#clearBatch(spare, this.#spare.next);
@@ -112,8 +141,24 @@ export class RowWriter {
     this.#spare = START_CLEARING;
     if (this.#isClosed || (begun && begun.layers !== layers)) return;
     const last = entries.at(-1);
-    await spare.write(entries, last ? null : layers);
+    await spare.write(entries, last ? null : layers).catch((error: unknown) => {
+      this.#copyAfter = this.#parts.clock.now() + COPY_RETRY_MS;
+      throw error;
+    });
     if (last) this.#spare = { phase: 'copying', next: `${last[0]}\x01`, layers };
-    else this.#deferred = undefined;
+    else void this.#catchUp(leader);
+  }
+
+  /** After a copy, asks for empty chunks until this node has caught up, so that the leader keeps its log. */
+  async #catchUp(leader: Address): Promise<void> {
+    const { replica, fetchChunk } = this.#parts;
+    this.#deferred = undefined;
+    this.#isCatchingUp = true;
+    for (let attempt = 0; attempt < CATCH_UP_ATTEMPTS; attempt++) {
+      const hasFailed = await replica.catchUp().catch(() => true);
+      if (!hasFailed || this.#isClosed || this.#needsCopy) break;
+      await fetchChunk(leader, AFTER_ROW_KEYS).catch(() => {});
+    }
+    this.#isCatchingUp = false;
   }
 }

@@ -1,20 +1,20 @@
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { createFaultyStorage, createLmdbStorage, createMemoryStorage } from '@synod/runtime';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { createFaultyStorage, createMemoryStorage } from '@synod/runtime';
+import { describe, expect, test } from 'vitest';
 import { localStore } from '../../src/stores/local.ts';
 import { testStoreContract } from './contract.ts';
-import { ALL_DUE, entityWrite, numberedIds, openOrders, revisionOf, SHARDS, startStoreSystem } from './support.ts';
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'synod-entities-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
-
-const onDisk = (directory = newDirectory(), limits = {}) =>
-  createLmdbStorage({ directory, cluster: 'test', ...limits });
+import {
+  ALL_DUE,
+  entityWrite,
+  newDirectory,
+  numberedIds,
+  onDisk,
+  openOrders,
+  revisionOf,
+  SHARDS,
+  startStoreSystem,
+} from './support.ts';
 
 describe.each([
   ['memory', createMemoryStorage],

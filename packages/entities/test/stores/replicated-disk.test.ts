@@ -21,6 +21,8 @@ class Cluster extends VirtualTime {
   copies = 0;
   /** The node whose next read of a row fails. */
   failingDisk = '';
+  /** The node that cannot write rows. */
+  fullDisk = '';
   delays = (): number[] => [1];
   readonly nodes = new MemoryNodes({
     clock: this.clock,
@@ -44,7 +46,7 @@ class Cluster extends VirtualTime {
     const isNew = !this.nodes.storages.has(node);
     const log = (line: { level: string }) => line.level === 'error' && this.errors.push(line);
     const system = await this.settle(this.nodes.start(node, { seed: ++this.#starts, log }));
-    if (isNew) this.#injectReadFailures(node);
+    if (isNew) this.#injectDiskFailures(node);
     const peers = NODES.filter((other) => other !== node);
     const store = replicatedStore({ peers, raft: { snapshotBytes: SNAPSHOT_BYTES } });
     this.tables.set(node, await this.settle(openOrders(store, system)));
@@ -80,6 +82,12 @@ class Cluster extends VirtualTime {
       );
   }
 
+  /** The size of the log and the snapshot, which Raft loads at a start. */
+  async raftBytes(node: string): Promise<number> {
+    const { log, snapshot } = (await this.settle(this.storage(node).recover('order.store'))) ?? {};
+    return serialize([...(log as Sequence<unknown>), ...(snapshot as Sequence<unknown>)]).length;
+  }
+
   async expectRows(node: string): Promise<void> {
     const table = this.tables.get(node) as EntityTable;
     const expected = [...this.model.values()].sort((x, y) => Buffer.from(x.id).compare(Buffer.from(y.id)));
@@ -93,7 +101,7 @@ class Cluster extends VirtualTime {
     }
   }
 
-  #injectReadFailures(node: string): void {
+  #injectDiskFailures(node: string): void {
     const storage = this.storage(node);
     const tableOf = storage.table?.bind(storage) as (name: string) => StorageTable;
     const table = (name: string): StorageTable => {
@@ -102,7 +110,11 @@ class Cluster extends VirtualTime {
         this.failingDisk = '';
         throw new SynodError('STORAGE_FAILED', 'The disk has failed.');
       };
-      return { ...tableOf(name), reader: () => ({ ...tableOf(name).reader(), get }) };
+      const write: StorageTable['write'] = async (changes) => {
+        if (this.fullDisk === node && changes.length > 1) throw new SynodError('STORAGE_FULL', 'The disk is full.');
+        await tableOf(name).write(changes);
+      };
+      return { ...tableOf(name), write, reader: () => ({ ...tableOf(name).reader(), get }) };
     };
     Object.assign(storage, { table });
   }
@@ -120,9 +132,7 @@ test('the state that Raft keeps in memory does not grow with the number of rows'
   for (const node of NODES) await cluster.kill(node);
   for (const node of NODES) await cluster.start(node);
   await cluster.expectRows('b');
-  const { log, snapshot } = (await cluster.settle(cluster.storage('b').recover('order.store'))) ?? {};
-  const bytes = serialize([...(log as Sequence<unknown>), ...(snapshot as Sequence<unknown>)]).length;
-  expect(bytes).toBeLessThan(10 * SNAPSHOT_BYTES);
+  expect(await cluster.raftBytes('b')).toBeLessThan(10 * SNAPSHOT_BYTES);
 });
 
 test('a lagging node copies the rows once while writes continue, and deletes its old rows', async () => {
@@ -137,6 +147,22 @@ test('a lagging node copies the rows once while writes continue, and deletes its
   await cluster.clock.advance(1_000);
   expect(cluster.copies).toBe(1);
   expect(cluster.storage('c').table?.('order.0').reader().keys('r', 'r', 1)).toEqual([]);
+});
+
+test('a node without space for a copy lets the leader compact its log, and tries again later', async () => {
+  const cluster = await startCluster();
+  await cluster.fill(1);
+  await cluster.kill('c');
+  await cluster.fill(20);
+  cluster.fullDisk = 'c';
+  await cluster.start('c');
+  await cluster.clock.advance(15_000);
+  expect(cluster.copies).toBe(1);
+  await cluster.fill(20);
+  for (const node of 'ab') expect(await cluster.raftBytes(node)).toBeLessThan(10 * SNAPSHOT_BYTES);
+  cluster.fullDisk = '';
+  await cluster.clock.advance(50_000);
+  await cluster.expectRows('c');
 });
 
 test('a node whose disk fails a read applies the command again instead of skipping it', async () => {

@@ -2,7 +2,18 @@ import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { type ReplicatedStoreOptions, replicatedStore } from '../../src/stores/replicated.ts';
 import { testStoreContract } from './contract.ts';
-import { ALL_DUE, assignment, entityWrite, numberedIds, openOrders, revisionOf, SHARDS } from './support.ts';
+import {
+  ALL_DUE,
+  assignment,
+  entityWrite,
+  newDirectory,
+  numberedIds,
+  onDisk,
+  openOrders,
+  revisionOf,
+  SHARDS,
+  startStoreSystem,
+} from './support.ts';
 
 const peersOf = (node: string) => ['a', 'b', 'c'].filter((other) => other !== node);
 
@@ -65,4 +76,19 @@ test('a leader commits during its shutdown, and close hands leadership over', as
   a.system.beforeShutdown(() => a.table.commit([entityWrite('x', { revision: 2 })]).then(a.table.close));
   await a.system.shutdown();
   expect(await revisionOf(b.table, 'x')).toBe(2);
+});
+
+test('on a full disk, deleting half of the rows makes room for new ones', { tags: ['exhaustive'] }, async () => {
+  const system = await startStoreSystem(onDisk(newDirectory(), { maxBytes: 48 * 1024 * 1024 }));
+  const table = await openOrders(replicatedStore({ peers: [] }), system);
+  const create = (id: string) => table.commit([entityWrite(id, { data: Buffer.alloc(50_000) })]);
+  let count = 0;
+  const fill = async () => {
+    for (; count < 2_000; count++) await create(`${count}`);
+  };
+  await expect(fill()).rejects.toMatchObject({ code: 'REPLICATED_STORAGE_FULL' });
+  expect(await revisionOf(table, `${count - 1}`)).toBe(1);
+  const deletions = numberedIds(count >> 1).map((id) => entityWrite(id, { revision: 2, data: null }));
+  expect(await table.commit(deletions)).toEqual([]);
+  await expect.poll(() => create('next'), { timeout: 10_000 }).toEqual([]);
 });

@@ -1,5 +1,8 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/shard-ownership';
-import { createSystem, type Storage, type System } from '@synod/runtime';
+import { createLmdbStorage, createSystem, type Storage, type System } from '@synod/runtime';
 import { onTestFinished } from 'vitest';
 import type { EntityStore, EntityTable, EntityWrite } from '../../src/store.ts';
 
@@ -48,3 +51,12 @@ export async function startStoreSystem(storage?: Storage): Promise<System> {
 
 export const openOrders = async (store: EntityStore, system?: System, shards = SHARDS): Promise<EntityTable> =>
   store.open({ system: system ?? (await startStoreSystem()), name: 'order', shards });
+
+export function newDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'synod-entities-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+export const onDisk = (directory = newDirectory(), limits = {}) =>
+  createLmdbStorage({ directory, cluster: 'test', ...limits });
