@@ -14,7 +14,14 @@ export const isLeader = ({ up, value }: NodeView<RaftContext>): boolean =>
 
 /** Compares two entries. For the last entry of a snapshot, a server may know only the term. */
 const sameEntry = (a: Entry | undefined, b: Entry | undefined): boolean =>
-  a === b || (isInSnapshot(a) || isInSnapshot(b) ? a?.term === b?.term : canonical(a) === canonical(b));
+  a === b ||
+  (a?.term === b?.term &&
+    (isInSnapshot(a) || isInSnapshot(b) || (hasFieldsOf(a, b) && hasFieldsOf(b, a)) || canonical(a) === canonical(b)));
+
+function hasFieldsOf(a: Entry | undefined, b: Entry | undefined): boolean {
+  for (const field in b) if (!Object.is(a?.[field as keyof Entry], b[field as keyof Entry])) return false;
+  return true;
+}
 
 /** Which entries two logs have in common, commands included. */
 const logs = new SequenceComparer<Entry>(sameEntry);

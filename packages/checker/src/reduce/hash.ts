@@ -58,7 +58,7 @@ export class UnorderedHasher {
 
   #ofRecord(record: Readonly<Record<string, unknown>>): number {
     let sum = 2;
-    for (const key of Object.keys(record)) {
+    for (const key in record) {
       const item = record[key];
       if (item === undefined) continue;
       let entry = this.#entries.get(key);

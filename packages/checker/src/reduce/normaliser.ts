@@ -2,8 +2,9 @@ import { type CheckConfiguration, SynodError } from '@synod/protocol';
 import { fingerprint } from '../search/fingerprint.ts';
 import { successorState } from '../search/path.ts';
 import type { NormaliseState } from '../search/search.ts';
+import { VisitedStates } from '../search/visited.ts';
 import { StateExpansion } from '../space/expansion.ts';
-import type { StateSpace, StateVector } from '../space/state-space.ts';
+import { copyState, type StateSpace, type StateVector } from '../space/state-space.ts';
 import { OrderReduction } from './order.ts';
 import type { StateSpaceReductions } from './sound-reductions.ts';
 import { StaleReduction } from './stale.ts';
@@ -19,6 +20,7 @@ export class Normaliser {
   readonly #stale: StaleReduction | undefined;
   readonly #expansion: StateExpansion;
   readonly #given: StateVector;
+  readonly #compared = new VisitedStates(0);
   /**
    * Whether the `ordered` reduction merged states with different successors. If so, the search proves nothing, and
    * its counterexamples must be verified.
@@ -48,10 +50,15 @@ export class Normaliser {
   #normalise(row: StateVector, parent?: StateVector): void {
     this.#stale?.prune(row, parent);
     if (!this.#order && !this.#symmetry) return;
-    this.#given.set(row);
+    copyState(row, this.#given);
     this.#rename(row);
-    if (parent && (fingerprint(row)[0] & (SAMPLE - 1)) === 0 && row.some((value, slot) => value !== this.#given[slot]))
-      this.#compare(this.#given.slice(), row);
+    let slot = 0;
+    while (slot < row.length && row[slot] === this.#given[slot]) slot++;
+    if (!parent || slot === row.length || (fingerprint(row)[0] & (SAMPLE - 1)) !== 0) return;
+    const [low, high] = fingerprint(this.#given);
+    if (this.#compared.find(low, high) >= 0) return;
+    this.#compared.add(low, high, this.#given);
+    this.#compare(this.#given.slice(), row);
   }
 
   #rename(row: StateVector): void {

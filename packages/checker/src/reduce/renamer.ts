@@ -4,6 +4,14 @@ import type { Inboxes } from '../space/inbox.ts';
 import type { StateSpace, StateVector } from '../space/state-space.ts';
 import { applyRenaming, type StateRenaming } from './renaming.ts';
 
+/** What the renamers of all permutations share, so that each equivalent state of an actor is built only once. */
+export interface RenamerGroup {
+  /** By actor and state: the state that it was first renamed from. */
+  readonly origins: { readonly index: number; readonly id: number; readonly renamer: StateRenamer }[][];
+  /** Returns the renamer that has the effect of `first` and then `second`. */
+  compose(first: StateRenamer, second: StateRenamer): StateRenamer;
+}
+
 /** Applies a renaming to global states. Results are cached per actor state, event and inbox. */
 export class StateRenamer {
   readonly #space: StateSpace;
@@ -15,8 +23,10 @@ export class StateRenamer {
   readonly #states: number[][];
   readonly #events: number[][];
   readonly #inboxes: number[][];
+  readonly #group: RenamerGroup | undefined;
 
-  constructor(space: StateSpace, renaming: StateRenaming) {
+  constructor(space: StateSpace, renaming: StateRenaming, group?: RenamerGroup) {
+    this.#group = group;
     this.#space = space;
     this.#renaming = { ...renaming, known: new WeakMap() };
     this.#targets = space.actors.map(({ address }) => space.index(this.#name(address) as Address) ?? -1);
@@ -68,8 +78,21 @@ export class StateRenamer {
 
   #state(index: number, id: number): number {
     const known = this.#states[index] as number[];
-    known[id] ??= this.#renamed(index, id);
+    known[id] ??= this.#throughOrigin(index, id);
     return known[id] as number;
+  }
+
+  #throughOrigin(index: number, id: number): number {
+    const group = this.#group;
+    const origin = group?.origins[index]?.[id];
+    const renamer = origin ? group.compose(origin.renamer, this) : this;
+    const from = origin ?? { index, id };
+    const known = renamer.#states[from.index] as number[];
+    const renamed = known[from.id] ?? renamer.#renamed(from.index, from.id);
+    known[from.id] = renamed;
+    const origins = group?.origins[this.#targets[index] as number];
+    if (origins) origins[renamed] ??= { index: from.index, id: from.id, renamer };
+    return renamed;
   }
 
   #renamed(index: number, id: number): number {

@@ -47,7 +47,7 @@ function renameRecord(record: object, renaming: StateRenaming): object {
   const fields = record as Readonly<Record<string, unknown>>;
   let copy: Record<string, unknown> | undefined;
   let hasNames = false;
-  for (const key of Object.keys(fields)) {
+  for (const key in fields) {
     hasNames ||= renaming.names.has(key);
     const item = fields[key];
     const renamed = applyRenaming(item, renaming, key);

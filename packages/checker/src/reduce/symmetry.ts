@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
-import type { StateSpace, StateVector } from '../space/state-space.ts';
+import { copyState, type StateSpace, type StateVector } from '../space/state-space.ts';
 import { combineHashes, UnorderedHasher } from './hash.ts';
-import { StateRenamer } from './renamer.ts';
+import { type RenamerGroup, StateRenamer } from './renamer.ts';
 
 /**
  * Maximum number of permutations to try for tied nodes. Beyond it, equivalent states may count twice, which is safe.
@@ -26,6 +26,8 @@ export class SymmetryReduction {
   readonly #nodes: readonly string[];
   readonly #sets: ReadonlySet<string>;
   readonly #renamers: RenamerTrie = { next: [] };
+  readonly #orderOf = new Map<StateRenamer, readonly number[]>();
+  readonly #group: RenamerGroup;
   /** By actor and node: hashes a value of the actor as that node sees it. */
   readonly #hashers: readonly (readonly NodeHasher[])[];
   /** For the current state: the hash of each node, and the nodes sorted by it. */
@@ -47,6 +49,11 @@ export class SymmetryReduction {
     this.#space = space;
     this.#nodes = nodes;
     this.#sets = sets;
+    this.#group = {
+      origins: space.actors.map(() => []),
+      compose: (first, second) =>
+        this.#at((this.#orderOf.get(second) ?? []).map((node) => this.#orderOf.get(first)?.[node] as number)),
+    };
     this.#ofStates = space.actors.map(() => []);
     this.#ofInboxes = space.actors.map(() => []);
     this.#hashers = space.actors.map((actor) => nodes.map((self) => this.#hasherOf(actor, self)));
@@ -70,7 +77,7 @@ export class SymmetryReduction {
     }
     this.#at(order).apply(row, this.#best);
     if (isTied) this.#breakTies(row);
-    row.set(this.#best);
+    copyState(this.#best, row);
   }
 
   #breakTies(row: StateVector): void {
@@ -128,13 +135,20 @@ export class SymmetryReduction {
       return name === undefined ? [] : [[address, `${address.slice(0, address.lastIndexOf('@'))}@${name}`] as const];
     });
     const names = new Map([...node, ...addresses]);
-    return new StateRenamer(this.#space, { names, shift: 0, ordered: new Set(), sets: this.#sets });
+    const renamer = new StateRenamer(
+      this.#space,
+      { names, shift: 0, ordered: new Set(), sets: this.#sets },
+      this.#group,
+    );
+    this.#orderOf.set(renamer, [...order]);
+    return renamer;
   }
 
   /** Hashes each node without its name: its own states and inboxes, and the references to it in other nodes. */
   #markNodes(row: StateVector): Int32Array {
     const { actors, firstInbox } = this.#space;
-    const marks = this.#marks.fill(0);
+    const marks = this.#marks;
+    for (let node = 0; node < marks.length; node++) marks[node] = 0;
     for (let index = 0; index < actors.length; index++) {
       const state = row[index] as number;
       const inbox = row[firstInbox + index] as number;

@@ -20,7 +20,7 @@ export class ContextKeys {
 
   of(context: Readonly<Record<string, unknown>>): string {
     const codes: number[] = [];
-    for (const field of Object.keys(context)) {
+    for (const field in context) {
       const column = this.#columns.get(field) ?? this.#addColumn(field);
       const value = context[field];
       if (column < 0 || value === undefined) continue;

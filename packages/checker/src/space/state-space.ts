@@ -27,6 +27,11 @@ import { Inboxes } from './inbox.ts';
  */
 export type StateVector = Int32Array;
 
+/** Copies a state. For so few slots, a loop is faster than `set`. */
+export function copyState(from: StateVector, to: StateVector): void {
+  for (let slot = 0; slot < from.length; slot++) to[slot] = from[slot] as number;
+}
+
 /** A property that a model declares, or that its `object` implies. */
 export type ModelProperty = Property | typeof LINEARIZABILITY;
 
