@@ -62,6 +62,9 @@ export class ActorStandIn {
 export const parentOf = (ref: AnyActorRef): AnyActorRef | undefined =>
   (ref._parent as unknown) instanceof ParentStandIn ? undefined : ref._parent;
 
+/** Whether XState has started an actor and not stopped it. The snapshot of one that was stopped before its start stays active. */
+export const isProcessingEvents = (ref: AnyActorRef): boolean => Object(ref)._processingStatus === 1;
+
 /** Sets or removes a fake parent. XState's own `parent` option requires a real actor system. */
 export function setParentStandIn(ref: AnyActorRef, parent: ParentStandIn | undefined): void {
   Object.assign(ref, { _parent: parent });

@@ -1,6 +1,7 @@
 export { activeStates } from './active-states.ts';
 export {
   ActorStandIn,
+  isProcessingEvents,
   nameUnnamed,
   PARENT,
   ParentStandIn,

@@ -1,5 +1,5 @@
 import { canonical, fitsDescriptor } from '@synod/protocol';
-import { activeStates, type PureActorState, pathOf } from '@synod/statechart';
+import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart';
 import { memoizeWeak } from '../memoize.ts';
 import { parseFunction } from '../payloads/infer/source.ts';
 import { eventDescriptorsOf } from '../payloads/options.ts';
@@ -163,7 +163,7 @@ class ActorChoices {
 
   #relays(actor: PureActorState): readonly AppStep[] {
     const { ref, kind, path } = actor;
-    const parent = ref._parent && this.#world.open.actors.get(ref._parent);
+    const parent = this.#world.open.actors.get(parentOf(ref) as typeof ref);
     if (this.#hasCases(actor, 'relay')) return this.#given(actor, 'relay');
     if (!parent || kind === 'other' || (kind === 'callback' && !canSend(Object(ref.logic).config))) return [];
     const accepted = typesTaken(activeStates(parent.snapshot));
@@ -192,7 +192,7 @@ class ActorChoices {
   #given(actor: PureActorState, kind: 'relay' | 'fail'): readonly AppStep[] {
     const steps = this.#hasCases(actor, kind) ? this.#values(actor, kind) : [];
     for (const step of steps)
-      if ('relay' in step) this.#app.noteSent(this.#member, step.event.type, pathOf(actor.ref._parent ?? actor.ref));
+      if ('relay' in step) this.#app.noteSent(this.#member, step.event.type, pathOf(parentOf(actor.ref) ?? actor.ref));
     return steps;
   }
 

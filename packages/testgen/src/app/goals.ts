@@ -1,4 +1,4 @@
-import { activeStates, type PureActorState } from '@synod/statechart';
+import { activeStates, type PureActorState, parentOf } from '@synod/statechart';
 import type { AnyStateMachine } from 'xstate';
 import { sentEventTypesOf } from '../payloads/sent-events.ts';
 import type { MachineViolation } from '../property/property.ts';
@@ -93,6 +93,6 @@ function awaitedFrom(one: Waiter, other: Waiter): string | undefined {
   const { ref } = other.actor;
   const { up, down, remote } = sentEventTypesOf(ref.logic as AnyStateMachine);
   if (one.member !== other.member) return one.awaits.find((type) => remote.includes(type));
-  if (ref._parent !== one.actor.ref) return one.awaits.find((type) => down.includes(type));
+  if (parentOf(ref) !== one.actor.ref) return one.awaits.find((type) => down.includes(type));
   return one.awaits.find((type) => up.includes(type) || type === `xstate.done.actor.${ref.id}`);
 }

@@ -1,5 +1,5 @@
 import { canonical } from '@synod/protocol';
-import { type PureStepInput, pathOf, snapshotOf, VirtualTimers } from '@synod/statechart';
+import { isProcessingEvents, type PureStepInput, parentOf, pathOf, snapshotOf, VirtualTimers } from '@synod/statechart';
 import type { AnyActorRef, AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { MachineRun } from '../play/machine-adapter.ts';
 import { withActorPaths } from '../play/refs.ts';
@@ -123,16 +123,16 @@ class RealMember {
   #apply(action: PureStepInput): boolean {
     if (action.kind === 'fire' || action.kind === 'wait') return this.#clock.fireNext(this.#clock.now);
     const ref = this.#active(action.path ?? '')[action.nth ?? 0];
-    if (action.kind === 'send') ref?.send(action.event);
-    else if (action.kind === 'relay') ref?._parent?.send(action.event);
-    else if (action.kind === 'done') ref?.send(standInDoneEvent(action.output));
-    else if (action.kind === 'fail') ref?.send(standInFailEvent(action.error));
-    else ref?.send(standInNextEvent(action.value));
-    return ref !== undefined;
+    if (!ref) return false;
+    if (action.kind === 'send') ref.send(action.event);
+    else if (action.kind === 'relay') parentOf(ref)?.send(action.event);
+    else if (action.kind === 'done') ref.send(standInDoneEvent(action.output));
+    else if (action.kind === 'fail') ref.send(standInFailEvent(action.error));
+    else ref.send(standInNextEvent(action.value));
+    return true;
   }
 
   #active(path: string): readonly AnyActorRef[] {
-    // An actor that was stopped before it started keeps an active snapshot. XState's status 1 means running.
-    return this.#actors.filter((ref) => pathOf(ref) === path && Object(ref)._processingStatus === 1);
+    return this.#actors.filter((ref) => pathOf(ref) === path && isProcessingEvents(ref));
   }
 }
