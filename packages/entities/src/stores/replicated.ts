@@ -93,6 +93,7 @@ export function replicatedStore({ peers, join = false, raft }: ReplicatedStoreOp
 
 function tableOn({ replica, tables, writer }: OpenGroup, name: string, shards: number): Omit<EntityTable, 'close'> {
   const layerBytes = replica.context.settings.snapshotBytes / LAYERS_PER_SNAPSHOT;
+  let isStarting = true;
   /** The shard count is checked on every call, because `open` returns before a majority has confirmed it. */
   const checkShards = (stored = shards): void => {
     if (stored === shards) return;
@@ -118,8 +119,9 @@ function tableOn({ replica, tables, writer }: OpenGroup, name: string, shards: n
       return query(readLayers(rows, tables.select(rows).table.reader()));
     }),
     async updateOwnership(update) {
-      // A node cannot load entities during a copy, so it must not hold a lease.
-      if (writer.isBehind) await replica.catchUp();
+      // A node that is behind cannot load entities, so it must not hold a lease.
+      if (isStarting || writer.isBehind) await replica.catchUp();
+      isStarting = false;
       return execute({ type: 'ownership', shards, update }, 'ownership');
     },
     commit: (writes) => execute({ type: 'commit', shards, layerBytes, writes }, 'refused'),

@@ -6,7 +6,7 @@ import { VirtualTime } from '@synod/test-support/virtual-time';
 import { expect, onTestFinished, test } from 'vitest';
 import type { EntityTable, EntityWrite } from '../../src/store.ts';
 import { replicatedStore } from '../../src/stores/replicated.ts';
-import { entityWrite, numberedIds, openOrders } from './support.ts';
+import { assignment, entityWrite, numberedIds, openOrders } from './support.ts';
 
 const NODES = ['a', 'b', 'c'];
 const SNAPSHOT_BYTES = 16_384;
@@ -149,14 +149,16 @@ test('a lagging node copies the rows once while writes continue, and deletes its
   expect(cluster.storage('c').table?.('order.0').reader().keys('r', 'r', 1)).toEqual([]);
 });
 
-test('a node without space for a copy lets the leader compact its log, and tries again later', async () => {
+test('a node without space for a copy gets no lease, lets the leader compact its log, and tries again later', async () => {
   const cluster = await startCluster();
   await cluster.fill(1);
   await cluster.kill('c');
   await cluster.fill(20);
   cluster.fullDisk = 'c';
   await cluster.start('c');
-  await cluster.clock.advance(15_000);
+  const lease = (cluster.tables.get('c') as EntityTable).updateOwnership(assignment(1, 0));
+  await expect(cluster.settle(lease)).rejects.toMatchObject({ code: 'REPLICATED_TIMEOUT' });
+  await cluster.clock.advance(10_000);
   expect(cluster.copies).toBe(1);
   await cluster.fill(20);
   for (const node of 'ab') expect(await cluster.raftBytes(node)).toBeLessThan(10 * SNAPSHOT_BYTES);
