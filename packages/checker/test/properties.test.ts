@@ -3,8 +3,8 @@ import {
   canonical,
   defineProtocol,
   type NodeView,
-  type ResponseProperty,
   restrictToRole,
+  type StateProperty,
   send,
 } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
@@ -12,8 +12,8 @@ import { createMachine } from 'xstate';
 import { check, ModelBrowser } from '../src/index.ts';
 import { ear, heard, mouth, property, roles, talk, verdict } from './support.ts';
 
-type Condition = ResponseProperty['when'];
-const leadsTo = (when: Condition, holds: Condition): ResponseProperty => ({
+type Condition = StateProperty['holds'];
+const leadsTo = (when: Condition, holds: Condition): StateProperty => ({
   name: 'it',
   source: '',
   kind: 'leadsTo',

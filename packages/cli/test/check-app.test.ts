@@ -50,3 +50,14 @@ it('says that it does not use the cases of a module with several machines, and s
   expect(err).toContain('The export "cases" is not used');
   expect(out).not.toContain('synod replay');
 });
+
+it('writes a regression test that reads the types of promises', async () => {
+  const file = join(await emptyDirectory(), 'found.json');
+  await synod(
+    'check',
+    `${fileURLToPath(new URL('../../examples/races/reordered-responses.ts', import.meta.url))}#racy`,
+    '--save',
+    file,
+  );
+  expect((await synod('replay', file, '--as-test')).out).toMatch(/loadTypes\(.*reordered-responses.ts#racy/);
+});

@@ -1,5 +1,5 @@
 import { missingGlobalAdvice } from '@synod/files/modules';
-import { canonical, describeError, isSynodError, SynodError } from '@synod/protocol';
+import { canonical, describeError, isPlainObject, isSynodError, SynodError } from '@synod/protocol';
 import {
   logicKindOf,
   type PureActorRef,
@@ -15,6 +15,7 @@ import type { MachineViolation } from '../property/property.ts';
 import { NO_ERRORS, violationOfError } from '../property/walk.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { splitGuardedInput } from '../world/guarded-input.ts';
+import { displayValueOnOneLine } from '../write/literal.ts';
 import type { App } from './app.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import { appOptionsError } from './options.ts';
@@ -262,8 +263,11 @@ function takeMemberStep(member: AppMember, before: MemberStep['world'], input: M
     const { world, result } = member.take(before, input);
     if (world.status !== 'error') return { member, input, world, result };
     const place = input.action.kind === 'fail' ? input.action.path : '';
-    const advice = place && ` of ${actorTitle(place)}; add onError`;
-    const message = `Nobody handles the error "${describeError(world.error)}"${advice}.`;
+    const src = before && activeActorsOf(before).find(({ path }) => path === place)?.src;
+    const isUnnamed = actorTitle(place) !== place && src?.startsWith('xstate.') === false;
+    const advice = place && ` of ${isUnnamed ? src : actorTitle(place)}; add onError`;
+    const error = isPlainObject(world.error) ? displayValueOnOneLine(world.error) : `"${describeError(world.error)}"`;
+    const message = `Nobody handles the error ${error}${advice}.`;
     return {
       member,
       input,

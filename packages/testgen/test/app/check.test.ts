@@ -95,7 +95,7 @@ describe('outside events', () => {
   });
 
   it('sends an event that machines only pass down', async () => {
-    const passOn = { actions: sendTo(({ self }) => self.getSnapshot().children.c, { type }) };
+    const passOn = { actions: sendTo(({ self }) => self.getSnapshot().children.c ?? 'c', { type }) };
     const child = createMachine({ invoke: { id: 'c', src: createMachine({}) }, on: { TAKE: passOn } });
     const machine = chart(
       { a: { on: { TAKE: { ...passOn, target: 'bad' } } }, bad: {} },
@@ -258,6 +258,13 @@ describe('built-in checks', () => {
 
   it('blames the machine for an error that no result avoids', async () => {
     expect(await kindsOf(signIn(({ context }) => ({ kept: tokenOf(Object(context).kept) })))).toEqual(['error']);
+  });
+
+  it('names the logic and the value of an unhandled rejection', async () => {
+    const cases = { actors: { load: { fail: [{ status: 500 }] } } };
+    await expect(checkMachine(chart({ a: { invoke: { src: 'load' } } }), { cases })).rejects.toThrow(
+      'the error { status: 500 } of load;',
+    );
   });
 
   it('names the custom actions that it did not run', async () => {
