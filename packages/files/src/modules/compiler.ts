@@ -3,6 +3,7 @@ import { createJiti, type Jiti } from 'jiti';
 import { assetStub, isAsset, isFileAsset } from './assets.ts';
 import { bundlerPlugin, fieldDecoratorsPlugin } from './babel.ts';
 import { tsProjectOf } from './tsconfig.ts';
+import { viteAliasTargets } from './vite-aliases.ts';
 
 /** The stubs for asset imports, by virtual module name. */
 const assets = Object.create(null) as Record<string, { readonly default: unknown }>;
@@ -35,8 +36,9 @@ export const importCompiled = (file: string): Promise<object> => compiler.import
 function targetOf(specifier: string, importer: string): string {
   const { candidates, tsconfig } = tsProjectOf(importer);
   const [path = '', ...query] = specifier.split('?');
-  const found = /^\.{0,2}\//.test(path) ? undefined : first(candidates(path), importer);
-  if (found !== undefined && tsconfig !== undefined) tsconfigs.add(tsconfig);
+  const mapped = /^\.{0,2}\//.test(path) ? undefined : first(candidates(path), importer);
+  if (mapped !== undefined && tsconfig !== undefined) tsconfigs.add(tsconfig);
+  const found = mapped ?? first(viteAliasTargets(path, importer), importer);
   if (!isAsset(specifier)) return found ?? specifier;
   const url = found ?? resolved(path, importer);
   const file = url === undefined ? undefined : fileURLToPath(url);
@@ -50,7 +52,7 @@ function targetOf(specifier: string, importer: string): string {
 export function importedFile(specifier: string, importer: string): string | undefined {
   const [path = ''] = specifier.split('?');
   const aliases = /^\.{0,2}\//.test(path) ? [] : tsProjectOf(importer).candidates(path);
-  const url = first([...aliases, path], importer);
+  const url = first([...aliases, ...viteAliasTargets(path, importer), path], importer);
   return url?.startsWith('file:') ? fileURLToPath(url) : undefined;
 }
 

@@ -7,7 +7,7 @@ const FILES = ['.env', '.env.local', '.env.test', '.env.test.local'];
 
 /** `import.meta.env` of a file, with the values that it has in Vitest. */
 export function importMetaEnv(file: string): Readonly<Record<string, string | boolean>> {
-  const folder = packageOf(dirname(file));
+  const folder = packageFolderOf(dirname(file));
   const read = FILES.map((name) => join(folder, name))
     .filter((path) => existsSync(path))
     .map((path) => parseEnv(readFileSync(path, 'utf8')));
@@ -16,5 +16,6 @@ export function importMetaEnv(file: string): Readonly<Record<string, string | bo
   return { BASE_URL: '/', MODE: 'test', DEV: true, PROD: false, SSR: true, ...Object.fromEntries(shown) };
 }
 
-const packageOf = (folder: string): string =>
-  existsSync(join(folder, 'package.json')) || dirname(folder) === folder ? folder : packageOf(dirname(folder));
+/** Returns the nearest folder with a `package.json`. */
+export const packageFolderOf = (folder: string): string =>
+  existsSync(join(folder, 'package.json')) || dirname(folder) === folder ? folder : packageFolderOf(dirname(folder));

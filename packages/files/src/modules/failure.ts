@@ -19,7 +19,7 @@ export function moduleLoadError(file: string, cause: unknown): SynodError {
   if (MISSING.includes(code ?? ''))
     return new SynodError(
       'MODULE_NOT_FOUND',
-      `An import of ${file} cannot be found: ${reason}. Install the package, or correct the path.`,
+      `An import of ${file} cannot be found: ${reason}. Install the package, or correct the path. If it is an alias, add it to "paths" in tsconfig.json or jsconfig.json.`,
       { cause },
     );
   // Some built-in functions throw a SyntaxError at run time.

@@ -5,6 +5,7 @@ import { importCompiled } from './compiler.ts';
 import { isDomInstalled } from './dom.ts';
 import { moduleLoadError } from './failure.ts';
 import { type ExportReference, referenceOf } from './reference.ts';
+import { readViteAliases } from './vite-aliases.ts';
 
 export type ModuleExports = Readonly<Record<string, unknown>>;
 
@@ -21,7 +22,9 @@ export async function loadModule(file: string): Promise<ModuleExports> {
   try {
     return exportsOf(await (TYPESCRIPT.test(file) ? importCompiled(file) : native(file)));
   } catch (cause) {
-    throw moduleLoadError(file, cause);
+    const error = moduleLoadError(file, cause);
+    if (error.code === 'MODULE_NOT_FOUND' && (await readViteAliases(file, importCompiled))) return loadModule(file);
+    throw error;
   }
 }
 

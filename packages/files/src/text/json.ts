@@ -2,7 +2,7 @@ import { SynodError, truncateText } from '@synod/protocol';
 import { createScanner, type ParseError, parse, printParseErrorCode, visit } from 'jsonc-parser';
 import { exceededJsonLimit } from './limits.ts';
 
-/** What is wrong with a JSON text, and where. Lines and columns count from 1. */
+/** A syntax error in a JSON text, with its position. Lines and columns count from 1. */
 export interface JsonFault {
   readonly line: number;
   readonly column: number;

@@ -107,3 +107,22 @@ it.each([
 ])('loads the machine in %s', async (name, text) => {
   expect(await contextOf({ [name]: text })).toEqual({ value: 3 });
 });
+
+it.each([
+  ['an object', "{ resolve: { alias: { '~': __dirname + '/app' } } }"],
+  ['a function', "async () => ({ resolve: { alias: [{ find: /^~(.*)/, replacement: '/app$1' }] } })"],
+  ['the options of Vitest', "{ test: { alias: { '~/': new URL('./app/', import.meta.url).pathname } } }"],
+])("imports follow the aliases of Vite's configuration: %s", async (_, config) => {
+  const files = {
+    'app/machine.js': `import { LIMIT } from './rules.js';\n${machine('LIMIT')}`,
+    'app/rules.js': "export { LIMIT } from '~/limit';",
+    'app/limit.ts': 'export const LIMIT = 3;',
+    'vite.config.ts': `export default ${config};`,
+  };
+  expect(await contextOf(files)).toEqual({ value: 3 });
+});
+
+it("an unknown alias is reported with a remedy, also if Vite's configuration throws", async () => {
+  const files = { 'machine.ts': `import '~/limit';\n${machine('1')}`, 'vite.config.ts': 'throw 1;' };
+  await expect(contextOf(files)).rejects.toThrow(/~\/limit.*"paths" in tsconfig.json/);
+});
