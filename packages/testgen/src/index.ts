@@ -48,7 +48,7 @@ export {
 } from './generate.ts';
 export type { CoverageCount } from './generated.ts';
 export type { Adapter, AnyAdapter, AssertionAdapter, Implementation, StateAssertion } from './implementation.ts';
-export { installDom, type LoadedMachine, loadMachine } from './load/machine.ts';
+export { installDom, type LoadedMachine, loadAdapter, loadMachine } from './load/machine.ts';
 export { callFactory, type MachineRecipe, toMachine } from './load/to-machine.ts';
 export { killedBy, recordTests, type TestRecording } from './mutation/killed.ts';
 export { CHART_OPERATORS, MUTATION_OPERATORS, type MutationOperator } from './mutation/kinds.ts';

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { referenceOf } from '@synod/files/modules';
 import { describeError, SynodError } from '@synod/protocol';
-import { type AnyAdapter, loadExport } from '@synod/testgen';
+import { type AnyAdapter, loadAdapter } from '@synod/testgen';
 
 /** The parts of Playwright that are used here. The user's project has the package. */
 interface Browser {
@@ -13,12 +13,7 @@ const PLAYWRIGHT_PACKAGES = ['@playwright/test', 'playwright', 'playwright-core'
 
 /** Loads an adapter for the duration of `work`. An adapter that has a parameter gets a new page of Playwright for each run. */
 export async function withAdapter<T>(reference: string, work: (adapter: AnyAdapter) => Promise<T>): Promise<T> {
-  const adapter = (await loadExport(reference)) as AnyAdapter<unknown>;
-  if (typeof adapter !== 'function')
-    throw new SynodError(
-      'ADAPTER_INCOMPLETE',
-      `The adapter ${reference} is not a function; export one that returns the implementation.`,
-    );
+  const adapter = await loadAdapter(reference);
   if (adapter.length === 0) return work(adapter);
   const browser = await launchChromium(referenceOf(reference).file);
   let context: Awaited<ReturnType<Browser['newContext']>> | undefined;

@@ -17,7 +17,9 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
   const { seed, runs, steps, worlds, failures, unseen, undecided, lostTimers, notes, complete, transitions } = explored;
   const given = explored.checked.length + explored.unchecked.length + unseen.length;
   const unknown = whyUnknown(explored);
-  const success = transitions ? 'the system behaves like its model' : 'no run violates a property';
+  const success = transitions
+    ? `the system behaves like its model${complete ? '' : ' so far'}`
+    : 'no run violates a property';
   const cut = complete ? '' : ', stopped by Ctrl-C';
   const head = `seed ${seed}: ${formatCount(runs)} runs, ${formatCount(steps)} steps, ${formatCount(worlds)} distinct worlds in ${wallSeconds.toFixed(2)} s${cut}.`;
   const remarks = [

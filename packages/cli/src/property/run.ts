@@ -76,7 +76,7 @@ function save(
   module: string,
   { subject: { machine } }: PropertySource,
   { failures, seed }: ExploreResult,
-  { save: wanted, real = false, role, properties, setup, adapter }: PropertyCommandOptions,
+  { save: wanted, real = false, role, properties, setup, adapter, deadline }: PropertyCommandOptions,
   output: Output,
 ): readonly string[] {
   if (wanted === false) return [];
@@ -91,9 +91,10 @@ function save(
     const system = failure.kind === 'adapter' && adapter !== undefined && { adapter };
     writeText(path, encodePropertyReplay(recordPropertyReplay({ ...about, ...system }, failure)));
     const shown = relative('', path);
-    output.remark(
-      `Saved ${shown}. To replay it, run: synod replay ${shown}${setup === undefined ? '' : ` --setup ${shellQuote(setup)}`}`,
+    const flags = Object.entries({ setup, deadline }).map(([flag, value]) =>
+      value === undefined ? '' : ` --${flag} ${shellQuote(String(value))}`,
     );
+    output.remark(`Saved ${shown}. To replay it, run: synod replay ${shellQuote(shown)}${flags.join('')}`);
     return path;
   });
 }

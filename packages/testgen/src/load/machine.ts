@@ -3,6 +3,7 @@ import { readJson } from '@synod/files';
 import {
   exportOf,
   isDomInstalled,
+  loadExport,
   loadModule,
   type ModuleExports,
   referenceOf,
@@ -11,6 +12,7 @@ import {
 import { JSON_DEPTHS, parseJson } from '@synod/files/text';
 import { isMachine, loadInVirtualTime, SynodError } from '@synod/protocol';
 import type { AnyStateMachine } from 'xstate';
+import type { AnyAdapter } from '../implementation.ts';
 import { isLikelyFactory, machineFromFactory } from './factory.ts';
 import {
   isMachineConfig,
@@ -52,7 +54,7 @@ const readsTimeOnLoad = new Set<string>();
  * `MACHINE_SCXML`, `FACTORY_FAILED`, `FILE_UNREADABLE`.
  */
 export async function loadMachine(from: string | URL, args?: readonly unknown[]): Promise<LoadedMachine> {
-  const text = typeof from === 'string' ? from : `${fileURLToPath(from)}${decodeURIComponent(from.hash)}`;
+  const text = referenceText(from);
   const [, reference = text, list] = /^(.*?#[\w$]+)\((.*)\)$/s.exec(text) ?? [];
   const given = args ?? (list === undefined ? undefined : parseArguments(list));
   const { file, name: wanted } = referenceOf(reference);
@@ -73,6 +75,19 @@ export async function loadMachine(from: string | URL, args?: readonly unknown[])
     };
   });
 }
+
+/** Loads an adapter from a path or URL. @throws SynodError as `loadExport`, and `ADAPTER_INCOMPLETE`. */
+export async function loadAdapter(from: string | URL): Promise<AnyAdapter<unknown>> {
+  const adapter = await loadExport(referenceText(from));
+  if (typeof adapter === 'function') return adapter as AnyAdapter<unknown>;
+  throw new SynodError(
+    'ADAPTER_INCOMPLETE',
+    `The adapter ${from} is not a function; export one that returns the implementation.`,
+  );
+}
+
+const referenceText = (from: string | URL): string =>
+  typeof from === 'string' ? from : `${fileURLToPath(from)}${decodeURIComponent(from.hash)}`;
 
 /** Whether a module exports a machine and no specification of a protocol. @throws SynodError if the module cannot be loaded. */
 export async function exportsMachine(path: string): Promise<boolean> {

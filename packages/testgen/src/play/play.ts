@@ -17,6 +17,8 @@ export interface PlayOptions {
   readonly fixtures?: object;
   /** Overrides the implementation's `deadlineMs`. */
   readonly deadlineMs?: number;
+  /** Ends the test with the signal's reason, even during a step. The implementation is still stopped. */
+  readonly signal?: AbortSignal;
   /** Called after each step that passes; 0 is the start. */
   readonly onPassed?: (step: number) => void;
 }
@@ -37,31 +39,71 @@ export async function play(
   testCase: UnnamedTestCase,
   options: PlayOptions = {},
 ): Promise<void> {
-  const implementation = typeof adapter === 'function' ? await adapter(options.fixtures as never) : undefined;
+  const implementation = await createImplementation(adapter, options.fixtures);
+  const { signal } = options;
+  let onAbort = () => {};
   try {
     assertComplete(implementation);
-    const deadlineMs = options.deadlineMs ?? implementation.deadlineMs ?? DEFAULT_DEADLINE_MS;
-    const observer = new StepObserver(implementation, deadlineMs, lagOf(adapter));
-    const { checker, observations } = observer;
-    await startImplementation(implementation, testCase.input);
-    await observer.check(testCase.start ?? {}, 0, () => 'At the start');
-    options.onPassed?.(0);
-    // Comparisons at the start do not count, because they check none of the steps.
-    if (testCase.steps.length > 0) checker.compared = 0;
-    for (const [index, step] of testCase.steps.entries()) {
-      await applyStimulus(implementation, step);
-      await observer.check(expectationOf(step), index + 1, () => `Step ${index + 1}, ${describeStimulus(step)}`);
-      options.onPassed?.(index + 1);
-    }
-    if (checker.compared === 0 && !implementation.observe)
-      throw new SynodError(
-        'ADAPTER_SEES_NOTHING',
-        'The test compared nothing, because the adapter has no assertion for any of its states; add them to "states".',
-      );
-    if (checker.compared === 0 || observations.every(hasLostState)) throw seesNothing(checker, observations.at(-1));
+    signal?.throwIfAborted();
+    await new Promise((resolve, reject) => {
+      onAbort = () => reject(signal?.reason);
+      signal?.addEventListener('abort', onAbort);
+      playSteps(implementation, testCase, options, lagOf(adapter)).then(resolve, reject);
+    });
+  } catch (error) {
+    // A system that has failed may also fail to stop. The first error is the one to report.
+    await (async () => implementation?.stop?.())().catch(() => {});
+    throw error;
   } finally {
-    await implementation?.stop?.();
+    signal?.removeEventListener('abort', onAbort);
   }
+  await implementation.stop?.();
+}
+
+/** Calls an adapter. @throws SynodError `ADAPTER_INCOMPLETE`, `ADAPTER_FAILED`, or the adapter's own error. */
+export async function createImplementation(adapter: AnyAdapter<never>, fixtures: object | undefined) {
+  if (typeof adapter !== 'function')
+    throw new SynodError('ADAPTER_INCOMPLETE', "The adapter is not a function; check its module's default export.");
+  try {
+    return await adapter(fixtures as never);
+  } catch (cause) {
+    if (fixtures || adapter.length === 0 || !(cause instanceof TypeError)) throw cause;
+    throw new SynodError(
+      'ADAPTER_FAILED',
+      `The adapter has a parameter, but got no fixtures (${cause.message}); for a page, generate the tests with --runner playwright.`,
+      { cause },
+    );
+  }
+}
+
+async function playSteps(
+  implementation: AnyImplementation,
+  { input, start = {}, steps }: UnnamedTestCase,
+  { deadlineMs = implementation.deadlineMs ?? DEFAULT_DEADLINE_MS, signal, onPassed }: PlayOptions,
+  lag: SystemLag,
+): Promise<void> {
+  const observer = new StepObserver(implementation, deadlineMs, lag);
+  const { checker, observations } = observer;
+  const check = async (expected: Expectation, step: number, where: () => string) => {
+    signal?.throwIfAborted();
+    await observer.check(expected, step, where);
+    signal?.throwIfAborted();
+    onPassed?.(step);
+  };
+  await startImplementation(implementation, input);
+  await check(start, 0, () => 'At the start');
+  // Comparisons at the start do not count, because they check none of the steps.
+  if (steps.length > 0) checker.compared = 0;
+  for (const [index, step] of steps.entries()) {
+    await applyStimulus(implementation, step);
+    await check(expectationOf(step), index + 1, () => `Step ${index + 1}, ${describeStimulus(step)}`);
+  }
+  if (checker.compared === 0 && !implementation.observe)
+    throw new SynodError(
+      'ADAPTER_SEES_NOTHING',
+      'The test compared nothing, because the adapter has no assertion for any of its states; add them to "states".',
+    );
+  if (checker.compared === 0 || observations.every(hasLostState)) throw seesNothingError(checker, observations.at(-1));
 }
 
 function assertComplete(implementation: AnyImplementation | undefined): asserts implementation {
@@ -81,7 +123,7 @@ function assertComplete(implementation: AnyImplementation | undefined): asserts 
 /** Whether an adapter explicitly returned `state: undefined`. */
 const hasLostState = (observed: Expectation): boolean => 'state' in Object(observed) && observed.state === undefined;
 
-function seesNothing({ compared }: ExpectationChecker, last: unknown): SynodError {
+function seesNothingError({ compared }: ExpectationChecker, last: unknown): SynodError {
   const what =
     compared > 0
       ? 'no state, because observe() returned state: undefined each time; return the state, or leave the field out'

@@ -17,7 +17,7 @@ export class FilePreamble {
   readonly statements: string[] = [];
   /** A module to import before all others. */
   setup: string | undefined;
-  /** What the runner's configuration needs. */
+  /** A remark on settings that the runner's configuration needs. */
   note: string | undefined;
   readonly #options: FileOptions;
 
@@ -27,12 +27,20 @@ export class FilePreamble {
     this.setup = options.setup;
     const { adapter, module, role } = options;
     if (machineName) this.statements.push(`const ${machineName} = ${this.#machine(source)};`);
-    else if (adapter) this.#import(adapter.module, adapter.name, 'adapter');
+    else if (adapter) this.#customAdapter(adapter);
     else if (role === undefined) this.#adapt(this.#machine(source));
     else {
       this.#import(module, 'specification', 'specification');
       this.#adapt(`${this.#call('machineOf', `specification, ${stringLiteral(role)}`)}, { hosted: true }`);
     }
+  }
+
+  #customAdapter({ module, name }: NonNullable<FileOptions['adapter']>): void {
+    if (this.#options.runner === 'node' && !/\.[cm]?js$/i.test(module))
+      this.statements.push(
+        `const adapter = await ${this.#call('loadAdapter', url(`${module}#${name}`), this.fromLoad)};\n`,
+      );
+    else this.#import(module, name, 'adapter');
   }
 
   #adapt(machine: string): void {
@@ -55,7 +63,6 @@ export class FilePreamble {
   /** Adds the code that loads the machine's module. Returns the expression for the machine. */
   #machine(source: TestSourceWriter): string {
     const { module, name, recipe, needsDom } = this.#options;
-    const url = (path: string) => `new URL(${stringLiteral(path)}, import.meta.url)`;
     if (needsDom) {
       this.statements.push(`await ${this.#call('installDom', url(module), this.fromLoad)};\n`);
       if (this.setup !== undefined) this.statements.push(`await import(${stringLiteral(this.setup)});\n`);
@@ -95,6 +102,8 @@ export class FilePreamble {
     return local;
   }
 }
+
+const url = (path: string): string => `new URL(${stringLiteral(path)}, import.meta.url)`;
 
 const PATH_SETTINGS: Readonly<Record<string, string>> = {
   vitest: 'Vitest must know them, too: with resolve.alias, or resolve.tsconfigPaths of Vite 8.',

@@ -3,7 +3,7 @@ import type { TestCase } from '../test-case.ts';
 /** The test runners for which a file can be written. */
 export type TestRunner = 'vitest' | 'playwright' | 'node' | 'jest';
 
-/** What differs between the files of two test runners. */
+/** The syntax of a test file for one runner. */
 export interface RunnerSyntax {
   /** The module that exports `describe` and `it`. */
   readonly module: string;

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine } from 'xstate';
 import { type AnyAdapter, explore, type MachineProperty, play, propertyTest } from '../../src/index.ts';
 
@@ -51,6 +51,43 @@ describe('random runs on a system', () => {
     expect(failure).toMatchObject({ message: 'The adapter threw: boom', steps: [{}] });
   });
 
+  it('name the cause of an error', async () => {
+    const send = () => Promise.reject(new Error('fetch failed', { cause: new Error('other side closed') }));
+    const { failure } = await explore(door, { adapter: doorAdapter(Infinity, { send }) });
+    expect(failure?.message).toBe('The adapter threw: fetch failed: other side closed');
+  });
+
+  it('keep a failure after which the system neither stops nor starts', async () => {
+    let instances = 0;
+    const adapter = () => doorAdapter(0, instances++ === 0 ? { stop: boom } : { start: boom })();
+    const { failure, notes } = await explore(door, { adapter });
+    expect(failure?.message).toBe("state: expected 'open', received 'shut'");
+    expect(notes).toEqual([expect.stringContaining('could not start the system: boom')]);
+  });
+
+  it('report the run in which a step hangs, and stop the system', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const [stop, send] = [vi.fn(), () => new Promise(() => vi.advanceTimersByTime(60_000))];
+    const { failure } = await explore(door, { adapter: doorAdapter(Infinity, { send, stop }) });
+    expect(failure).toMatchObject({ message: expect.stringContaining('did not finish within 60000 ms'), steps: [{}] });
+    expect(stop).toHaveBeenCalledOnce();
+  });
+
+  it('stop the system in the middle of a step when they are aborted', async () => {
+    const controller = new AbortController();
+    const [stop, send] = [vi.fn(), () => new Promise(() => controller.abort())];
+    const result = await explore(door, { adapter: doorAdapter(Infinity, { send, stop }) }, controller);
+    expect(result).toMatchObject({ complete: false, failures: [] });
+    expect(stop).toHaveBeenCalledOnce();
+  });
+
+  it('name the assertions that match no state', async () => {
+    const states = { shut() {}, opne: boom, '*'() {} };
+    const { notes } = await explore(door, { adapter: doorAdapter(Infinity, { observe: undefined, states }), runs: 1 });
+    expect(notes).toEqual([expect.stringContaining('assertions for "opne" never ran')]);
+  });
+
   it('say when a failure does not repeat', async () => {
     let instances = 0;
     const { failures, notes } = await explore(door, { adapter: () => doorAdapter(instances++ === 0 ? 0 : Infinity)() });
@@ -94,6 +131,11 @@ describe('play', () => {
     const step = { ...go, state: 'b', context: { y: 2 }, actions: ['one', 'two'] };
     await play(system({ observe }), { start: { context: { x: 1 } }, steps: [step] }, { deadlineMs: 60_000 });
     expect(observe).toHaveBeenLastCalledWith(expect.objectContaining({ state: 'b', context: { x: 1, y: 2 } }));
+  });
+
+  it('names the runner for an adapter that needs fixtures', async () => {
+    const adapter = ({ page }: { page: object }) => system(page)();
+    await expect(play(adapter, { steps: [] })).rejects.toThrow('--runner playwright');
   });
 
   it('keeps a mismatch in a field that later observations omit', async () => {

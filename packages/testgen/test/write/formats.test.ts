@@ -46,3 +46,8 @@ it.each([
 it.each(['adapter', 'it', 'page1'])("an export named %s does not collide with the file's own names", (name) => {
   assertJavaScript(written({ name, language: 'javascript' }));
 });
+
+it('a file for Node compiles an adapter in TypeScript, which Node 20 cannot import', () => {
+  const source = written({ runner: 'node', language: 'javascript', adapter: { module: './api.ts', name: 'default' } });
+  expect(source).toContain("const adapter = await loadAdapter(new URL('./api.ts#default', import.meta.url));");
+});
