@@ -1,9 +1,9 @@
 import { isPlainObject, type RandomStream, streamOf } from '@synod/protocol';
-import type { SubjectState } from '../subject.ts';
 import type { Stimulus } from '../test-case.ts';
 import { type ComparisonResult, type GuardComparison, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';
 import { extendPath, type ModelEdge, type ModelGraph, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
+import { PAYLOAD_KEYS } from './parts.ts';
 
 /** A run whose last step evaluates a comparison, and how far the result is from one side of the boundary. */
 interface Approach {
@@ -73,8 +73,11 @@ export class BoundarySearch {
       }
   }
 
-  /** Improves the runs to one side until it is reached, or no change helps. `alternatives` lists the stimuli of a state. */
-  climb(side: BoundarySide, alternatives: (world: SubjectState) => readonly Stimulus[]): void {
+  /** Improves the runs to one side until it is reached, or no change helps. `alternatives` lists stimuli to try in place of a last step. */
+  climb(
+    side: BoundarySide,
+    alternatives: (before: ModelPath, last: Stimulus, random: RandomStream) => readonly Stimulus[],
+  ): void {
     this.#climbFrom('nearest', side);
     if (side.witness?.offset === 0 && side.witness.decides) return;
     this.#climbFrom('masked', side);
@@ -84,7 +87,7 @@ export class BoundarySearch {
     // The context is now near the boundary. Look for a last step in which the comparison decides.
     const before = { ...path, edges: path.edges.slice(0, -1), world: last.from };
     const random = streamOf(0, side.comparison.id);
-    for (const first of alternatives(last.from).filter(
+    for (const first of alternatives(before, last.stimulus, random).filter(
       (each) => stimulusKind(each, last.from) === stimulusKind(last.stimulus, last.from),
     )) {
       let edge = this.#graph.step(last.from, first);
@@ -136,7 +139,6 @@ export class BoundarySearch {
       return start && this.#graph.follow(start, steps);
     };
     // Only the last few steps and the first are resized: the others mostly repeat them.
-    // The last step may have to change by the same amount to stay valid, as a bid that must exceed the one before.
     for (const [at, edge] of [...edges.entries()].reverse().filter(([at], back) => Math.min(at, back) < MAX_CYCLE))
       for (const resize of stimulusResizers(edge.stimulus))
         yield* solve(from, side, (by) => {
@@ -185,7 +187,7 @@ function* solve(
 type Resize = (by: number) => unknown;
 
 const stimulusResizers = (stimulus: Stimulus): readonly Resize[] =>
-  fieldResizers(stimulus, (key) => ['send', 'wait', 'output', 'event', 'value'].includes(key));
+  fieldResizers(stimulus, (key) => key === 'wait' || PAYLOAD_KEYS.includes(key));
 
 const fieldResizers = (value: object, isVaried: (key: string) => boolean): readonly Resize[] =>
   Object.entries(value).flatMap(([key, part]) =>

@@ -6,7 +6,7 @@ import { stateValueTitle } from '../suite/name.ts';
 import { ChartIndex, relativeStateName } from '../targets/chart-index.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import { displayValueOnOneLine } from '../write/literal.ts';
-import { extendPath, type ModelEdge, type ModelPath, stimulusKind } from './graph.ts';
+import { extendPath, isUnhandled, type ModelEdge, type ModelPath, stimulusKind } from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
 import { BiasedWalker } from './walker.ts';
 
@@ -151,7 +151,7 @@ function* history(survey: ModelSurvey, seed: number): Drafting {
 }
 
 function historyTargets(edge: ModelEdge, before: readonly ModelEdge[]): readonly CoverageTarget[] {
-  if (isIgnored(edge) && edge.taken.guards.length === 0) return [];
+  if (isUnhandled(edge)) return [];
   const titleOf = ({ stimulus, from }: ModelEdge) =>
     `${stimulusKind(stimulus, from)} in ${stateValueTitle(from.value)}`;
   const target = (id: string, title: string) =>

@@ -19,9 +19,11 @@ export interface ModelEdge {
   readonly comparisons: readonly ComparisonResult[];
   /** Whether the step takes no transition. */
   readonly isRefused: boolean;
+  /** Whether the step is refused by the last condition alone, so that a system without that check would accept it. */
+  readonly isNearMiss: boolean;
   /** The kind of stimulus and the transitions taken. */
   readonly label: string;
-  /** The label, the state value, the result of each condition, and which comparisons are at their boundary. */
+  /** The label, the state value, the result of each condition, which comparisons are at their boundary, and `isNearMiss`. */
   readonly behaviour: string;
 }
 
@@ -38,6 +40,10 @@ export const extendPath = ({ input, edges }: ModelPath, edge: ModelEdge): ModelP
   edges: [...edges, edge],
   world: edge.taken.world,
 });
+
+/** Whether a step sends an event for which the state has no transition, not even a guarded one. */
+export const isUnhandled = ({ isRefused, taken, stimulus }: ModelEdge): boolean =>
+  isRefused && taken.guards.length === 0 && 'send' in stimulus;
 
 export const stimuliOfPath = ({ edges }: Pick<ModelPath, 'edges'>): Stimulus[] => edges.map(({ stimulus }) => stimulus);
 
@@ -103,7 +109,10 @@ export class ModelGraph {
   }
 
   /** Whether the opposite result would change the step. Otherwise another condition hides a mistake in this one. */
-  decides({ from, stimulus, taken }: ModelEdge, result: ComparisonResult): boolean {
+  decides(
+    { from, stimulus, taken }: Pick<ModelEdge, 'from' | 'stimulus' | 'taken'>,
+    result: ComparisonResult,
+  ): boolean {
     this.#inverted = result;
     this.#results = [];
     const other = stepOrErrorCode(() => this.subject.step(from, stimulus));
@@ -126,8 +135,10 @@ export class ModelGraph {
         (each) => `${each.comparison.id}=${each.outcome}${offsetFromBoundary(each, each.outcome) === 0 ? '!' : ''}`,
       ),
     ]);
-    const behaviour = `${JSON.stringify(from.value)} ${label} ${[...conditions].sort().join()}`;
-    return { from, stimulus, taken, comparisons, isRefused: taken.transitions.length === 0, label, behaviour };
+    const [isRefused, last] = [taken.transitions.length === 0, comparisons.at(-1)];
+    const isNearMiss = isRefused && (last ? this.decides({ from, stimulus, taken }, last) : taken.guards.length > 0);
+    const behaviour = `${JSON.stringify(from.value)} ${label} ${[...conditions].sort().join()} ${isNearMiss}`;
+    return { from, stimulus, taken, comparisons, isRefused, isNearMiss, label, behaviour };
   }
 }
 

@@ -13,6 +13,8 @@ export interface SourceCondition {
   readonly operator: string;
   /** Whether an unreached outcome goes unreported. Helpers, for example, also handle cases of other callers. */
   readonly isOptional: boolean;
+  /** Whether the comparison is the one that `Math.min` or `Math.max` makes. */
+  readonly isClamp?: boolean;
 }
 
 /** Receives a condition's result, and returns the result to use. `distance` is left minus right, if the operands are ordered. */
@@ -34,7 +36,9 @@ export function instrumentConditions<F extends Callable>(
 ): F {
   const template = templateOf(fn);
   if (!template) return fn;
-  const listeners = template.conditions.map((each) => listen({ ...each, isOptional: depth > 0 }));
+  const listeners = template.conditions.map((each) =>
+    listen({ ...each, isOptional: depth > 0 || each.isClamp === true }),
+  );
   const helper = (value: unknown): unknown =>
     typeof value === 'function' && depth < MAX_DEPTH && sourceOf(value as Callable).length <= MAX_HELPER_LENGTH
       ? instrumentConditions(value as Callable, listen, depth + 1)
@@ -100,12 +104,18 @@ function rewrite(source: string, syntax: FunctionNode) {
   const conditions: Omit<SourceCondition, 'isOptional'>[] = [];
   /** Each identifier, with the members that are read from it. */
   const members = new Map<string, Set<string>>();
-  const add = (node: AnyNode, operator: string): number =>
-    conditions.push({ text: text.slice(node.start, node.end).replaceAll(/\s+/g, ' '), operator }) - 1;
+  const textOf = ({ start, end }: AnyNode): string => text.slice(start, end).replaceAll(/\s+/g, ' ');
+  const add = (node: AnyNode, operator: string): number => conditions.push({ text: textOf(node), operator }) - 1;
   const print = (node: AnyNode, isOperand = false): string => {
     if (node.type === 'Identifier' && !members.has(node.name)) members.set(node.name, new Set());
     if (node.type === 'BinaryExpression' && COMPARISONS.has(node.operator) && !narrowsType(node, text))
       return ` $report(${add(node, node.operator)}, ...((a, b) => [a ${node.operator} b, a, b])((${print(node.left)}), (${print(node.right)})))`;
+    if (node.type === 'CallExpression' && /^Math\.(min|max)$/.test(textOf(node.callee)) && isPair(node.arguments)) {
+      const id = conditions.push({ text: node.arguments.map(textOf).join(' < '), operator: '<', isClamp: true }) - 1;
+      const result = `${textOf(node.callee)}(a, b)`;
+      // If the listener inverts the comparison, the other argument is the result.
+      return ` ((a, b) => ($report(${id}, a < b, a, b) === a < b ? ${result} : a + b - ${result}))(${node.arguments.map((each) => `(${print(each)})`)})`;
+    }
     let [code, at] = ['', node.start];
     for (const child of astChildren(node)) {
       // The key of a shorthand property overlaps its value.
@@ -121,6 +131,9 @@ function rewrite(source: string, syntax: FunctionNode) {
   const code = print(syntax);
   return { code: isMethod ? `function ${code}` : code, conditions, members };
 }
+
+const isPair = (args: readonly AnyNode[]): boolean =>
+  args.length === 2 && args.every(({ type }) => type !== 'SpreadElement');
 
 /** Whether a comparison only narrows a TypeScript type, so that it may never be false. */
 const narrowsType = ({ start, end }: AnyNode, text: string): boolean =>

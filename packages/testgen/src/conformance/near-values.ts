@@ -1,7 +1,9 @@
-import { isPlainObject } from '@synod/protocol';
-import type { AnyEvent } from '../test-case.ts';
+import type { BoundarySide } from './boundaries.ts';
+import { BOUNDARY_DISTANCES } from './comparisons.ts';
 import type { GivenValues } from './given.ts';
-import type { ModelEdge, ModelGraph } from './graph.ts';
+import { type ModelEdge, type ModelGraph, type ModelPath, stimuliOfPath } from './graph.ts';
+import type { PayloadMixer } from './mixer.ts';
+import { partsOfPayload, withPart } from './parts.ts';
 
 /**
  * Finds the boundaries that are not comparisons of numbers, such as a regular expression or `trim()`. It changes each field of an accepted
@@ -10,33 +12,53 @@ import type { ModelEdge, ModelGraph } from './graph.ts';
 export function stepsWithNearValues(graph: ModelGraph, given: GivenValues, edge: ModelEdge): readonly ModelEdge[] {
   const { from, stimulus, label, taken } = edge;
   if (!('send' in stimulus)) return [];
-  const stepsWith = (events: readonly unknown[]) =>
-    events
-      .map((send) => ({ ...stimulus, send: send as AnyEvent }))
-      .flatMap((each) => (given.allows(each, from) && graph.step(from, each)) || []);
-  const fractions = variantsByField(stimulus.send, (value) => (typeof value === 'number' ? [value + 0.5] : []));
-  const near = variantsByField(stimulus.send, nearValues)
-    .map(stepsWith)
-    .flatMap((steps) => {
-      const isSame = (step: ModelEdge) => step.label === label && step.taken.world.key === taken.world.key;
+  const isSame = (step: ModelEdge) => step.label === label && step.taken.world.key === taken.world.key;
+  return partsOfPayload(stimulus).flatMap(({ keys, value }) => {
+    if (keys.some((key) => typeof key === 'number' && key > 1)) return [];
+    const stepsWith = (values: readonly unknown[]) =>
+      [...new Set(values)]
+        .filter((each) => each !== value)
+        .map((each) => withPart(stimulus, keys, each))
+        .flatMap((each) => (given.allows(each, from) && graph.step(from, each)) || []);
+    const steps = stepsWith(nearValues(value));
+    return [
       // Odd values that the model merely stores or ignores are left out: it probably does not specify them.
-      return steps.every(isSame) ? [] : steps.filter((step) => step.label !== label || isSame(step));
-    });
-  return [...near, ...fractions.flatMap(stepsWith).filter(({ isRefused }) => isRefused)];
+      ...(steps.every(isSame) ? [] : steps.filter((step) => step.label !== label || isSame(step))),
+      ...stepsWith(typeof value === 'number' ? [value + 0.5] : []).filter(({ isRefused }) => isRefused),
+    ];
+  });
 }
 
-function variantsByField(
-  value: unknown,
-  vary: (value: unknown) => readonly unknown[],
-): readonly (readonly unknown[])[] {
-  if (Array.isArray(value))
-    return variantsByField(value[0], vary).map((variants) => variants.map((each) => value.with(0, each)));
-  if (!isPlainObject(value)) return [[...new Set(vary(value))].filter((each) => each !== value)];
-  return Object.entries(value).flatMap(([key, part]) =>
-    key === 'type'
-      ? []
-      : variantsByField(part, vary).map((variants) => variants.map((each) => ({ ...value, [key]: each }))),
-  );
+/** A fraction is tried in this many of the last steps before a boundary. */
+const FRACTION_STEPS = 4;
+
+/** Returns runs that miss a boundary by a fraction, which exposes rounding. */
+export function runsWithFractions(
+  { graph, given, mixer }: { graph: ModelGraph; given: GivenValues; mixer: PayloadMixer },
+  { comparison, outcome, witness }: BoundarySide,
+): readonly ModelPath[] {
+  if (!outcome || !witness || !BOUNDARY_DISTANCES[comparison.operator]) return [];
+  const { input, edges } = witness.path;
+  const distanceIn = (path: ModelPath) =>
+    path.edges.at(-1)?.comparisons.findLast((each) => each.comparison === comparison)?.distance ?? Number.NaN;
+  const distance = distanceIn(witness.path);
+  for (const [at, { from, stimulus }] of [...edges.entries()].slice(-FRACTION_STEPS).reverse())
+    for (const { keys, value } of partsOfPayload(stimulus)) {
+      if (typeof value !== 'number') continue;
+      const run = (by: number) => {
+        const changed = withPart(stimulus, keys, Number((value + by).toPrecision(12)));
+        const rest = given.allows(changed, from) ? [changed, ...stimuliOfPath(witness.path).slice(at + 1)] : [];
+        return graph.follow({ input, edges: edges.slice(0, at), world: from }, rest);
+      };
+      // Sums of quarters are exact in floating point.
+      const gap = Number.isInteger(value) && Number.isInteger(distance) ? 0.25 : 0.01;
+      const slope = (distanceIn(run(gap)) - distance) / gap;
+      if (!slope) continue;
+      return [gap, -gap]
+        .map((by) => run(Math.round(-distance / slope / gap) * gap + by))
+        .filter((path) => path.edges.length === edges.length && !mixer.hasDoubtfulFraction(path.edges));
+    }
+  return [];
 }
 
 function nearValues(value: unknown): readonly unknown[] {

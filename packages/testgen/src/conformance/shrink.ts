@@ -19,7 +19,8 @@ export async function shrinkMismatch(
     const start = survey.graph.start(test.input);
     for (const path of start ? shorterRuns(survey, start, test.steps.map(stimulusOfStep)) : []) {
       const key = canonical([path.input, stimuliOfPath(path)]);
-      if (path.edges.length >= test.steps.length || tried.has(key)) continue;
+      if (path.edges.length >= test.steps.length || tried.has(key) || survey.mixer.hasDoubtfulFraction(path.edges))
+        continue;
       if (tried.add(key).size > MAX_TRIES) break;
       const mismatch = await attempt(path);
       if (mismatch) return mismatch;

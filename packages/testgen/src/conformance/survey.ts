@@ -7,7 +7,8 @@ import type { Stimulus } from '../test-case.ts';
 import { BoundarySearch } from './boundaries.ts';
 import { GivenValues } from './given.ts';
 import { extendPath, type ModelEdge, ModelGraph, type ModelPath } from './graph.ts';
-import { stepsWithNearValues } from './near-values.ts';
+import { PayloadMixer } from './mixer.ts';
+import { runsWithFractions, stepsWithNearValues } from './near-values.ts';
 
 /** Each round explores the model, and then climbs to the boundaries, which may open further states. */
 const ROUNDS = 3;
@@ -16,12 +17,15 @@ const ROUND_STATES = 300;
 /** Maximum accepted events to remember for each type. */
 const MAX_ACCEPTED = 12;
 const MAX_ELSEWHERE = 4;
+/** How many new payloads are tried to make a hidden comparison decide. */
+const MIXED_PAYLOADS = 24;
 
 /** Explores a model to find a short run to each of its behaviours, boundaries and given cases. */
 export class ModelSurvey {
   readonly graph: ModelGraph;
   readonly given: GivenValues;
   readonly boundaries: BoundarySearch;
+  readonly mixer: PayloadMixer;
   readonly starts: readonly ModelPath[];
   /** The event types that some state of the root machine handles. */
   readonly eventTypes: readonly string[];
@@ -40,6 +44,9 @@ export class ModelSurvey {
   /** The keys of the states to expand. The index is the number of earlier states that the same behaviour led to. */
   readonly #queues: string[][] = [];
   readonly #arrivals = new Map<string, number>();
+  /** The next state value, by state value and label. */
+  readonly #targets = new Map<string, Map<string, string>>();
+  readonly #ahead = new Map<string, number>();
 
   constructor(subject: TestSubject, payloads: Payloads, bounds: SearchBounds) {
     this.#payloads = payloads;
@@ -47,6 +54,7 @@ export class ModelSurvey {
     this.graph = new ModelGraph(subject);
     this.given = new GivenValues(subject, payloads);
     this.boundaries = new BoundarySearch(this.graph, this.given, bounds.depth);
+    this.mixer = new PayloadMixer(this.graph, this.given);
     this.starts = possibleInputs(subject, payloads).flatMap((input) => this.graph.start(input) ?? []);
     this.eventTypes = eventDescriptorsOf(subject.machine).filter((type) => !/^xstate\.|\*$/.test(type));
   }
@@ -62,7 +70,10 @@ export class ModelSurvey {
         yield this.#expand(this.states.get(key) as ModelPath);
       }
       for (const side of this.boundaries.sides) {
-        yield this.boundaries.climb(side, (world) => this.handledIn(world));
+        yield this.boundaries.climb(side, (before, last, random) => [
+          ...this.handledIn(before.world),
+          ...new Set(Array.from({ length: MIXED_PAYLOADS }, () => this.mixer.vary(last, before, random))),
+        ]);
         for (const each of [side.witness, side.nearest, side.masked])
           if (each) this.#recordAll(each.path.input, each.path.edges);
       }
@@ -77,6 +88,10 @@ export class ModelSurvey {
       this.nearValues.push(...[...new Set(steps)].map((near) => extendPath(before, near)));
       yield;
     }
+    for (const side of this.boundaries.sides) {
+      this.nearValues.push(...runsWithFractions(this, side));
+      yield;
+    }
   }
 
   /** Returns the stimuli for which a state has a transition, a timer or an actor. */
@@ -86,10 +101,34 @@ export class ModelSurvey {
       : [];
   }
 
+  /** Like `handledIn`, with more payloads but only for some event types. Inferring payloads for a new context is slow. */
+  sampleIn(world: SubjectState, types: readonly string[]): readonly Stimulus[] {
+    const subject: TestSubject = { ...this.graph.subject, accepts: () => types };
+    return world.status === 'active' ? possibleStimuli(subject, this.#payloads, world, 4 * this.#bounds.values) : [];
+  }
+
   /** Returns events of a type that the model accepts in some state. A system that checks only the payload would accept them anywhere. */
   validEvents(type: string, world: SubjectState): readonly Stimulus[] {
     const accepted = this.#accepted.get(type);
     return accepted ? [...accepted.values()] : this.#payloads.events(type, world, 1).map((send) => ({ send }));
+  }
+
+  /** Counts the known transitions that can still be taken from a state value, whatever the context. Call it after `explore`. */
+  transitionsAhead(world: SubjectState): number {
+    const start = JSON.stringify(world.value);
+    // The survey may not have expanded every combination of parallel states.
+    if (!this.#targets.has(start))
+      return world.status === 'active' && this.graph.subject.accepts(world).length > 0 ? this.behaviours.size : 0;
+    if (!this.#ahead.has(start)) {
+      const [values, labels] = [new Set([start]), new Set<string>()];
+      for (const each of values)
+        for (const [label, target] of this.#targets.get(each) ?? []) {
+          labels.add(label);
+          values.add(target);
+        }
+      this.#ahead.set(start, labels.size);
+    }
+    return this.#ahead.get(start) as number;
   }
 
   /** Returns refused steps with payloads that the model accepts in another state, such as another role's approval. */
@@ -130,8 +169,13 @@ export class ModelSurvey {
     if ('wait' in stimulus) this.longestDelayMs = Math.max(this.longestDelayMs, stimulus.wait);
     const usedIn = this.cases.get(key)?.edges.at(-1);
     if ((!usedIn || (usedIn.isRefused && !isRefused)) && this.given.hasCases(stimulus, from)) this.cases.set(key, path);
+    if (!isRefused && !this.behaviours.has(behaviour)) {
+      const [source, target] = [JSON.stringify(from.value), JSON.stringify(path.world.value)];
+      this.#targets.set(source, (this.#targets.get(source) ?? new Map()).set(edge.label, target));
+    }
     keepShortest(this.behaviours, behaviour, path);
     this.boundaries.record(path);
+    this.mixer.record(edge);
     this.#reach(path, behaviour);
   }
 

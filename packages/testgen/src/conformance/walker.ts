@@ -1,16 +1,24 @@
 import { type RandomStream, streamOf } from '@synod/protocol';
+import { memoizeWeak } from '../memoize.ts';
 import { stimulusKey } from '../search/stimuli.ts';
-import type { SubjectState } from '../subject.ts';
-import type { Stimulus } from '../test-case.ts';
-import { type ModelEdge, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
+import { ContinuationSource, withoutRefusals } from './continuations.ts';
+import { addStepFeatures, effectOfEdge, type StepFeatures } from './features.ts';
+import { isUnhandled, type ModelEdge, type ModelPath } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 
-/** How many repetitions of a step in one run count as different. */
-const REPETITIONS = 5;
+/** One in this many runs repeats single steps often, to fill lists and to exhaust counters that only the system has. */
+const REPEATING_RUNS = 3;
+/** A run gives up repeating a step after this many other steps. */
+const MAX_DETOUR = 8;
 /** A run ends after this many consecutive steps without a transition, if it cannot take any. */
 const FINAL_REFUSALS = 3;
 
-const exactStep = ({ behaviour, stimulus }: ModelEdge): string => `${behaviour} ${stimulusKey(stimulus)}`;
+const isAlike = (a: ModelEdge, b: ModelEdge): boolean => effectOfEdge(a) === effectOfEdge(b) && !isUnhandled(a);
+
+/** Includes the effect, because a step that happens to change nothing does not show whether the system has accepted it. */
+const exactStep = memoizeWeak(
+  (edge: ModelEdge) => `${edge.behaviour} ${effectOfEdge(edge)} ${stimulusKey(edge.stimulus)}`,
+);
 
 /**
  * Takes random runs of a model. Steps of the model cost little next to requests to a real system, so it draws several continuations each
@@ -22,13 +30,19 @@ export class BiasedWalker {
   readonly #goals: readonly ModelPath[];
   /** The goals whose last step no run has taken. */
   readonly #unseen: Map<string, ModelPath>;
-  readonly #counts = new Map<string, number>();
-  /** Short names for behaviours and labels, which keep the keys of features small. */
-  readonly #ids = new Map<string, number>();
+  readonly #continuations: ContinuationSource;
+  /** How often the runs have shown each feature. */
+  readonly #counts = new Map<number, number>();
+  /** How often the runs have set out to repeat each effect. */
+  readonly #repeated = new Map<string, number>();
+  /** How often the runs have taken a step with each label. */
+  readonly #uses = new Map<string, number>();
+  #runs = 0;
 
   constructor(survey: ModelSurvey, seed: number) {
     this.#survey = survey;
     this.#random = streamOf(seed, 'walks');
+    this.#continuations = new ContinuationSource(survey, this.#random);
     this.#goals = [
       ...survey.behaviours.values(),
       ...survey.cases.values(),
@@ -42,17 +56,52 @@ export class BiasedWalker {
   next(length: number): ModelPath {
     let path = this.#opening();
     this.#count(path, 0);
-    while (path.edges.length < length && !this.#isOver(path)) {
-      const from = path;
-      const candidates = this.#continuations(from)
-        .map((stimuli) => this.#survey.graph.follow(from, stimuli.slice(0, length - from.edges.length)))
-        .filter(({ edges }) => edges.length > from.edges.length);
-      const chosen = this.#best(candidates, (each) => this.#score(each, from.edges.length, length));
-      if (!chosen) break;
-      this.#count(chosen, from.edges.length);
-      path = chosen;
+    const repeats = ++this.#runs % REPEATING_RUNS === 0;
+    for (let known = -1; path.edges.length > known; ) {
+      known = path.edges.length;
+      path = this.#advance(repeats ? this.#repeatLastStep(path, length) : path, length);
     }
     return path;
+  }
+
+  /** Takes the best of several continuations, if the run can go on. Prefers those that repeat the effect of `wanted`. */
+  #advance(path: ModelPath, length: number, wanted?: ModelEdge): ModelPath {
+    const from = path.edges.length;
+    if (from >= length || this.#isOver(path)) return path;
+    let best = { path, score: -1 };
+    for (const { edges: all } of [...this.#candidates(path), ...(wanted ? this.#repetitions(path, wanted) : [])]) {
+      if (all.length === from || this.#survey.mixer.hasDoubtfulFraction(all.slice(from))) continue;
+      const edges = all.slice(0, length);
+      const next = { ...path, edges, world: (edges.at(-1) as ModelEdge).taken.world };
+      let score = this.#score(edges, from) * this.#random.between(0.3, 1);
+      if (wanted) {
+        const added = edges.slice(from);
+        const progress = 100 * added.filter((edge) => isAlike(edge, wanted)).length;
+        score = (progress + added.filter(({ isRefused }) => !isRefused).length) / added.length + score / (1 + score);
+      }
+      // A step with no way back, such as one to a final state, is taken less often at the beginning.
+      const left = this.#survey.transitionsAhead(next.world) / Math.max(1, this.#survey.transitionsAhead(path.world));
+      score *= Math.min(1, 0.03 + left ** 2 + (edges.length / length) ** 2);
+      if (score > best.score) best = { path: next, score };
+    }
+    this.#count(best.path, from);
+    return best.path;
+  }
+
+  /** Takes the last step of a run many more times, unless other steps have been repeated less. */
+  #repeatLastStep(from: ModelPath, length: number): ModelPath {
+    const wanted = from.edges.at(-1);
+    if (!wanted || isUnhandled(wanted) || (wanted.isRefused && 'wait' in wanted.stimulus)) return from;
+    const turns = this.#repeated.get(effectOfEdge(wanted)) ?? 0;
+    if (!this.#random.chance((wanted.isRefused ? 0.5 : 1) / (1 + turns))) return from;
+    this.#repeated.set(effectOfEdge(wanted), turns + 1);
+    const times = Math.ceil(length * (wanted.isRefused ? 0.12 : this.#random.between(0.2, 0.5)));
+    for (let path = from; ; ) {
+      const next = this.#advance(path, length, wanted);
+      const hits = next.edges.slice(from.edges.length - 1).map((edge) => isAlike(edge, wanted));
+      if (next === path || hits.filter(Boolean).length > times || !hits.slice(-MAX_DETOUR).includes(true)) return next;
+      path = next;
+    }
   }
 
   /** Starts with the run to a goal that no run has reached, or else in an initial state. */
@@ -69,110 +118,47 @@ export class BiasedWalker {
     return this.#survey.handledIn(world).every((each) => this.#survey.graph.step(world, each)?.isRefused !== false);
   }
 
-  #continuations(path: ModelPath): readonly (readonly Stimulus[])[] {
-    const { world } = path;
-    const handled = this.#survey.handledIn(world);
-    const kinds = [...new Set(handled.map((each) => stimulusKind(each, world)))];
-    const anyHandled = () => {
-      const [kind] = this.#one(kinds);
-      return this.#one(handled.filter((each) => stimulusKind(each, world) === kind));
-    };
-    const anyEvent = () =>
-      this.#one(this.#survey.eventTypes).flatMap((type) => this.#one(this.#survey.validEvents(type, world)));
-    const atBoundary = () =>
-      (this.#random.chance(0.5) ? anyHandled() : anyEvent()).flatMap((stimulus) => {
-        const edge = this.#survey.graph.step(world, stimulus);
-        return (edge?.comparisons.length && this.#survey.boundaries.nudge(edge, this.#random)) || [];
-      });
-    const toGoal = () => this.#one(this.#goals).flatMap((goal) => this.#restOf(goal, world));
-    const value = `${JSON.stringify(world.value)} `;
+  #candidates(path: ModelPath): readonly ModelPath[] {
+    const source = this.#continuations;
+    const value = `${JSON.stringify(path.world.value)} `;
     const unseenHere = [...this.#unseen].flatMap(([key, { edges }]) => (key.startsWith(value) ? edges.slice(-1) : []));
-    const cycle = this.#restOf(path, world);
+    const goals = [this.#goals, this.#goals, this.#goals, [...this.#unseen.values()]];
     return [
-      ...[anyHandled, anyEvent, atBoundary, toGoal].flatMap((draw) => [draw(), draw(), draw()]),
-      this.#one([...this.#unseen.values()]).flatMap((goal) => this.#restOf(goal, world)),
-      this.#one(unseenHere).map(({ stimulus }) => stimulus),
-      cycle,
-      [...cycle, ...cycle],
-      ...this.#waits(path, this.#random.chance(0.7) ? anyHandled() : anyEvent()),
+      ...source.draw(path),
+      ...goals.flatMap((each) => source.oneOf(each)).map((goal) => source.along(path, goal)),
+      ...source.oneOf(unseenHere).map(({ stimulus }) => this.#survey.graph.follow(path, [stimulus])),
     ];
   }
 
-  /** Returns the stimuli of a run from a point at which it had the same state value as `world`. */
-  #restOf({ edges }: ModelPath, world: SubjectState): readonly Stimulus[] {
-    const value = `${JSON.stringify(world.value)} `;
-    const points = edges.flatMap(({ behaviour }, at) => (behaviour.startsWith(value) ? [at] : []));
-    const [at] = this.#random.chance(0.5) ? points : this.#one(points);
-    return at === undefined ? [] : stimuliOfPath({ edges: edges.slice(at) });
-  }
-
-  /** Returns waits that expose a timer which fires early, was not cancelled, or is wrongly restarted or kept by `between`. */
-  #waits(path: ModelPath, between: readonly Stimulus[]): readonly (readonly Stimulus[])[] {
-    const { longestDelayMs, graph } = this.#survey;
-    if (longestDelayMs === 0) return [];
-    const untilDue = ({ timers: [next] }: SubjectState): readonly Stimulus[] =>
-      next && next.dueMs > 1 ? [{ wait: next.dueMs - 1 }, { wait: 1 }] : [{ wait: next?.dueMs ?? longestDelayMs }];
-    const half = { wait: Math.ceil((path.world.timers[0]?.dueMs ?? longestDelayMs) / 2) };
-    return [
-      untilDue(path.world),
-      [half],
-      [half, ...between, ...untilDue(graph.follow(path, [half, ...between]).world)],
-    ];
+  /** Returns continuations that may repeat a step: directly, as this run did before, or as a goal does. */
+  #repetitions(path: ModelPath, wanted: ModelEdge): readonly ModelPath[] {
+    const source = this.#continuations;
+    const edges = path.edges.slice(0, path.edges.findLastIndex((edge) => isAlike(edge, wanted)) + 1);
+    const goals = this.#goals.filter((goal) => goal.edges.at(-1)?.label === wanted.label);
+    const runs = [withoutRefusals({ edges }), ...goals.slice(0, 1), ...source.oneOf(goals)];
+    return [source.repeat(path, edges.slice(-1)), ...runs.map((run) => source.along(path, run))];
   }
 
   /** Rates the steps from `from` on by the rarity of their features. */
-  #score({ edges, world }: ModelPath, from: number, length: number): number {
-    const features = new Map(edges.slice(from).flatMap((_, at) => this.#features(edges, from + at)));
-    let rarity = 4 * edges.slice(from).filter((edge) => this.#unseen.has(exactStep(edge))).length;
+  #score(edges: readonly ModelEdge[], from: number): number {
+    const features: StepFeatures = new Map();
+    for (let at = from; at < edges.length; at++) addStepFeatures(features, edges, at);
+    let rarity = 10 * edges.slice(from).filter((edge) => this.#unseen.has(exactStep(edge))).length;
     for (const [key, weight] of features) rarity += weight / (1 + (this.#counts.get(key) ?? 0)) ** 2;
-    // A final state ends the run, so it is taken less often at the beginning.
-    const { subject } = this.#survey.graph;
-    const isFinal = world.status !== 'active' || subject.accepts(world).length + subject.pending(world).length === 0;
-    const patience = isFinal ? Math.min(1, 0.05 + edges.length / length) : 1;
-    return (patience * rarity) / (edges.length - from) ** 0.8;
-  }
-
-  /** Returns the features of one step with their weights: its behaviour, alone and with its payload and history. */
-  #features(edges: readonly ModelEdge[], at: number): (readonly [string, number])[] {
-    const { behaviour, label, stimulus, isRefused, taken } = edges[at] as ModelEdge;
-    const [own, before] = [this.#id(behaviour), edges.slice(0, at)];
-    const moves = before.filter((each) => !each.isRefused);
-    const last = this.#id(moves.at(-1)?.label);
-    const features: (readonly [string, number])[] = [
-      [`${own}`, 8],
-      [`${own} after ${last}`, 1],
-    ];
-    // Most steps are events that a state does not handle. More features would make the runs consist of them.
-    if (isRefused && taken.guards.length === 0 && 'send' in stimulus) return features;
-    const times = Math.min(REPETITIONS, before.filter((each) => each.label === label).length);
-    const earlier = new Set(moves.map((each) => this.#id(each.label)));
-    return [
-      ...features,
-      [`${own} changes ${Object.keys(taken.seen.context ?? {})}`, 4],
-      [`${own} times ${isRefused ? 0 : times}`, 1],
-      [`${own} follows ${this.#id(before.at(-1)?.label)} ${this.#id(before.at(-2)?.label)}`, isRefused ? 0.1 : 0.3],
-      [`${this.#id(label)} with ${'wait' in stimulus ? '' : stimulusKey(stimulus)}`, 0.3],
-      ...[...earlier].map((id) => [`${own} since ${id}`, 0.5] as const),
-    ];
+    // An event with a rich payload always has new features, so each use makes a step more expensive.
+    const cost = edges.slice(from).reduce((sum, edge) => sum + (10 + (this.#uses.get(edge.label) ?? 0)) ** 0.7, 0);
+    return rarity / cost ** 0.8;
   }
 
   #count({ edges }: ModelPath, from: number): void {
-    for (const edge of edges.slice(from)) this.#unseen.delete(exactStep(edge));
-    for (let at = from; at < edges.length; at++)
-      for (const [key] of this.#features(edges, at)) this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
-  }
-
-  #best(paths: readonly ModelPath[], score: (path: ModelPath) => number): ModelPath | undefined {
-    const scores = paths.map((path) => score(path) * this.#random.between(0.3, 1));
-    return paths[scores.indexOf(Math.max(...scores))];
-  }
-
-  #one<T>(items: readonly T[]): readonly T[] {
-    return items.length === 0 ? [] : [this.#random.pick(items)];
-  }
-
-  #id(name = ''): number {
-    if (!this.#ids.has(name)) this.#ids.set(name, this.#ids.size);
-    return this.#ids.get(name) as number;
+    for (const edge of edges.slice(from)) {
+      this.#unseen.delete(exactStep(edge));
+      this.#uses.set(edge.label, (this.#uses.get(edge.label) ?? 0) + 1);
+    }
+    for (let at = from; at < edges.length; at++) {
+      const features: StepFeatures = new Map();
+      addStepFeatures(features, edges, at);
+      for (const key of features.keys()) this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
+    }
   }
 }

@@ -120,8 +120,8 @@ function ofTransition(
 /** Returns two guards for each `<`, `<=`, `>` and `>=`, with the boundary moved by one in each direction. */
 function shiftedGuards(machine: AnyStateMachine, guard: unknown): readonly { what: string; guard: unknown }[] {
   const found: { what: string; guard: unknown }[] = [];
-  withGuardListeners(machine, guard, ({ operator, text }, position) => {
-    for (const [side, wrongAt] of (BOUNDARY_DISTANCES[operator] ?? []).entries())
+  withGuardListeners(machine, guard, ({ operator, text, isClamp }, position) => {
+    for (const [side, wrongAt] of ((!isClamp && BOUNDARY_DISTANCES[operator]) || []).entries())
       found.push({
         what: `${text} holds for one value ${side === 0 ? 'more' : 'less'}`,
         guard: withGuardListeners(

@@ -173,6 +173,25 @@ describe('boundaries', () => {
     expect(await fails(fee(701), testsOf(fee(700), 'boundaries'))).toBe(true);
   });
 
+  it('are tested in Math.min and Math.max', async () => {
+    const volume = (most: number) =>
+      createMachine({
+        context: { level: 0 },
+        on: { UP: { actions: assign({ level: ({ context }) => Math.min(most, context.level + 1) }) } },
+      });
+    const tests = testsOf(volume(15), 'boundaries');
+    expect(await Promise.all([14, 15, 16].map((most) => fails(volume(most), tests)))).toEqual([true, false, true]);
+  });
+
+  it.each<[Guard, number[]]>([
+    [({ event }) => event.n >= 80, [79.75]],
+    [({ event }) => event.n >= 80 && Number.isInteger(event.count), [79.75, 80.25]],
+    [({ event }) => event.n >= 0.7, [0.69, 0.71]],
+  ])('of %s are missed by the fractions %j', (guard, fractions) => {
+    const sent = new Set(sentNumbers(guarded(guard), {}));
+    expect([...sent].filter((n) => /\.\d\d$/.test(String(n))).sort()).toEqual(fractions);
+  });
+
   it('use all given cases and no other values', () => {
     const machine = createMachine({
       context: ({ input }) => ({ input }),

@@ -1,0 +1,48 @@
+import { isPlainObject } from '@synod/protocol';
+import { memoizeWeak } from '../memoize.ts';
+import type { Stimulus } from '../test-case.ts';
+
+/** An array or a simple value inside a payload or a context. */
+export interface ValuePart {
+  readonly keys: readonly (string | number)[];
+  /** The keys as text, with `*` for each index. */
+  readonly field: string;
+  /** The last key that is not an index. */
+  readonly name: string;
+  readonly value: unknown;
+}
+
+const MAX_PARTS = 60;
+const MAX_DEPTH = 5;
+
+/** The fields of a stimulus that hold its payload. */
+export const PAYLOAD_KEYS: readonly unknown[] = ['send', 'output', 'event', 'value'];
+
+/** Lists the parts of a value, outermost first. */
+export const partsOfValue = memoizeWeak((root: object): readonly ValuePart[] => {
+  const parts: ValuePart[] = [{ keys: [], field: '', name: '', value: root }];
+  for (const { keys, field, name, value } of parts) {
+    const entries = Array.isArray(value) ? value.entries() : isPlainObject(value) ? Object.entries(value) : [];
+    for (const [key, part] of entries) {
+      if (parts.length > MAX_PARTS || keys.length === MAX_DEPTH) break;
+      const names = typeof key === 'number' ? { field: `${field}.*`, name } : { field: `${field}.${key}`, name: key };
+      parts.push({ keys: [...keys, key], ...names, value: part });
+    }
+  }
+  return parts.filter(({ value }) => !isPlainObject(value));
+});
+
+/** Lists the parts of a stimulus's payload. Their fields begin with the event's type or the actor's path. */
+export const partsOfPayload = memoizeWeak((stimulus: Stimulus): readonly ValuePart[] => {
+  const all = partsOfValue(stimulus).filter(({ keys }) => keys[0] !== 'guards');
+  const isPayload = ({ keys }: ValuePart) => PAYLOAD_KEYS.includes(keys[0]) && keys[1] !== 'type';
+  const owner = all.flatMap((part) => (!isPayload(part) && typeof part.value === 'string' ? part.value : [])).join();
+  return all.filter(isPayload).map((part) => ({ ...part, field: owner + part.field }));
+});
+
+/** Returns a copy of `root` in which the part at `keys` is replaced. */
+export function withPart<T>(root: T, [key, ...rest]: ValuePart['keys'], value: unknown): T {
+  if (key === undefined) return value as T;
+  const part: unknown = withPart(Reflect.get(root as object, key), rest, value);
+  return (Array.isArray(root) ? root.with(key as number, part) : { ...root, [key]: part }) as T;
+}
