@@ -58,6 +58,8 @@ export const specification = defineSpecification({
     {
       name: 'rounds',
       about: 'The nodes send work to each other for a second, and then finish whatever reaches them.',
+      // A single node would send the token to itself once a microsecond while its probes fail.
+      nodes: { default: 3, min: 2, max: 9 },
       configure: ({ nodes, seconds = 10 }) => ({
         members: ring(nodes),
         properties,
