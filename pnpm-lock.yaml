@@ -268,6 +268,9 @@ importers:
       fast-check:
         specifier: ^4.10.2
         version: 4.10.2
+      fastest-levenshtein:
+        specifier: ^1.0.16
+        version: 1.0.16
       fflate:
         specifier: ^0.8.4
         version: 0.8.4
@@ -353,6 +356,9 @@ importers:
       '@synod/statechart':
         specifier: workspace:^
         version: link:../packages/statechart
+      fastest-levenshtein:
+        specifier: 'catalog:'
+        version: 1.0.16
       valibot:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
@@ -393,9 +399,6 @@ importers:
       elkjs:
         specifier: 'catalog:'
         version: 0.12.1
-      fastest-levenshtein:
-        specifier: 'catalog:'
-        version: 1.0.16
       preact:
         specifier: 'catalog:'
         version: 11.2.0

@@ -60,5 +60,6 @@ export type ToldStory = NarratedStory;
 export type GoOn = ContinueOptions;
 /** @deprecated Use `TourStage`. */
 export type Stage = TourStage;
+export { valuesReadBy } from './apps/guard-reads.ts';
 export { recordApp } from './apps/offline.ts';
 export type * from './deprecated.ts';

@@ -2,8 +2,10 @@ import { summariseRecord } from '@synod/test-support/inspector';
 import { describe, expect, it, vi } from 'vitest';
 import { type AnyActorRef, and, assign, createActor, createMachine, fromCallback, sendTo, stopChild } from 'xstate';
 import { decodeValue } from '../src/apps/decode-value.ts';
+import { recordApp } from '../src/apps/offline.ts';
 import type { RecordingOptions } from '../src/apps/options.ts';
 import { firstAppPosition } from '../src/apps/stack.ts';
+import { Storyteller } from '../src/pure/narrator/text.ts';
 import { recordingLines } from '../src/server/recording.ts';
 import { observeApp } from './support/observed-app.ts';
 
@@ -237,4 +239,21 @@ it.each([
   'pay@http://localhost/@fs/a.ts:2:3',
 ])("the app's position is found in the stack %j", (stack) => {
   expect(firstAppPosition(stack)).toEqual({ name: 'pay', file: 'http://localhost/@fs/a.ts', line: 2, column: 3 });
+});
+
+it("the story of an app's trace gives the outcome of each event", () => {
+  const teller = new Storyteller();
+  const machine = createMachine({
+    id: 'shop',
+    initial: 'cart',
+    states: { cart: { on: { PAY: { guard: () => false } } }, paid: { on: { SHIP: 'cart' } } },
+  });
+  const actor = createActor(machine, { inspect: recordApp('app', (record) => teller.add(record)) }).start();
+  for (const type of ['PAY', 'SHIP', 'PAI']) actor.send({ type });
+  expect(
+    teller
+      .tell()
+      .lines.slice(-3)
+      .map(({ detail }) => detail),
+  ).toEqual(['The guard (inline) was false.', 'It is handled in paid.', 'Did you mean PAY?']);
 });

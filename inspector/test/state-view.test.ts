@@ -4,11 +4,11 @@ import { plainJson } from '@synod/protocol';
 import { fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { previewOf } from '../page/values/shape.ts';
 import { FieldHistory, lastStepOf, pendingTimers, recentRecords } from '../page/views/state/history.ts';
-import { isJsonEqual, type TreeRow, treeRows } from '../page/views/state/values.ts';
 import { formatStateValue, shortenStateText, statePaths } from '../src/pure/chart/active.ts';
 import { TraceStore } from '../src/pure/store/trace-store.ts';
+import { previewOf } from '../src/pure/values/shape.ts';
+import { isJsonEqual, type TreeRow, treeRows } from '../src/pure/values/tree.ts';
 
 const closed = { open: new Set<string>(), closed: new Set<string>() };
 const marks = (rows: readonly TreeRow[]) => rows.map(({ path, change }) => [path, change]);

@@ -1,15 +1,16 @@
 import { expect, it } from 'vitest';
-import { contextChanges } from '../page/app/changes.ts';
 import { withLoadedParts } from '../page/values/omitted.ts';
-import { previewOf } from '../page/values/shape.ts';
-import { treeRows } from '../page/views/state/values.ts';
+import { contextChanges } from '../src/pure/app/changes.ts';
+import { encodeFieldName } from '../src/pure/app/values.ts';
+import { previewOf } from '../src/pure/values/shape.ts';
+import { treeRows } from '../src/pure/values/tree.ts';
 
 const closed = { open: new Set<string>(), closed: new Set<string>() };
 const more = (id: string, count?: number) => ({ $: 'more', id, count });
 const error = { $: 'error', name: 'RangeError', message: 'far', stack: 'a\n  at b', fields: { cause: 'wind' } };
 
 it.each([
-  ['{a: undefined, $b: 1}', { a: { $: 'undefined' }, $$b: 1 }],
+  ['{a: undefined, b: 1}', { a: { $: 'undefined' }, b: 1 }],
   ['Map(3) {{id: 1} => "a", 2 more}', { $: 'map', entries: [[{ id: 1 }, 'a'], more('1', 2)] }],
   ['Set(1) [1]', { $: 'list', name: 'Set', items: [1] }],
   ['RangeError: far', error],
@@ -18,6 +19,10 @@ it.each([
   ['Map(0) {}', { $: 'map', entries: 'malformed' }],
 ])('a value is previewed as %s', (text, value) => {
   expect(previewOf(value)).toBe(text);
+});
+
+it.for(['$', '$$', '$b', '$$b', '…', '$…'])('a field named %s keeps its name in a preview', (name) => {
+  expect(previewOf({ [encodeFieldName(name)]: 'cycle' })).toBe(`{${name}: "cycle"}`);
 });
 
 it('a search opens the way to the cause or the stack of an error', () => {

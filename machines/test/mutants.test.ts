@@ -39,6 +39,8 @@ const searches = (_: string, specification: Specification, { name, violates, sim
   for (let seed = 1; seed <= (how?.seeds ?? 0); seed++) {
     const [violation] = simulate(specification, { ...how, seed, mutant: name, coverage: false }).violations;
     if (!violation) continue;
+    // An endless loop is a mistake in the mutant, and hides the one that it is meant to show.
+    expect(violation.message).not.toMatch(/microstep|infinite loop/i);
     if (violation.kind !== 'assertion') expect(violates).toContain(violation.property);
     return;
   }

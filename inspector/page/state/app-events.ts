@@ -1,8 +1,8 @@
 import { batch, computed, signal } from '@preact/signals';
 import { isStatusChart } from '@synod/protocol';
-import type { NarratedLine } from '../../src/pure/narrator/lines.ts';
-import { type AppEvent, type AppLogEntry, isAppEvent, type LoggedRun } from '../app/log.ts';
-import { actorName, eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../app/outcome.ts';
+import { type AppEvent, type AppLogEntry, isAppEvent, type LoggedRun } from '../../src/pure/app/log.ts';
+import { actorName, eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../../src/pure/app/outcome.ts';
+import { narrateAppEntry } from '../../src/pure/app/story.ts';
 import { appRuns, isRunConnected, shownRun } from './app-runs.ts';
 import {
   cursor,
@@ -110,14 +110,7 @@ export function stepAppEvent(by: 1 | -1): boolean {
   return next !== undefined;
 }
 
-export const appStoryLines = computed(() =>
-  entries.value.map((entry): NarratedLine => {
-    const { index, at } = entry;
-    if (!isAppEvent(entry)) return { index, at, tone: 'plain', who: actorName(entry.actor), text: entry.text };
-    const { kind, who, text, detail } = outcomeOf(entry);
-    return { index, at, tone: kind === 'threw' ? 'fault' : 'plain', who, text, detail };
-  }),
-);
+export const appStoryLines = computed(() => entries.value.map(narrateAppEntry));
 
 /** The actors of the shown run at the cursor. After the run's end, they are as the app left them. */
 export const appActors = computed(() => {

@@ -1,5 +1,6 @@
 import { batch, computed, effect, signal, untracked } from '@preact/signals';
-import { AppLog, type LoggedRun } from '../app/log.ts';
+import { AppLog, type LoggedRun } from '../../src/pure/app/log.ts';
+import { hasOnlyApps } from '../../src/pure/app/story.ts';
 import { runInSlices } from './slices.ts';
 import {
   cursor,
@@ -13,15 +14,10 @@ import {
   trace,
 } from './store.ts';
 
-const APP_SOURCES: readonly unknown[] = ['createSynodInspector', '@statelyai/inspect'];
-
 /** Whether all nodes are plain XState apps. The page then shows one run of one app at a time. */
-export const showsApp = computed(() => {
-  const nodes = Object.values(finalSystem.value);
-  return nodes.length > 0 && nodes.every(({ about }) => APP_SOURCES.includes(about.from));
-});
+export const showsApp = computed(() => hasOnlyApps(finalSystem.value));
 
-const log = computed(() => (showsApp.value ? new AppLog(trace.value) : undefined));
+const log = computed(() => (showsApp.value ? new AppLog(trace.value, recording.value?.unit) : undefined));
 const slices = runInSlices(log);
 
 /** While the log lags behind the trace, the page renders it only after this many time slices. */

@@ -8,7 +8,9 @@ import { verdicts } from './verdicts.ts';
 export function goToFirstViolation(): boolean {
   const first = mainViolation(verdicts.peek())?.at;
   if (!first || first[1] > storedRecordRange.peek().length) return false;
-  goToStep(first);
+  // The range of a liveness violation is a whole cycle, of which the last step is selected.
+  const [[from, to], steps] = [first, verdicts.peek()?.steps];
+  goToStep(steps?.find(({ records }) => records[0] > from && records[1] === to)?.records ?? first);
   return true;
 }
 

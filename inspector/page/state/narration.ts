@@ -32,7 +32,7 @@ export const narrator = computed(() => new Narrator(trace.value, timeUnit.value)
 const narrated = runInSlices(computed(() => (loading.value || showsApp.value ? undefined : narrator.value)));
 
 const narratedLines = signal<readonly NarratedLine[]>([]);
-/** The story. That of an app has a line for every event. */
+/** The lines of the story. An app's story has a line for every event. */
 export const storyLines = computed(() => (showsApp.value ? appStoryLines.value : narratedLines.value));
 /** The periods in which the protocol's health condition was not met. */
 export const outages = signal<readonly HealthOutage[]>([]);
@@ -78,7 +78,7 @@ export const shownExplanation = computed(() => (currentTourStep.value?.hidesWhy 
 export const highlightedRecords = computed((): readonly number[] => {
   const { reasons = [], deciding } = shownExplanation.value ?? {};
   const steps = reasons.flatMap(({ role, index, isTrigger }) =>
-    role === 'fault' || (isTrigger && deciding) ? [] : index,
+    role === 'fault' || role === 'end' || (isTrigger && deciding) ? [] : index,
   );
   return [...steps, deciding?.index, deciding?.message].filter((index) => index !== undefined);
 });

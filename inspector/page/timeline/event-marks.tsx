@@ -1,8 +1,9 @@
+import type { AppEvent } from '../../src/pure/app/log.ts';
+import { eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../../src/pure/app/outcome.ts';
 import { formatTime } from '../../src/pure/time-text.ts';
-import type { AppEvent } from '../app/log.ts';
-import { eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../app/outcome.ts';
 import { currentEvent, listedEvents, selectAppEntry } from '../state/app-events.ts';
 import { timeOrigin } from '../state/app-runs.ts';
+import { timeUnit } from '../state/narration.ts';
 import { OutcomeIcon } from '../views/app/outcome-icon.tsx';
 import { fractionOfRange, withoutOverlaps } from './time-range.ts';
 import { visibleRange } from './zoom.ts';
@@ -10,7 +11,7 @@ import { visibleRange } from './zoom.ts';
 /** The width of a mark's button in pixels. */
 const MARK = 24;
 
-/** The outcomes of an app's events above the lanes. Where they crowd, the current event and those without effect stay. */
+/** The outcomes of an app's events above the lanes. Of overlapping marks, the current event and those without effect are kept. */
 export function TimelineEventMarks({ width }: { width: number }) {
   const [{ from, to }, current] = [visibleRange.value, currentEvent.value];
   const range = { from: from - timeOrigin.value, to: to - timeOrigin.value };
@@ -27,7 +28,7 @@ export function TimelineEventMarks({ width }: { width: number }) {
     <>
       {withoutOverlaps(ranked, (event) => [leftOf(event), leftOf(event) + MARK]).map((event) => {
         const { kind } = outcomeOf(event);
-        const words = `${eventLabel(event)} at ${formatTime(event.at)}: ${OUTCOME_LABELS[kind]}`;
+        const words = `${eventLabel(event)} at ${formatTime(event.at, timeUnit.value)}: ${OUTCOME_LABELS[kind]}`;
         return (
           <button
             key={event.index}

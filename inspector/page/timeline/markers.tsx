@@ -111,13 +111,23 @@ export function TimelineFlags({ width }: { width: number }) {
       trace.value.gaps.map(({ index }) => index),
     ),
   ];
-  const seen = thinned(
-    all.map((flag) => ({ ...flag, left: xOf(flag.at, width) })).filter(({ left }) => left >= 0 && left <= width),
-  ).sort((a, b) => PRIORITY_KINDS.indexOf(b.kind) - PRIORITY_KINDS.indexOf(a.kind) || a.left - b.left);
-  const isTurned = ({ left, label }: (typeof seen)[number]): boolean => left + labelWidth(label) > width;
-  const labelled = withoutOverlaps(seen, (flag) =>
-    isTurned(flag) ? [flag.left - labelWidth(flag.label), flag.left] : [flag.left, flag.left + labelWidth(flag.label)],
+  const byPriority = (a: { kind: string }, b: { kind: string }) =>
+    PRIORITY_KINDS.indexOf(b.kind) - PRIORITY_KINDS.indexOf(a.kind);
+  const visible = all
+    .map((flag) => ({ ...flag, left: xOf(flag.at, width) }))
+    .filter(({ left }) => left >= 0 && left <= width);
+  const seen = thinned(visible.sort(byPriority)).sort(
+    (a, b) => byPriority(a, b) || (a.kind === 'violation' ? b.left - a.left : a.left - b.left),
   );
+  // A label goes to the right of its flag, or else to the left. The map has its left edge.
+  const labelled = new Map<(typeof seen)[number], number>();
+  for (const flag of seen) {
+    const space = labelWidth(flag.label);
+    const isFree = (from: number) =>
+      [...labelled].every(([{ label }, other]) => from + space <= other || from >= other + labelWidth(label));
+    const edge = [flag.left, flag.left - space].find((from) => from >= 0 && from + space <= width && isFree(from));
+    if (edge !== undefined) labelled.set(flag, edge);
+  }
   return (
     <>
       {seen.map((flag) => {
@@ -126,11 +136,11 @@ export function TimelineFlags({ width }: { width: number }) {
         return (
           <span
             key={`${kind} ${index}`}
-            class={`flag flag-${kind}${isTurned(flag) ? ' turned' : ''}`}
+            class={`flag flag-${kind}${(labelled.get(flag) ?? left) < left ? ' turned' : ''}`}
             style={{ left }}
             title={words}
           >
-            {labelled.includes(flag) && (
+            {labelled.has(flag) && (
               <button type="button" aria-label={words} onClick={() => go(index)}>
                 {label}
               </button>

@@ -1,6 +1,6 @@
 import { isObject } from '@synod/protocol';
 import { OMITTED_FIELDS_KEY, type OmittedValue } from '../../src/pure/app/values.ts';
-import { isOmitted, MAX_VALUE_DEPTH } from './shape.ts';
+import { isOmitted, MAX_VALUE_DEPTH } from '../../src/pure/values/shape.ts';
 
 /** The omitted parts that were fetched from an app, by id. */
 export type LoadedParts = ReadonlyMap<string, unknown>;

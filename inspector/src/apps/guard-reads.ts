@@ -42,7 +42,7 @@ class ReadTracker {
   readonly #originals = new Map<unknown, object>();
   readonly #places = new Map<object, Place>();
 
-  /** Without a place, reads are not noted. Instances of other classes get no view, because their methods may need private fields. */
+  /** Wraps a value in a proxy, which notes reads only if it has a `place`. Instances of other classes get no view, because their methods may need private fields. */
   view(given: unknown, place?: Place): unknown {
     const value = this.#original(given);
     if (!isBuiltIn(value) && !isPlainObject(value)) return value;
@@ -96,6 +96,13 @@ class ReadTracker {
     this.reads.set(name, read);
     return this.view(value, read);
   }
+}
+
+/** Calls a predicate with a view of `values`, and returns the innermost values that it read. */
+export function valuesReadBy<T extends object>(predicate: (values: T) => unknown, values: T): readonly GuardRead[] {
+  const tracker = new ReadTracker();
+  predicate(tracker.view(values, { path: [], holders: [] }) as T);
+  return [...tracker.reads.values()].map(({ path, value }) => ({ path, value }));
 }
 
 /**

@@ -42,7 +42,7 @@ interface Connection {
   users: number;
 }
 
-/** Calls with the same URL and name share a connection, because a hot update runs the calling module again. */
+/** The open connections. Calls with the same URL and name share one, because a hot update runs the calling module again. */
 const connections = new Map<string, Connection>();
 const warned = new Set<string>();
 

@@ -1,3 +1,4 @@
+import { relayFunctionOf } from '@synod/statechart';
 import {
   type ActorLike,
   ActorObserver,
@@ -67,7 +68,7 @@ export class AppObserver {
     };
   }
 
-  /** A root actor and its descendants keep the options of their first event. Never throws. */
+  /** Records an inspection event. A root actor and its descendants keep their first options. Never throws. */
   next(inspection: XStateInspectionEvent, options: RecordingOptions = {}): void {
     try {
       const { system } = inspection.actorRef;
@@ -133,8 +134,8 @@ function describeActor(actor: ActorLike, isRunning: boolean): Partial<TraceEvent
 
 function describeSender(target: ActorLike, source: ActorLike | undefined) {
   if (source && describeLogic(source).machine) return source === target ? ({ fromSelf: true } as const) : {};
-  // A callback actor calls `sendBack`, which calls `_relay`. A library may wrap `send`.
-  const callee = source ? Reflect.get(source.system, '_relay') : Object.getPrototypeOf(target).send;
+  // A callback actor calls `sendBack`, which calls the system's relay. A library may wrap `send`.
+  const callee = source ? relayFunctionOf(source.system) : Object.getPrototypeOf(target).send;
   const sentFrom = source !== target && (callerOf(callee, 1) ?? callerOf(callee, source ? 2 : 4));
   return sentFrom ? { sentFrom } : {};
 }

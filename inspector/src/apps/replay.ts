@@ -1,3 +1,4 @@
+import { filterActorActions } from '@synod/statechart';
 import { type ActorLike, logicKindOf, preferredActorName, SynodError, timersOf } from '@synod/protocol';
 import type {
   AnyActor,
@@ -65,11 +66,7 @@ export function replayMachine(machine: AnyStateMachine, { input, snapshot }: Rep
     // XState reports a new actor before it uses the logic. This also reaches inline logic, which `provide` cannot replace.
     names.set(actor, actor.options.systemId ?? preferredActorName(actor as ActorLike));
     actor.logic = inert(actor.logic);
-    const scope: { actionExecutor(action: { readonly type: string }): void } = Reflect.get(actor, '_actorScope');
-    const execute = scope.actionExecutor;
-    scope.actionExecutor = (action) => {
-      if (runsActions || /^xstate\.(?!log$)/.test(action.type)) execute(action);
-    };
+    filterActorActions(actor, (type) => runsActions || /^xstate\.(?!log$)/.test(type));
   };
   const clock = { setTimeout: () => 0, clearTimeout: () => {} };
   const root = xstate.createActor(machine, { input, snapshot: snapshot as Snapshot<unknown>, clock, inspect });

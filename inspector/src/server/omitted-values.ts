@@ -3,7 +3,7 @@ import type { WebSocket } from 'ws';
 import { valueAnswerFrame, type valueRequestFrame } from '../apps/back-channel.ts';
 import { tryParseJson } from '../json.ts';
 
-/** An app that is paused in a debugger does not answer. */
+/** How long to wait for an app's answer. An app that is paused in a debugger gives none. */
 const TIMEOUT_MS = 5_000;
 
 type Answer = (json?: string) => void;
@@ -17,7 +17,7 @@ export class OmittedValues {
     this.#socketOf = socketOf;
   }
 
-  /** Calls `answer` once, without JSON if the value is not available. */
+  /** Asks an app for a value. Calls `answer` once, without JSON if the value is not available. */
   ask(node: string, id: string, answer: Answer): void {
     const socket = this.#socketOf(node);
     if (!socket) return answer();
@@ -32,7 +32,7 @@ export class OmittedValues {
     socket.send(JSON.stringify({ type: 'value', id } satisfies v.InferInput<typeof valueRequestFrame>));
   }
 
-  /** Returns false if the line is not an answer. */
+  /** Handles a line from an app. Returns false if it is not the answer to a request for a value. */
   receive(socket: WebSocket, line: string): boolean {
     if (!line.startsWith('{"type":"value"')) return false;
     const frame = tryParseJson(line);

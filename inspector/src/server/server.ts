@@ -52,7 +52,7 @@ interface Embedding {
   readonly sources?: AppSources;
 }
 
-/** Call `listen`, or call `start` and pass it the requests of another server. */
+/** The inspector's server. Call `listen`, or call `start` and pass it the requests of another server. */
 export class Inspector implements InspectorServer {
   readonly host: string;
   readonly #access: AccessControl;

@@ -18,7 +18,7 @@ const NOT_LOCAL = describeError(
   ),
 );
 
-/** Needs no tokens, because only requests that pass `isLocal` reach the inspector. */
+/** Access without tokens, because only requests that pass `isLocal` reach the inspector. */
 class LocalAccess extends AccessControl {
   override session(request: IncomingMessage): Session {
     return { faults: true, host: hostOf(request) };

@@ -50,7 +50,7 @@ export const models: readonly Model[] = [
   },
   {
     name: 'crash',
-    about: 'Like coins, but messages overtake each other, and one process may crash for good.',
+    about: 'Two rounds from different values. Messages may overtake each other, and one process may crash for good.',
     nodes: THREE,
     configure: (count) => ({
       ...anyCoins(count),

@@ -4,6 +4,7 @@ import type { StoryView } from '@synod/protocol';
 
 export const story: StoryView = {
   steps: {
+    'idle > decided': 'decides {decision} at once, on the messages that it has received',
     '> decided': 'decides {decision}[ in round {round}]',
     start: 'begins with {x} and reports it to all[, then proposes “{proposal}”]',
     adopt: 'adopts {x}, which was proposed, and begins round {round}',

@@ -101,7 +101,7 @@ export const specification = defineSpecification({
   models: [
     {
       name: 'answer',
-      about: 'Two members broadcast once, in any order or at the same time. One message is lost.',
+      about: 'Two members broadcast once, in any order or at the same time. One message may be lost.',
       nodes: { default: 3, min: 1, max: 4 },
       configure: (count) => ({
         members: group(count),

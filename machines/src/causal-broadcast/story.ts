@@ -7,6 +7,9 @@ export const story: StoryView = {
     broadcast: 'broadcasts a message',
     'pending > stable': 'knows that all have its messages',
   },
+  routineSteps: { receive: 'delivers a message of {event.sender}' },
+  changes: { receive: 'delivered' },
+  payloads: { Broadcast: '' },
   emits: {
     delivered: 'delivers a message[ of {event.sender}]',
   },

@@ -105,13 +105,13 @@ export const specification = defineSpecification({
     answer,
     conflict(
       'last-writer-wins',
-      'Two clients write one key at different replicas. One replica crashes.',
+      'Two clients write one key at different replicas. One replica may crash.',
       'lastWriterWins',
       [{ nodes: 2, distinct: 2_639, depth: 25 }],
     ),
     conflict(
       'last-delivered',
-      'Like last-writer-wins, but as in the paper: the replicas may end with different values.',
+      'Two clients write one key at different replicas. As in the paper, the replicas may end with different values.',
       'lastDelivered',
       [{ nodes: 2, distinct: 2_639, depth: 25, violates: ['Convergence'] }],
     ),

@@ -7,4 +7,7 @@ export const story: StoryView = {
     write: 'writes[ {event.key}][ = {event.value}] at once and tells the others later',
     'spreading > stable': 'knows that all have its writes',
   },
+  routineSteps: { apply: 'applies a write of {event.sender}' },
+  changes: { apply: 'journal' },
+  payloads: { Read: 'key {key}' },
 };

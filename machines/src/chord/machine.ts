@@ -169,6 +169,7 @@ export const chord = defineProtocol({
         replacePredecessor:
           'gets no answer from its predecessor[ {before.predecessor.address}][ and takes {before.notifier.address}]',
       },
+      payloads: { FindSuccessor: 'for {lookup}', State: '', Notify: '' },
       emits: { failed: 'gives up its lookup[ of {event.key}][. No answer from {*event.silent}]' },
     },
   },

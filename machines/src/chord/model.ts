@@ -69,7 +69,7 @@ const ITEMS = [{ key: 'key-12', value: 'value', version: 1 }];
 export const models: readonly Model[] = [
   {
     name: 'join-and-crash',
-    about: 'Four founders with two successors each. The other nodes join, and any one node crashes for good.',
+    about: 'Four founders with two successors each. The other nodes join, and any one node may crash for good.',
     nodes: { default: 5, min: 5, max: 6 },
     configure: (count) => ({
       ...modelConfiguration([21, 8, 32, 48, 26, 29].slice(0, count), 4),

@@ -8,7 +8,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'as-published',
     mistake:
-      "A node joins with one successor, and stabilize adopts the successor's predecessor before it has answered.",
+      'A node joins with only one successor. A second flaw, which a run need not show: stabilize adopts a node before it has answered.',
     source: 'join and stabilize in the paper of 2001; Zave 2012 shows that they break the ring',
     role: 'node',
     mutate: replacing({

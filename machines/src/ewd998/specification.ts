@@ -47,7 +47,8 @@ export const specification = defineSpecification({
     },
     {
       name: 'pluscal',
-      about: 'Like ring, with the bound of EWD998PCal in the TLA+ Examples: no counter exceeds 2.',
+      about:
+        'Active nodes send work or become passive at any time. As in EWD998PCal of the TLA+ Examples, no counter exceeds 2.',
       nodes: { default: 3, min: 1, max: 3 },
       configure: (count) => boundedRing(count, 2),
       // test/tla-examples.test.ts checks three nodes.

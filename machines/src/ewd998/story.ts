@@ -5,12 +5,12 @@ import type { StoryView } from '@synod/protocol';
 export const story: StoryView = {
   steps: {
     '> terminated': 'detects that the computation has terminated',
-    receiveWork: 'gets work from {from}',
-    sendWork: 'sends work',
+    receiveWork: 'gets work from {from}, and is {color}',
+    sendWork: 'sends work to {event.node}',
+    startProbe: 'starts a probe with a white token, and is then {color}',
+    passToken: 'is passive, passes the token on[ ({sent.color}, sum {sent.q})], and is then {color}',
     'active > passive': 'becomes passive',
-    startProbe: 'starts a probe',
-    passToken: 'passes the token on',
-    keepToken: 'keeps the token',
+    keepToken: 'keeps the token ({event.color}, sum {event.q})',
   },
   outcomes: { terminated: 'announced termination' },
 };

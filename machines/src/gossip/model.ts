@@ -89,7 +89,7 @@ export const gossipModels: readonly Model[] = [
   {
     name: 'anti-entropy',
     about:
-      'Replicas compare version vectors. Messages are reordered or lost, and one replica crashes. Replicas hold only written facts, and their versions are correct.',
+      'Replicas compare version vectors. Messages may be reordered or lost, and one replica may crash. Replicas hold only written facts, and their versions are correct.',
     nodes: size(2),
     configure: (count) => ({
       ...replicas(count, { retentionRounds: 2 }),
@@ -104,7 +104,8 @@ export const gossipModels: readonly Model[] = [
   },
   {
     name: 'merkle',
-    about: 'Like anti-entropy, but replicas compare hash trees and push their facts.',
+    about:
+      'Replicas compare hash trees and push their facts. Messages may be reordered or lost, and one replica may crash.',
     nodes: size(2),
     configure: (count) => ({
       ...replicas(count, { digest: 'merkle', exchange: 'push', leafOwners: 1, retentionRounds: 2 }),
@@ -151,7 +152,8 @@ export const gossipModels: readonly Model[] = [
   },
   {
     name: 'merkle-convergence',
-    about: 'Like convergence, but replicas compare hash trees and do not spread new facts immediately.',
+    about:
+      'Replicas compare hash trees and do not spread new facts immediately. After the last write, all become equal.',
     nodes: size(2),
     configure: (count) => ({
       ...replicas(count, { digest: 'merkle', leafOwners: 1, retentionRounds: 2, fanout: 0 }, [
@@ -197,7 +199,7 @@ export const gossipModels: readonly Model[] = [
   },
   {
     name: 'far-epoch',
-    about: 'Like forgery, but the forged epoch is almost half of all epochs ahead. The owner is still not locked out.',
+    about: 'A forged epoch is almost half of all epochs ahead. The owner is still not locked out.',
     nodes: size(2),
     configure: (count) => forgery(count, HALF_EPOCH_RANGE),
     expected: [
@@ -221,7 +223,7 @@ export const gossipModels: readonly Model[] = [
   },
   {
     name: 'rumor-pull',
-    about: 'Like rumor, but sites pull the rumour.',
+    about: 'Sites pull a rumour from each other.',
     nodes: size(3),
     configure: (count) => ({
       ...rumor(count, { exchange: 'pull', k: 1 }),

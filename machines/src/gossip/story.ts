@@ -14,5 +14,8 @@ export const replicaStory: StoryView = {
     put: 'sets {event.key} to {?event.value}',
     learn: 'learns updates from {from}',
   },
-  changes: { put: 'lives', learn: 'lives' },
+  routineSteps: {
+    beginExchange: 'ages its death certificates, discards those that expire, and begins an exchange[ with {to}]',
+  },
+  changes: { beginExchange: 'lives', put: 'lives', learn: 'lives' },
 };

@@ -114,7 +114,7 @@ export const detectorModels: readonly Model[] = [
   {
     name: 'eventually-perfect',
     about:
-      'The process may crash permanently at any time, and one message is lost. On every fair path, all detectors finally consider it failed, or trust it forever.',
+      'The process may crash permanently at any time, and one message may be lost. On every fair path, all detectors finally consider it failed, or trust it forever.',
     nodes: { default: 2, min: 1, max: 2 },
     configure: (count) => perfect(count, { crashes: 1, restarts: false, drops: 1 }),
     expected: [

@@ -6,7 +6,7 @@ export const detectorStory: StoryView = {
   steps: {
     '> failed': 'takes {watched} for failed',
     '> suspected': 'suspects {watched}[ after {timeout} without a heartbeat]',
-    '> alive': 'hears from {watched} and trusts it again',
+    '> alive': 'gets a heartbeat from {watched} and stops suspecting it',
   },
 };
 

@@ -151,12 +151,17 @@ export const models: readonly Model[] = [
       properties: [...safety, servesIntruder],
     },
   ),
-  model('replay', 'Alice uses a service twice, which may crash. The intruder replays at will.', [2_012, 41], {
-    requests: [logIn, use('files'), use('files')],
-    forgeries: 0,
-    crashes: 1,
-    properties: [...safety, authenticationCompletes],
-  }),
+  model(
+    'replay',
+    'Alice may use a service twice, and it may crash. The network is an intruder, which may replay any message.',
+    [2_012, 41],
+    {
+      requests: [logIn, use('files'), use('files')],
+      forgeries: 0,
+      crashes: 1,
+      properties: [...safety, authenticationCompletes],
+    },
+  ),
   model(
     'two-services',
     'Alice uses two services that have one key. The intruder replays at will, to either.',

@@ -36,12 +36,13 @@ export const serviceStory: StoryView = {
   emits: {
     'kerberos.accepted': 'accepts {event.cname}',
   },
+  routineSteps: { accept: 'accepts the request that comes from {from}' },
 };
 
 export const intruderStory: StoryView = {
   steps: {
     countForgery: 'forges a message',
-    inject: 'sends a message that it has overheard',
+    inject: 'passes the overheard {event.message.type} to {event.to}',
     learnOldKeys: 'learns old keys',
   },
 };

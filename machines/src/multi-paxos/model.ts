@@ -179,7 +179,7 @@ export const models: readonly Model[] = [
   {
     name: 'crash',
     about:
-      'Only n1 has accepted x, and only n2 has accepted y. Each leads one ballot, while n3 crashes once and restarts.',
+      'Only n1 has accepted x, and only n2 has accepted y. Each leads one ballot, while n3 may crash once and restart.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (nodes) =>
       modelConfiguration(nodes, { rounds: 2, ballots: [2, 2], slots: 1 }, [], {
@@ -229,7 +229,7 @@ export const models: readonly Model[] = [
   {
     name: 'election',
     about:
-      'Two messages are lost and one replica restarts, with checkQuorum on all replicas. One of them becomes the leader.',
+      'Two messages may be lost and one replica may restart, with checkQuorum on all replicas. One of them becomes the leader.',
     nodes: { default: 3, min: 2, max: 3 },
     configure: election,
     expected: [

@@ -24,4 +24,9 @@ export const story: StoryView = {
     message: 'Heartbeat',
     name: 'heartbeat',
   },
+  routineSteps: {
+    accept:
+      'accepts[ “{event.entry.command}”] for slot {event.slot} from {from}, in place of any older proposal (§2.2)',
+  },
+  changes: { accept: 'log' },
 };

@@ -236,7 +236,8 @@ export const specification = defineSpecification({
     },
     {
       name: 'follows-the-nearest',
-      mistake: 'The clock follows the server with the least root distance, without asking whether the others agree.',
+      mistake:
+        'The clock follows the server with the least root distance, without asking whether the others agree. Until they do, it should stay unset (FSET).',
       source: '§11.2.1: falsetickers',
       role: 'clock',
       mutate: replacing({

@@ -12,4 +12,5 @@ export const story: StoryView = {
   emits: {
     stepped: 'steps its clock by {event.offset} ms',
   },
+  payloads: { Request: '', Response: '' },
 };

@@ -63,7 +63,7 @@ const acceptorsOf = (fallback: number, max: number) => ({ default: fallback, min
 export const paxosModels: readonly Model[] = [
   {
     name: 'agreement',
-    about: 'Two proposers with one ballot each. Messages are reordered or lost.',
+    about: 'Two proposers with one ballot each. Messages may be reordered or lost.',
     nodes: acceptorsOf(3, 5),
     configure: (count) => ({
       ...ensemble(count),
@@ -78,7 +78,7 @@ export const paxosModels: readonly Model[] = [
   {
     name: 'crashes',
     about:
-      'Like agreement, but an acceptor crashes, possibly in the middle of a step, and restarts with its promise and accepted proposal.',
+      'Two proposers with one ballot each. An acceptor may crash, possibly in the middle of a step, and restarts with its promise and accepted proposal.',
     nodes: acceptorsOf(3, 5),
     configure: (count) => ({
       ...ensemble(count),
@@ -107,7 +107,7 @@ export const paxosModels: readonly Model[] = [
   },
   {
     name: 'backoff',
-    about: 'Like duel, but each proposer waits long enough for the other to finish. A value is finally chosen.',
+    about: 'Two proposers compete, but each waits long enough for the other to finish. A value is finally chosen.',
     nodes: acceptorsOf(3, 3),
     configure: (count) => ({
       ...ensemble(count),

@@ -25,7 +25,7 @@ export const phiModels: readonly Model[] = [
   {
     name: 'crash',
     about:
-      'The process may crash at any time, and may restart. Messages are reordered, and φ may cross the thresholds of the detectors at any time.',
+      'The process may crash at any time, and may restart. Messages may be reordered, and φ may cross the thresholds of the detectors at any time.',
     nodes: { default: 2, min: 1, max: 2 },
     configure: (count) => ({
       members: phiCluster(count, input),

@@ -21,12 +21,16 @@ export const phiMutants: readonly Mutant[] = [
   {
     name: 'keeps-all',
     mistake:
-      'The window, which starts with two guessed intervals, takes every new one and drops none. It should skip a first heartbeat, and later drop the oldest.',
+      'Every heartbeat adds an interval to the window, which starts with two guesses. A first heartbeat should add none, and a later one should replace the oldest.',
     source: 'Hayashibara et al.: a window of fixed size',
     role: 'detector',
-    mutate: sampling((context, { at, life }) => {
-      const intervals = next(context, at);
-      return { lastAt: at, life, intervals, estimate: estimateOf(intervals, context.settings.minDeviationMs) };
+    mutate: sampling((context, event) => {
+      const intervals = next(context, event.at);
+      return {
+        ...recordInterval(context, event),
+        intervals,
+        estimate: estimateOf(intervals, context.settings.minDeviationMs),
+      };
     }),
     violates: ['Bounded Window'],
     check: { model: 'crash', nodes: 1 },

@@ -6,6 +6,6 @@ export const story: StoryView = {
   steps: {
     '> failed': 'takes {watched} for failed',
     '> suspected': 'suspects {watched}, as φ has passed its threshold',
-    '> alive': 'hears from {watched} and trusts it again',
+    '> alive': 'gets a heartbeat from {watched} and stops suspecting it',
   },
 };

@@ -47,7 +47,7 @@ const nodes = { default: 2, min: 2, max: 3 };
 export const models: readonly Model[] = [
   {
     name: 'synchronous',
-    about: 'A client writes. One node crashes, and the view changes once, at any time.',
+    about: 'A client writes. One node may crash, and the view service v may change the view once, at any time.',
     nodes,
     configure: modelConfiguration({ views: 2, faults: { crashes: 1 } }),
     expected: [
@@ -57,7 +57,7 @@ export const models: readonly Model[] = [
   },
   {
     name: 'asynchronous',
-    about: 'Like synchronous, but the primary answers at once: an acknowledged write is lost.',
+    about: 'The primary answers a write at once, so a change of view may lose an acknowledged write.',
     nodes,
     configure: modelConfiguration({ views: 2, faults: { crashes: 1 }, settings: { mode: 'asynchronous' } }),
     expected: [{ nodes: 2, distinct: 5_243, depth: 16, violates: ['Nothing Acknowledged Is Lost'] }],

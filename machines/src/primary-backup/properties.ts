@@ -50,7 +50,7 @@ const describeLostWrite = (nodes: readonly NodeView[], how: string) => ({
   summary: `c1 was told that x = 1 is written, but ${how}.`,
   facts: serverContexts(nodes).map((server) => {
     const value = storedValue(server, 'x');
-    return { actor: server.self, label: 'value of x', value, isWrong: value !== 1 };
+    return { actor: server.self, label: `(in view ${server.view.number}) value of x`, value, isWrong: value !== 1 };
   }),
 });
 

@@ -16,6 +16,7 @@ export const serverStory: StoryView = {
     message: 'Ping',
     name: 'ping',
   },
+  payloads: { Write: '{key} = {value}', Read: '{key}' },
 };
 
 export const viewServiceStory: StoryView = {

@@ -49,7 +49,8 @@ export const models: readonly Model[] = [
   },
   {
     name: 'two-reads',
-    about: 'A client reads twice while another one writes.',
+    about:
+      'Client c1 writes through coordinator a, while c2 reads twice through coordinator b. The other nodes are replicas.',
     nodes: NODES,
     configure: (nodes) => ({
       ...modelConfiguration(nodes, [writeStep(A, 'x', 1)], [readStep(B, 'x'), readStep(B, 'x')]),
@@ -78,7 +79,7 @@ export const models: readonly Model[] = [
   },
   {
     name: 'linearizable',
-    about: 'Like two-reads, but the whole history of both clients must be linearizable.',
+    about: 'A client reads twice while another one writes. The whole history of both clients must be linearizable.',
     nodes: NODES,
     configure: (nodes) => ({
       ...modelConfiguration(nodes, [writeStep(A, 'x', 1)], [readStep(B, 'x'), readStep(B, 'x')]),

@@ -8,10 +8,17 @@ export const coordinatorStory: StoryView = {
     '> propagating': 'has heard a quorum and sends the latest version to the replicas',
     '> querying': 'asks the replicas for their versions',
   },
+  routineSteps: {
+    'querying > idle': 'answers its client, having heard[ {*before.answered} and] {from}',
+    noteAnswer: 'hears that {from} stores {?event.row.value}',
+  },
+  payloads: { QueryReply: 'stores {?row.value}', PropagateReply: '' },
 };
 
 export const replicaStory: StoryView = {
   steps: {
     adopt: 'stores the newer value[ {event.row.value}] from {from}',
   },
+  routineSteps: { tell: 'answers a query[, and tells {to} that it stores {?sent.row.value}]' },
+  payloads: { Propagate: 'value {?row.value}' },
 };

@@ -57,7 +57,7 @@ export const votersAreKnown: Property = {
 export const diskModels: readonly Model[] = [
   {
     name: 'lost-successor',
-    about: 'The leader hands over to a server that may lose its disk at any time. Messages are reordered or lost.',
+    about: 'The leader hands over to a server that may lose its disk at any time. Messages may be reordered or lost.',
     nodes: { default: 2, min: 2, max: 2 },
     configure: (count) => ({
       members: initialServers(count, { preVote: false, maxEntries: 2 }).map((member) => ({
@@ -81,7 +81,7 @@ export const diskModels: readonly Model[] = [
   },
   {
     name: 'old-copy',
-    about: 'The disk of a candidate is replaced by an older copy at any time. Messages are reordered or lost.',
+    about: 'The disk of a candidate is replaced by an older copy at any time. Messages may be reordered or lost.',
     nodes: { default: 2, min: 2, max: 2 },
     configure: (count) => ({
       members: withOldCopy(count),

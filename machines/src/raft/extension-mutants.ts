@@ -26,6 +26,7 @@ const snapshotOf = ({ log }: RaftContext, replicated: ReplicatedState, index: nu
     lastIncludedIndex: index,
     log: log.drop(index - 1),
     sinceSnapshot: 0,
+    garbage: 0,
   },
 });
 

@@ -167,7 +167,7 @@ const removedServerIsFaster =
 export const featureModels: readonly Model[] = [
   {
     name: 'leader-leaves',
-    about: 'The leader removes itself, while a message is lost. A later leader must commit.',
+    about: 'The leader removes itself, while a message may be lost. A later leader must commit.',
     nodes: { default: 2, min: 2, max: 2 },
     configure: (count) =>
       featureConfiguration(initialServers(count), [changeMembersRequest([], [FIRST_SERVER])], { drops: 1 }),
@@ -176,7 +176,7 @@ export const featureModels: readonly Model[] = [
   {
     name: 'second-server',
     about:
-      'A single server adds a second one, while a message is lost and one of them restarts. A later leader must commit.',
+      'A single server adds a second one, while a message may be lost and one of them may restart. A later leader must commit.',
     nodes: { default: 2, min: 2, max: 2 },
     configure: () => {
       const second = address('raft', 'n2');

@@ -83,7 +83,7 @@ const suspicions = (count: number) =>
 export const raftModels: readonly Model[] = [
   {
     name: 'election',
-    about: 'Elections up to term 2. Votes and the first entries of leaders are reordered or lost.',
+    about: 'Elections up to term 2. Votes and the first entries of leaders may be reordered or lost.',
     nodes: { default: 3, min: 2, max: 5 },
     configure: boundedElections,
     expected: [
@@ -104,7 +104,7 @@ export const raftModels: readonly Model[] = [
   },
   {
     name: 'three-terms',
-    about: 'Like election, but up to term 3, so that each server can lead once.',
+    about: 'Elections up to term 3, so that each server can lead once.',
     nodes: { default: 3, min: 2, max: 3 },
     configure: (count) => boundedElections(count, false, 3),
     expected: [{ nodes: 3, distinct: 174_766, depth: 24 }],
@@ -131,7 +131,7 @@ export const raftModels: readonly Model[] = [
   },
   {
     name: 'transfer',
-    about: 'Like election, but the first server may be asked once to let another one take over.',
+    about: 'Servers hold elections. The first may be asked once to let another one take over.',
     nodes: { default: 3, min: 2, max: 3 },
     configure: (count) => {
       // The leader chooses the first of equally up-to-date servers.
@@ -151,7 +151,7 @@ export const raftModels: readonly Model[] = [
   {
     name: 'replication',
     about:
-      'Two successive leaders replicate client commands with one entry per message. Messages are reordered or lost.',
+      'Two successive leaders replicate client commands with one entry per message. Messages may be reordered or lost.',
     nodes: { default: 3, min: 2, max: 3 },
     configure: (count) => registrations(rivalCandidates(count, 2)),
     expected: [
@@ -176,7 +176,7 @@ export const raftModels: readonly Model[] = [
   {
     name: 'compaction',
     about:
-      'Like replication, but each applied entry leads to a snapshot, so a follower that lacks one is sent the snapshot.',
+      'Two successive leaders replicate commands. Each applied entry leads to a snapshot, so a follower that lacks one is sent the snapshot.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => registrations(rivalCandidates(count, 2, { snapshotBytes: 1 })),
     expected: [{ nodes: 3, distinct: 695_774, depth: 37 }],
@@ -266,7 +266,7 @@ const clientEntryIsApplied: Property = {
 /** The model of figure2.ts. All other models run the server with its extensions. */
 export const figure2Model: Model = {
   name: 'figure-2',
-  about: "Figure 2 without extensions. Two successive leaders replicate a client's request, and one server crashes.",
+  about: "Figure 2 without extensions. Two successive leaders replicate a client's request, and one server may crash.",
   nodes: { default: 3, min: 2, max: 3 },
   configure: (count) => {
     const { members, properties, requests, ...rest } = registrations(rivalCandidates(count, 2));

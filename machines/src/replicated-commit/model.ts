@@ -83,7 +83,7 @@ export const models: readonly Model[] = [
   {
     name: 'loss',
     about:
-      'Any three messages are lost, as when leaders die. The transaction ends, and leaves neither lock nor record.',
+      'Any three messages may be lost, as when leaders die. The transaction ends, and leaves neither lock nor record.',
     nodes,
     configure: (count) => ({
       ...transaction('a', count, () => [once(granted), once(done)]),

@@ -15,7 +15,7 @@ export const coordinatorStory: StoryView = {
 
 export const participantStory: StoryView = {
   steps: {
-    '> waiting': 'writes its redo record and waits for its locks',
+    '> waiting': 'writes redo record {record} and waits for its locks',
     '> prepared': 'has its locks and votes yes',
     '> committing': 'hears Commit and does what its redo record says',
     '> committed': 'has committed, releases its locks and acknowledges',
@@ -23,6 +23,8 @@ export const participantStory: StoryView = {
     'prepared > idle': 'hears Abort and releases its locks',
   },
   outcomes: { committing: 'committed' },
+  routineSteps: { 'committed > idle': 'forgets the transaction' },
+  payloads: { Commit: 'for record {record}' },
 };
 
 export const shardStory: StoryView = {

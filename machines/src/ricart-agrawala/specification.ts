@@ -120,7 +120,8 @@ export const specification = defineSpecification({
     },
     {
       name: 'crash',
-      about: 'Like once, but a process crashes for good, and a perfect failure detector tells the others.',
+      about:
+        'Each process requests the resource once. One may crash for good, and a perfect failure detector tells the others.',
       nodes: { default: 3, min: 2, max: 3 },
       configure: (count) => ({
         members: mutexMembers(count, 'process', false),

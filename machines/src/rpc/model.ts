@@ -85,7 +85,7 @@ const model = (
 export const models: readonly Model[] = [
   model(
     'at-most-once',
-    'One call. One message is lost, one is duplicated, one side crashes, and the callee forgets at any time.',
+    'One call. One message may be lost and one duplicated. One side may crash, and the callee may forget at any time.',
     [10_014, 20],
     {
       ...modelConfiguration(1),
@@ -103,13 +103,18 @@ export const models: readonly Model[] = [
     timerMayFire: patient,
     properties: [...safety['at-least-once'], callReturns, callRunsTwice],
   }),
-  model('maybe', 'Two calls. One message is lost, one side crashes, and the callee forgets at any time.', [7_103, 16], {
-    ...modelConfiguration(2),
-    requests: [always(call('maybe')), always(finish)],
-    faults: { drops: 1, crashes: 1 },
-    timerMayFire: forgetful,
-    properties: safety.maybe,
-  }),
+  model(
+    'maybe',
+    'Two calls. One message may be lost, one side may crash, and the callee may forget at any time.',
+    [7_103, 16],
+    {
+      ...modelConfiguration(2),
+      requests: [always(call('maybe')), always(finish)],
+      faults: { drops: 1, crashes: 1 },
+      timerMayFire: forgetful,
+      properties: safety.maybe,
+    },
+  ),
   model(
     'duplicates',
     'Two calls, at most once. Each message arrives any number of times, in any order. Timers fire at any time; the callee forgets once.',
@@ -157,7 +162,7 @@ export const models: readonly Model[] = [
   ),
   model(
     'stream',
-    'Up to three items through a window of two. One message is lost, and one is duplicated.',
+    'Up to three items through a window of two. One message may be lost, and one duplicated.',
     [31_918, 22],
     {
       ...modelConfiguration(1),
@@ -169,7 +174,7 @@ export const models: readonly Model[] = [
   ),
   model(
     'cancel',
-    'A procedure that never returns is cancelled. Two messages are lost, and one is duplicated.',
+    'A procedure that never returns is cancelled. Two messages may be lost, and one duplicated.',
     [452, 17],
     {
       ...modelConfiguration(1),

@@ -7,7 +7,7 @@ import { DEADLINE } from './messages.ts';
 export const mutants: readonly Mutant[] = [
   {
     name: 'no-duplicate-filter',
-    mistake: 'The callee executes a retransmitted call again.',
+    mistake: 'The callee runs a call again when a second copy of it arrives.',
     source: 'Birrell and Nelson',
     role: 'callee',
     mutate: replacing({

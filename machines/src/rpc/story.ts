@@ -7,4 +7,5 @@ export const calleeStory: StoryView = {
     execute: 'runs call {seq} of {from}',
     abort: 'aborts call {seq}',
   },
+  payloads: { Bind: '', Call: 'number {seq}' },
 };

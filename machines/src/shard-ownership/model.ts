@@ -113,7 +113,7 @@ export const models: readonly Model[] = [
   {
     name: 'hand-over',
     about:
-      'Instances join in any order, and each commits a step to one shard. Its owner on the ring leaves at any time.',
+      'Instances, each with a server on its node, may join in any order and commit a step to one shard. Its owner may leave at any time.',
     nodes,
     configure: scenario({ favouriteLeaves: true }),
     expected: [{ nodes: 2, distinct: 6_540, depth: 47 }],
@@ -127,14 +127,14 @@ export const models: readonly Model[] = [
   },
   {
     name: 'crash',
-    about: 'The owner on the ring crashes at any time, and stays down.',
+    about: 'The owner on the ring may crash at any time, and stays down.',
     nodes,
     configure: scenario({ faults: { crashes: 1, restarts: false } }),
     expected: [{ nodes: 2, distinct: 9_431, depth: 49 }],
   },
   {
     name: 'restart',
-    about: 'The owner on the ring crashes at any time, and restarts while its messages may be in flight.',
+    about: 'The owner on the ring may crash at any time, and restarts while its messages may be in flight.',
     nodes: { default: 1, min: 1, max: 2 },
     configure: scenario({ faults: { crashes: 1, restarts: true } }),
     expected: [{ nodes: 1, distinct: 238, depth: 24 }],

@@ -16,11 +16,13 @@ export const instanceStory: StoryView = {
   },
   emits: { 'owner.table': '' },
   routine: { message: 'Update', name: 'heartbeat', empty: 'assign' },
+  payloads: { Table: '' },
 };
 
 export const ownershipStoreStory: StoryView = {
   steps: {
-    applyUpdate: 'reassigns[ shard {event.assign.0.shard}] under a new token, as {from} asks',
+    applyUpdate:
+      'ends token {event.assign.0.token} of shard {event.assign.0.shard}, and sets its owner to {?event.assign.0.owner}, as {from} asks',
     write: '',
     answer: '',
     refuse: 'refuses a commit of {from} to shard {event.shard} under token {event.token}',
@@ -30,7 +32,7 @@ export const ownershipStoreStory: StoryView = {
 
 export const shardServerStory: StoryView = {
   steps: {
-    scan: 'acquires {event.grants} of the shards',
+    scan: 'starts to load shard {event.grants.0.shard} under token {event.grants.0.token}[. It acquires {event.grants} in all]',
     startDraining: 'drains {event.grants} of its shards',
     stop: 'loses {event.grants} of its shards',
     noteStored: '',

@@ -71,7 +71,7 @@ export const swimModels: readonly Model[] = [
   {
     name: 'refutation',
     about:
-      'Members suspect each other, refute suspicions, and are wrongly declared dead, because any reply may be late. Two probes per member, and one refutation.',
+      'Members may suspect each other, refute suspicions, and be wrongly declared dead, because any reply may be late. Two probes per member, and one refutation.',
     nodes: { default: 2, min: 2, max: 2 },
     configure: (nodes) => {
       const given = group(memberNames(nodes), nodes);
@@ -81,7 +81,7 @@ export const swimModels: readonly Model[] = [
   },
   {
     name: 'loss',
-    about: 'Like refutation, but one message is lost.',
+    about: 'Members suspect each other and refute suspicions. One message may be lost.',
     nodes: { default: 2, min: 2, max: 2 },
     configure: (nodes) => {
       const given = group(memberNames(nodes), nodes);
@@ -98,7 +98,7 @@ export const swimModels: readonly Model[] = [
   {
     name: 'crash',
     about:
-      'A member crashes at any time and restarts. It must rejoin under its name, with a higher incarnation than any claim about it.',
+      'A member may crash at any time and restart. It must rejoin under its name, with a higher incarnation than any claim about it.',
     nodes: { default: 2, min: 2, max: 2 },
     configure: (nodes) => {
       const given = group(memberNames(nodes), nodes);

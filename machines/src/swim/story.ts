@@ -18,4 +18,5 @@ export const story: StoryView = {
     message: 'Ping',
     name: 'ping',
   },
+  routineSteps: { '> direct': 'pings {probe.target}' },
 };

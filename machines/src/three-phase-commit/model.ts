@@ -41,7 +41,7 @@ export const commitModels: readonly Model[] = [
   {
     name: 'crashes',
     about:
-      'Any two processes crash permanently, possibly in the middle of a step. Messages are faster than timeouts. No process is blocked.',
+      'Any two processes may crash permanently, possibly in the middle of a step. Messages are faster than timeouts. No process is blocked.',
     nodes: size(3),
     configure: (count) => ({
       ...transaction(count, CRASHES),
@@ -98,7 +98,7 @@ export const commitModels: readonly Model[] = [
   },
   {
     name: 'quorum-failures',
-    about: 'Like quorum-partition, but a process also crashes and recovers from its log.',
+    about: 'With quorums, a partition and message loss. A process may also crash and recover from its log.',
     nodes: size(2),
     configure: (count) => ({
       ...quorums(count),

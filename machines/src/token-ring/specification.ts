@@ -99,7 +99,7 @@ export const specification = defineSpecification({
     },
     {
       name: 'crash',
-      about: 'A member crashes for good, perhaps with the token, and a perfect failure detector tells the others.',
+      about: 'A member may crash for good, perhaps with the token, and a perfect failure detector tells the others.',
       nodes: { default: 3, min: 2, max: 4 },
       configure: (count) => ({
         members: mutexMembers(count, 'member', false),
@@ -143,7 +143,7 @@ export const specification = defineSpecification({
   mutants: [
     {
       name: 'replaces-at-once',
-      mistake: 'A member that hears of a crash replaces the token without asking the others.',
+      mistake: 'A member that hears of a crash makes a new token, with the next number, without asking the others.',
       source: 'the token may be with somebody else',
       role: 'member',
       mutate: replacing({

@@ -13,4 +13,5 @@ export const story: StoryView = {
   outcomes: {
     critical: 'entered the critical section',
   },
+  payloads: { 'mutex.down': '{peer} has crashed' },
 };

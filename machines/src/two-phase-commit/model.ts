@@ -74,14 +74,14 @@ export const commitModels: readonly Model[] = [
   {
     name: 'recovery',
     about:
-      'Any two nodes crash, possibly in the middle of a step, and recover from their logs. All processes decide and release their locks.',
+      'Any two nodes may crash, possibly in the middle of a step, and recover from their logs. All processes decide and release their locks.',
     nodes: size,
     configure: (count) => ({ ...single(count, [recovery]), faults: { crashes: 2 } }),
     expected: [{ nodes: 2, distinct: 65_713, depth: 30 }],
   },
   {
     name: 'loss',
-    about: 'Any two messages are lost, and timeouts fire at any time.',
+    about: 'Any two messages may be lost, and timeouts may fire at any time.',
     nodes: size,
     configure: (count) => {
       const { timerMayFire: _, ...rest } = single(count, []);

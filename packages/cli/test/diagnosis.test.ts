@@ -2,6 +2,8 @@ import { check } from '@synod/checker';
 import { assert, type Property, type Specification, type StateProperty, withMutant } from '@synod/protocol';
 import type { Schedule } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
+import { createMachine } from 'xstate';
+import { describeAppEvidence } from '../src/diagnosis/app-evidence.ts';
 import { narrateCounterexample, narrateSimulation } from '../src/diagnosis/explain.ts';
 import { describeDifferences } from '../src/diagnosis/values.ts';
 import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
@@ -61,6 +63,12 @@ describe('the deciding step', () => {
     expect(story).not.toContain('records the message');
   });
 
+  it('does not credit the original with an effect that only the mutant has', async () => {
+    const { why } = await explain('causal-broadcast', 'ignores-causes');
+    expect(why).toContain('It goes wrong at step 4: n3 delivers a message of n2.');
+    expect(why).not.toContain('Correct protocol: n3 delivers');
+  });
+
   it('of a mutated guard is not narrated with the condition of the original', async () => {
     const { story, why } = await explain('lamport-mutex', 'enters-unheard');
     expect(why).toContain('state: critical | correct protocol: requesting');
@@ -109,6 +117,25 @@ describe('the deciding step', () => {
 });
 
 describe('the explanation', () => {
+  it.for([
+    ['what only the mutant emits', 'kerberos', 'no-replay-cache', 'from network, accepts alice and sends'],
+    [
+      'a crash within a step',
+      'token-ring',
+      'replaces-at-once',
+      'n2 crashed during this step, before it sent anything.',
+    ],
+    ['a duplicate', 'replicated-commit', 'commits-any-record', ', on a duplicate of Prepare.'],
+    [
+      'each step that the evidence depends on',
+      'quorum-register',
+      'no-write-back',
+      'n1 stores the newer value 1 from a.',
+    ],
+  ] as const)('tells of %s', { tags: ['exhaustive'] }, async ([, protocol, mutant, expected]) => {
+    expect((await explain(protocol, mutant)).why).toContain(expected);
+  });
+
   it('of leadsTo says since when the goal is awaited', async () => {
     expect((await explain('ewd998', 'stays-black')).why).toMatch(
       /Its condition became true at step 2\.\n.*repeats forever/,
@@ -149,6 +176,25 @@ describe('the evidence', () => {
   it('survives an evidence function that throws', async () => {
     const { why } = await explain('lamport-mutex', 'enters-unheard', [{ ...own, evidence: () => JSON.parse('') }]);
     expect(why).toMatch(/n1 has state critical.*evidence\(\) threw/s);
+  });
+
+  it("of an app's property is the values that it read", () => {
+    const machine = createMachine({
+      context: { tokens: 0, other: 1 },
+      initial: 'out',
+      states: { out: { on: { IN: 'in' } }, in: {} },
+    });
+    const run = { property: 'Tokens', steps: [{ send: { type: 'IN' } }] };
+    const evidence = describeAppEvidence(machine, run, {
+      properties: [
+        {
+          name: 'Tokens',
+          kind: 'always',
+          holds: ({ value, context }) => value === 'out' || Object(context).tokens > 0,
+        },
+      ],
+    });
+    expect(evidence).toBe('At the end, the state is in and context.tokens is 0.');
   });
 
   it('hides secrets', async () => {

@@ -100,3 +100,4 @@ export { inputForTrace, inputFromTrace, receivedAt, senderOf, withSender } from 
 export { createEngine, type Engine, MAX_MICROSTEPS, type Step, step, type TakenTransitions } from './step.ts';
 export { VirtualTimers } from './virtual-timers.ts';
 export { type CalledAction, withExecutor } from './with-executor.ts';
+export { filterActorActions, relayFunctionOf } from './actor-hooks.ts';

@@ -38,7 +38,8 @@ export interface HealthView {
  * Optional templates for narrating a run. By default, sentences use the chart's names and descriptions. A template follows the actor's
  * name: `asks for votes in term {currentTerm} (§5.2)`.
  *
- * - Braces hold a context field, `before.FIELD` (its value before the step), `event.FIELD`, `from` (the sender), `timer`, `timeout`, or the transition's `description`.
+ * - Braces hold a context field, `before.FIELD` (its value before the step), `event.FIELD`, `from` (the sender), `sent.FIELD` and `to` (in a model run, the
+ *   step's first message and its receiver), `timer`, `timeout`, or the transition's `description`.
  * - A list shows its length, or its items with `*`: `{*votesGranted}`.
  * - Text in square brackets is omitted if a value in it is missing. With `?`, a missing value reads `nothing`: `{?event.value}`.
  * - A second sentence is shown as a detail.
@@ -52,7 +53,11 @@ export interface StoryView {
    * action's name. An empty template marks the step as routine.
    */
   readonly steps?: Readonly<Record<string, string>>;
-  /** For keys of `steps` whose action may do nothing: the context field that a step must change for the template to apply. */
+  /** Like `steps`, for frequent steps. Only the story of a model run and the explanation of a violation tell them. */
+  readonly routineSteps?: Readonly<Record<string, string>>;
+  /** What a step without a template says of its event, by type: `{ Accept: 'slot {slot}' }`. Default: its first simple fields. */
+  readonly payloads?: Readonly<Record<string, string>>;
+  /** For keys of `steps` and `routineSteps` whose action may do nothing: the context field that a step must change for the template to apply. */
   readonly changes?: Readonly<Record<string, string>>;
   /** Templates for emitted events, by type. An empty template marks the event as routine. */
   readonly emits?: Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
-import { outcomeOf } from '../../app/outcome.ts';
+import { outcomeOf } from '../../../src/pure/app/outcome.ts';
 import { actorHue } from '../../state/actor-status.ts';
 import { currentEvent, shownAppActor } from '../../state/app-events.ts';
 import { shownRun } from '../../state/app-runs.ts';

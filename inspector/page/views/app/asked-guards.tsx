@@ -1,7 +1,7 @@
 import type { TracedGuard } from '@synod/protocol';
-import { valuePathText } from '../../app/changes.ts';
-import { guardLabel } from '../../app/outcome.ts';
-import { previewOf } from '../../values/shape.ts';
+import { valuePathText } from '../../../src/pure/app/changes.ts';
+import { guardLabel } from '../../../src/pure/app/outcome.ts';
+import { previewOf } from '../../../src/pure/values/shape.ts';
 import { CodeLink } from './code-link.tsx';
 
 /** A function's text in one line, without the parameters of an arrow function. */

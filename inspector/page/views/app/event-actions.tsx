@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
+import type { AppEvent, LoggedRun } from '../../../src/pure/app/log.ts';
 import { replayTest } from '../../../src/pure/app/replay-test.ts';
 import { ACCEPTS_EVENTS_FIELD } from '../../../src/pure/system/facts.ts';
-import type { AppEvent, LoggedRun } from '../../app/log.ts';
 import { isRunConnected } from '../../state/app-runs.ts';
 import { sendEvent } from '../../state/connection.ts';
 import { canPerformActions, finalSystem, follow, notice, recording, trace } from '../../state/store.ts';

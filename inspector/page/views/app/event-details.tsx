@@ -1,18 +1,19 @@
 import { isStatusChart, type SourcePosition } from '@synod/protocol';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { actionsOf } from '../../../src/pure/app/actions.ts';
+import { valuePathText } from '../../../src/pure/app/changes.ts';
+import { guardsOf } from '../../../src/pure/app/guard-results.ts';
+import type { AppEvent, LoggedRun } from '../../../src/pure/app/log.ts';
+import { actorName, eventLabel, guardLabel, OUTCOME_LABELS, outcomeOf } from '../../../src/pure/app/outcome.ts';
 import { decodeFieldName } from '../../../src/pure/app/values.ts';
+import { handlersByRole, nearestActiveState, stateLabel, transitionsByRef } from '../../../src/pure/chart/lookup.ts';
 import { isInferred } from '../../../src/pure/store/record-text.ts';
 import { formatTime } from '../../../src/pure/time-text.ts';
-import { actionsOf } from '../../app/actions.ts';
-import { valuePathText } from '../../app/changes.ts';
-import type { AppEvent, LoggedRun } from '../../app/log.ts';
-import { actorName, eventLabel, guardLabel, OUTCOME_LABELS, outcomeOf } from '../../app/outcome.ts';
-import { handlersByRole, nearestActiveState, stateLabel, transitionsByRef } from '../../chart/lookup.ts';
 import { appEvents, currentEvent, selectAppEntry } from '../../state/app-events.ts';
 import { appRuns, isRunConnected, shownRun } from '../../state/app-runs.ts';
+import { timeUnit } from '../../state/narration.ts';
 import { following, recording, trace } from '../../state/store.ts';
-import { guardsOf } from '../events/guard-results.ts';
 import { ContextTree } from '../state/context-tree.tsx';
 import { AskedGuards } from './asked-guards.tsx';
 import { CodeLink } from './code-link.tsx';
@@ -124,7 +125,7 @@ const Place = ({ name, position }: { name: string; position: SourcePosition | un
     </Fact>
   ) : null;
 
-/** After a refusal, leads to the event that last changed the field that decided it. */
+/** A link to the event that last changed the field for which a guard refused. */
 function NoChange({ event }: { event: AppEvent }) {
   const field = outcomeOf(event).decidedBy?.find(({ path }) => path[0] === 'context')?.path[1];
   const changeIn = ({ changes }: AppEvent) => changes.find(({ path }) => path[0] === field);
@@ -138,7 +139,7 @@ function NoChange({ event }: { event: AppEvent }) {
     <>
       No change. Earlier,{' '}
       <button type="button" class="text-link" onClick={() => selectAppEntry(earlier)}>
-        {eventLabel(earlier)} at {formatTime(earlier.at)}
+        {eventLabel(earlier)} at {formatTime(earlier.at, timeUnit.value)}
       </button>{' '}
       set <code>{valuePathText(change.path)}</code> to <code>{change.after || 'undefined'}</code>.
     </>

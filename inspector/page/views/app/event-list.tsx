@@ -1,6 +1,6 @@
+import type { AppEvent } from '../../../src/pure/app/log.ts';
+import { actorName, eventLabel, OUTCOME_LABELS, outcomeOf } from '../../../src/pure/app/outcome.ts';
 import { formatTime } from '../../../src/pure/time-text.ts';
-import type { AppEvent } from '../../app/log.ts';
-import { actorName, eventLabel, OUTCOME_LABELS, outcomeOf } from '../../app/outcome.ts';
 import {
   appEvents,
   clearAppLog,
@@ -11,6 +11,7 @@ import {
   listedEvents,
   selectAppEntry,
 } from '../../state/app-events.ts';
+import { timeUnit } from '../../state/narration.ts';
 import { follow, following } from '../../state/store.ts';
 import { SearchField } from '../../ui/search-field.tsx';
 import { type RowProps, VirtualList } from '../../ui/virtual-list.tsx';
@@ -78,7 +79,7 @@ function Row({ event, isCurrent, props }: { event: AppEvent; isCurrent: boolean;
       {...props}
       onClick={() => selectAppEntry(event)}
     >
-      <span class="event-time">{formatTime(event.at)}</span>
+      <span class="event-time">{formatTime(event.at, timeUnit.value)}</span>
       <strong class="event-name">{eventLabel(event)}</strong>
       <span class="event-actor">{actorName(event.actor)}</span>
       <OutcomeIcon kind={kind} />

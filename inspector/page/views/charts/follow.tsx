@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals';
 import type { ChartState } from '@synod/protocol';
 import { useRef } from 'preact/hooks';
+import { activeLeaves, nearestActiveLeaves, nearestActiveState, pathToState } from '../../../src/pure/chart/lookup.ts';
 import type { TracedActor } from '../../../src/pure/system/state.ts';
-import { activeLeaves, nearestActiveLeaves, nearestActiveState, pathToState } from '../../chart/lookup.ts';
 
 /** Whether a chart scrolls to each state that its actor enters. */
 export const followsActiveState = signal(true);

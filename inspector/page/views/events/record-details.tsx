@@ -1,8 +1,8 @@
 import type { TraceRecord } from '@synod/protocol';
+import { guardsOf } from '../../../src/pure/app/guard-results.ts';
 import { jsonText } from '../../../src/pure/store/record-text.ts';
 import { formatDuration } from '../../../src/pure/time-text.ts';
 import { recording, selectedRecord, selectRecord, trace } from '../../state/store.ts';
-import { guardsOf } from './guard-results.ts';
 import { GuardTable } from './guards.tsx';
 
 /** Details of the selected record, including its JSON. */

@@ -18,10 +18,20 @@ export function causalityNotes({ causality, lanes }: SpaceTime): readonly Footer
   return [
     { name: 'past', words: `↑ ${past.toLocaleString('en')} before` },
     { name: 'future', words: `↓ ${future.toLocaleString('en')} after` },
-    { name: 'concurrent', words: `∥ ${concurrent.toLocaleString('en')} concurrent (thin arrows)` },
+    { name: 'concurrent', words: `∥ ${concurrent.toLocaleString('en')} concurrent (faint)` },
     ...(mute.length > 0 ? [{ name: 'mute', words: `∅ no vector clocks: ${names}` }] : []),
   ];
 }
+
+const FATE_SYMBOLS = { 'not delivered': '┈', lost: '╌×', duplicate: '═' };
+
+/** The legend of the line styles that the diagram uses. */
+export const lineStyleNotes = ({ shown }: SpaceTime, { fates }: DrawStats): readonly FooterNote[] => [
+  ...Object.entries(FATE_SYMBOLS).flatMap(([fate, symbol]) =>
+    fates?.has(fate) ? { name: `fate-${fate.replace(' ', '-')}`, words: `${symbol} ${fate}` } : [],
+  ),
+  ...(shown.highlighted?.length ? [{ name: 'cause', words: '◯ part of the violation' }] : []),
+];
 
 /** Notes on what the diagram omits. */
 export function omissionNotes(

@@ -1,9 +1,10 @@
 import { messageLegendOf } from '../../../src/pure/spacetime/legend.ts';
 import { cssColourOf } from '../../../src/pure/spacetime/pen.ts';
+import { recording } from '../../state/store.ts';
 import type { DiagramBinding } from './binding.ts';
-import { causalityNotes, type FooterNote, omissionNotes } from './footer-notes.ts';
+import { causalityNotes, type FooterNote, lineStyleNotes, omissionNotes } from './footer-notes.ts';
 
-/** The diagram's footer: legend, omissions and causal counts. */
+/** The diagram's footer: legend, omissions and causal counts. A live run has no legend of line styles, which would flicker. */
 export function SpaceTimeFooter({ binding }: { binding: DiagramBinding }) {
   void binding.version.value;
   const { spaceTime } = binding.diagram;
@@ -17,6 +18,7 @@ export function SpaceTimeFooter({ binding }: { binding: DiagramBinding }) {
           </li>
         ))}
       </ul>
+      {recording.value && lineStyleNotes(spaceTime, binding.drawn.value).map(renderNote)}
       {relations.length > 0 && <span class="relations">{relations.map(renderNote)}</span>}
       {omissionNotes(spaceTime, binding.drawn.value).map(renderNote)}
     </div>

@@ -1,12 +1,12 @@
 import { type Signal, useSignal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
+import { fullTextOf, isOmitted, previewOf } from '../../../src/pure/values/shape.ts';
+import { type TreeExpansion, type TreeRow, treePathOf, treeRows } from '../../../src/pure/values/tree.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { ROW_HEIGHT, type RowProps, VirtualList } from '../../ui/virtual-list.tsx';
 import { withLoadedParts } from '../../values/omitted.ts';
-import { fullTextOf, isOmitted, previewOf } from '../../values/shape.ts';
 import { useLoadedParts } from '../../values/use-loaded-parts.ts';
-import { type TreeExpansion, type TreeRow, treePathOf, treeRows } from './values.ts';
 
 interface TreeProps {
   readonly label: string;

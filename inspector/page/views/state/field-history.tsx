@@ -1,8 +1,8 @@
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
+import { previewOf } from '../../../src/pure/values/shape.ts';
 import { runInSlices } from '../../state/slices.ts';
 import { trace } from '../../state/store.ts';
-import { previewOf } from '../../values/shape.ts';
 import { FieldHistory } from './history.ts';
 import { RecordLink } from './record-link.tsx';
 

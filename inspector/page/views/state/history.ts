@@ -2,7 +2,7 @@ import type { TraceRecord } from '@synod/protocol';
 import type { IncrementalTask } from '../../../src/pure/store/scan.ts';
 import type { TraceStore } from '../../../src/pure/store/trace-store.ts';
 import { RECORD_KIND_CODES, type RecordKind } from '../../../src/pure/system/read.ts';
-import { isJsonEqual } from './values.ts';
+import { isJsonEqual } from '../../../src/pure/values/tree.ts';
 
 /** Maximum number of records searched for an actor's recent activity. */
 const MAX_LOOKED = 200_000;

@@ -1,10 +1,10 @@
 import type { ChartTransition } from '@synod/protocol';
+import { guardsOf } from '../../../src/pure/app/guard-results.ts';
+import { transitionsByRef } from '../../../src/pure/chart/lookup.ts';
 import { shortEventName } from '../../../src/pure/store/record-text.ts';
 import { formatExactTime } from '../../../src/pure/time-text.ts';
-import { transitionsByRef } from '../../chart/lookup.ts';
 import { recordTime } from '../../state/app-runs.ts';
 import { recording, trace } from '../../state/store.ts';
-import { guardsOf } from '../events/guard-results.ts';
 import { GuardTable } from '../events/guards.tsx';
 import { RecordLink } from './record-link.tsx';
 import type { TracedActor } from './selection.ts';

@@ -1,6 +1,7 @@
 import { computed } from '@preact/signals';
 import { causeText, type NarratedLine } from '../../../src/pure/narrator/lines.ts';
 import { formatTime } from '../../../src/pure/time-text.ts';
+import { showsApp } from '../../state/app-runs.ts';
 import { requestControl } from '../../state/connection.ts';
 import { isShowingLive } from '../../state/faults.ts';
 import {
@@ -73,11 +74,15 @@ function Headline() {
         <span class="narrator-time">{formatTime(trace.value.at(broken.end - 1), timeUnit.value)}</span>
         <div class="narrator-text">
           <p class="headline alarm">
-            {broken.verdict}
+            {showsApp.value ? `“${broken.property.name}” is violated.` : broken.verdict}
             {showsWhy.value && broken.summary && <span class="why-summary"> {broken.summary}</span>}
           </p>
           {shownExplanation.value && (
-            <p class="subline why-text">{(showsWhy.value && broken.meaning) || broken.text}</p>
+            <p class="subline why-text">
+              {showsApp.value
+                ? `${broken.property.message ?? ''} ${broken.summary}`
+                : (showsWhy.value && broken.meaning) || broken.text}
+            </p>
           )}
         </div>
       </>

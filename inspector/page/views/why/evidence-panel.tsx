@@ -46,7 +46,7 @@ export function EvidencePanel() {
           </li>
         ))}
       </ul>
-      {scenario && <h3>Allowed and expected</h3>}
+      {scenario && <h3>What was checked</h3>}
       {scenario && <p class="why-scenario">{scenario}</p>}
     </section>
   );

@@ -7,7 +7,7 @@ type Step = readonly ActorRecord[];
 export const guardsInStep = (step: Step, owner: ReplayedActor): readonly TracedGuard[] =>
   step.flatMap(({ record, actor }) => (actor === owner && 'guards' in record ? record.guards : []));
 
-/** An inline guard is named after its property, or its position in a composed guard. */
+/** Detects an inline guard, which is named after its property or its position in a composed guard. */
 const INLINE = /^(guard|\(inline\)|[\d.]*)$/;
 
 /** Adds a warning for each guard of an actor that read a hidden value. Returns the names of those whose results a test can set. */
@@ -17,7 +17,7 @@ export function guardsOnSecrets(
   warnings: Set<string>,
 ): readonly string[] {
   const asked = steps.map((step) => guardsInStep(step, actor));
-  // A result is set before a step, and holds for all of it.
+  // A test fixes a guard's result before a step, so the result cannot change within it.
   const canSet = (name: string) =>
     !INLINE.test(name) &&
     asked.every((guards, at) => {

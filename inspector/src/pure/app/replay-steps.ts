@@ -17,7 +17,7 @@ export interface ActorRecord {
   readonly record: TraceRecord;
   readonly index: number;
   readonly actor: ReplayedActor;
-  /** Whether the test must cause this. The machines cause all else by themselves. */
+  /** Whether the test must trigger this record. The machines trigger all others themselves. */
   readonly isStimulus: boolean;
 }
 

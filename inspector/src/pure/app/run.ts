@@ -3,7 +3,7 @@ export interface AppRun {
   /** The app's name. The node of its first tab has the same name; further tabs are `name-2` and so on. */
   readonly app: string;
   readonly tab: number;
-  /** Changes with each page load or process, but not with a hot update or a new connection. */
+  /** An id that changes with each page load or process, but not with a hot update or a new connection. */
   readonly run: string;
   /** The host and port of the app's page. */
   readonly host?: string;

@@ -37,7 +37,7 @@ const isPartial = (value: unknown): boolean =>
 
 const LIST_CLASS = /^(Set|(Big)?(Int|Uint|Float)\d+(Clamped)?Array)$/;
 const ERROR_CLASS = /^(Type|Range|Syntax|Reference|URI)?Error$/;
-/** Timestamps, random fractions and generated ids. */
+/** Detects values that differ in each run: timestamps, random fractions and generated ids. */
 const GENERATED = /\d{10}|^\d{4}-\d\d-\d\dT|^(?=.*\d)[\w-]{6,}$|^[\w-]{21}$/;
 const ANYTHING = 'expect.anything()';
 

@@ -25,7 +25,7 @@ export type TaggedValue =
   /** A set, a typed array or another iterable. `name` is its class. */
   | { readonly $: 'list'; readonly name: string; readonly items: readonly EncodedValue[] }
   | { readonly $: 'instance'; readonly name: string; readonly fields: EncodedFields }
-  /** `fields` includes `cause`. */
+  /** An error. Its `fields` include `cause`. */
   | {
       readonly $: 'error';
       readonly name: string;
@@ -33,7 +33,7 @@ export type TaggedValue =
       readonly stack: string;
       readonly fields: EncodedFields;
     }
-  /** A blob has no name. */
+  /** A file, or a blob, which has no name. */
   | { readonly $: 'file'; readonly name?: string; readonly size: number; readonly type: string };
 
 export const OMITTED_FIELDS_KEY = '…';

@@ -2,7 +2,7 @@ import { isObject } from '@synod/protocol';
 import { shortenStateText } from '../chart/active.ts';
 import { shortEventName } from '../store/record-text.ts';
 import { stateKeys } from './phrasebook.ts';
-import { fieldsText, joinWithAnd, splitCamelCase, valueText } from './phrases.ts';
+import { fieldsText, fillStoryTemplate, joinWithAnd, splitCamelCase, valueText } from './phrases.ts';
 
 /** What a step did. */
 interface StepEffects {
@@ -10,6 +10,12 @@ interface StepEffects {
   readonly from: string;
   /** Whether the network has delivered this message before. */
   readonly isCopy: boolean;
+  /** The protocol's template for the event's fields. */
+  readonly payload: string | undefined;
+  /** Clauses for the events that the step emitted. */
+  readonly emitted: readonly string[];
+  /** The fields in which a mutant's step differs from the original's. */
+  readonly mutatedFields: readonly string[];
   /** The new state, if it changed. */
   readonly state: string | undefined;
   readonly changed: readonly (readonly [field: string, value: unknown])[];
@@ -33,16 +39,21 @@ function carriedValue(fields: unknown): unknown {
     .find((value) => value !== undefined);
 }
 
-/** Describes a step without a template. It mentions the context only if the step did nothing else. */
+/** Describes a step without a template. It mentions the context only where it is mutated, or if the step did nothing else. */
 export function describeEffects(
-  { event, from, isCopy, state, changed, receivers }: StepEffects,
+  { event, from, isCopy, payload, emitted, mutatedFields, state, changed, receivers }: StepEffects,
   named: (text: string) => string,
 ): string {
   const sends = [...receivers].map(([type, to]) =>
     receivers.size > MAX_MENTIONED ? type : `${type} to ${joinWithAnd(to)}`,
   );
+  const [mutated] = changed.filter((field) => mutatedFields.includes(field[0]) && typeof field[1] === 'number');
+  const moves = [
+    state && `goes to ${state}`,
+    mutated && sends.length === 0 && `sets ${mutated[0]} to ${valueText(mutated[1], named)}`,
+  ];
   const effects = [
-    ...(state ? [`goes to ${state}`] : []),
+    ...(emitted.length > 0 ? emitted.slice(0, MAX_MENTIONED) : moves.flatMap((each) => each || [])),
     ...(sends.length > 0 ? [`sends ${joinWithAnd(sends)}`] : []),
   ];
   if (effects.length === 0 && changed.length > 0) {
@@ -56,10 +67,14 @@ export function describeEffects(
   if (event.type.startsWith('xstate.after.'))
     return `${joinWithAnd(effects) || 'changes nothing'} after ${/^\d+$/.test(name) ? `${name} ms` : `its ${splitCamelCase(name)}`}`;
   const value = 'value' in event ? undefined : carriedValue(event);
-  const fields = fieldsText(
-    Object.fromEntries(Object.entries({ ...(value !== undefined && { value }), ...event }).filter(isSimple)),
-    named,
-  );
+  const declared = fillStoryTemplate(payload, { context: event, named });
+  const fields =
+    declared !== undefined
+      ? declared && ` (${declared})`
+      : fieldsText(
+          Object.fromEntries(Object.entries({ ...(value !== undefined && { value }), ...event }).filter(isSimple)),
+          named,
+        );
   return joinWithAnd([
     `receives ${isCopy ? 'a duplicate of ' : ''}${name}${fields}${from && ` from ${named(from)}`}`,
     ...effects,

@@ -11,7 +11,7 @@ import { RecordDescriber } from './wording.ts';
 
 /** One part of an explanation, and the record that shows it. */
 export interface ViolationReason {
-  readonly role: 'earlier' | 'later' | 'fault' | 'message';
+  readonly role: 'earlier' | 'later' | 'fault' | 'message' | 'end';
   readonly index: number;
   /** Whether it only names the message of the last step, which need not be a cause. */
   readonly isTrigger?: boolean;
@@ -129,7 +129,7 @@ class Explainer {
           ? `The run comes to a halt after ${this.#when(last)}`
           : `The run repeats forever from ${this.#when(index)} to ${this.#when(last)}`;
     const stays = circleFrom === undefined ? [] : this.#stays(circleFrom, last);
-    return [{ role: 'later', index, text }, ...stays, ...this.#faults(last, () => true)];
+    return [{ role: 'end', index, text }, ...stays, ...this.#faults(last, () => true)];
   }
 
   /** Reports the states that running actors never leave after record `from`: `n1 and n2 stay in prepared`. */

@@ -144,8 +144,7 @@ export class Narrator extends TraceScan {
       const outages = this.health.judge(index, cause.at, cause);
       if (outages.length > 0) return this.#addLine({ ...cause, tone: 'major', ...this.#alarm(outages) });
     }
-    const isRoutine = phrase.sentence === '' || (phrase.sentence === undefined && book.isSelective);
-    if (isRoutine && this.unit === 'ms') this.#routine.step(index);
+    if (phrase.isRoutine && this.unit === 'ms') this.#routine.step(index);
     else this.#offer(index, phrase.key, phrase.sentence !== undefined, narrate);
   }
 

@@ -14,6 +14,8 @@ const viewSchema = v.object({
     v.object({
       papers: lenient(texts),
       steps: lenient(texts),
+      routineSteps: lenient(texts),
+      payloads: lenient(texts),
       changes: lenient(texts),
       emits: lenient(texts),
       outcomes: lenient(texts),
@@ -38,8 +40,10 @@ type View = v.InferOutput<typeof viewSchema>;
 export interface StepPhrase {
   /** Steps with the same key count as repeats. */
   readonly key: string;
-  /** The sentence template from the view. An empty string marks the step as routine. */
+  /** The sentence template from the view. */
   readonly sentence: string | undefined;
+  /** Whether a story with a clock only counts the step. */
+  readonly isRoutine: boolean;
   /** The template's key: a change of state, or an action. */
   readonly occasion?: string | undefined;
   /** The context field that the step must change for the template to be true. */
@@ -86,6 +90,7 @@ export class Phrasebook {
       ...Object.entries(story?.steps ?? {}),
       ...(holds?.states ?? []).map((state) => [`> ${state}`, `holds the ${holds?.name}`] as const),
       ...(ring ? [[`> ${ring.state}`, 'is part of the ring'] as const] : []),
+      ...Object.entries(story?.routineSteps ?? {}),
     ];
     this.#emits = new Map(Object.entries({ ...COMMON, ...emitsOf(view), ...story?.emits }));
     this.#messages = new Map(Object.entries(v.parse(lenient(texts), chart.messages) ?? {}));
@@ -114,11 +119,25 @@ export class Phrasebook {
     const transition =
       described.findLast(({ targets, reenter }) => targets.length > 0 && !reenter) ?? described[0] ?? transitions[0];
     const changes = Object.entries(this.view.story?.changes ?? {}).find(([each]) => each === occasion)?.[1];
-    return { key: `${this.#id} ${occasion ?? transition?.ref ?? after}`, sentence, occasion, changes, transition };
+    const isRoutine =
+      occasion === undefined
+        ? this.isSelective
+        : sentence === '' || Object.hasOwn(this.view.story?.routineSteps ?? {}, occasion);
+    return {
+      isRoutine,
+      key: `${this.#id} ${occasion ?? transition?.ref ?? after}`,
+      sentence,
+      occasion,
+      changes,
+      transition,
+    };
   }
 
   /** The sentence for an emitted event. */
   emit = (type: string): string | undefined => this.#emits.get(type);
+
+  /** The template for an event's fields. */
+  payload = (type: string): string | undefined => this.view.story?.payloads?.[type];
 
   /** The description from a message's schema. */
   message = (type: string): string | undefined => this.#messages.get(type);

@@ -22,7 +22,7 @@ export interface ReportedDecision extends ReportedStep {
   readonly instead: string | undefined;
   readonly rows: readonly ComparedValue[];
   readonly note: string;
-  /** The `send` record of the message that triggered the step. */
+  /** The `send` record of the message that triggered the step, or the `deliver` record of a duplicate. */
   readonly message: number | undefined;
 }
 
@@ -42,10 +42,9 @@ export interface ViolationReport extends ViolationExplanation {
 }
 
 const MIN_STEPS = 6;
-const MAX_STEPS = 9;
-/** About how much text fits on one screen, and what each step costs besides its sentence. */
-const SCREEN_CHARACTERS = 900;
-const STEP_CHARACTERS = 25;
+const MAX_STEPS = 12;
+/** The lines of the Why? view in a window of 1280 by 800 pixels, and the characters in a line of each of its parts. */
+const SCREEN = { lines: 28.5, paragraph: 52, cell: 19, step: 43 } as const;
 const MAX_CAUSES = 50;
 const MAX_FAULTS = 2;
 const MAX_VALUE = 110;
@@ -157,11 +156,12 @@ class Reporter {
     return effects.map((effect) => wording.before(effect, RECORD_KIND_CODES.transition)).filter(this.#isKept);
   }
 
-  /** Chooses the steps that matter: the culprits, their direct causes, the writers of the evidence, and notable earlier causes. */
+  /** Chooses the steps that matter: the culprits, duplicates, direct causes, the writers of the evidence, and notable earlier causes. */
   #withCauses(culprits: readonly number[], writers: readonly number[]): readonly number[] {
-    const past = new Set([...culprits, ...writers]);
+    const contributing = this.#diagnosis?.contributingSteps?.filter(this.#isKept) ?? [];
+    const past = new Set([...culprits, ...writers, ...contributing]);
     for (const index of past) if (past.size < MAX_CAUSES) for (const cause of this.#causesOf(index)) past.add(cause);
-    const { hasTemplate } = this.#narrator.wording;
+    const { hasTemplate, isOnDuplicate } = this.#narrator.wording;
     const direct = culprits.flatMap((index, at) =>
       at === 0 ? this.#causesOf(index) : this.#causesOf(index).slice(0, 1).filter(hasTemplate),
     );
@@ -169,8 +169,15 @@ class Reporter {
     const affected = [...past].filter((index) => this.#causesOf(index)[0] === mutated).slice(0, 1);
     const ranked = new Set([
       ...culprits,
+      ...[...past]
+        .filter(isOnDuplicate)
+        .slice(0, MAX_FAULTS)
+        .flatMap((index) => [index, ...this.#causesOf(index).slice(1)]),
+      ...direct.slice(0, 1),
+      ...contributing,
       ...affected,
       ...direct,
+      ...contributing.flatMap((index) => this.#causesOf(index).slice(0, 1)).filter(hasTemplate),
       ...writers,
       ...[...past].filter(hasTemplate),
       ...past,
@@ -180,14 +187,36 @@ class Reporter {
 
   /** Keeps the most important steps that fit below the deciding step, in the order of the run. */
   #fitting(ranked: readonly number[], deciding: ReportedDecision | undefined): readonly ReportedStep[] {
-    let used = [deciding?.text, deciding?.instead, deciding?.note, deciding?.rows.map(Object.values)].join().length;
+    const linesOf = (text = '', width: number = SCREEN.paragraph) => (text ? Math.ceil(text.length / width) + 0.35 : 0);
+    let used =
+      linesOf(deciding?.text) +
+      linesOf(deciding?.instead && `${deciding.other}: ${deciding.instead}`) +
+      linesOf(deciding?.note);
+    for (const { actual, expected } of deciding?.rows ?? [])
+      used += Math.max(linesOf(actual, SCREEN.cell), linesOf(expected, SCREEN.cell));
     const steps = ranked
       .map((index) => this.#step(index))
       .filter(({ text }, at) => {
-        used += text.length + STEP_CHARACTERS;
-        return at < MIN_STEPS || used <= SCREEN_CHARACTERS;
-      });
-    return steps.sort((a, b) => a.index - b.index);
+        used += linesOf(text, SCREEN.step);
+        return at < MIN_STEPS || used <= SCREEN.lines;
+      })
+      .sort((a, b) => a.index - b.index);
+    return steps.map((step, at) =>
+      steps.findIndex(({ text }) => text === step.text) < at
+        ? { ...step, text: step.text.replace(/\.$/, ' (again).') }
+        : step,
+    );
+  }
+
+  /** What the network or a crash did to a step, if its sentence does not say so. */
+  #circumstance(index: number, text: string): string {
+    const { trace, wording, unit } = this.#narrator;
+    if (trace.kind(index) === 'transition')
+      return wording.isOnDuplicate(index) && !text.includes('a duplicate')
+        ? `, on a duplicate of ${trace.label(index)}`
+        : '';
+    if (unit !== 'step' || trace.kind(index) !== 'crash' || trace.at(index - 1) !== trace.at(index)) return '';
+    return trace.kind(index - 1) === 'transition' ? ' during this step, before it sent anything' : '';
   }
 
   #step(index: number): ReportedStep {
@@ -199,7 +228,7 @@ class Reporter {
         ? wording.stepAt(index, mutated)
         : (sameTime.findLast((each) => each.index <= index) ?? sameTime[0]);
     const text = line ? narratedSentenceOf(line) : `${trace.node(index)}: ${trace.kind(index)} ${trace.label(index)}`;
-    return { index, when: this.#when(index), text };
+    return { index, when: this.#when(index), text: text.replace(/\.$/, () => `${this.#circumstance(index, text)}.`) };
   }
 
   #deciding(): ReportedDecision | undefined {
@@ -221,52 +250,9 @@ class Reporter {
         expected: this.#short(expected),
       })),
       note: comparedWith === 'original' ? `The bug: ${note}${again}` : note,
-      message: this.#messageOf(record),
+      message: this.#narrator.wording.isOnDuplicate(record)
+        ? this.#narrator.wording.before(record, RECORD_KIND_CODES.deliver)
+        : this.#messageOf(record),
     };
   }
-}
-
-/** A report as lines of text. The first is the headline. */
-export function reportLines({
-  verdict,
-  summary,
-  meaning,
-  scenario,
-  facts,
-  waits,
-  notes,
-  deciding,
-  steps,
-}: ViolationReport): string[] {
-  const section = (title: string, lines: readonly string[]) =>
-    lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
-  return [
-    `${verdict} ${summary}`.trimEnd(),
-    ...(meaning ? [meaning] : []),
-    ...(scenario ? [`Allowed and expected: ${scenario}`] : []),
-    ...section('What is wrong:', [
-      ...facts.map(
-        ({ isWrong, who, label, value, when }) =>
-          `${isWrong ? '!' : '·'} ${who && `${who} `}${label}: ${value}${when ? ` (${when})` : ''}`,
-      ),
-      ...notes.map(({ text }) => text),
-    ]),
-    ...section(
-      'Who waits for whom:',
-      waits.map(({ who, on, reason }) => `${who} waits for ${on}: ${reason}.`),
-    ),
-    ...(deciding
-      ? section(`It goes wrong at ${deciding.when}: ${deciding.text}`, [
-          ...(deciding.instead ? [`${deciding.other}: ${deciding.instead}`] : []),
-          ...deciding.rows.map(
-            ({ label, actual, expected }) => `${label}: ${actual} | ${deciding.other.toLowerCase()}: ${expected}`,
-          ),
-          deciding.note,
-        ])
-      : []),
-    ...section(
-      'The steps that matter:',
-      steps.map(({ when, text }) => `${when}  ${text}`),
-    ),
-  ];
 }

@@ -1,11 +1,14 @@
 import { encodeTrace, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
+import { AppLog } from '../app/log.ts';
+import { hasOnlyApps, narrateAppEntry } from '../app/story.ts';
 import { TraceStore } from '../store/trace-store.ts';
 import { TraceLineError } from '../system/read.ts';
 import type { Verdicts } from '../system/verdicts.ts';
 import type { TimeUnit } from '../time-text.ts';
 import { causeText, lineTimeText, type NarratedLine, narratedSentenceOf } from './lines.ts';
 import { Narrator } from './narrator.ts';
-import { linesWithMutations, reportLines, reportViolation } from './report.ts';
+import { linesWithMutations, reportViolation } from './report.ts';
+import { reportLines } from './report-lines.ts';
 
 /** One line of a story, as text. */
 export interface StoryLine {
@@ -54,11 +57,25 @@ export class Storyteller {
   tell(verdicts?: Verdicts): NarratedStory {
     this.#read();
     const { unit, isThinned } = this.#narrator;
-    const lines = linesWithMutations(this.#narrator, verdicts).map((line) => textOf(line, unit));
+    const lines = (this.#appLines() ?? linesWithMutations(this.#narrator, verdicts)).map((line) => textOf(line, unit));
     const report = reportViolation(this.#narrator, verdicts);
     if (!report) return { lines, isThinned };
     const why = printable([report.verdict, report.summary, report.text].filter(Boolean).join(' '));
     return { lines, isThinned, why, explanation: reportLines(report).map(printable) };
+  }
+
+  /** The story of plain XState apps, run by run, with the outcome of each event. */
+  #appLines(): readonly NarratedLine[] | undefined {
+    const { trace, unit } = this.#narrator;
+    if (!hasOnlyApps(trace.systemAt(trace.length))) return undefined;
+    const log = new AppLog(trace, unit);
+    log.go();
+    return log.runs.flatMap(({ node, number, start, entries }) => [
+      ...(log.runs.length > 1
+        ? [{ index: start, at: 0, tone: 'major', who: node, text: `begins run ${number}.` } as const]
+        : []),
+      ...entries.map(narrateAppEntry),
+    ]);
   }
 
   #read(): void {

@@ -6,6 +6,7 @@ import { RECORD_KIND_CODES } from '../system/read.ts';
 import type { TracedActor } from '../system/state.ts';
 import type { MutatedStep } from '../system/verdicts.ts';
 import { formatDuration, type TimeUnit } from '../time-text.ts';
+import { ContextFieldReader } from './context-fields.ts';
 import { describeEffects, stateDifference } from './effects.ts';
 import type { Narration } from './lines.ts';
 import { type Phrasebook, phrasebookOf, type StepPhrase } from './phrasebook.ts';
@@ -22,18 +23,17 @@ import {
 
 /** Maximum number of records searched for a step's cause. */
 const MAX_BACK = 20_000;
-const MAX_FOUND = 1_000;
 
 /** Describes single records in sentences, parsing only the records that it needs. */
 export class RecordDescriber {
   readonly #trace: TraceStore;
   readonly #unit: TimeUnit;
-  /** Caches the last lookup of each actor's context field, so that the next backward search can stop there. */
-  readonly #found = new Map<string, { readonly index: number; readonly value: unknown }>();
+  readonly #fields: ContextFieldReader;
 
   constructor(trace: TraceStore, unit: TimeUnit) {
     this.#trace = trace;
     this.#unit = unit;
+    this.#fields = new ContextFieldReader(trace);
   }
 
   /** An actor's state at the end of the trace. */
@@ -89,15 +89,24 @@ export class RecordDescriber {
    */
   stepAt(index: number, mutated?: MutatedStep): Narration & { readonly instead?: string | undefined } {
     const [book, before, taken] = [this.#book(index), this.stateBefore(index), this.#trace.taken(index)];
-    const plain = { who: this.#who(index), text: withFullStop(this.#effects(index, before)) };
+    const plain = { who: this.#who(index), text: withFullStop(this.#effects(index, before, mutated)) };
     if (!book) return plain;
     const phrase = book.step(before, this.#trace.state(index), taken);
     const own = phrase.sentence ? this.step(index, book, phrase, before) : plain;
     const original = mutated?.original;
     if (!original) return mutated ? plain : own;
     const other = book.step(before, formatStateValue(original.state), original.transitions);
-    const instead = other.sentence ? this.step(index, book, other, before, original.context).text : undefined;
-    if (`${original.transitions}` !== `${taken}`) return { ...plain, instead };
+    const applies = other.changes === undefined || this.#hasChanged(index, other.changes, original.context);
+    const instead =
+      other.sentence && applies
+        ? this.step(index, book, other, before, {
+            ...(this.#unit === 'step' && original.firstSend),
+            ...original.context,
+          }).text
+        : undefined;
+    // A routine template with `changes` states only an effect, so it is true whichever guards have held.
+    const isEffect = phrase.isRoutine && phrase.changes !== undefined && instead !== own.text;
+    if (`${original.transitions}` !== `${taken}` && !isEffect) return { ...plain, instead };
     if (instead !== own.text) return { ...plain, text: own.text, instead };
     const isVouchedFor = phrase.changes !== undefined || !original.replaced.includes(phrase.occasion ?? '');
     const isUntouched = original.hasSameMessages && isVouchedFor;
@@ -105,7 +114,7 @@ export class RecordDescriber {
   }
 
   /** Describes a step by its effects: `receives Request from n2, goes to critical and sends Reply to n2`. */
-  #effects(index: number, before: string): string {
+  #effects(index: number, before: string, mutated?: MutatedStep): string {
     const trace = this.#trace;
     const [{ event, from }, after] = [this.#trigger(index), trace.state(index)];
     const receivers = new Map<string, string[]>();
@@ -113,16 +122,29 @@ export class RecordDescriber {
       receivers.set(trace.label(at), [...(receivers.get(trace.label(at)) ?? []), this.named(trace.other(at))]);
     const changed = this.#changed(index).filter(([field]) => this.#hasChanged(index, field));
     const state = before === after ? undefined : stateDifference(after, before);
-    const receive = this.before(index, RECORD_KIND_CODES.receive);
-    const earlier = from ? this.before(receive, RECORD_KIND_CODES.receive, event.type) : -1;
-    const isCopy = earlier >= 0 && trace.link(receive) >= 0 && trace.link(earlier) === trace.link(receive);
-    return describeEffects({ event, from, isCopy, state, changed, receivers }, this.named);
+    const book = this.#book(index);
+    const emitted = (mutated?.emitted ?? []).flatMap((each) => {
+      const sentence = book?.emit(each.type);
+      return book && sentence ? this.#filled(index, book, sentence, { event: each }, []).text.replace(/\.$/, '') : [];
+    });
+    const trigger = { event, from, isCopy: this.isOnDuplicate(index), payload: book?.payload(event.type) };
+    const mutatedFields = Object.keys(mutated?.original?.context ?? {});
+    return describeEffects({ ...trigger, state, changed, receivers, emitted, mutatedFields }, this.named);
   }
 
-  /** Whether a step gave a field another value. Its record also lists fields that it replaced with an equal value. */
-  #hasChanged(index: number, field: string): boolean {
+  /** Whether a step received a message that the network has delivered before. */
+  isOnDuplicate = (index: number): boolean => {
     const receive = this.before(index, RECORD_KIND_CODES.receive);
-    return receive < 0 || JSON.stringify(this.#field(receive, field)) !== JSON.stringify(this.#field(index, field));
+    if (receive < 0 || this.#trace.link(receive) < 0) return false;
+    const earlier = this.before(receive, RECORD_KIND_CODES.receive, this.#trace.label(receive));
+    return earlier >= 0 && this.#trace.link(earlier) === this.#trace.link(receive);
+  };
+
+  /** Whether a step gave a field another value. Its record also lists fields that it replaced with an equal value. */
+  #hasChanged(index: number, field: string, overrides: object = {}): boolean {
+    const receive = this.before(index, RECORD_KIND_CODES.receive);
+    const now = field in overrides ? Reflect.get(overrides, field) : this.#fields.read(index, field);
+    return receive < 0 || JSON.stringify(this.#fields.read(receive, field)) !== JSON.stringify(now);
   }
 
   /** Whether the protocol has a sentence of its own for a step. */
@@ -221,7 +243,9 @@ export class RecordDescriber {
       if (field === 'timeout') return this.#timeout(index);
       if (field === 'before') return this.#fieldsBefore(index, bare);
       if (field === 'timer') return this.#timer(index);
-      return Object.hasOwn(given, field) ? given[field as keyof object] : this.#field(index, field);
+      if (Object.hasOwn(given, field)) return given[field as keyof object];
+      const value = this.#fields.read(index, field);
+      return value === undefined ? this.#firstSend(index)?.[field] : value;
     };
     // Split into sentences before filling, because values may contain full stops.
     const [first = '', ...rest] = bare.replaceAll('[. ', '. [').split('. ');
@@ -255,7 +279,14 @@ export class RecordDescriber {
   #fieldsBefore(index: number, template: string): object {
     const receive = this.before(index, RECORD_KIND_CODES.receive);
     const names = receive < 0 ? [] : (template.match(/(?<=before\.)\w+/g) ?? []);
-    return Object.fromEntries(names.map((name) => [name, this.#field(receive, name)]));
+    return Object.fromEntries(names.map((name) => [name, this.#fields.read(receive, name)]));
+  }
+
+  /** The values of `{sent}` and `{to}`. Only in a model run do a step's messages follow it at once. */
+  #firstSend(index: number): Readonly<Record<string, unknown>> | undefined {
+    const next =
+      this.#unit === 'step' && index + 1 < this.#trace.length ? this.#trace.peekRecord(index + 1) : undefined;
+    return next?.type === 'send' ? { sent: next.message, to: next.to } : undefined;
   }
 
   /** The name of the timer that led to a step: `ack timeout`. */
@@ -271,35 +302,6 @@ export class RecordDescriber {
     const record = set < 0 ? undefined : this.#trace.peekRecord(set);
     const isCause = record?.type === 'timer.set' && record.id === this.#trace.label(index);
     return isCause ? formatDuration(Math.round(record.delayMs)) : undefined;
-  }
-
-  /** The value of a context field after a record. Avoids `systemAt`, which would parse a whole block of records. */
-  #field(index: number, field: string): unknown {
-    const key = `${this.#trace.actor(index)} ${field}`;
-    const value = this.#search(index, field, this.#found.get(key));
-    if (this.#found.size >= MAX_FOUND) this.#found.clear();
-    this.#found.set(key, { index, value });
-    return value;
-  }
-
-  #search(index: number, field: string, last?: { readonly index: number; readonly value: unknown }): unknown {
-    const trace = this.#trace;
-    const { index: known, world: system } = trace.keyframe(index + 1);
-    const actor = trace.number('actor', index);
-    for (let at = index; at >= Math.max(known, trace.first); at--) {
-      if (at === last?.index) return last.value;
-      const kind = trace.number('actor', at) === actor ? trace.number('kind', at) : -1;
-      if (
-        kind !== RECORD_KIND_CODES.spawn &&
-        (kind !== RECORD_KIND_CODES.transition || !trace.json(at).includes(`"${field}"`))
-      )
-        continue;
-      const record = trace.peekRecord(at);
-      if (record.type === 'spawn') return isRecordObject(record.context) ? record.context[field] : undefined;
-      if (record.type === 'transition' && isRecordObject(record.changed) && field in record.changed)
-        return record.changed[field];
-    }
-    return system[trace.node(index)]?.actors[trace.actor(index)]?.context[field];
   }
 }
 

@@ -3,6 +3,15 @@ import type { DrawingSurface, TextStyle } from './pen.ts';
 type Point = readonly [x: number, y: number];
 type Box = readonly [left: number, top: number, right: number, bottom: number];
 
+/** A line that labels avoid, except those of its own `type`. */
+interface Obstacle {
+  readonly type: string;
+  readonly x1: number;
+  readonly y1: number;
+  readonly x2: number;
+  readonly y2: number;
+}
+
 /** The approximate width of a character, as a fraction of the font size. */
 const LETTER = 0.56;
 /** The row height of the spatial index, in pixels. */
@@ -17,15 +26,26 @@ export const textWidth = (text: string, { size, bold }: TextStyle): number =>
 export class LabelPlacer {
   readonly #rows = new Map<number, Box[]>();
   readonly #texts: Parameters<DrawingSurface['text']>[] = [];
+  obstacles: readonly Obstacle[] = [];
 
   /** Keeps later labels out of a box. */
   reserve(box: Box): void {
     for (const row of this.#rowsOf(box)) row.push(box);
   }
 
-  /** Centres a label on the first free point in `places`, or omits it if none is free. */
-  add(text: string, style: TextStyle, places: readonly Point[]): void {
-    const place = places.find((each) => boxesOf(text, style, each).every((box) => this.#isFree(box)));
+  /** Centres a label on the first point in `places` where it covers no label and no obstacle. Returns whether there is one. */
+  add(text: string, style: TextStyle, places: readonly Point[], type?: string): boolean {
+    const isClear = (box: Box) =>
+      this.#isFree(box) && !this.obstacles.some((line) => line.type !== type && crosses(line, box));
+    const place = places.find((each) => boxesOf(text, style, each).every(isClear));
+    if (place) this.put(text, style, place);
+    return place !== undefined;
+  }
+
+  /** Like `add`, for a label that must appear: it covers an obstacle if need be, or else another label. */
+  require(text: string, style: TextStyle, places: readonly Point[], type?: string): void {
+    if (this.add(text, style, places, type)) return;
+    const place = places.find((each) => boxesOf(text, style, each).every((box) => this.#isFree(box))) ?? places[0];
     if (place) this.put(text, style, place);
   }
 
@@ -37,6 +57,15 @@ export class LabelPlacer {
   }
 
   draw(pen: DrawingSurface): void {
+    // A label along an arrow interrupts it. The halo alone would let the line show between the letters.
+    for (const [text, x, y, style] of this.#texts) {
+      if (style.turn === undefined) continue;
+      const [dx, dy] = alongLabel(style, textWidth(text, style) / 2);
+      pen.stroke({ ink: 'panel', width: style.size * 0.75 }, (to) => {
+        to.move(x - dx, y - dy);
+        to.line(x + dx, y + dy);
+      });
+    }
     for (const text of this.#texts) pen.text(...text);
   }
 
@@ -57,10 +86,21 @@ export class LabelPlacer {
   }
 }
 
+function crosses({ x1, y1, x2, y2 }: Obstacle, [left, top, right, bottom]: Box): boolean {
+  const [from, to] = [Math.max(left, Math.min(x1, x2)), Math.min(right, Math.max(x1, x2))];
+  if (from > to) return false;
+  const heights = x1 === x2 ? [y1, y2] : [from, to].map((x) => y1 + ((y2 - y1) * (x - x1)) / (x2 - x1));
+  return Math.min(...heights) < bottom && Math.max(...heights) > top;
+}
+
+function alongLabel({ turn = 0 }: TextStyle, length: number): Point {
+  const angle = (turn * Math.PI) / 180;
+  return [length * Math.cos(angle), length * Math.sin(angle)];
+}
+
 function boxesOf(text: string, style: TextStyle, [x, y]: Point): Box[] {
   const count = style.turn ? PIECES : 1;
-  const [length, turn] = [textWidth(text, style) / count, ((style.turn ?? 0) * Math.PI) / 180];
-  const [dx, dy] = [length * Math.cos(turn), length * Math.sin(turn)];
+  const [dx, dy] = alongLabel(style, textWidth(text, style) / count);
   const [wide, high] = [Math.max(Math.abs(dx), style.size) / 2 + 1, Math.max(Math.abs(dy), style.size) / 2];
   return Array.from({ length: count }, (_, at) => {
     const by = at - (count - 1) / 2;

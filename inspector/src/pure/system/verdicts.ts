@@ -103,11 +103,15 @@ export interface DecidingStep {
 /** A step in which a mutant differs from its original. */
 export interface MutatedStep {
   readonly record: number;
+  /** The events that the mutant emits and the original does not. A model's trace has no records of them. */
+  readonly emitted?: readonly { readonly type: string }[];
   /** What the original does. `context` has the fields that differ. */
   readonly original?: {
     readonly state: NodeView['value'];
     readonly transitions: readonly string[];
     readonly context: object;
+    /** The values of the placeholders `sent` and `to`. */
+    readonly firstSend?: object;
     /** Whether it sends the same types of messages to the same actors. */
     readonly hasSameMessages: boolean;
     /** The names of the rules that the mutant replaces. */
@@ -122,6 +126,8 @@ export interface Diagnosis {
   readonly scenario?: string | undefined;
   readonly summary?: string | undefined;
   readonly facts: readonly DescribedFact[];
+  /** The records of each actor's last step that changed the evidence. */
+  readonly contributingSteps?: readonly number[] | undefined;
   readonly waits: readonly EvidenceWait[];
   readonly deciding?: DecidingStep | undefined;
   readonly mutatedSteps: readonly MutatedStep[];

@@ -6,4 +6,6 @@ export const story: StoryView = {
   steps: {
     '> finished': 'has done all its operations; the last returned {?event.value}',
   },
+  routineSteps: { invoke: 'sends[ {to}] a request[: {sent.type} {sent.key}][ = {sent.value}]' },
+  payloads: { Reply: '{status}[, value {value}]' },
 };

@@ -4,6 +4,7 @@ import { isPlainObject } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
 import { EXIT, failureLine, type Output, successLine } from '@synod/terminal/output';
 import { type AppRun, describeAppFailure, type PropertyReplay, replayRun, writeRegressionTest } from '@synod/testgen';
+import { describeAppEvidence } from '../diagnosis/app-evidence.ts';
 import { loadCases } from '../generate/cases.ts';
 import { importPath, languageOf, relativeImportOf } from '../generate/run.ts';
 import { openInspector } from '../inspect/run.ts';
@@ -44,7 +45,9 @@ export async function replayAppRun(
   const verdict = repeats
     ? successLine('The run repeats: it violates the same property again.')
     : failureLine(`The run does not repeat: it no longer violates "${forTerminal(run.property)}".`);
-  output.result([...forTerminal(failure ? describeAppFailure(failure) : []), verdict].join('\n'), {
+  const evidence = failure && describeAppEvidence(source.subject.machine, failure, options);
+  const lines = [...(failure ? describeAppFailure(failure) : []), ...(evidence ? [`  ${evidence}`] : [])];
+  output.result([...forTerminal(lines), verdict].join('\n'), {
     ...file,
     repeats,
     failure: failure ?? null,

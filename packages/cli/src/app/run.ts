@@ -17,6 +17,7 @@ import {
   recordPropertyReplay,
   searchMachine,
 } from '@synod/testgen';
+import { describeAppEvidence } from '../diagnosis/app-evidence.ts';
 import { safeFileName } from '../property/run.ts';
 import { loadAppSource } from './source.ts';
 
@@ -78,6 +79,7 @@ export async function runAppCheck(
     const path = join(dir, `${name}${index === 0 ? '' : `-${index + 1}`}${ext}`);
     return {
       ...failure,
+      evidence: describeAppEvidence(machine, failure, { ...options, ...pick(flags, SETTINGS) }),
       replay: save && saveFailure(path, { module, machine: machine.id }, failure, flags, output) ? path : null,
     };
   });
@@ -113,7 +115,10 @@ function saveFailure(
 
 function describeResult(
   result: Omit<AppResult, 'failures'> & {
-    readonly failures: readonly (AppFailure & { readonly replay: string | null })[];
+    readonly failures: readonly (AppFailure & {
+      readonly evidence: string | undefined;
+      readonly replay: string | null;
+    })[];
   },
   { trace, setup, dom }: AppCommandOptions,
 ): string {
@@ -129,7 +134,8 @@ function describeResult(
       const [verdict = '', ...story] = forTerminal(describeAppFailure(failure));
       const replay = failure.replay && `synod replay ${shellQuote(failure.replay)}${globals}`;
       const next = replay ? [`  See it:  ${replay} --inspect`, `  Keep it: ${replay} --as-test race.test.ts`] : [];
-      return [failureLine(verdict), ...(trace === false ? [] : story), ...next.map(dim)];
+      const evidence = failure.evidence ? [`  ${forTerminal(failure.evidence)}`] : [];
+      return [failureLine(verdict), ...(trace === false ? [] : story), ...evidence, ...next.map(dim)];
     }),
   ].join('\n');
 }

@@ -68,7 +68,7 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
     configuration,
     run.roles,
   );
-  const { summary, facts, waits } = evidenceOf(violated, states, run);
+  const { summary, facts, waits, contributingSteps } = evidenceOf(violated, states, run);
   const isLiveness = ['eventually', 'leadsTo', 'deadlock', 'progress'].includes(kind);
   const compared = mutation && compareWithOriginal(mutation, states, configuration, isLiveness && kind !== 'progress');
   const property = configuration.properties.find((each) => each.name === name);
@@ -81,6 +81,7 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
       scenario: run.scenario,
       summary,
       facts,
+      contributingSteps,
       waits: waits ?? (isLiveness ? inferWaits(run.records, states.views) : []),
       deciding: compared?.deciding ?? run.nearestPassing(name),
       mutatedSteps: compared?.mutatedSteps ?? [],

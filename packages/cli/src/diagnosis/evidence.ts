@@ -1,5 +1,6 @@
 import type { DescribedFact } from '@synod/inspector';
 import {
+  canonical,
   describeError,
   describeState,
   type Evidence,
@@ -16,9 +17,10 @@ import { describeDifferences, describeValue, isSameValue } from './values.ts';
 /** Evidence whose values are text. */
 export interface DescribedEvidence extends Partial<Evidence> {
   readonly facts: readonly DescribedFact[];
+  readonly contributingSteps?: readonly number[];
 }
 
-/** Stands for the chart's state among the names of context fields. */
+/** The key of the chart's state among the names of context fields. */
 const STATE = Symbol('state');
 type Field = string | typeof STATE;
 
@@ -69,7 +71,18 @@ export function evidenceOfState(
       isSafety && Boolean(unlessThrown(() => property.holds(views.with(at, other))));
     return [...fields].flatMap((field) => factsOfField(view, field, run, holdsWith));
   });
-  return withDeclared(facts, () => property.evidence?.(views), run);
+  const evidence = withDeclared(facts, () => property.evidence?.(views), run);
+  return isSafety ? { ...evidence, contributingSteps: contributingSteps(property, run) } : evidence;
+}
+
+/** Finds each actor's last step without which the property would hold, or would give other evidence. */
+function contributingSteps({ holds, evidence }: Pick<StateProperty, 'holds' | 'evidence'>, run: RunStates): number[] {
+  const judge = (views: readonly NodeView[]) => unlessThrown(() => holds(views) || canonical(evidence?.(views)));
+  const now = judge(run.views);
+  return run.views.flatMap(({ actor }, at) => {
+    const recent = [...run.historyOf(actor)].slice(0, MAX_UNDONE);
+    return recent.find(({ previous }) => previous && judge(run.views.with(at, previous.view)) !== now)?.record ?? [];
+  });
 }
 
 /** Describes a field. It counts as wrong if the property would hold with one of its earlier values. */

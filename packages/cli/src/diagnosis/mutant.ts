@@ -26,7 +26,7 @@ export interface Mutation {
 
 const MAX_ROWS = 3;
 const MAX_FIELDS = 3;
-/** For this many steps, the result includes what the original does. */
+/** The maximum number of mutated steps for which the original's behaviour is kept. */
 const MAX_DETAILED = 50;
 
 /**
@@ -59,7 +59,13 @@ export function compareWithOriginal(
     if (rows.length === 0) continue;
     deciding ??= { record, comparedWith: 'original', rows, note };
     const isDetailed = ours && theirs && event && mutatedSteps.length < MAX_DETAILED;
-    mutatedSteps.push({ record, ...(isDetailed && { original: { ...originalStep(ours, theirs, run), replaced } }) });
+    mutatedSteps.push({
+      record,
+      ...(isDetailed && {
+        emitted: extraEmits(ours, theirs, run),
+        original: { ...originalStep(ours, theirs, run), replaced },
+      }),
+    });
   }
   for (const { actor, timer } of isStuck ? timers.values() : []) {
     const [last] = run.historyOf(actor);
@@ -132,9 +138,24 @@ const differing = (context: Fields, other: Fields): Fields =>
 const routesOf = (outputs: HostStep['outputs']) =>
   outputs.flatMap((each) => (each.kind === 'send' ? [each.to, each.message.type] : []));
 
+const extraEmits = (ours: HostStep, theirs: HostStep, { redact }: RunStates) =>
+  ours.outputs.flatMap((each) =>
+    each.kind === 'emit' && !theirs.outputs.some((other) => isSameValue(each, other))
+      ? (plainJson(redact(each.event), VIEWER_LIMITS) as { type: string })
+      : [],
+  );
+
+/** A step's first message and its receiver, for templates. Context fields with the same names take precedence. */
+function firstSendOf(outputs: HostStep['outputs'], context: Fields, { redact }: RunStates): object {
+  const send = outputs.find((each) => each.kind === 'send');
+  const { sent = send?.message ?? null, to = send?.to ?? null } = context;
+  return plainJson(redact({ sent, to }), VIEWER_LIMITS) as object;
+}
+
 const originalStep = (ours: HostStep, { snapshot, transitions, outputs }: RepeatedStep, run: RunStates) => ({
   state: snapshot.value,
   transitions,
+  firstSend: firstSendOf(outputs, snapshot.context, run),
   hasSameMessages: isSameValue(routesOf(ours.outputs), routesOf(outputs)),
   context: plainJson(run.redact(differing(snapshot.context, ours.snapshot.context)), VIEWER_LIMITS) as object,
 });
@@ -163,13 +184,15 @@ function compareSteps(ours: HostStep, theirs: HostStep, { up, previous }: ViewCh
       ? []
       : row(label, (step, other) => describeOutputs(step, other, kind, run));
   const sends = outputs('sends', 'send');
-  // Beside another state and other messages, a field that only one of the steps writes adds little.
+  // Beside another state and other messages, a field that only one of the steps writes, or that one clears, adds little.
   const before = (state.length > 0 && sends.length > 0 && previous?.view.context) as Fields | false;
   const isTelling = (field: string) =>
     !before || [ours, theirs].every(({ snapshot }) => !isSameValue(snapshot.context[field], before[field]));
   const telling = ({ snapshot }: HostStep) =>
     Object.fromEntries(Object.entries(snapshot.context).filter(([field]) => isTelling(field)));
-  const fields = compareFields(telling(ours), telling(theirs), run);
+  const fields = compareFields(telling(ours), telling(theirs), run).filter(
+    ({ actual, expected }) => !before || ![actual, expected].includes('""'),
+  );
   const rows = [...state, ...sends, ...(sends.length > 0 ? [] : outputs('tells its app', 'emit')), ...fields].slice(
     0,
     MAX_ROWS,

@@ -51,7 +51,7 @@ export function decidingStepOfModel(browser: ModelBrowser, run: ModelRun, proper
   };
 }
 
-/** Limits of the search for a passing simulation. They do not depend on time, so every computer finds the same run. */
+/** The limits of the search for a passing simulation. They do not depend on time, so every computer finds the same run. */
 const MAX_RUNS = 40;
 const MAX_EVENTS = 200_000;
 

@@ -24,11 +24,15 @@ export function describeValue(value: unknown, depth = 0): string {
   if (typeof value === 'number') return String(Math.abs(value) < 1 ? +value.toPrecision(3) : +value.toFixed(3));
   if (typeof value === 'function') return 'a function';
   if (value instanceof Date) return value.toJSON();
+  // Hashes are abbreviated as in Git.
+  if (depth > 0 && typeof value === 'string' && /^[\da-f]{32,}$/.test(value)) return value.slice(0, 7);
   if (!isObject(value))
     return truncateText(String(value), depth > 0 && !isAddress(value) ? MAX_INNER_TEXT : MAX_CHARACTERS) || '""';
   if (depth > MAX_DEPTH) return '…';
   const entries = entriesOf(value).filter(([, item]) => item !== undefined);
   if (entries.length === 0) return 'empty';
+  // A reference to a peer reads best as its name.
+  if (entries.length === 2 && 'id' in value && isAddress(value.address)) return value.address;
   if (isList(value)) {
     const items = entries.slice(-MAX_ITEMS).map(([, item]) => describeValue(item, depth + 1));
     return `[${entries.length > MAX_ITEMS ? `${entries.length - MAX_ITEMS} more, ` : ''}${items.join(', ')}]`;

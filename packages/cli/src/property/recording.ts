@@ -13,6 +13,7 @@ import {
   type PropertyReplay,
   type TestSubject,
 } from '@synod/testgen';
+import { describeAppEvidence } from '../diagnosis/app-evidence.ts';
 
 /** Removes the traces of the test harness from a record: its call sites, and the events that control its stand-ins. */
 function asInApp(record: TraceRecord): TraceRecord {
@@ -63,7 +64,8 @@ export function recordAppRun(
       );
     nodes.get(node)?.(event);
   });
-  return recordingOf(path, file, `${run.property} is violated: ${file.broken.message}`, records, lastStepAt);
+  const verdict = `${run.property} is violated: ${file.broken.message}`;
+  return recordingOf(path, file, verdict, records, lastStepAt, describeAppEvidence(machine, run, options));
 }
 
 function recordingOf(
@@ -72,6 +74,7 @@ function recordingOf(
   verdict: string,
   records: readonly TraceRecord[],
   lastStepAt: number,
+  evidence = '',
 ): Recording {
   const { property: name, message } = file.broken;
   const at = [Math.min(lastStepAt, records.length - 1), records.length] as const;
@@ -80,6 +83,9 @@ function recordingOf(
     about: { file: basename(path), machine: file.machine, seed: file.seed },
     verdict,
     records,
-    verdicts: { properties: [{ name, kind: 'always', verdict: 'violated', message, at }] },
+    verdicts: {
+      properties: [{ name, kind: 'always', verdict: 'violated', message, at }],
+      diagnosis: { property: name, summary: evidence, facts: [], waits: [], mutatedSteps: [] },
+    },
   };
 }

@@ -1,7 +1,6 @@
-import { shortenStateText } from '../../chart/active.ts';
 import { partitionPoint } from '../../partition-point.ts';
 import type { DiagramLane } from '../event-index.ts';
-import { AXIS_WIDTH, type DrawContext, visibleAxisRange } from '../frame.ts';
+import { type DrawContext, visibleAxisRange } from '../frame.ts';
 import { topStateKey } from '../hues.ts';
 import { textWidth } from '../labels.ts';
 import type { ColourName } from '../pen.ts';
@@ -43,6 +42,8 @@ export function drawLanes(frame: DrawContext): readonly (() => void)[] {
     for (const segment of segmentsOf(frame, phases)) {
       if (segment.state === STATE_DOWN || segment.state === STATE_STOPPED) {
         ends.push([x, segment]);
+        if (segment.begins)
+          names.unshift(() => nameState(frame, x, segment, segment.state === STATE_DOWN ? 'bad' : 'quiet'));
         continue;
       }
       const ink = segment.state === 0 || actor === undefined ? 'line-strong' : frame.hueOf(actor, segment.state);
@@ -58,7 +59,7 @@ export function drawLanes(frame: DrawContext): readonly (() => void)[] {
 }
 
 function drawBars(
-  { pen, spacing, width }: DrawContext,
+  { pen, spacing }: DrawContext,
   bars: ReadonlyMap<ColourName, readonly (readonly [x: number, stretch: Segment])[]>,
   ends: readonly (readonly [x: number, stretch: Segment])[],
 ): void {
@@ -81,38 +82,39 @@ function drawBars(
         to.line(x, bottom);
       }
     });
-    for (const [x, { top, bottom, begins }] of those)
-      if (begins && spacing >= NAMED.wide && bottom - top >= 12)
-        pen.text(state === STATE_DOWN ? 'down' : 'stopped', Math.min(x + 8, width - 54), top + 8, {
-          ink,
-          size: 11,
-          halo: 'panel',
-          bold: true,
-        });
   }
 }
 
-/** Labels a state near the start of its segment, moving down until there is space. */
+/** Labels a state near the start of its segment, with the fullest name for which there is space. */
 function nameState(frame: DrawContext, x: number, { top, bottom, state, before = 0 }: Segment, ink: ColourName): void {
-  const { labels, spacing, width, font, scale } = frame;
+  const { labels, spacing, font, scale } = frame;
   if (top >= hiddenBelowY(frame) - 1) return;
-  const style = { ink, size: font, halo: 'panel' } as const;
   const { states } = frame.marks.trace;
-  const most = Math.min(MAX_CHARACTERS, Math.floor((spacing - 14) / textWidth('x', style)));
-  const text = shortChange(states.text(state), before > 0 ? states.text(before) : '', most);
-  const half = textWidth(text, style) / 2;
-  // The last lane has more room on its left.
-  const middle = x + 12 + 2 * half <= width ? x + 8 + half : Math.max(AXIS_WIDTH + half, x - 8 - half);
+  const ended = state === STATE_DOWN ? 'down' : state === STATE_STOPPED ? 'stopped' : undefined;
+  const style = { ink, size: font, halo: 'panel', bold: ended !== undefined } as const;
+  const names = ended ? [ended] : stateNames(states.text(state), before > 0 ? states.text(before) : '');
   const isLast = bottom > frame.y(scale.end);
-  const heights = [0, 0.5, 1, 1.5, 2, 2.5, 3].map((lines) => top + 2 + (lines + 0.5) * font);
-  const places = heights.filter((y) => isLast || y < bottom).map((y) => [middle, y] as const);
-  labels.add(text, style, places);
+  const heights = [0.5, 1, 1.5, 2, 2.5, 3, 3.5]
+    .map((lines) => top + 2 + lines * font)
+    .filter((y) => isLast || y < bottom);
+  for (const side of [1, -1])
+    for (const name of names) {
+      const width = textWidth(name, style);
+      // On the left, a long name would seem to belong to the previous lane.
+      if (name.length > MAX_CHARACTERS || width > (side > 0 ? spacing - 14 : spacing / 2 - 8)) continue;
+      const gaps = width + 22 < spacing ? [8, 16] : [8];
+      const places = heights.flatMap((y) => gaps.map((gap) => [x + side * (gap + width / 2), y] as const));
+      if (labels.add(name, { ...style, align: side > 0 ? 'left' : 'right' }, places)) return;
+    }
 }
 
-/** Shortens a state text to `most` characters, preferring the top-level state if that changed: `leader` for `leader · idle`. */
-function shortChange(words: string, before: string, most: number): string {
-  const isNew = !words.includes(', ') && topStateKey(words) !== topStateKey(before);
-  return shortenStateText(words.length > most && isNew ? topStateKey(words) : words, most);
+/** The names for a state text, longest first. The short ones keep what has changed: `leader` for `leader · idle`. */
+function stateNames(words: string, before: string): readonly string[] {
+  const entered = words.split(', ').filter((region) => !before.split(', ').includes(region));
+  const leaves = entered.map((region) => region.split(' · ').at(-1)).join(', ');
+  const top = topStateKey(words);
+  const isNew = top !== topStateKey(before) && words.split(', ').every((region) => topStateKey(region) === top);
+  return [words, isNew ? top : leaves].filter(Boolean);
 }
 
 const actorOf = ({ mainActor, marks }: DrawContext, { key }: DiagramLane): number | undefined =>

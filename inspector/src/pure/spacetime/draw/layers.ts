@@ -4,7 +4,8 @@ import { drawSnapshotCuts } from './cuts.ts';
 import { countVisibleEvents, drawDensity, drawEvents, MAX_DRAWN_EVENTS } from './events.ts';
 import { drawLaneNames } from './header.ts';
 import { drawLanes } from './lanes.ts';
-import { drawMessages, labelMessages } from './messages.ts';
+import { fateOf, labelMessages } from './message-labels.ts';
+import { drawMarkedMessages, drawMessages } from './messages.ts';
 import { drawCursor, drawOverlay } from './overlay.ts';
 import { drawFaultSpans } from './spans.ts';
 
@@ -16,6 +17,8 @@ export interface DrawStats {
   readonly sampled: number;
   /** Whether events were drawn as bars and not one by one. */
   readonly isDense: boolean;
+  /** The unusual fates of the drawn messages, for the legend. */
+  readonly fates?: ReadonlySet<string | undefined>;
 }
 
 /** Draws the whole diagram, from back to front. */
@@ -36,10 +39,10 @@ export function drawLayers(frame: DrawContext): DrawStats {
     drawSnapshotCuts(frame);
     drawCursor(frame);
     // Place message labels first, since state labels can move down their lane.
-    labelMessages(frame, lines);
+    labelMessages(frame, lines, drawMarkedMessages(frame));
     for (const name of names) name();
     frame.labels.draw(pen);
-    drawn = { ...drawn, arrows: lines.length, sampled };
+    drawn = { ...drawn, arrows: lines.length, sampled, fates: new Set(lines.map(fateOf)) };
   });
   drawLaneNames(frame);
   drawOverlay(frame);

@@ -1,25 +1,25 @@
-import { truncateName } from '../../chart/text.ts';
 import { NO_RECORD } from '../../store/block.ts';
-import { shortEventName } from '../../store/record-text.ts';
 import { type MessageArrow, messageArrowOf, messageArrowsInRange } from '../arrows.ts';
 import type { CausalRelation } from '../causality.ts';
 import { type DrawContext, visibleAxisRange } from '../frame.ts';
-import { textWidth } from '../labels.ts';
-import type { PathBuilder, StrokeStyle } from '../pen.ts';
-import { hiddenBelowY, isHiddenAfterCursor } from './overlay.ts';
+import type { ColourName, PathBuilder, StrokeStyle } from '../pen.ts';
+import { isHiddenAfterCursor } from './overlay.ts';
 
 /** Maximum number of arrows before sampling. Dense diagrams draw fewer and thinner ones, only to suggest the traffic pattern. */
 const MAX_ARROWS = { each: 1_000, dense: 250 } as const;
 const DENSE = { width: 1, alpha: 0.4 } as const;
-/** Message labels are omitted if there are more than `arrows` arrows per `each` pixels of height. */
-const MAX_LABELS = { arrows: 60, each: 900 } as const;
-/** The fraction of an arrow drawn when one of its ends is unknown. */
+/** The fraction of an arrow drawn when its send is unknown. */
 const STUB = 0.22;
+/** The length of a message in flight, in lanes. */
+const IN_FLIGHT = 0.45;
+/** A step's messages in flight fan out by this many pixels per type, so that each colour stays visible. */
+const FAN = 11;
+const MAX_FANNED = 16;
 /** The fraction of an arrow drawn for a lost message. */
 const LOST = 0.72;
 
 /** An arrow with pixel coordinates. */
-interface ArrowLine {
+export interface ArrowLine {
   readonly arrow: MessageArrow;
   readonly index: number;
   readonly x1: number;
@@ -27,6 +27,9 @@ interface ArrowLine {
   readonly x2: number;
   readonly y2: number;
   readonly isLoop: boolean;
+  readonly type: string;
+  /** Whether the message explains a violation. */
+  readonly isHighlighted: boolean;
 }
 
 interface ArrowStyle extends StrokeStyle {
@@ -67,49 +70,24 @@ export function drawMessages(
   return { lines, sampled };
 }
 
-/** Draws the highlighted and selected messages, and adds the labels that fit. */
-export function labelMessages(frame: DrawContext, lines: readonly ArrowLine[]): void {
-  drawHighlighted(frame);
-  const selected = drawSelected(frame);
-  if (lines.length > MAX_LABELS.arrows * Math.max(1, frame.height / MAX_LABELS.each)) return;
-  for (const line of lines) if (line.index !== selected) addLabel(frame, line);
-}
-
-/** Draws the selected record's message on top, even if sampling skipped it. Returns its index. */
-function drawSelected(frame: DrawContext): number | undefined {
-  const { selected } = frame.shown;
-  const arrow = selected === undefined ? undefined : messageArrowOf(frame.marks, selected);
-  const line = arrow && lineOf(frame, arrow);
-  if (!arrow || !line || isHighlighted(frame, arrow) || isHiddenAfterCursor(frame, line.index)) return undefined;
-  drawGroup(
-    frame,
-    { ink: arrow.isLost ? 'bad' : 'text', width: 2.75, head: arrow.end !== NO_RECORD, ...(arrow.isLost && dashed) },
-    [line],
-  );
-  addLabel(frame, line);
-  return line.index;
-}
-
-const isHighlighted = ({ shown: { highlighted } }: DrawContext, { send, end }: MessageArrow): boolean =>
-  highlighted?.some((index) => index === send || index === end) ?? false;
-
-/** Draws and labels the messages that explain a violation, even if sampling skipped them. */
-function drawHighlighted(frame: DrawContext): void {
-  for (const index of frame.shown.highlighted ?? []) {
-    const arrow = index >= frame.marks.trace.first ? messageArrowOf(frame.marks, index) : undefined;
-    const line = arrow && lineOf(frame, arrow);
-    if (!line || isHiddenAfterCursor(frame, index)) continue;
-    drawGroup(frame, styleOf(frame, arrow), cut(frame, line));
-    const fate = arrow.isLost ? ', lost' : arrow.end === NO_RECORD ? ', not delivered' : '';
-    const style = { ink: 'bad', size: frame.font + 2, bold: true, align: 'center', halo: 'panel' } as const;
-    const { x1, y1, x2, y2 } = line;
-    const text = labelOf(frame, line) + fate;
-    // Place the label above the arrow, clear of the ring around its send.
-    const out = Math.max(Math.abs(x2 - x1) / 2, textWidth(text, style) / 2 + 16);
-    frame.labels.put(text, style, [x2 < x1 ? x1 - out : x1 + out, (y1 + y2) / 2 - style.size - 5]);
-    if (arrow.end === NO_RECORD) frame.labels.reserve([Math.min(x1, x2), y1, Math.max(x1, x2), y2]);
+/** Draws the highlighted and selected messages on top, even if sampling skipped them. Returns their lines. */
+export function drawMarkedMessages(frame: DrawContext): readonly ArrowLine[] {
+  const { shown, marks } = frame;
+  const marked: ArrowLine[] = [];
+  for (const index of [...(shown.highlighted ?? []), shown.selected ?? NO_RECORD]) {
+    const arrow = index >= marks.trace.first ? messageArrowOf(marks, index) : undefined;
+    const whole = arrow && lineOf(frame, arrow);
+    const [line] = whole ? cut(frame, whole) : [];
+    if (!line || isHiddenAfterCursor(frame, line.index) || marked.some((each) => isSameLine(each, line))) continue;
+    const look = { ...styleOf(frame, line.arrow), width: line.arrow.isDuplicate ? 2 : 2.75, alpha: 1 };
+    if (line.isHighlighted) frame.pen.stroke({ ink: 'bad', width: 10, alpha: 0.3 }, (to) => drawShaft(to, line));
+    drawGroup(frame, line.isHighlighted || line.arrow.isLost ? look : { ...look, ink: 'text' }, [line]);
+    marked.push(line);
   }
+  return marked;
 }
+
+export const isSameLine = (a: ArrowLine, b: ArrowLine): boolean => a.index === b.index && a.arrow.end === b.arrow.end;
 
 const faint = (look: ArrowStyle): ArrowStyle => ({
   ...look,
@@ -117,18 +95,16 @@ const faint = (look: ArrowStyle): ArrowStyle => ({
   alpha: (look.alpha ?? 1) * DENSE.alpha,
 });
 
-const dashed = { dash: [5, 4] } as const;
+export const inkOfArrow = ({ inkOf, marks }: DrawContext, { send, end, isLost }: MessageArrow): ColourName =>
+  isLost ? 'bad' : inkOf(marks.trace.number('label', send === NO_RECORD ? end : send));
 
 function styleOf(frame: DrawContext, arrow: MessageArrow): ArrowStyle {
   const { causality } = frame;
-  const label = frame.marks.trace.number('label', arrow.send === NO_RECORD ? arrow.end : arrow.send);
-  const plain: ArrowStyle = arrow.isLost
-    ? { ink: 'bad', width: 1.25, alpha: 0.95, head: true, ...dashed }
-    : arrow.end === NO_RECORD
-      ? { ink: 'quiet', width: 1, alpha: 0.8, head: false, dash: [1.5, 3] }
-      : { ink: frame.inkOf(label), width: 1.25, alpha: 0.9, head: true };
-  if (isHighlighted(frame, arrow))
-    return { ink: 'bad', width: 3, alpha: 1, head: true, ...((arrow.isLost || arrow.end === NO_RECORD) && dashed) };
+  const ink = inkOfArrow(frame, arrow);
+  const plain: ArrowStyle =
+    arrow.end === NO_RECORD
+      ? { ink, width: 1.25, alpha: 0.9, head: false, dash: [2, 3] }
+      : { ink, width: 1.25, alpha: 0.9, head: true, ...(arrow.isLost && { dash: [5, 4] }) };
   if (!causality?.isClocked) return plain;
   // Change only width and opacity, so that the colour matches the legend and a concurrent message does not look lost.
   return relationOf(frame, arrow) === 'concurrent'
@@ -158,14 +134,22 @@ function lineOf(frame: DrawContext, arrow: MessageArrow): ArrowLine | undefined 
   const [x1, x2] = [xOf(source), xOf(target)];
   if (x1 === undefined || x2 === undefined) return undefined;
   const y1 = yOf(index);
-  const [whole, full] = [end === NO_RECORD ? y1 + 14 : yOf(end), x2];
-  const share = end === NO_RECORD ? (isHighlighted(frame, arrow) ? LOST : STUB) : arrow.isLost && x1 !== x2 ? LOST : 1;
-  if (send === NO_RECORD) {
-    // The send time is unknown, so draw only the end of the arrow.
-    return { arrow, index, x1: full + (x1 - full) * STUB, y1: whole, x2: full, y2: whole, isLoop: false };
-  }
-  const y2 = end === NO_RECORD && !isHighlighted(frame, arrow) ? y1 + 6 : whole;
-  return { arrow, index, x1, y1, x2: x1 + (full - x1) * share, y2, isLoop: x1 === x2 };
+  const isHighlighted =
+    frame.shown.highlighted?.some((each) => each === end || (each === send && !arrow.isDuplicate)) ?? false;
+  const line = { arrow, index, type: trace.label(index), isHighlighted, x1, y1, isLoop: x1 === x2 };
+  // The send time is unknown, so draw only the end of the arrow.
+  if (send === NO_RECORD) return { ...line, x1: x2 + (x1 - x2) * STUB, x2, y2: y1, isLoop: false };
+  if (end !== NO_RECORD) return { ...line, x2: arrow.isLost ? x1 + (x2 - x1) * LOST : x2, y2: yOf(end) };
+  const reach = isHighlighted ? (x2 - x1) * LOST : Math.sign(x2 - x1) * frame.spacing * IN_FLIGHT;
+  return { ...line, x2: x1 + reach, y2: y1 + 8 + FAN * typesSentBefore(frame, send) };
+}
+
+/** Counts the other message types that a step sent before this one. */
+function typesSentBefore({ marks: { trace } }: DrawContext, send: number): number {
+  const types = new Set<string>();
+  for (let at = send; at >= Math.max(trace.first, send - MAX_FANNED) && trace.kind(at) === 'send'; at--)
+    types.add(trace.label(at));
+  return types.size - 1;
 }
 
 /** Maximum number of lines per stroke. Without a GPU, browsers are slow to compute the intersections of a large path. */
@@ -251,32 +235,4 @@ function arrowHead(to: PathBuilder, { x1, y1, x2, y2, isLoop }: ArrowLine, size:
   to.line(baseX - uy * size * 0.45, baseY + ux * size * 0.45);
   to.line(baseX + uy * size * 0.45, baseY - ux * size * 0.45);
   to.close();
-}
-
-function labelOf({ marks: { trace } }: DrawContext, { arrow }: ArrowLine): string {
-  return truncateName(shortEventName(trace.label(arrow.send === NO_RECORD ? arrow.end : arrow.send)), 26);
-}
-
-/** Candidate label positions along an arrow, best first. */
-const ALONG = [0.5, 0.35, 0.65, 0.2, 0.8];
-
-/** Labels an arrow with its message type, if that fits. */
-function addLabel(frame: DrawContext, line: ArrowLine): void {
-  const { arrow, x1, y1, x2, y2, isLoop } = line;
-  if (isHighlighted(frame, arrow) || isLoop) return;
-  const text = labelOf(frame, line);
-  const turn = (Math.atan2(y2 - y1, x2 - x1) * 180) / Math.PI;
-  const upright = turn > 90 ? turn - 180 : turn < -90 ? turn + 180 : turn;
-  const style = {
-    ink: styleOf(frame, arrow).ink,
-    size: frame.font,
-    align: 'center',
-    halo: 'panel',
-    turn: upright,
-  } as const;
-  const [length, least, cover] = [Math.hypot(x2 - x1, y2 - y1), textWidth(text, style) / 2 + 12, hiddenBelowY(frame)];
-  const places = ALONG.filter((share) => Math.min(share, 1 - share) * length >= least)
-    .map((share) => [x1 + (x2 - x1) * share, y1 + (y2 - y1) * share] as const)
-    .filter(([, y]) => y < cover);
-  frame.labels.add(text, style, places);
 }

@@ -42,6 +42,7 @@ export function drawCursor(frame: DrawContext): void {
   // A label across an edge would be cut off.
   labels.reserve([0, head - RING, width, head]);
   labels.reserve([0, height, width, height + RING]);
+  labels.reserve([width, head, width + RING, height]);
   const callout = calloutBox(frame);
   if (callout) {
     labels.reserve(callout);

@@ -44,7 +44,7 @@ function drawPartition(frame: DrawContext, span: FaultSpan, { top, bottom }: Box
     const before = frame.lanes[at - 1];
     const isEdge = before === undefined || groupOf(span, before.node) !== group;
     if (group === undefined || x === undefined || (spacing < 16 && !isEdge)) continue;
-    labels.put(group, style, [x - 9, below]);
+    labels.put(group, style, [x - Math.max(9, Math.min(21, spacing / 4)), below]);
   }
   const label = begins ? 'partition' : 'partition ↑';
   const middle = width - 10 - textWidth(label, style) / 2;

@@ -1,10 +1,6 @@
 import { type Chart, type GuardRead, isStatusChart } from '@synod/protocol';
 import { distance } from 'fastest-levenshtein';
-import { activeStates } from '../../src/pure/chart/active.ts';
-import type { Narration } from '../../src/pure/narrator/lines.ts';
-import { joinWithAnd, withFullStop } from '../../src/pure/narrator/phrases.ts';
-import { shortEventName } from '../../src/pure/store/record-text.ts';
-import { formatDuration, formatTime } from '../../src/pure/time-text.ts';
+import { activeStates } from '../chart/active.ts';
 import {
   activeLeaves,
   eventTypesOf,
@@ -16,6 +12,10 @@ import {
   stateLabel,
   transitionsByRef,
 } from '../chart/lookup.ts';
+import type { Narration } from '../narrator/lines.ts';
+import { joinWithAnd, withFullStop } from '../narrator/phrases.ts';
+import { shortEventName } from '../store/record-text.ts';
+import { formatDuration } from '../time-text.ts';
 import { previewOf } from '../values/shape.ts';
 import { actionsOf } from './actions.ts';
 import { type ContextChange, valuePathText } from './changes.ts';
@@ -83,8 +83,7 @@ function describe(event: AppEvent): EventOutcome {
   const { chart, undelivered, error, type } = event;
   const who = actorName(event.actor);
   if (undelivered || !chart) {
-    const summary =
-      undelivered?.endedAt === undefined ? 'stopped earlier' : `stopped at ${formatTime(undelivered.endedAt)}`;
+    const summary = undelivered?.endedAt === undefined ? 'stopped earlier' : `stopped at ${undelivered.endedAt}`;
     const cause = undelivered?.endedAfter;
     const detail = cause && `It stopped after ${actorName(cause.actor)} received ${eventLabel(cause)}.`;
     return {

@@ -1,5 +1,5 @@
-import { decodeFieldName, encodeFieldName } from '../../../src/pure/app/values.ts';
-import { isOmitted, MAX_VALUE_DEPTH, shapeOf } from '../../values/shape.ts';
+import { decodeFieldName, encodeFieldName } from '../app/values.ts';
+import { isOmitted, MAX_VALUE_DEPTH, shapeOf } from './shape.ts';
 
 // Flattens a context into tree rows. The input is size-limited JSON from a trace.
 
@@ -91,7 +91,7 @@ export interface TreeExpansion {
   readonly closed: ReadonlySet<string>;
 }
 
-/** Narrows a tree to some of its rows, or points some out. */
+/** The options that filter or mark the rows of a tree. */
 export interface TreeFocus {
   readonly onlyChanges?: boolean;
   /** Keeps the rows whose name or value contains this lower-case text, with their ancestors and children. */

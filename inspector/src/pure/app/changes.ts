@@ -1,6 +1,6 @@
-import { decodeFieldName } from '../../src/pure/app/values.ts';
 import { isOmitted, previewOf, shapeOf } from '../values/shape.ts';
-import { childValuesOf, isJsonEqual } from '../views/state/values.ts';
+import { childValuesOf, isJsonEqual } from '../values/tree.ts';
+import { decodeFieldName } from './values.ts';
 
 /** The change of a context field. If only one value within the field changed, the path leads to it. */
 export interface ContextChange {

@@ -6,17 +6,12 @@ import {
   type TracedGuard,
   type TraceRecord,
 } from '@synod/protocol';
-import { TraceScan } from '../../src/pure/store/scan.ts';
-import type { TraceStore } from '../../src/pure/store/trace-store.ts';
-import {
-  NODE_DOWN,
-  NODE_UP,
-  type SystemState,
-  type TracedActor,
-  type TracedNode,
-} from '../../src/pure/system/state.ts';
-import { guardsOf } from '../views/events/guard-results.ts';
+import { TraceScan } from '../store/scan.ts';
+import type { TraceStore } from '../store/trace-store.ts';
+import { NODE_DOWN, NODE_UP, type SystemState, type TracedActor, type TracedNode } from '../system/state.ts';
+import { formatTime, type TimeUnit } from '../time-text.ts';
 import { type ContextChange, contextChanges } from './changes.ts';
+import { guardsOf } from './guard-results.ts';
 
 /** A line of an app's log. It covers the records from `index` up to `end`. */
 interface LogEntry {
@@ -87,7 +82,8 @@ interface ActorProgress {
   /** The latest event, and the context before it. */
   step?: { readonly event: AppEvent; readonly context: TracedActor['context'] } | undefined;
   readonly parent?: ActorProgress | undefined;
-  endedAt?: number | undefined;
+  /** The time of the actor's end, as text. */
+  endedAt?: string | undefined;
   /** The parent's event that stopped a child just before this actor ended. */
   endedAfter?: AppEvent | undefined;
 }
@@ -106,9 +102,11 @@ export class AppLog extends TraceScan {
   runs: readonly LoggedRun[] = [];
   readonly #actors = new Map<string, ActorProgress>();
   #gaps: TraceStore['gaps'] = [];
+  readonly #unit: TimeUnit;
 
-  constructor(trace: TraceStore) {
+  constructor(trace: TraceStore, unit: TimeUnit = 'ms') {
     super(trace);
+    this.#unit = unit;
     this.#resume(trace.first, trace.systemAt(trace.first));
   }
 
@@ -155,9 +153,9 @@ export class AppLog extends TraceScan {
       event.steps.push(index);
       // A crash may be recorded after later events of other actors, which are no part of this step.
       if (event.end === index) event.end++;
-      actor.endedAt = this.#time(index);
+      actor.endedAt = formatTime(this.#time(index), this.#unit);
     } else if (record.type === 'stop') {
-      actor.endedAt = this.#time(index);
+      actor.endedAt = formatTime(this.#time(index), this.#unit);
       actor.endedAfter = this.#joinParentStep(index, actor, 'stopChild');
       this.#remark(index, actor.state === 'done' ? 'is done.' : 'stops.');
     }
@@ -166,7 +164,8 @@ export class AppLog extends TraceScan {
   /** Returns the parent's event that started or stopped a child, and extends it to this record unless another event came between. */
   #joinParentStep(index: number, child: ActorProgress, action: string): AppEvent | undefined {
     const cause = child.parent?.step?.event;
-    if (!cause?.actions.includes(action) || this.#time(index) - cause.at >= SAME_STEP_MS) return undefined;
+    if (!cause?.actions.includes(action) || this.#time(index) - cause.at >= (this.#unit === 'ms' ? SAME_STEP_MS : 1))
+      return undefined;
     if (cause.targets.length > 0 && !cause.targets.some((each) => each.action === action && each.name === child.name))
       return undefined;
     if (this.#runOf(this.trace.node(index))?.entries.findLast(isAppEvent) === cause) cause.end = index + 1;

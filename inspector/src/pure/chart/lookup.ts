@@ -1,5 +1,5 @@
 import type { Chart, ChartState, ChartTransition, TransitionRef } from '@synod/protocol';
-import { activeStates } from '../../src/pure/chart/active.ts';
+import { activeStates } from './active.ts';
 
 /** A transition and the state that has it. */
 export interface PlacedTransition {

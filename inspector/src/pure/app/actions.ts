@@ -1,5 +1,5 @@
 import type { ActionTarget } from '@synod/protocol';
-import { activeStates } from '../../src/pure/chart/active.ts';
+import { activeStates } from '../chart/active.ts';
 import { pathToState, transitionsByRef } from '../chart/lookup.ts';
 import type { AppEvent } from './log.ts';
 

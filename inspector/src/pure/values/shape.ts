@@ -1,5 +1,5 @@
 import { isObject } from '@synod/protocol';
-import { decodeFieldName, isTaggedValue, type OmittedValue, type TaggedValue } from '../../src/pure/app/values.ts';
+import { decodeFieldName, isTaggedValue, type OmittedValue, type TaggedValue } from '../app/values.ts';
 
 // Presents a trace's values as a browser's console does. A value is JSON, with the tags of `EncodedValue` if an app sent it.
 
@@ -7,7 +7,7 @@ import { decodeFieldName, isTaggedValue, type OmittedValue, type TaggedValue } f
 interface ValueShape {
   readonly title: string;
   readonly content?: object;
-  /** Without a kind, the title stands for the whole value until it is expanded. */
+  /** The kind of brackets. Without it, the title stands for the whole value until it is expanded. */
   readonly kind?: 'list' | 'fields' | 'map';
 }
 
