@@ -116,8 +116,8 @@ function protocolOfMost(nodes: readonly string[]): string | undefined {
 function Recorded({ head: { about, verdict } }: { head: RecordingHeader }) {
   const facts = Object.entries(about).filter(([, value]) => ['string', 'number'].includes(typeof value));
   const title = facts.map(([name, value]) => `${name}: ${value}`).join('\n');
-  // The Why? view states the verdict in full, which leaves room here for the model and the mutant.
-  const names = [!showsWhy.value && 'file', 'model', 'simulation', 'mutant', 'seed'];
+  // The Why? view and an app's headline state the verdict in full, which leaves room here for the model and the mutant.
+  const names = [!showsWhy.value || (showsApp.value && 'file'), 'model', 'simulation', 'mutant', 'seed'];
   const short = facts.filter(([name]) => names.includes(name));
   return (
     <>

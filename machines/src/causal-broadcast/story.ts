@@ -7,8 +7,9 @@ export const story: StoryView = {
     broadcast: 'broadcasts a message',
     'pending > stable': 'knows that all have its messages',
   },
-  routineSteps: { receive: 'delivers a message of {event.sender}' },
-  changes: { receive: 'delivered' },
+  routineSteps: {
+    receive: 'receives a message of {event.sender}, delivers those that are ready, and holds back {waiting}',
+  },
   payloads: { Broadcast: '' },
   emits: {
     delivered: 'delivers a message[ of {event.sender}]',

@@ -10,7 +10,8 @@ export const story: StoryView = {
     startProbe: 'starts a probe with a white token, and is then {color}',
     passToken: 'is passive, passes the token on[ ({sent.color}, sum {sent.q})], and is then {color}',
     'active > passive': 'becomes passive',
-    keepToken: 'keeps the token ({event.color}, sum {event.q})',
   },
+  routineSteps: { keepToken: 'gets the token ({event.color}, sum {event.q}) and keeps it' },
+  changes: { keepToken: 'token' },
   outcomes: { terminated: 'announced termination' },
 };

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { describeAppEvidence } from '../src/diagnosis/app-evidence.ts';
 import { narrateCounterexample, narrateSimulation } from '../src/diagnosis/explain.ts';
+import { evidenceOfHistory } from '../src/diagnosis/history.ts';
 import { describeDifferences } from '../src/diagnosis/values.ts';
 import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
 import { findModel, loadNamedSpecification, specificationNames } from '../src/specifications.ts';
@@ -64,9 +65,9 @@ describe('the deciding step', () => {
   });
 
   it('does not credit the original with an effect that only the mutant has', async () => {
-    const { why } = await explain('causal-broadcast', 'ignores-causes');
-    expect(why).toContain('It goes wrong at step 4: n3 delivers a message of n2.');
-    expect(why).not.toContain('Correct protocol: n3 delivers');
+    const { why } = await explain('causal-store', 'pipelined');
+    expect(why).toContain('It goes wrong at step 9: n3 applies a write of n2.');
+    expect(why).not.toContain('Correct protocol: n3 applies');
   });
 
   it('of a mutated guard is not narrated with the condition of the original', async () => {
@@ -138,7 +139,7 @@ describe('the explanation', () => {
 
   it('of leadsTo says since when the goal is awaited', async () => {
     expect((await explain('ewd998', 'stays-black')).why).toMatch(
-      /Its condition became true at step 2\.\n.*repeats forever/,
+      /The property's condition became true at step 2\.\n.*repeats forever/,
     );
   });
 
@@ -151,6 +152,20 @@ describe('the explanation', () => {
     };
     expect((await explain('ewd998', 'keeps-token', [ends])).why).toMatch(
       /comes to a halt after step 6.*n1 waits for n2/s,
+    );
+  });
+
+  it('of a simulation lists the messages in flight', async () => {
+    const given = await loadNamedSpecification('ewd998');
+    const properties: Property[] = [
+      { name: 'Few', source: '', kind: 'always', holds: (_, { inFlight }) => inFlight.length < 2 },
+    ];
+    const simulations = given.simulations.map((each): typeof each => ({
+      ...each,
+      configure: (run) => ({ ...each.configure(run), properties }),
+    }));
+    expect(narrateSimulation({ ...given, simulations }, { seconds: 1 }).explanation?.join()).toContain(
+      'messages in flight: 2',
     );
   });
 
@@ -195,6 +210,19 @@ describe('the evidence', () => {
       ],
     });
     expect(evidence).toBe('At the end, the state is in and context.tokens is 0.');
+  });
+
+  it('against linearizability is the impossible answer, after the other operations on its key', () => {
+    const read = { client: 'c1', input: 'read', outcome: 'returned', invokedAt: 0, key: 'x' } as const;
+    const operations = [
+      { ...read, output: '1', records: [0, 1] },
+      { ...read, key: 'y', output: '2', records: [2, 3] },
+      { ...read, output: 'null', records: [4, 5], stuck: true },
+    ] as const;
+    expect(evidenceOfHistory({ verdict: 'no', omitted: 0, operations }, 6)).toMatchObject({
+      summary: 'c1 got null for read, which fits no order of the operations.',
+      facts: [{ value: '1' }, { value: 'null', isWrong: true }],
+    });
   });
 
   it('hides secrets', async () => {

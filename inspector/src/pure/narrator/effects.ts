@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol';
+import { isObject, SECRET_PLACEHOLDER } from '@synod/protocol';
 import { shortenStateText } from '../chart/active.ts';
 import { shortEventName } from '../store/record-text.ts';
 import { stateKeys } from './phrasebook.ts';
@@ -28,7 +28,7 @@ const MAX_MENTIONED = 2;
 
 /** Whether a field reads well in a sentence. The host adds `wall` to events. */
 const isSimple = ([name, value]: readonly [string, unknown]): boolean =>
-  !isObject(value) && value !== '' && value !== '(secret)' && name !== 'wall';
+  !isObject(value) && value !== '' && value !== SECRET_PLACEHOLDER && name !== 'wall';
 
 /** The first simple field named `value` at any depth. Messages often wrap it, in a row or a log entry. */
 function carriedValue(fields: unknown): unknown {

@@ -142,6 +142,8 @@ export class Phrasebook {
   /** The description from a message's schema. */
   message = (type: string): string | undefined => this.#messages.get(type);
 
+  sourcesOf = (sections: readonly string[]) => sections.map((text) => ({ text, url: this.urlOf(text) }));
+
   /** The URL of the paper that a section belongs to. `source` may itself be a URL. */
   urlOf(source: string): string | undefined {
     const papers = Object.entries(this.view.story?.papers ?? {});

@@ -44,11 +44,14 @@ export interface ViolationReport extends ViolationExplanation {
 const MIN_STEPS = 6;
 const MAX_STEPS = 12;
 /** The lines of the Why? view in a window of 1280 by 800 pixels, and the characters in a line of each of its parts. */
-const SCREEN = { lines: 28.5, paragraph: 52, cell: 19, step: 43 } as const;
+const SCREEN = { lines: 27.5, paragraph: 54, cell: 21, step: 46 } as const;
 const MAX_CAUSES = 50;
 const MAX_FAULTS = 2;
 const MAX_VALUE = 110;
 const MAX_SUMMARY = 200;
+
+/** The width of a text in average characters. Capitals are wider. */
+const widthOf = (text: string): number => text.length + 0.4 * (text.match(/[A-Z]/g)?.length ?? 0);
 
 /** Describes a mutant's steps by what they did, because the story's templates describe the original. */
 export function linesWithMutations(
@@ -187,17 +190,18 @@ class Reporter {
 
   /** Keeps the most important steps that fit below the deciding step, in the order of the run. */
   #fitting(ranked: readonly number[], deciding: ReportedDecision | undefined): readonly ReportedStep[] {
-    const linesOf = (text = '', width: number = SCREEN.paragraph) => (text ? Math.ceil(text.length / width) + 0.35 : 0);
+    const linesOf = (text = '', width: number = SCREEN.paragraph) =>
+      text ? Math.ceil(widthOf(text) / width) + 0.35 : 0;
     let used =
       linesOf(deciding?.text) +
       linesOf(deciding?.instead && `${deciding.other}: ${deciding.instead}`) +
       linesOf(deciding?.note);
-    for (const { actual, expected } of deciding?.rows ?? [])
-      used += Math.max(linesOf(actual, SCREEN.cell), linesOf(expected, SCREEN.cell));
+    for (const { label, actual, expected } of deciding?.rows ?? [])
+      used += Math.max(linesOf(label, SCREEN.cell / 2), linesOf(actual, SCREEN.cell), linesOf(expected, SCREEN.cell));
     const steps = ranked
       .map((index) => this.#step(index))
       .filter(({ text }, at) => {
-        used += linesOf(text, SCREEN.step);
+        used += Math.max(1.5, Math.ceil(widthOf(text) / SCREEN.step) + 0.15);
         return at < MIN_STEPS || used <= SCREEN.lines;
       })
       .sort((a, b) => a.index - b.index);

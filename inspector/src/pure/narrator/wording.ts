@@ -1,3 +1,4 @@
+import { SECRET_PLACEHOLDER } from '@synod/protocol';
 import { formatStateValue } from '../chart/active.ts';
 import { isRecordObject } from '../lists.ts';
 import { shortEventName } from '../store/record-text.ts';
@@ -144,6 +145,7 @@ export class RecordDescriber {
   #hasChanged(index: number, field: string, overrides: object = {}): boolean {
     const receive = this.before(index, RECORD_KIND_CODES.receive);
     const now = field in overrides ? Reflect.get(overrides, field) : this.#fields.read(index, field);
+    if (now === SECRET_PLACEHOLDER) return this.#changed(index).some(([name]) => name === field);
     return receive < 0 || JSON.stringify(this.#fields.read(receive, field)) !== JSON.stringify(now);
   }
 
@@ -187,7 +189,7 @@ export class RecordDescriber {
     if (sentence) return this.#filled(index, book, sentence, given, cited);
     const detail = summary === '' ? undefined : withFullStop(summary);
     const text = withFullStop(this.#unit === 'step' ? this.#effects(index, before) : this.#plainStep(index, before));
-    return { who: this.#who(index), text, detail, sources: sourcesOf(book, cited) };
+    return { who: this.#who(index), text, detail, sources: book.sourcesOf(cited) };
   }
 
   emit(index: number, book: Phrasebook): Narration {
@@ -253,7 +255,7 @@ export class RecordDescriber {
       fillStoryTemplate(part, { context, named: this.named }),
     );
     const detail = details.filter(Boolean).map(withFullStop).join(' ') || undefined;
-    const sources = sourcesOf(book, sections.length > 0 ? sections : cited);
+    const sources = book.sourcesOf(sections.length > 0 ? sections : cited);
     return { who: this.#who(index), text: withFullStop(text), detail, sources };
   }
 
@@ -304,6 +306,3 @@ export class RecordDescriber {
     return isCause ? formatDuration(Math.round(record.delayMs)) : undefined;
   }
 }
-
-const sourcesOf = (book: Phrasebook, sections: readonly string[]) =>
-  sections.map((text) => ({ text, url: book.urlOf(text) }));

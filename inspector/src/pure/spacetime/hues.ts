@@ -5,7 +5,7 @@ import type { ColourName } from './pen.ts';
 import type { StateHistory } from './state-history.ts';
 
 /** The colours of the first message types: the six theme hues that colour-blind users distinguish best. */
-export const MESSAGE_HUES = ['hue-2', 'hue-4', 'hue-7', 'hue-3', 'hue-1', 'hue-0'] as const;
+export const MESSAGE_HUES = ['hue-2', 'hue-7', 'hue-4', 'hue-3', 'hue-1', 'hue-0'] as const;
 /** The theme hues for further message types. */
 export const MORE_MESSAGE_HUES = Array.from({ length: 10 }, (_, at): ColourName => `hue-${8 + at}`);
 /** The theme hues in the order of use. Hues that resemble an earlier one come late. */

@@ -10,6 +10,7 @@ import type {
 } from '@synod/protocol';
 import type { ActorChange } from '@synod/trace';
 import { type DescribedEvidence, evidenceOfState, evidenceOfStep } from './evidence.ts';
+import { evidenceOfHistory } from './history.ts';
 import { compareWithOriginal, type Mutation } from './mutant.ts';
 import { evidenceWithNetwork } from './network.ts';
 import { RunStates, unlessThrown } from './run-states.ts';
@@ -24,8 +25,8 @@ interface JudgedRun {
   readonly records: readonly TraceRecord[];
   /** The property that the run is meant to violate. Default: the first that it violates. */
   readonly property?: string | undefined;
-  /** In a run of the checker: the network after this many records. */
-  network?(records: number): NetworkView;
+  /** The network at the violation, which comes after this many records. */
+  network(records: number): NetworkView | undefined;
   changes(): readonly ActorChange[];
   nearestPassing(property: string): DecidingStep | undefined;
 }
@@ -68,7 +69,10 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
     configuration,
     run.roles,
   );
-  const { summary, facts, waits, contributingSteps } = evidenceOf(violated, states, run);
+  const { summary, facts, waits, contributingSteps } =
+    kind === 'linearizable' && verdicts.history
+      ? evidenceOfHistory(verdicts.history, end)
+      : evidenceOf(violated, states, run);
   const isLiveness = ['eventually', 'leadsTo', 'deadlock', 'progress'].includes(kind);
   const compared = mutation && compareWithOriginal(mutation, states, configuration, isLiveness && kind !== 'progress');
   const property = configuration.properties.find((each) => each.name === name);
@@ -95,8 +99,10 @@ function evidenceOf(
   { configuration, network }: JudgedRun,
 ): DescribedEvidence {
   const property = configuration.properties.find((each) => each.name === name && each.kind === kind);
-  if (property && property.kind !== 'step')
-    return network && at ? evidenceWithNetwork(property, states, network(at[1])) : evidenceOfState(property, states);
+  if (property && property.kind !== 'step') {
+    const view = at && network(at[1]);
+    return view ? evidenceWithNetwork(property, states, view) : evidenceOfState(property, states);
+  }
   const goal = [configuration.progress, configuration.majority].find((each) => each?.about === name);
   if (goal) return evidenceOfState({ kind: 'eventually', holds: (now) => goal.holds(now, states.views, 0) }, states);
   const step = states.changes.findLast(({ up }) => up);

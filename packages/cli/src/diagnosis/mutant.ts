@@ -184,14 +184,14 @@ function compareSteps(ours: HostStep, theirs: HostStep, { up, previous }: ViewCh
       ? []
       : row(label, (step, other) => describeOutputs(step, other, kind, run));
   const sends = outputs('sends', 'send');
-  // Beside another state and other messages, a field that only one of the steps writes, or that one clears, adds little.
+  // Beside another state and other messages, a field that is nested, cleared or written by only one step adds little.
   const before = (state.length > 0 && sends.length > 0 && previous?.view.context) as Fields | false;
   const isTelling = (field: string) =>
     !before || [ours, theirs].every(({ snapshot }) => !isSameValue(snapshot.context[field], before[field]));
   const telling = ({ snapshot }: HostStep) =>
     Object.fromEntries(Object.entries(snapshot.context).filter(([field]) => isTelling(field)));
   const fields = compareFields(telling(ours), telling(theirs), run).filter(
-    ({ actual, expected }) => !before || ![actual, expected].includes('""'),
+    ({ label, actual }) => !before || !(label.includes('.') || actual === 'empty'),
   );
   const rows = [...state, ...sends, ...(sends.length > 0 ? [] : outputs('tells its app', 'emit')), ...fields].slice(
     0,

@@ -6,7 +6,7 @@ import { describeValue } from './values.ts';
 
 const MAX_MESSAGES = 6;
 
-/** The evidence for a state of a model. It lists the messages in flight if the property reads them. */
+/** The evidence for a state property. It lists the messages in flight if the property reads them. */
 export function evidenceWithNetwork(property: StateProperty, run: RunStates, network: NetworkView): DescribedEvidence {
   let isRead = false;
   const watched: NetworkView = {

@@ -29,6 +29,7 @@ export function simulateAndDiagnose(
     roles: specification.roles,
     mutation: mutationOf(specification, options.mutant),
     records: held.result.trace ?? [],
+    network: () => held.network,
     changes: () => changes,
     nearestPassing: () => decidingStepOfSimulation(specification, options, held),
   });

@@ -1,6 +1,7 @@
-import { type SimulationConfiguration, SynodError } from '@synod/protocol';
+import { type NetworkView, type SimulationConfiguration, SynodError } from '@synod/protocol';
 import type { SimCluster } from '../cluster.ts';
 import type { Schedule } from '../faults.ts';
+import { networkViewOf } from '../network-view.ts';
 import { micros } from '../time.ts';
 import { choicesOf, performChoice, type SimulationChoice } from './choices.ts';
 
@@ -25,6 +26,8 @@ export class TurnController {
   readonly marks: number[] = [];
   /** The possible next steps at the point where the run was stopped. */
   choices: readonly SimulationChoice[] | undefined;
+  /** The network of the run, once it has begun. */
+  network: NetworkView | undefined;
   readonly #deviations: readonly Deviation[];
   readonly #halt: StopPoint;
   readonly #records: () => number;
@@ -42,6 +45,7 @@ export class TurnController {
    * @throws SynodError `DEVIATION_INVALID`.
    */
   mayContinue(cluster: SimCluster, configuration: SimulationConfiguration, schedule: Schedule): boolean {
+    this.network ??= networkViewOf(cluster);
     const next = cluster.queue.peek();
     if (!next || next.kind === 'cancelled') return true;
     const turn = this.marks.push(this.#records()) - 1;

@@ -1,4 +1,4 @@
-import type { Specification, TraceRecord } from '@synod/protocol';
+import type { NetworkView, Specification, TraceRecord } from '@synod/protocol';
 import { resolveSimulationPlan, type SimulateOptions } from '../options.ts';
 import { type SimulationResult, simulatePlan } from '../simulate.ts';
 import type { SimulationChoice } from './choices.ts';
@@ -13,6 +13,8 @@ export interface StoppedRun {
   readonly marks: readonly number[];
   /** For each `sometimes` property that was reached, the number of trace records at that time. */
   readonly reached: ReadonlyMap<string, number>;
+  /** The network at the point where the run was stopped. */
+  readonly network?: NetworkView | undefined;
   /** Absent if the run ended before the requested point. */
   readonly choices?: readonly SimulationChoice[];
 }
@@ -47,6 +49,7 @@ export function simulateUntil(
     result: { ...result, trace },
     marks: controller.marks,
     reached,
+    network: controller.network,
     ...(controller.choices && { choices: controller.choices }),
   };
 }

@@ -113,7 +113,7 @@ function stateNames(words: string, before: string): readonly string[] {
   const entered = words.split(', ').filter((region) => !before.split(', ').includes(region));
   const leaves = entered.map((region) => region.split(' · ').at(-1)).join(', ');
   const top = topStateKey(words);
-  const isNew = top !== topStateKey(before) && words.split(', ').every((region) => topStateKey(region) === top);
+  const isNew = top !== topStateKey(before) && (before !== '' || entered.length === 1);
   return [words, isNew ? top : leaves].filter(Boolean);
 }
 

@@ -12,6 +12,8 @@ const MAX_LABELS = { arrows: 60, each: 900 } as const;
 const ALONG = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.12, 0.88];
 /** The space kept free around the ends of an arrow, in pixels. */
 const END = 4;
+/** An arrow that descends by more pixels than this is far from the flat arrows of its broadcast. */
+const STEEP = 60;
 
 /** Labels the `marked` messages, and the others where a label fits and cannot be taken for another arrow's. */
 export function labelMessages(frame: DrawContext, all: readonly ArrowLine[], marked: readonly ArrowLine[]): void {
@@ -28,7 +30,7 @@ export function labelMessages(frame: DrawContext, all: readonly ArrowLine[], mar
   const labelled = new Set<string>();
   const rank = (line: ArrowLine) => Number(!line.isHighlighted && line.arrow.end === NO_RECORD);
   for (const line of lines.sort((a, b) => rank(a) - rank(b))) {
-    const key = `${line.type} ${line.x1} ${line.y1} ${Math.sign(line.x2 - line.x1)} ${line.arrow.isDuplicate}`;
+    const key = `${line.type} ${line.x1} ${line.y1} ${Math.sign(line.x2 - line.x1)} ${line.arrow.end !== NO_RECORD && line.y2 - line.y1 > STEEP} ${line.arrow.isDuplicate}`;
     if (!labelled.has(key) && addLabel(frame, line)) labelled.add(key);
   }
 }
@@ -51,14 +53,16 @@ function addLabel(frame: DrawContext, line: ArrowLine): boolean {
   } as const;
   const [length, half] = [Math.hypot(x2 - x1, y2 - y1), textWidth(text, level) / 2];
   const shares =
-    isLoop || arrow.end === NO_RECORD ? [] : ALONG.filter((share) => Math.min(share, 1 - share) * length >= half + 10);
+    isLoop || arrow.end === NO_RECORD
+      ? []
+      : ALONG.filter((share) => Math.min(share, 1 - share) * length >= half + (isHighlighted ? 22 : 10));
   const along = shares.map((share) => [x1 + (x2 - x1) * share, y1 + (y2 - y1) * share] as const);
   const turned = { ...level, turn: (Math.atan((y2 - y1) / (x2 - x1)) * 180) / Math.PI };
   const side = Math.sign(x2 - x1);
   const tip = isLoop ? ([x1 + 20 + half, (y1 + y2) / 2 + 3] as const) : ([x2 + side * (half + 3), y2] as const);
   const visible = along.filter(([, y]) => y < hiddenBelowY(frame));
   if (isHighlighted) {
-    const beside = [-1, 1, -2, 2].map(
+    const beside = [-1, 1, -2, 2, -3].map(
       (rows) =>
         [x1 + side * Math.max(half + 16, Math.abs(x2 - x1) / 2), (y1 + y2) / 2 + rows * (level.size + 3)] as const,
     );
@@ -67,5 +71,5 @@ function addLabel(frame: DrawContext, line: ArrowLine): boolean {
     return true;
   }
   if (!isLoop && arrow.end !== NO_RECORD) return frame.labels.add(text, turned, visible, type);
-  return Math.abs(tip[0] - x1) + half < frame.spacing - END && frame.labels.add(text, level, [tip], type);
+  return Math.abs(tip[0] - x1) + half < frame.spacing - END && frame.labels.add(text, level, [tip]);
 }

@@ -141,7 +141,8 @@ function lineOf(frame: DrawContext, arrow: MessageArrow): ArrowLine | undefined 
   if (send === NO_RECORD) return { ...line, x1: x2 + (x1 - x2) * STUB, x2, y2: y1, isLoop: false };
   if (end !== NO_RECORD) return { ...line, x2: arrow.isLost ? x1 + (x2 - x1) * LOST : x2, y2: yOf(end) };
   const reach = isHighlighted ? (x2 - x1) * LOST : Math.sign(x2 - x1) * frame.spacing * IN_FLIGHT;
-  return { ...line, x2: x1 + reach, y2: y1 + 8 + FAN * typesSentBefore(frame, send) };
+  const fan = frame.height - y1 < 3 * FAN ? 3 : FAN;
+  return { ...line, x2: x1 + reach, y2: y1 + 8 + fan * typesSentBefore(frame, send) };
 }
 
 /** Counts the other message types that a step sent before this one. */

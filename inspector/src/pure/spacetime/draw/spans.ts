@@ -34,6 +34,7 @@ function drawPartition(frame: DrawContext, span: FaultSpan, { top, bottom }: Box
     }
   });
   pen.fill('span', 0.8, (to) => to.rect(width - 5, top, 5, bottom - top));
+  labels.reserve([AXIS_WIDTH, top, width, top + 1]);
   if (bottom - top < 14) return;
   // Leave the first line free for the labels of other faults.
   const below = top + (bottom - top > 40 ? 22 : 9);
