@@ -117,7 +117,8 @@ function Recorded({ head: { about, verdict } }: { head: RecordingHeader }) {
   const facts = Object.entries(about).filter(([, value]) => ['string', 'number'].includes(typeof value));
   const title = facts.map(([name, value]) => `${name}: ${value}`).join('\n');
   // The Why? view and an app's headline state the verdict in full, which leaves room here for the model and the mutant.
-  const names = [!showsWhy.value || (showsApp.value && 'file'), 'model', 'simulation', 'mutant', 'seed'];
+  const isExplained = showsWhy.value || (showsApp.value && verdict !== undefined);
+  const names = [!isExplained && 'file', 'model', 'simulation', 'mutant', 'seed'];
   const short = facts.filter(([name]) => names.includes(name));
   return (
     <>
@@ -131,7 +132,7 @@ function Recorded({ head: { about, verdict } }: { head: RecordingHeader }) {
           title={`${verdict}\nGo to the first violation`}
           onClick={goToFirstViolation}
         >
-          {showsWhy.value ? 'violated' : verdict}
+          {isExplained ? 'violated' : verdict}
         </button>
       )}
     </>
