@@ -1,4 +1,3 @@
-import { relayFunctionOf } from '@synod/statechart';
 import {
   type ActorLike,
   ActorObserver,
@@ -8,6 +7,7 @@ import {
   type TraceRecord,
   type XStateInspectionEvent,
 } from '@synod/protocol';
+import { relayFunctionOf } from '@synod/statechart';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
 import { explainGuard } from './guard-reads.ts';
 import { machineExportOf, namedActionsOf } from './machine-registry.ts';

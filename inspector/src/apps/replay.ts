@@ -1,5 +1,5 @@
-import { filterActorActions } from '@synod/statechart';
 import { type ActorLike, logicKindOf, preferredActorName, SynodError, timersOf } from '@synod/protocol';
+import { filterActorActions } from '@synod/statechart';
 import type {
   AnyActor,
   AnyActorLogic,

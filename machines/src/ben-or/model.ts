@@ -43,7 +43,8 @@ export const deterministicConfiguration = (values: readonly Bit[]): CheckConfigu
 export const models: readonly Model[] = [
   {
     name: 'coins',
-    about: 'Two rounds from different values. Each coin falls both ways.',
+    about:
+      'Two rounds from different values, with any result of each coin. Of three processes, two equal reports allow a proposal, and two equal proposals decide.',
     nodes: { default: 3, min: 2, max: 3 },
     configure: anyCoins,
     expected: [{ nodes: 3, distinct: 15_013, depth: 22 }],

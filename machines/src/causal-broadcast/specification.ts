@@ -160,7 +160,8 @@ export const specification = defineSpecification({
   mutants: [
     {
       name: 'ignores-causes',
-      mistake: 'A member delivers each message of a sender in turn, whatever the sender had delivered before.',
+      mistake:
+        'A member delivers each message of a sender in turn, whatever the sender had delivered before. (A member is “pending” while others may lack what it has delivered.)',
       source: 'Birman et al.',
       role: 'member',
       mutate: replacing({

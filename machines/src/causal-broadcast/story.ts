@@ -8,7 +8,7 @@ export const story: StoryView = {
     'pending > stable': 'knows that all have its messages',
   },
   routineSteps: {
-    receive: 'receives a message of {event.sender}, delivers those that are ready, and holds back {waiting}',
+    receive: 'gets a message of {event.sender} and delivers what is ready (messages held back: {waiting})',
   },
   payloads: { Broadcast: '' },
   emits: {

@@ -21,40 +21,40 @@ function waitsForToken(nodes: Nodes) {
   const initiator = nodes.find(({ context }) => context.isInitiator);
   const holders = nodes.filter(({ context }) => context.token !== null);
   const blockers = holders.length > 0 ? holders : nodes.filter(({ context }) => context.color === 'black');
-  const reason = holders.length > 0 ? 'it keeps the token' : 'a probe succeeds only if every node is white';
+  const reason = holders.length > 0 ? 'the token is stuck there' : 'a probe succeeds only if every node is white';
   return blockers.flatMap((each) =>
     initiator && each !== initiator ? { actor: initiator.actor, on: each.actor, reason } : [],
   );
 }
 
 export const properties: readonly Property<SafraContext>[] = [
-    {
-      name: 'Termination Detection',
-      about: 'Termination is announced only if all nodes are passive and no work is in flight.',
-      source: 'EWD998.tla, TerminationDetection',
-      kind: 'always',
-      holds: (nodes, network) => !isDetected(nodes) || hasTerminated(nodes, network),
-      evidence: (nodes) => {
-        const active = nodes.find(({ value }) => value === 'active');
-        return {
-          summary: `Termination is announced while ${active ? `${active.node} is active` : 'work is in flight'}.`,
-          facts: nodeFacts(nodes),
-        };
-      },
-    },
-    {
-      name: 'Liveness',
-      about: 'Once all nodes are passive and no work is in flight, the initiator eventually detects it.',
-      source: 'EWD998.tla, Liveness',
-      kind: 'leadsTo',
-      when: hasTerminated,
-      holds: isDetected,
-      evidence: (nodes) => ({
-        summary: 'The computation has terminated, but the initiator never announces it.',
+  {
+    name: 'Termination Detection',
+    about: 'Termination is announced only if all nodes are passive and no work is in flight.',
+    source: 'EWD998.tla, TerminationDetection',
+    kind: 'always',
+    holds: (nodes, network) => !isDetected(nodes) || hasTerminated(nodes, network),
+    evidence: (nodes) => {
+      const active = nodes.find(({ value }) => value === 'active');
+      return {
+        summary: `Termination is announced while ${active ? `${active.node} is active` : 'work is in flight'}.`,
         facts: nodeFacts(nodes),
-        waits: waitsForToken(nodes),
-      }),
+      };
     },
+  },
+  {
+    name: 'Liveness',
+    about: 'Once all nodes are passive and no work is in flight, the initiator eventually detects it.',
+    source: 'EWD998.tla, Liveness',
+    kind: 'leadsTo',
+    when: hasTerminated,
+    holds: isDetected,
+    evidence: (nodes) => ({
+      summary: 'The computation has terminated, but the initiator never announces it.',
+      facts: nodeFacts(nodes),
+      waits: waitsForToken(nodes),
+    }),
+  },
   {
     name: 'Counting',
     about: 'The counters of all nodes add up to the number of messages of work in flight.',

@@ -94,7 +94,8 @@ export const specification = defineSpecification({
     },
     {
       name: 'keeps-token',
-      mistake: 'A passive node keeps the token until its own counter is 0, although only the sum must be.',
+      mistake:
+        'A passive node keeps the token until its own counter is 0, although only the sum of all counters (q) must be.',
       source: 'rule 2',
       role: 'node',
       mutate: replacing({ hasToken: guard(({ token, counter }) => token !== null && counter === 0) }),

@@ -8,10 +8,10 @@ export const story: StoryView = {
     receiveWork: 'gets work from {from}, and is {color}',
     sendWork: 'sends work to {event.node}',
     startProbe: 'starts a probe with a white token, and is then {color}',
-    passToken: 'is passive, passes the token on[ ({sent.color}, sum {sent.q})], and is then {color}',
+    passToken: 'is passive, passes the token on[ ({sent.color}, q {sent.q})], and is then {color}',
     'active > passive': 'becomes passive',
   },
-  routineSteps: { keepToken: 'gets the token ({event.color}, sum {event.q}) and keeps it' },
+  routineSteps: { keepToken: 'gets the token ({event.color}, q {event.q}) and keeps it' },
   changes: { keepToken: 'token' },
   outcomes: { terminated: 'announced termination' },
 };

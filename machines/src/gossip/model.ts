@@ -121,7 +121,7 @@ export const gossipModels: readonly Model[] = [
   {
     name: 'retention',
     about:
-      'Replicas keep death certificates for one round only. A replica that missed them starts over, and no deleted fact reappears.',
+      'Replicas keep death certificates for one round only. A replica that missed them should start over, so that no deleted fact reappears.',
     nodes: size(2),
     configure: (count) => ({
       ...replicas(count, { exchange: 'pull', retentionRounds: 1, fanout: 0 }, [

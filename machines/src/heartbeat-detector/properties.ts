@@ -40,7 +40,13 @@ export const detectorProperties: readonly Property<DetectorContext>[] = [
       after.mistakes === before.mistakes ||
       after.timeoutMs > before.timeoutMs ||
       after.timeoutMs === after.maxTimeoutMs,
-    evidence: (_, { actor, context }) =>
-      `${actor} has wrongly suspected ${context.watched}, but leaves its timeout at ${context.timeoutMs} ms.`,
+    evidence: (_, { actor, context }) => ({
+      summary: `${actor} has wrongly suspected ${context.watched}, but leaves its timeout at ${context.timeoutMs} ms.`,
+      facts: [
+        { actor, label: 'mistakes', value: context.mistakes },
+        { actor, label: 'timeoutMs', value: context.timeoutMs, isWrong: true },
+        { actor, label: 'maxTimeoutMs', value: context.maxTimeoutMs },
+      ],
+    }),
   },
 ];

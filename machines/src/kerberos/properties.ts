@@ -79,7 +79,7 @@ const describeAcceptance = (nodes: Nodes, isWrong: (sent: number, accepted: numb
       { label: `times made by ${one.cname}`, value: sent },
       { label: `times accepted by ${one.sname}`, value: accepted, isWrong: true },
     ];
-    return isWrong(sent, accepted) && { summary: `The service ${one.sname} has accepted ${what}.`, facts };
+    return isWrong(sent, accepted) && { summary: `The service “${one.sname}” has accepted ${what}.`, facts };
   });
 
 export const authenticity: readonly Property[] = [

@@ -87,7 +87,7 @@ export const specification = defineSpecification({
   models: [
     {
       name: 'once',
-      about: 'Each process requests the resource once, and gets it.',
+      about: 'Each process requests the resource once, and should get it.',
       nodes: { default: 3, min: 1, max: 4 },
       configure: (count) => ({ ...modelConfiguration(count, 'once'), properties: [mutualExclusion, noStarvation] }),
       expected: [{ nodes: 3, distinct: 19_641, depth: 25 }],

@@ -163,7 +163,8 @@ export const specification = defineSpecification({
   simulations: [
     {
       name: 'disturbed',
-      about: 'Clocks that run 10 ppm too fast ask four servers twice per second, one of which is wrong by 300 ms.',
+      about:
+        'Clocks that start ahead (n1 by 1,000 ms) and run 10 ppm too fast ask four servers twice per second, one of which is wrong by 300 ms.',
       nodes: { default: 2, min: 1, max: 20 },
       clients: { default: 0, min: 0, max: 0 },
       configure: ({ nodes }) => ({

@@ -1,4 +1,4 @@
-import { inRole, type NodeView, type Property } from '@synod/protocol';
+import { type Evidence, inRole, type NodeView, type Property } from '@synod/protocol';
 import { describeFirst, namesOf } from '../_shared/evidence.ts';
 import type { CoordinatorContext } from './coordinator.ts';
 import type { ParticipantContext } from './participant.ts';
@@ -19,7 +19,10 @@ const forAll =
 /** The first description of a participant and its coordinator. */
 const describePair = (
   nodes: Nodes,
-  describe: (participant: NodeView<ParticipantContext>, coordinator: NodeView<CoordinatorContext>) => string | false,
+  describe: (
+    participant: NodeView<ParticipantContext>,
+    coordinator: NodeView<CoordinatorContext>,
+  ) => Evidence | string | false,
 ) =>
   describeFirst(coordinators(nodes), (coordinator) =>
     describeFirst(
@@ -78,8 +81,13 @@ export const safety: readonly Property[] = [
         nodes,
         (each, { actor, value }) =>
           each.value === 'committing' &&
-          value !== 'committing' &&
-          `${each.actor} applies its part again, after ${actor} has ended the transaction.`,
+          value !== 'committing' && {
+            summary: `${each.actor} applies its part again, after ${actor} has ended the transaction.`,
+            facts: [
+              { actor, label: 'has ended the transaction as', value },
+              { actor: each.actor, label: 'is applying redo record', value: each.context.record, isWrong: true },
+            ],
+          },
       ),
   },
 ];

@@ -18,7 +18,7 @@ export const participantStory: StoryView = {
     '> waiting': 'writes redo record {record} and waits for its locks',
     '> prepared': 'has its locks and votes yes',
     '> committing': 'hears Commit and does what its redo record says',
-    '> committed': 'has committed, releases its locks and acknowledges',
+    '> committed': 'has applied record {record}, releases its locks and acknowledges',
     voteNo: 'votes no, as too many wait for its locks',
     'prepared > idle': 'hears Abort and releases its locks',
   },

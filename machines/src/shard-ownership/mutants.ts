@@ -10,7 +10,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'skips-drain',
     mistake:
-      'An instance notes a shard as stopped and gives it up, without waiting for its server to confirm the Drain.',
+      'An instance notes a shard as stopped and gives it up in an Update to the store, without waiting for its server to confirm the Drain.',
     source: 'a hand-over must not fail a request',
     role: 'instance',
     mutate: replacing({

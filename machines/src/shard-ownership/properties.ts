@@ -100,7 +100,7 @@ export const ownershipSafety: readonly Property[] = [
 /** Holds only while no lease ends and no live member is evicted. */
 export const gracefulHandOver: Property = {
   name: 'Graceful Hand-over',
-  about: 'A shard gets a new owner and fencing token only after its old server has stopped.',
+  about: 'A shard gets a new fencing token only after its old server has stopped.',
   source: 'a shard gets a new token only after its server has stopped, so no commit is fenced',
   kind: 'always',
   holds: forEachServed((served, store) => served.phase === 'stopped' || hasCurrentToken(store, served)),

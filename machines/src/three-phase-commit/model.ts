@@ -70,7 +70,7 @@ export const commitModels: readonly Model[] = [
   {
     name: 'partition',
     about:
-      'A partition separates committable from uncertain processes. Each side decides by itself, and the decisions differ.',
+      'A partition separates committable from uncertain processes. Each side decides by itself: it aborts if none of its processes has seen PreCommit, and commits otherwise.',
     nodes: size(3),
     configure: (count) => ({
       ...transaction(count, CRASHES),

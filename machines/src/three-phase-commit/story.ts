@@ -29,7 +29,7 @@ export const participantStory: StoryView = {
     preAbortUncertain: 'asks those who are uncertain to prepare to abort',
     '> collecting': 'has heard no decision, takes over as coordinator and asks the others for their states',
     electNext: 'has heard no decision and elects the next coordinator',
-    replyState: 'reports its state to {from}',
+    replyState: 'reports its state to {from}[: {sent.state}]',
     countReport: 'hears the state of {from}[: {event.state}]',
   },
   outcomes: {

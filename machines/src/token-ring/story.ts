@@ -5,7 +5,7 @@ import type { StoryView } from '@synod/protocol';
 export const story: StoryView = {
   steps: {
     '> critical': 'has the token and enters the critical section',
-    '> requesting': 'wants to enter and asks for the token',
+    '> requesting': 'wants to enter and needs the token',
     'critical > idle': 'leaves the critical section and passes the token on',
     'critical > resting': 'leaves the critical section and keeps the token',
     stand: 'stands for election, as the token may be lost',

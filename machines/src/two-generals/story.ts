@@ -4,8 +4,8 @@ import type { StoryView } from '@synod/protocol';
 
 export const story: StoryView = {
   steps: {
-    '> attacking': 'attacks at dawn',
-    '> staying': 'stays in the camp at dawn',
+    '> attacking': 'attacks at dawn, with {received} of the {needs} messengers that he needs',
+    '> staying': 'stays in the camp at dawn, with {received} of the {needs} messengers that he needs',
     confirm: 'gets a messenger from {from}',
   },
   outcomes: {

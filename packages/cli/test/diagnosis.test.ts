@@ -124,7 +124,7 @@ describe('the explanation', () => {
       'a crash within a step',
       'token-ring',
       'replaces-at-once',
-      'n2 crashed during this step, before it sent anything.',
+      'n2 crashed before it could send the messages of this step.',
     ],
     ['a duplicate', 'replicated-commit', 'commits-any-record', ', on a duplicate of Prepare.'],
     [
@@ -139,7 +139,7 @@ describe('the explanation', () => {
 
   it('of leadsTo says since when the goal is awaited', async () => {
     expect((await explain('ewd998', 'stays-black')).why).toMatch(
-      /The property's condition became true at step 2\.\n.*repeats forever/,
+      /The goal is awaited since step 2\.\n.*repeats forever/,
     );
   });
 

@@ -10,6 +10,7 @@ export {
   setParentStandIn,
   unnamedId,
 } from './actor.ts';
+export { filterActorActions, relayFunctionOf } from './actor-hooks.ts';
 export { EndlessDraws, VIRTUAL_START_TIME, VirtualEnvironment } from './ambient/environment.ts';
 export {
   inVirtualTime,
@@ -100,4 +101,3 @@ export { inputForTrace, inputFromTrace, receivedAt, senderOf, withSender } from 
 export { createEngine, type Engine, MAX_MICROSTEPS, type Step, step, type TakenTransitions } from './step.ts';
 export { VirtualTimers } from './virtual-timers.ts';
 export { type CalledAction, withExecutor } from './with-executor.ts';
-export { filterActorActions, relayFunctionOf } from './actor-hooks.ts';

@@ -18,7 +18,10 @@ export function causalityNotes({ causality, lanes }: SpaceTime): readonly Footer
   return [
     { name: 'past', words: `↑ ${past.toLocaleString('en')} before` },
     { name: 'future', words: `↓ ${future.toLocaleString('en')} after` },
-    { name: 'concurrent', words: `∥ ${concurrent.toLocaleString('en')} concurrent (faint)` },
+    {
+      name: 'concurrent',
+      words: `∥ ${concurrent.toLocaleString('en')} concurrent ${concurrent === 1 ? 'event' : 'events'} (faint)`,
+    },
     ...(mute.length > 0 ? [{ name: 'mute', words: `∅ no vector clocks: ${names}` }] : []),
   ];
 }

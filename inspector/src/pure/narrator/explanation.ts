@@ -117,7 +117,7 @@ class Explainer {
     const [records] = changes?.at(-1) ?? [];
     if (records === undefined) return [];
     const index = Math.max(0, records - 1);
-    return [{ role: 'earlier', index, text: `The property's condition became true at ${this.#when(index)}` }];
+    return [{ role: 'earlier', index, text: `The goal is awaited since ${this.#when(index)}` }];
   }
 
   #ofLiveness(last: number, circleFrom: number | undefined): readonly ViolationReason[] {

@@ -46,6 +46,7 @@ const MAX_STEPS = 12;
 /** The lines of the Why? view in a window of 1280 by 800 pixels, and the characters in a line of each of its parts. */
 const SCREEN = { lines: 27.5, paragraph: 54, cell: 21, step: 46 } as const;
 const MAX_CAUSES = 50;
+const MAX_IN_CYCLE = 3;
 const MAX_FAULTS = 2;
 const MAX_VALUE = 110;
 const MAX_SUMMARY = 200;
@@ -99,7 +100,11 @@ class Reporter {
       ...reasons.filter(({ role, isTrigger }) => !isStep(role) && !(isTrigger && deciding)),
       ...(majority ? [{ index: end - 1, text: majority }] : []),
     ];
-    const faults = this.#lines.filter(({ tone, index }) => tone === 'fault' && index < end).slice(-MAX_FAULTS);
+    const faults = this.#lines
+      .filter(
+        ({ tone, index }) => (tone === 'fault' || (tone === 'repair' && this.#narrator.unit === 'step')) && index < end,
+      )
+      .slice(-MAX_FAULTS);
     const culprits = [
       deciding?.index,
       ...reasons.flatMap(({ role, index }) => (isStep(role) ? index : [])),
@@ -107,7 +112,12 @@ class Reporter {
       this.#diagnosis?.mutatedSteps.at(-1)?.record,
       ...faults.map(({ index }) => index),
     ];
-    const writers = facts.map(({ isWrong, record }) => (isWrong || !isSafety ? record : undefined));
+    const cycleFrom = reasons.find(({ role }) => role === 'end')?.index ?? end;
+    const cycle = this.#lines.filter(({ index }) => index >= cycleFrom && index < end).slice(0, MAX_IN_CYCLE);
+    const writers = [
+      ...facts.map(({ isWrong, record }) => (isWrong || !isSafety ? record : undefined)),
+      ...cycle.map(({ index }) => index),
+    ];
     return {
       ...explanation,
       scenario,
@@ -220,7 +230,7 @@ class Reporter {
         ? `, on a duplicate of ${trace.label(index)}`
         : '';
     if (unit !== 'step' || trace.kind(index) !== 'crash' || trace.at(index - 1) !== trace.at(index)) return '';
-    return trace.kind(index - 1) === 'transition' ? ' during this step, before it sent anything' : '';
+    return trace.kind(index - 1) === 'transition' ? ' before it could send the messages of this step' : '';
   }
 
   #step(index: number): ReportedStep {
@@ -242,7 +252,7 @@ class Reporter {
     const step = first?.original && this.#narrator.wording.stepAt(record, first);
     const last = later.at(-1);
     const again = last
-      ? ` It recurs ${later.length > 1 ? `${later.length} times, last ` : ''}at ${this.#when(last.record)}.`
+      ? ` The mutant differs ${later.length > 1 ? `${later.length} more times, last` : 'again'} at ${this.#when(last.record)}.`
       : '';
     return {
       ...this.#step(record),

@@ -5,11 +5,11 @@ import type { ColourName } from './pen.ts';
 import type { StateHistory } from './state-history.ts';
 
 /** The colours of the first message types: the six theme hues that colour-blind users distinguish best. */
-export const MESSAGE_HUES = ['hue-2', 'hue-7', 'hue-4', 'hue-3', 'hue-1', 'hue-0'] as const;
+export const MESSAGE_HUES = ['hue-0', 'hue-1', 'hue-2', 'hue-3', 'hue-4', 'hue-7'] as const;
 /** The theme hues for further message types. */
 export const MORE_MESSAGE_HUES = Array.from({ length: 10 }, (_, at): ColourName => `hue-${8 + at}`);
-/** The theme hues in the order of use. Hues that resemble an earlier one come late. */
-const THEME_HUES = [...MESSAGE_HUES, ...MORE_MESSAGE_HUES];
+/** This hash seed gives few colour collisions within each protocol. */
+const SEED = 308_852;
 
 const assigned = new WeakMap<TraceStore, Map<string, ColourName>>();
 
@@ -18,10 +18,22 @@ export function messageHue(trace: TraceStore, type: string): ColourName {
   const hues = assigned.get(trace) ?? new Map<string, ColourName>();
   if (!hues.has(type)) {
     assigned.set(trace, hues);
-    for (const each of [...trace.messageTypes, type])
-      if (!hues.has(each)) hues.set(each, THEME_HUES[hues.size] ?? generatedHue(hues.size));
+    for (const each of [...trace.messageTypes, type]) if (!hues.has(each)) hues.set(each, freeHue(each, hues));
   }
   return hues.get(type) as ColourName;
+}
+
+/** The search starts at a hash of the name, so that a type usually keeps its colour from run to run. */
+function freeHue(type: string, taken: ReadonlyMap<string, ColourName>): ColourName {
+  if (taken.size >= MESSAGE_HUES.length)
+    return MORE_MESSAGE_HUES[taken.size - MESSAGE_HUES.length] ?? generatedHue(taken.size);
+  let hash = SEED;
+  for (let at = 0; at < type.length; at++) hash = Math.imul(hash ^ type.charCodeAt(at), 16_777_619);
+  // Olive resembles green, so it is the last to be used.
+  const used = [...taken.values(), taken.size < MESSAGE_HUES.length - 1 && 'hue-1'];
+  return [...MESSAGE_HUES.slice((hash >>> 16) % MESSAGE_HUES.length), ...MESSAGE_HUES].find(
+    (hue) => !used.includes(hue),
+  ) as ColourName;
 }
 
 /** A cool colour of medium brightness, which suits both themes. Irrational steps spread successive colours evenly. */

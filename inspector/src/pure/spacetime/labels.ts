@@ -51,7 +51,8 @@ export class LabelPlacer {
 
   /** Places a label even if it overlaps another. */
   put(text: string, style: TextStyle, place: Point): void {
-    for (const box of boxesOf(text, style, place)) this.reserve(box);
+    for (const [left, top, right, bottom] of boxesOf(text, style, place))
+      this.reserve([left - 6, top - 1, right + 6, bottom + 1]);
     const shift = style.align === 'center' ? 0 : (textWidth(text, style) / 2) * (style.align === 'right' ? 1 : -1);
     this.#texts.push([text, place[0] + shift, place[1], style]);
   }

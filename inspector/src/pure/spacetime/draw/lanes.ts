@@ -95,7 +95,7 @@ function nameState(frame: DrawContext, x: number, { top, bottom, state, before =
   const names = ended ? [ended] : stateNames(states.text(state), before > 0 ? states.text(before) : '');
   const isLast = bottom > frame.y(scale.end);
   const heights = [0.5, 1, 1.5, 2, 2.5, 3, 3.5]
-    .map((lines) => top + 2 + lines * font)
+    .map((lines) => top + 4 + lines * font)
     .filter((y) => isLast || y < bottom);
   for (const side of [1, -1])
     for (const name of names) {

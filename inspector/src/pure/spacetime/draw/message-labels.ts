@@ -21,10 +21,16 @@ export function labelMessages(frame: DrawContext, all: readonly ArrowLine[], mar
   const isCrowded = all.length > MAX_LABELS.arrows * Math.max(1, frame.height / MAX_LABELS.each);
   const others = isCrowded ? [] : all.filter((line) => !marked.some((each) => isSameLine(each, line)));
   const lines = [...marked, ...others].filter(({ y1 }) => y1 < hiddenBelowY(frame));
-  labels.obstacles = lines.map((line) => (line.isLoop ? { ...line, x1: line.x1 + 16, x2: line.x1 + 16 } : line));
+  // A label may cover arrows of its own type, unless they have another fate.
+  labels.obstacles = lines.map((line) => ({
+    ...line,
+    type: kindOf(line),
+    ...(line.isLoop && { x1: line.x1 + 16, x2: line.x1 + 16 }),
+  }));
   for (const { arrow, x1, y1, x2, y2 } of lines) {
     labels.reserve([x1 - END, y1 - END, x1 + END, y1 + END]);
-    if (arrow.end !== NO_RECORD) labels.reserve([x2 - END, y2 - END, x2 + END, y2 + END]);
+    const end = arrow.isLost ? 2 * END : END;
+    if (arrow.end !== NO_RECORD) labels.reserve([x2 - end, y2 - end, x2 + end, y2 + end]);
   }
   // The arrows of a broadcast share one label on each side of their lane.
   const labelled = new Set<string>();
@@ -38,6 +44,8 @@ export function labelMessages(frame: DrawContext, all: readonly ArrowLine[], mar
 /** What is unusual about a message's delivery. */
 export const fateOf = ({ arrow: { isLost, isDuplicate, end } }: ArrowLine) =>
   isLost ? 'lost' : isDuplicate ? 'duplicate' : end === NO_RECORD ? 'not delivered' : undefined;
+
+const kindOf = (line: ArrowLine): string => `${line.type} ${fateOf(line)}`;
 
 /** Labels an arrow with its message type. Returns whether the label fits. */
 function addLabel(frame: DrawContext, line: ArrowLine): boolean {
@@ -66,10 +74,10 @@ function addLabel(frame: DrawContext, line: ArrowLine): boolean {
       (rows) =>
         [x1 + side * Math.max(half + 16, Math.abs(x2 - x1) / 2), (y1 + y2) / 2 + rows * (level.size + 3)] as const,
     );
-    if (visible.length > 0) frame.labels.require(text, turned, visible, type);
-    else frame.labels.require(text, level, isLoop ? [tip] : beside, type);
+    if (visible.length > 0) frame.labels.require(text, turned, visible, kindOf(line));
+    else frame.labels.require(text, level, isLoop ? [tip] : beside, kindOf(line));
     return true;
   }
-  if (!isLoop && arrow.end !== NO_RECORD) return frame.labels.add(text, turned, visible, type);
+  if (!isLoop && arrow.end !== NO_RECORD) return frame.labels.add(text, turned, visible, kindOf(line));
   return Math.abs(tip[0] - x1) + half < frame.spacing - END && frame.labels.add(text, level, [tip]);
 }

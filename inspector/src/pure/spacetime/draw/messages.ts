@@ -12,9 +12,8 @@ const DENSE = { width: 1, alpha: 0.4 } as const;
 const STUB = 0.22;
 /** The length of a message in flight, in lanes. */
 const IN_FLIGHT = 0.45;
-/** A step's messages in flight fan out by this many pixels per type, so that each colour stays visible. */
-const FAN = 11;
-const MAX_FANNED = 16;
+/** How far a message in flight may descend, in pixels, best first. */
+const FAN = [9, 21, 33, 45] as const;
 /** The fraction of an arrow drawn for a lost message. */
 const LOST = 0.72;
 
@@ -49,10 +48,11 @@ export function drawMessages(
     to,
     isDense ? MAX_ARROWS.dense : MAX_ARROWS.each,
   );
-  const lines = all.flatMap((arrow) => {
+  const visible = all.flatMap((arrow) => {
     const line = lineOf(frame, arrow);
     return line ? cut(frame, line) : [];
   });
+  const lines = fannedOut(frame, visible);
   const groups = new Map<string, { look: ArrowStyle; lines: ArrowLine[] }>();
   for (const line of lines) {
     const look = isDense ? faint(styleOf(frame, line.arrow)) : styleOf(frame, line.arrow);
@@ -141,16 +141,28 @@ function lineOf(frame: DrawContext, arrow: MessageArrow): ArrowLine | undefined 
   if (send === NO_RECORD) return { ...line, x1: x2 + (x1 - x2) * STUB, x2, y2: y1, isLoop: false };
   if (end !== NO_RECORD) return { ...line, x2: arrow.isLost ? x1 + (x2 - x1) * LOST : x2, y2: yOf(end) };
   const reach = isHighlighted ? (x2 - x1) * LOST : Math.sign(x2 - x1) * frame.spacing * IN_FLIGHT;
-  const fan = frame.height - y1 < 3 * FAN ? 3 : FAN;
-  return { ...line, x2: x1 + reach, y2: y1 + 8 + fan * typesSentBefore(frame, send) };
+  return { ...line, x2: x1 + reach, y2: y1 + FAN[0] };
 }
 
-/** Counts the other message types that a step sent before this one. */
-function typesSentBefore({ marks: { trace } }: DrawContext, send: number): number {
-  const types = new Set<string>();
-  for (let at = send; at >= Math.max(trace.first, send - MAX_FANNED) && trace.kind(at) === 'send'; at--)
-    types.add(trace.label(at));
-  return types.size - 1;
+/** Turns each message in flight away from the other arrows of its step, which would hide it. */
+function fannedOut({ height }: DrawContext, lines: readonly ArrowLine[]): ArrowLine[] {
+  const isMovable = ({ arrow, isLoop, isHighlighted }: ArrowLine) =>
+    arrow.end === NO_RECORD && !isLoop && !isHighlighted;
+  if (!lines.some(isMovable)) return [...lines];
+  const byOrigin = new Map<string, ArrowLine[]>();
+  for (const line of lines.toSorted((a, b) => Number(isMovable(a)) - Number(isMovable(b)))) {
+    const { x1, y1, x2, type } = line;
+    const origin = `${x1} ${Math.round(y1)} ${Math.sign(x2 - x1)}`;
+    const siblings = byOrigin.get(origin) ?? [];
+    const hides = (other: ArrowLine, drop: number) =>
+      !(isMovable(other) && other.type === type) &&
+      Math.abs(((other.y2 - y1) * (x2 - x1)) / (other.x2 - x1) - drop) < FAN[0];
+    const drop =
+      isMovable(line) && FAN.find((each) => y1 + each < height && !siblings.some((other) => hides(other, each)));
+    siblings.push(drop ? { ...line, y2: y1 + drop } : line);
+    byOrigin.set(origin, siblings);
+  }
+  return [...byOrigin.values()].flat();
 }
 
 /** Maximum number of lines per stroke. Without a GPU, browsers are slow to compute the intersections of a large path. */
