@@ -115,8 +115,9 @@ function* generating(
       }
     }
   }
+  const tests = conformance.appendTo(buildTestSuite(subject, coverage, searched), subject, coverage);
   return {
-    tests: conformance.appendTo(buildTestSuite(subject, coverage, searched), subject, coverage),
+    tests,
     coverage: countsOf(coverage, conformance, kinds),
     unreached: [...explainUncovered(coverage, searched), ...conformance.unreached],
     thrown: searched.notes.thrown,

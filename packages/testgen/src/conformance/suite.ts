@@ -7,7 +7,7 @@ import type { TestSubject } from '../subject.ts';
 import { lastPayloadText, nameOfTest, uniqueTestNames } from '../suite/name.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
-import type { CoverageTracker } from '../targets/tracker.ts';
+import type { CoverageTracker, TransitionPredecessors } from '../targets/tracker.ts';
 import type { Stimulus } from '../test-case.ts';
 import { DRAFTS_BY_KIND, type TestDraft } from './drafts.ts';
 import { stimuliOfPath } from './graph.ts';
@@ -48,7 +48,7 @@ export class ConformanceSuite {
     return [...this.#drafts.values()].flatMap(({ targets }) => targets);
   }
 
-  /** Returns `others`, followed by this suite's tests with names that differ from theirs. */
+  /** Returns `others`, followed by this suite's tests with names that differ from theirs. Adds what they cover to `coverage`. */
   appendTo(
     others: readonly GeneratedTest[],
     subject: TestSubject,
@@ -56,6 +56,12 @@ export class ConformanceSuite {
   ): readonly GeneratedTest[] {
     const own = [...this.#drafts.values()].map(({ path, targets: [target, ...also], name }) => {
       const { start, steps, test } = recordModelRun(subject, path.input, stimuliOfPath(path));
+      let trail: TransitionPredecessors = new Map();
+      for (const { stimulus, taken } of [{ stimulus: undefined, taken: start }, ...steps]) {
+        const next = coverage.take(trail, stimulus, taken);
+        coverage.cover(next.covers);
+        trail = next.trail;
+      }
       return {
         name: name ?? nameOfTest(start.world, steps, coverage),
         detail: lastPayloadText(steps),

@@ -209,6 +209,15 @@ describe('boundaries', () => {
     );
   });
 
+  it('count towards the coverage of transitions that only they reach', () => {
+    const { coverage, unreached } = generateTests(
+      guarded(({ event }) => event.n * 3 - event.n > 7_000),
+      { coverage: ['boundaries'] },
+    );
+    expect(unreached).toEqual([]);
+    expect(coverage).toContainEqual({ kind: 'transitions', covered: 1, total: 1 });
+  });
+
   it('report a side that the schema excludes', () => {
     const machine = guarded(({ event }) => event.n < 50);
     const payloads = createPayloads(machine, { events: { GO: v.object({ n: v.picklist([1, 2]) }) } });
