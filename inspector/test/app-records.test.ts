@@ -257,3 +257,12 @@ it("the story of an app's trace gives the outcome of each event", () => {
       .map(({ detail }) => detail),
   ).toEqual(['The guard (inline) was false.', 'It is handled in paid.', 'Did you mean PAY?']);
 });
+
+it("the story of an app's trace does not hide a flag that is named like a credential", () => {
+  const teller = new Storyteller();
+  const machine = createMachine({ context: { token: false }, on: { SET: { actions: assign({ token: true }) } } });
+  createActor(machine, { inspect: recordApp('app', (record) => teller.add(record)) })
+    .start()
+    .send({ type: 'SET' });
+  expect(teller.tell().lines.at(-1)?.text).toContain('sets token to true');
+});

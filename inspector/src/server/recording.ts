@@ -1,5 +1,6 @@
-import { encodeTrace, isObject, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
+import { encodeTrace, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
 import { tryParseJson } from '../json.ts';
+import { isAppStart } from '../pure/app/run.ts';
 import type { Verdicts } from '../pure/system/verdicts.ts';
 import type { RecordingHeader } from '../pure/system/wire.ts';
 
@@ -70,8 +71,6 @@ class Batch {
     return lines;
   }
 }
-
-const isAppStart = (record: unknown): boolean => isObject(record) && 'identity' in record;
 
 const NOTHING: readonly never[] = [];
 

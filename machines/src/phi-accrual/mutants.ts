@@ -21,16 +21,12 @@ export const phiMutants: readonly Mutant[] = [
   {
     name: 'keeps-all',
     mistake:
-      'Every heartbeat adds an interval to the window, which starts with two guesses. A first heartbeat should add none, and a later one should replace the oldest.',
+      'Every heartbeat adds an interval to the window, which starts with two guesses. Until the time settledAt, it should add none, and then it should replace the oldest.',
     source: 'Hayashibara et al.: a window of fixed size',
     role: 'detector',
-    mutate: sampling((context, event) => {
-      const intervals = next(context, event.at);
-      return {
-        ...recordInterval(context, event),
-        intervals,
-        estimate: estimateOf(intervals, context.settings.minDeviationMs),
-      };
+    mutate: sampling((context, { at, life }) => {
+      const intervals = next(context, at);
+      return { lastAt: at, life, intervals, estimate: estimateOf(intervals, context.settings.minDeviationMs) };
     }),
     violates: ['Bounded Window'],
     check: { model: 'crash', nodes: 1 },

@@ -1,3 +1,5 @@
+import { isObject } from '@synod/protocol';
+
 /** The metadata (`about`) of an app's node. Apps built with earlier releases have none of it. */
 export interface AppRun {
   /** The app's name. The node of its first tab has the same name; further tabs are `name-2` and so on. */
@@ -15,3 +17,6 @@ export interface AppRun {
 
 /** The code of the note that an app's filter omits events that change the context. */
 export const EVENTS_FILTERED = 'EVENTS_FILTERED';
+
+/** Whether a record is the start of an app's actor. */
+export const isAppStart = (record: unknown): boolean => isObject(record) && 'identity' in record;

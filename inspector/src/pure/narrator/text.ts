@@ -1,5 +1,6 @@
 import { encodeTrace, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
 import { AppLog } from '../app/log.ts';
+import { isAppStart } from '../app/run.ts';
 import { hasOnlyApps, narrateAppEntry } from '../app/story.ts';
 import { TraceStore } from '../store/trace-store.ts';
 import { TraceLineError } from '../system/read.ts';
@@ -43,6 +44,8 @@ const BATCH = 1_024;
 export class Storyteller {
   readonly #narrator: Narrator;
   #waiting: string[] = [];
+  /** Whether the records are an app's, which has already limited and redacted its values. */
+  #isApp = false;
 
   /** `unit` is the unit of the records' `at`. */
   constructor(unit: TimeUnit = 'ms') {
@@ -50,7 +53,9 @@ export class Storyteller {
   }
 
   add(record: TraceRecord): void {
-    if (this.#waiting.push(encodeTrace(record, VIEWER_LIMITS)) >= BATCH) this.#read();
+    this.#isApp ||= isAppStart(record);
+    const line = this.#isApp ? JSON.stringify(record) : encodeTrace(record, VIEWER_LIMITS);
+    if (this.#waiting.push(line) >= BATCH) this.#read();
   }
 
   /** The story so far. With `verdicts`, it explains the first violation. */
