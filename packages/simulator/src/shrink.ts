@@ -1,11 +1,15 @@
 import { nodeOf, type SimulationConfiguration, type Specification } from '@synod/protocol';
 import { BUSIEST, type Fault, nodesInFault, type Schedule } from './faults.ts';
+import { TurnController } from './fork/controller.ts';
 import { minimiseFailingItems } from './minimise.ts';
 import type { NetworkOptions } from './network.ts';
 import { resolveSimulationPlan, type SimulateOptions, type SimulationPlan } from './options.ts';
 import { restrictFaultToNodes } from './restrict-fault.ts';
-import { type SimulationResult, simulate } from './simulate.ts';
+import { type SimulationResult, simulatePlan } from './simulate.ts';
 import type { Violation } from './violation.ts';
+
+/** A smaller cluster can be much busier. A candidate is given up after `factor` times the events of the first run, or `least` if that is more. */
+const EVENT_LIMIT = { factor: 10, least: 100_000 };
 
 export interface ShrinkOptions {
   /** Maximum number of runs. Default 500. */
@@ -68,6 +72,7 @@ class Shrinker {
   readonly #deadline: number;
   readonly #onProgress: ShrinkOptions['onProgress'];
   #runs = 0;
+  #maxEvents = Number.POSITIVE_INFINITY;
   #best: Candidate;
   #result: SimulationResult | undefined;
   #violation: Violation | undefined;
@@ -88,6 +93,7 @@ class Shrinker {
     this.#result = this.#run(this.#best);
     this.#violation = this.#result.violations[0];
     if (!this.#violation) return undefined;
+    this.#maxEvents = Math.max(EVENT_LIMIT.least, EVENT_LIMIT.factor * this.#result.events);
     const before = this.#size(this.#best);
     for (let [round, last] = [0, '']; last !== JSON.stringify(this.#best) && this.#mayContinue; round++) {
       last = JSON.stringify(this.#best);
@@ -195,7 +201,9 @@ class Shrinker {
 
   #run(candidate: Candidate): SimulationResult {
     this.#runs++;
-    return simulate(this.#specification, this.#optionsOf(candidate));
+    const options = this.#optionsOf(candidate);
+    const controller = new TurnController(options.deviations ?? [], { turn: this.#maxEvents }, () => 0);
+    return simulatePlan(resolveSimulationPlan(this.#specification, options), options, controller);
   }
 
   #optionsOf({ requests, ...candidate }: Candidate): SimulateOptions {

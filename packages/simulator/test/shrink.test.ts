@@ -1,3 +1,4 @@
+import { specification as ewd998 } from '@synod/machines/ewd998';
 import type { Simulation } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { type Schedule, shrink, simulate } from '../src/index.ts';
@@ -72,6 +73,13 @@ describe('a failing run', () => {
     const shrunk = shrink(toys, { simulation: 'registers', mutant: 'fragile', seconds: 30, schedule });
     expect(shrunk?.violation.property).toMatch(/worn out/);
     expect(shrunk?.after).toMatchObject({ faults: 0, clients: 1 });
+  });
+
+  it('is not shrunk to a run with far more events', { tags: ['exhaustive'] }, () => {
+    // A single node sends the token to itself once a microsecond.
+    const simulations = ewd998.simulations.map((each) => ({ ...each, nodes: { default: 3, min: 1, max: 3 } }));
+    const shrunk = shrink({ ...ewd998, simulations }, { mutant: 'stays-black', seconds: 5, faults: ['delay'] });
+    expect(shrunk?.after).toMatchObject({ nodes: 2, requests: 2 });
   });
 
   it('is shrunk within the budget of runs', () => {
