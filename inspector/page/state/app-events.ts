@@ -90,12 +90,13 @@ export const currentEvent = computed((): AppEvent | undefined => {
   return entry && isAppEvent(entry) ? entry : undefined;
 });
 
-/** Shows the moment after the entry that starts at `index`, and stays there while the app goes on. */
+/** Shows the moment after the entry that starts at `index` or next after it, and stays there while the app goes on. */
 export function selectAppEntry({ index }: { readonly index: number }): void {
-  const entry = shownRun.value?.entries.find((each) => each.index === index);
+  const run = appRuns.value.findLast(({ node, start }) => start <= index && node === trace.value.node(index));
+  const entry = (run ?? shownRun.value)?.entries.find((each) => each.index >= index);
   if (!entry) return;
   batch(() => {
-    goToRecord(entry.end, index);
+    goToRecord(entry.end, entry.index);
     follow(false);
     selectNode(undefined);
   });

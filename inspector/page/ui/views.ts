@@ -86,6 +86,13 @@ const VIEWS: readonly PaneView[] = [
 ];
 
 const APP_VIEWS: readonly PaneView[] = [
+  {
+    id: 'why',
+    title: 'Why?',
+    panes: ['side'],
+    component: WhyView,
+    isOffered: () => shownExplanation.value?.deciding !== undefined,
+  },
   { id: 'events', title: 'Events', panes: ['side'], component: AppEventList },
   { id: 'story', title: 'Story', panes: ['side'], component: StoryPanel },
   { id: 'charts', title: 'Chart', panes: ['middle'], component: AppChart, picture: chartPicture },
@@ -116,7 +123,7 @@ export function availableViews(pane: PaneName): readonly PaneView[] {
 export function viewInPane(pane: PaneName): PaneView | undefined {
   const views = availableViews(pane);
   const find = (id: string | undefined) => views.find((view) => view.id === id);
-  const opening = OPENING[showsApp.value ? 'app' : runKind.value][pane];
+  const opening = showsApp.value ? undefined : OPENING[runKind.value][pane];
   // A tour leads through the story itself.
   const isToured = opening === 'why' && tourId.value !== undefined;
   return find(chosenViews[pane].value) ?? find(isToured ? 'story' : opening) ?? views[0];
@@ -124,5 +131,9 @@ export function viewInPane(pane: PaneName): PaneView | undefined {
 
 /** Whether the Why? view is open beside the diagram. The evidence then replaces the node list, which other views need. */
 export const showsWhy = computed(
-  () => !isPresenting.value && viewInPane('side')?.id === 'why' && viewInPane('middle')?.id === 'spacetime',
+  () =>
+    !isPresenting.value &&
+    !showsApp.value &&
+    viewInPane('side')?.id === 'why' &&
+    viewInPane('middle')?.id === 'spacetime',
 );

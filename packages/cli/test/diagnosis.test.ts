@@ -1,9 +1,10 @@
 import { check } from '@synod/checker';
 import { assert, type Property, type Specification, type StateProperty, withMutant } from '@synod/protocol';
 import type { Schedule } from '@synod/simulator';
+import { type AppSnapshot, replayRun } from '@synod/testgen';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { describeAppEvidence } from '../src/diagnosis/app-evidence.ts';
+import { withDefaultEvidence } from '../src/diagnosis/app-evidence.ts';
 import { narrateCounterexample, narrateSimulation } from '../src/diagnosis/explain.ts';
 import { evidenceOfHistory } from '../src/diagnosis/history.ts';
 import { describeDifferences } from '../src/diagnosis/values.ts';
@@ -193,24 +194,22 @@ describe('the evidence', () => {
     expect(why).toMatch(/n1 has state critical.*evidence\(\) threw/s);
   });
 
-  it("of an app's property is the values that it read", () => {
-    const machine = createMachine({
-      context: { tokens: 0, other: 1 },
-      initial: 'out',
-      states: { out: { on: { IN: 'in' } }, in: {} },
-    });
-    const run = { property: 'Tokens', steps: [{ send: { type: 'IN' } }] };
-    const evidence = describeAppEvidence(machine, run, {
-      properties: [
-        {
-          name: 'Tokens',
-          kind: 'always',
-          holds: ({ value, context }) => value === 'out' || Object(context).tokens > 0,
-        },
-      ],
-    });
-    expect(evidence).toBe('At the end, the state is in and context.tokens is 0.');
-  });
+  it.each([({ value }: AppSnapshot) => value === 'out', ({ matches }: AppSnapshot) => matches('out')])(
+    "of an app's property is the values that it read: case %#",
+    (isOut) => {
+      const machine = createMachine({
+        context: { tokens: 0, other: 1 },
+        initial: 'out',
+        states: { out: { on: { IN: 'in' } }, in: {} },
+      });
+      const run = { property: 'Tokens', steps: [{ send: { type: 'IN' } }] };
+      const holds = (state: AppSnapshot) => isOut(state) || Object(state.context).tokens > 0;
+      const properties = withDefaultEvidence([{ name: 'Tokens', kind: 'always', holds }]);
+      expect(replayRun(machine, run, { properties })?.evidence).toBe(
+        'At the end, the state is in and context.tokens is 0.',
+      );
+    },
+  );
 
   it('against linearizability is the impossible answer, after the other operations on its key', () => {
     const read = { client: 'c1', input: 'read', outcome: 'returned', invokedAt: 0, key: 'x' } as const;

@@ -58,6 +58,7 @@ export const fixed = createQueryRunner(true);
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'An idle runner leaves no page outdated',
+    about: 'The runner rests only after it has run the query of every outdated page.',
     kind: 'always',
     holds: ({ value, context }) => value !== 'idle' || context.outdated.length === 0,
   },

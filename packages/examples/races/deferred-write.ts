@@ -50,6 +50,7 @@ export const fixed = createEditor(true);
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'The editor shows the stored style',
+    about: 'The style on the screen is the one in the store, or plain if none is stored.',
     kind: 'always',
     holds: ({ context }) => context.shown === (context.stored ?? 'plain'),
   },

@@ -43,6 +43,7 @@ export const fixed = createBundler(true);
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'An idle bundler has built the latest source',
+    about: 'While the bundler only watches, its bundle includes the last change.',
     kind: 'always',
     holds: ({ value, context }) => value !== 'watching' || context.bundled === context.source,
   },

@@ -52,7 +52,9 @@ export const fixed = createConversation(true);
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'Every response is accepted',
+    about: 'Once no request is running, as many responses were accepted as requests were sent.',
     kind: 'always',
     holds: ({ context, actors }) => actors.some(({ src }) => src === 'request') || context.received === context.sent,
+    evidence: ({ context }) => `Only ${context.received} of ${context.sent} responses were accepted.`,
   },
 ];

@@ -54,8 +54,10 @@ export const fixed = createSignUp(true);
 export const properties: MachineProperty[] = [
   {
     name: 'A confirmed sign-up ends',
+    about: 'After the user confirms, the sign-up finishes without further input.',
     kind: 'leadsTo',
     when: ({ value }) => value === 'confirming',
     holds: ({ status }) => status === 'done',
+    evidence: ({ value }) => `The sign-up stays in the state ${value}.`,
   },
 ];

@@ -71,8 +71,11 @@ export const fixed = createDictation(true);
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'Phrases are in the order of speech',
+    about: 'Each phrase of the transcript was spoken after the one before it.',
     kind: 'always',
     holds: ({ context: { phrases } }) =>
       phrases.every(({ sequence }, index) => sequence > (phrases[index - 1]?.sequence ?? -1)),
+    evidence: ({ context }) =>
+      `The phrases are in the order ${context.phrases.map(({ sequence }) => sequence).join(', ')}.`,
   },
 ];

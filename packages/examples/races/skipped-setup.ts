@@ -33,6 +33,7 @@ export const fixed = createLoginForm(true);
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'The form is configured before it is shown',
+    about: 'The form never appears without the title from its configuration.',
     kind: 'always',
     holds: ({ value, context }) => value !== 'shown' || context.title !== null,
   },

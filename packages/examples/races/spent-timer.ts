@@ -35,6 +35,7 @@ export const fixed = createValueSync(true);
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'A waiting value is applied unless the user types again',
+    about: 'A value that arrives while the user types is applied once the typing stops.',
     kind: 'leadsTo',
     when: ({ value }) => value === 'busy',
     holds: ({ value, context }) => value === 'applying' || context.isTyping,

@@ -33,6 +33,7 @@ export const fixed = createAccount(true);
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'A signed-in user has tokens',
+    about: 'The app never shows a user as signed in after their tokens are gone.',
     kind: 'always',
     holds: ({ value, context }) => value !== 'signedIn' || context.hasTokens,
   },

@@ -6,19 +6,19 @@ import { describe, expect, it } from 'vitest';
 
 const folder = new URL('../races/', import.meta.url);
 
-/** Each race, the property that it violates, and the steps of its shortest run. */
+/** Each race, the property that it violates, the steps of its shortest run, and the deciding step. */
 const RACES = [
-  ['reordered-responses', 'Phrases are in the order of speech', 4],
-  ['cancelled-work', 'An idle runner leaves no page outdated', 3],
-  ['circular-wait', 'No deadlock', 2],
-  ['deferred-write', 'The editor shows the stored style', 2],
-  ['dirty-flag', 'An idle bundler has built the latest source', 3],
-  ['dropped-response', 'Every response is accepted', 4],
-  ['early-notification', 'A confirmed sign-up ends', 3],
-  ['missing-child', 'No errors are thrown', 1],
-  ['skipped-setup', 'The form is configured before it is shown', 2],
-  ['spent-timer', 'A waiting value is applied unless the user types again', 4],
-  ['stale-response', 'A signed-in user has tokens', 2],
+  ['reordered-responses', 'Phrases are in the order of speech', 4, 3],
+  ['cancelled-work', 'An idle runner leaves no page outdated', 3, 2],
+  ['circular-wait', 'No deadlock', 2, 2],
+  ['deferred-write', 'The editor shows the stored style', 2, 1],
+  ['dirty-flag', 'An idle bundler has built the latest source', 3, 2],
+  ['dropped-response', 'Every response is accepted', 4, 2],
+  ['early-notification', 'A confirmed sign-up ends', 3, 2],
+  ['missing-child', 'No errors are thrown', 1, 1],
+  ['skipped-setup', 'The form is configured before it is shown', 2, 1],
+  ['spent-timer', 'A waiting value is applied unless the user types again', 4, 3],
+  ['stale-response', 'A signed-in user has tokens', 2, 1],
 ] as const;
 
 async function search(name: string, version: 'racy' | 'fixed') {
@@ -40,10 +40,11 @@ it('lists every race of the folder', () => {
   expect(RACES.map(([name]) => `${name}.ts`).sort()).toEqual(readdirSync(folder).sort());
 });
 
-describe.each(few(RACES, 1))('%s', (name, property, steps) => {
+describe.each(few(RACES, 1))('%s', (name, property, steps, deciding) => {
   it('is found with its shortest run, which fails as a test until the fix', async () => {
     const { failures, regressionTestOf } = await search(name, 'racy');
     expect(failures.map((failure) => [failure.property, failure.steps.length])).toEqual([[property, steps]]);
+    expect(failures[0]).toMatchObject({ about: expect.any(String), deciding: { step: deciding } });
     expect(regressionTestOf('racy')).toThrow(property);
     expect(regressionTestOf('fixed')).not.toThrow();
   });

@@ -71,6 +71,7 @@ export { type MachineAdapterOptions, machineAdapter } from './play/machine-adapt
 export { applyStimulus, describeStimulus, type PlayOptions, play, type UnnamedTestCase } from './play/play.ts';
 export { asXStateEvent } from './play/stand-in.ts';
 export { describeFailure, describeSteps, whyUnknown } from './property/describe.ts';
+export { describePropertyExplanation } from './property/explain.ts';
 export { explore } from './property/explore.ts';
 export type {
   ExploreControl,
@@ -79,6 +80,7 @@ export type {
   ExploreResult,
   PropertyFailure,
 } from './property/explored.ts';
+export { validateProperties } from './property/monitor.ts';
 export type {
   AlwaysProperty,
   EventuallyProperty,
@@ -87,6 +89,7 @@ export type {
   MachineState,
   MachineStepProperty,
   MachineViolation,
+  PropertyExplanation,
   SometimesProperty,
 } from './property/property.ts';
 export { propertyTest } from './property/property-test.ts';

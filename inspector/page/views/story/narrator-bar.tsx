@@ -84,6 +84,9 @@ function Headline() {
                 : (showsWhy.value && broken.meaning) || broken.text}
             </p>
           )}
+          {showsApp.value && broken.property.about && (
+            <p class="subline">The property means: {broken.property.about}</p>
+          )}
         </div>
       </>
     );

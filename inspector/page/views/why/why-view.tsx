@@ -1,4 +1,5 @@
 import type { ReportedDecision } from '../../../src/pure/narrator/report.ts';
+import { showsApp } from '../../state/app-runs.ts';
 import { lab, sendLabRequest, shownBranchId } from '../../state/lab.ts';
 import { goToStoryLine, shownExplanation } from '../../state/narration.ts';
 import { chosenViews } from '../../state/panes.ts';
@@ -11,7 +12,9 @@ const NOT_REPEATED =
 /** The Why? view: the step that decided a violation, beside what a correct run does, and the steps that matter. */
 export function WhyView() {
   if (!shownExplanation.value) return null;
-  const { deciding, steps } = shownExplanation.value;
+  const { deciding } = shownExplanation.value;
+  // An app's steps are in its event list.
+  const steps = showsApp.value ? [] : shownExplanation.value.steps;
   return (
     <section class="why" aria-label="Why">
       {deciding ? <Decision deciding={deciding} /> : <p>{verdicts.value?.diagnosis ? NO_PASSING_RUN : NOT_REPEATED}</p>}
@@ -51,7 +54,7 @@ function Decision({ deciding }: { deciding: ReportedDecision }) {
           </button>
         )}
       </div>
-      <p>{text}</p>
+      {!showsApp.value && <p>{text}</p>}
       <table>
         <thead>
           <tr>

@@ -4,7 +4,6 @@ import { isPlainObject } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
 import { EXIT, failureLine, type Output, successLine } from '@synod/terminal/output';
 import { type AppRun, describeAppFailure, type PropertyReplay, replayRun, writeRegressionTest } from '@synod/testgen';
-import { describeAppEvidence } from '../diagnosis/app-evidence.ts';
 import { loadCases } from '../generate/cases.ts';
 import { importPath, languageOf, relativeImportOf } from '../generate/run.ts';
 import { openInspector } from '../inspect/run.ts';
@@ -30,7 +29,11 @@ export async function replayAppRun(
   const run = { property: file.broken.property, input: file.input, steps: file.run ?? [] };
   const options = { ...source.options, ...file.settings };
   if (flags.inspect) {
-    await openInspector({ recording: recordAppRun(path, file, source.subject, run, options) }, flags.port, output);
+    await openInspector(
+      { recording: await recordAppRun(path, file, source.subject, run, options) },
+      flags.port,
+      output,
+    );
     return EXIT.ok;
   }
   if (flags.asTest) {
@@ -45,8 +48,7 @@ export async function replayAppRun(
   const verdict = repeats
     ? successLine('The run repeats: it violates the same property again.')
     : failureLine(`The run does not repeat: it no longer violates "${forTerminal(run.property)}".`);
-  const evidence = failure && describeAppEvidence(source.subject.machine, failure, options);
-  const lines = [...(failure ? describeAppFailure(failure) : []), ...(evidence ? [`  ${evidence}`] : [])];
+  const lines = failure ? describeAppFailure(failure) : [];
   output.result([...forTerminal(lines), verdict].join('\n'), {
     ...file,
     repeats,

@@ -13,11 +13,11 @@ import {
   type AppResult,
   describeAppCoverage,
   describeAppFailure,
+  describePropertyExplanation,
   encodePropertyReplay,
   recordPropertyReplay,
   searchMachine,
 } from '@synod/testgen';
-import { describeAppEvidence } from '../diagnosis/app-evidence.ts';
 import { safeFileName } from '../property/run.ts';
 import { loadAppSource } from './source.ts';
 
@@ -79,7 +79,6 @@ export async function runAppCheck(
     const path = join(dir, `${name}${index === 0 ? '' : `-${index + 1}`}${ext}`);
     return {
       ...failure,
-      evidence: describeAppEvidence(machine, failure, { ...options, ...pick(flags, SETTINGS) }),
       replay: save && saveFailure(path, { module, machine: machine.id }, failure, flags, output) ? path : null,
     };
   });
@@ -115,10 +114,7 @@ function saveFailure(
 
 function describeResult(
   result: Omit<AppResult, 'failures'> & {
-    readonly failures: readonly (AppFailure & {
-      readonly evidence: string | undefined;
-      readonly replay: string | null;
-    })[];
+    readonly failures: readonly (AppFailure & { readonly replay: string | null })[];
   },
   { trace, setup, dom }: AppCommandOptions,
 ): string {
@@ -134,8 +130,11 @@ function describeResult(
       const [verdict = '', ...story] = forTerminal(describeAppFailure(failure));
       const replay = failure.replay && `synod replay ${shellQuote(failure.replay)}${globals}`;
       const next = replay ? [`  See it:  ${replay} --inspect`, `  Keep it: ${replay} --as-test race.test.ts`] : [];
-      const evidence = failure.evidence ? [`  ${forTerminal(failure.evidence)}`] : [];
-      return [failureLine(verdict), ...(trace === false ? [] : story), ...evidence, ...next.map(dim)];
+      return [
+        failureLine(verdict),
+        ...(trace === false ? forTerminal(describePropertyExplanation(failure.property, failure)) : story),
+        ...next.map(dim),
+      ];
     }),
   ].join('\n');
 }

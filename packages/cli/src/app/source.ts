@@ -1,5 +1,6 @@
 import { isPlainObject, SynodError } from '@synod/protocol';
 import type { AppOptions, PayloadSource } from '@synod/testgen';
+import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
 import { loadPropertySource, type PropertySource, type PropertySourceOptions } from '../property/source.ts';
 
 export interface AppSource extends PropertySource {
@@ -22,5 +23,13 @@ export async function loadAppSource(reference: string, given: PropertySourceOpti
       'CHECK_OPTIONS',
       `${reference} exports "properties" and "check.properties"; join them in one list.`,
     );
-  return { ...source, ignoresCases, options: { ...check, cases, ...(properties.length !== 0 && { properties }) } };
+  return {
+    ...source,
+    ignoresCases,
+    options: {
+      ...check,
+      cases,
+      properties: properties.length > 0 ? properties : withDefaultEvidence(check.properties ?? []),
+    },
+  };
 }

@@ -1,37 +1,57 @@
 import { valuesReadBy } from '@synod/inspector';
 import { describeState, truncateText } from '@synod/protocol';
-import { type AppOptions, type AppRun, type AppSnapshot, inspectRun, type MachineState } from '@synod/testgen';
-import type { AnyStateMachine, StateValue } from 'xstate';
+import { type AppSnapshot, type MachineProperty, validateProperties } from '@synod/testgen';
+import type { StateValue } from 'xstate';
 import { unlessThrown } from './run-states.ts';
 import { describeValue } from './values.ts';
 
 const MAX_VALUES = 5;
 const MAX_CHARACTERS = 60;
 
-/** Copies a snapshot into plain objects, whose reads can be tracked. */
-function plainSnapshot(snapshot: AppSnapshot) {
-  const copy = (state: MachineState) => ({ ...state, actors: state.actors, atMs: state.atMs });
-  const machines = Object.entries(snapshot.machines).map(([name, state]) => [name, copy(state)]);
+/** Copies a snapshot into plain objects, whose reads can be tracked. Those of `synod property` lack the fields of an app. */
+function plainSnapshot(snapshot: Partial<AppSnapshot>) {
+  const copy = (state: Partial<AppSnapshot>) => {
+    const { actors, atMs, matches, hasTag } = state;
+    return { ...state, actors, atMs, matches, hasTag };
+  };
+  const machines = Object.entries(snapshot.machines ?? {}).map(([name, state]) => [name, copy(state)]);
   return { ...copy(snapshot), machines: Object.fromEntries(machines) };
 }
 
-/** A sentence with the values that an app's property read when it last failed in a run. Undefined for a built-in property. */
-export function describeAppEvidence(machine: AnyStateMachine, run: AppRun, options: AppOptions): string | undefined {
-  const property = options.properties?.find(({ name }) => name === run.property);
-  if (!property) return undefined;
-  const ask = (...args: unknown[]): boolean => Reflect.apply(property.holds, property, args);
-  let failed: AppSnapshot[] = [];
-  const holds = (...args: unknown[]) => {
-    const result = ask(...args);
-    if (!result) failed = args as AppSnapshot[];
-    return result;
-  };
-  inspectRun(machine, run, { ...options, properties: [{ ...property, holds }] }, () => {});
-  const [first, second, stimulus] = failed;
-  if (!first) return undefined;
+/** Wraps a tracked snapshot, so that a use of `matches` or `hasTag` counts as a read of the state. */
+const withStateReads = (view: object): object =>
+  new Proxy(view, {
+    get(target, key) {
+      if (key === 'matches' || key === 'hasTag') Reflect.get(target, 'value');
+      return Reflect.get(target, key);
+    },
+  });
+
+/**
+ * Gives each property without `evidence` a sentence with the values that it read.
+ * @throws SynodError `PROPERTY_INVALID`.
+ */
+export const withDefaultEvidence = (properties: unknown): readonly MachineProperty[] =>
+  validateProperties(properties).map((property) =>
+    property.evidence
+      ? property
+      : Object.create(property, {
+          holds: { value: property.holds.bind(property) },
+          when: { value: property.kind === 'leadsTo' ? property.when.bind(property) : undefined },
+          evidence: { value: describeReads.bind(undefined, property) },
+        }),
+  );
+
+function describeReads(
+  property: MachineProperty,
+  first: AppSnapshot,
+  second?: AppSnapshot,
+  stimulus?: unknown,
+): string | undefined {
+  const ask = (...views: object[]) => Reflect.apply(property.holds, property, [...views.map(withStateReads), stimulus]);
   const reads = unlessThrown(() =>
     second
-      ? valuesReadBy(({ before, after }) => ask(before, after, stimulus), {
+      ? valuesReadBy(({ before, after }) => ask(before, after), {
           before: plainSnapshot(first),
           after: plainSnapshot(second),
         })

@@ -2,6 +2,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { failureLine, formatCount, paint, successLine } from '@synod/terminal/output';
 import {
   describeFailure,
+  describePropertyExplanation,
   describeSteps,
   type ExploreResult,
   type PropertyFailure,
@@ -68,6 +69,7 @@ export function describePropertyReplay(file: PropertyReplay, replayed: PropertyR
     ),
     ...forTerminal(describeSteps(file)).map((line) => `  ${line}`),
     failureLine(forTerminal(`${file.broken.property} (${file.broken.kind}): ${file.broken.message}`)),
+    ...forTerminal(describePropertyExplanation(file.broken.property, replayed)),
     sameFailure
       ? successLine('The run repeats: it violates the same property again.')
       : failureLine(`The run does not repeat: now ${now}${broken ? '' : '.'}`),

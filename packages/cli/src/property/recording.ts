@@ -1,19 +1,25 @@
 import { basename } from 'node:path';
-import { type Recording, recordApp } from '@synod/inspector';
+import { setImmediate } from 'node:timers/promises';
+import { type DecidingStep, type Recording, recordApp } from '@synod/inspector';
 import type { TraceRecord } from '@synod/protocol';
 import {
   type AnyEvent,
+  type AppFailure,
   type AppOptions,
   type AppRun,
   applyStimulus,
   asXStateEvent,
   describeFailure,
   inspectRun,
+  type MachineProperty,
   machineAdapter,
+  type PropertyExplanation,
   type PropertyReplay,
+  replayProperty,
+  replayRun,
   type TestSubject,
 } from '@synod/testgen';
-import { describeAppEvidence } from '../diagnosis/app-evidence.ts';
+import { unlessThrown } from '../diagnosis/run-states.ts';
 
 /** Removes the traces of the test harness from a record: its call sites, and the events that control its stand-ins. */
 function asInApp(record: TraceRecord): TraceRecord {
@@ -25,8 +31,10 @@ function asInApp(record: TraceRecord): TraceRecord {
 export async function recordPropertyRun(
   path: string,
   file: PropertyReplay,
-  { machine, hosted }: TestSubject,
+  subject: TestSubject,
+  properties: readonly MachineProperty[],
 ): Promise<Recording> {
+  const { machine, hosted } = subject;
   const records: TraceRecord[] = [];
   let [step, lastStepAt] = [0, 0];
   const inspect = recordApp(machine.id.replaceAll(/\W/g, '') || 'app', (record) =>
@@ -40,21 +48,33 @@ export async function recordPropertyRun(
     await applyStimulus(run, each);
   }
   const [verdict = ''] = describeFailure({ ...file, ...file.broken, foundIn: file.steps.length });
-  return recordingOf(path, file, verdict, records, lastStepAt);
+  const replayed = unlessThrown(() => replayProperty(subject, file, { properties }));
+  return recordingOf(path, file, verdict, records, lastStepAt, replayed?.sameFailure ? replayed : {});
 }
 
 /** Records a run of `synod check` or `synod sim`. Each deployed machine appears as a node. */
-export function recordAppRun(
+export async function recordAppRun(
   path: string,
   file: PropertyReplay,
   { machine }: TestSubject,
   run: AppRun,
   options: AppOptions,
-): Recording {
+): Promise<Recording> {
   const records: TraceRecord[] = [];
   const nodes = new Map<string, ReturnType<typeof recordApp>>();
   let [step, lastStepAt] = [0, 0];
+  // A run that no longer fails in the same way opens without an explanation.
+  const found = unlessThrown(() => replayRun(machine, run, options));
+  const failure = found?.property === run.property && found.steps.length === run.steps.length ? found : undefined;
+  // XState reports nothing for some steps, such as a crash, so a note stands for them.
+  const noteStepsBefore = (end: number) => {
+    for (const [text = ''] of failure?.story.slice(step + 1, end) ?? []) {
+      [step, lastStepAt] = [step + 1, records.length];
+      records.push({ type: 'note', node: records.at(-1)?.node ?? '', at: step, seq: 0, clock: {}, text });
+    }
+  };
   inspectRun(machine, run, options, (event, name, index) => {
+    noteStepsBefore(index);
     if (index > step) [step, lastStepAt] = [index, records.length];
     const node = (name || machine.id).match(/\w+/g)?.join('-') ?? 'app';
     if (!nodes.has(node))
@@ -64,8 +84,34 @@ export function recordAppRun(
       );
     nodes.get(node)?.(event);
   });
+  // The observer records a step that threw only after the current task.
+  await setImmediate();
+  noteStepsBefore(Infinity);
   const verdict = `${run.property} is violated: ${file.broken.message}`;
-  return recordingOf(path, file, verdict, records, lastStepAt, describeAppEvidence(machine, run, options));
+  return recordingOf(
+    path,
+    file,
+    verdict,
+    records,
+    lastStepAt,
+    failure ?? {},
+    failure && decidingStepOf(failure, records),
+  );
+}
+
+function decidingStepOf({ deciding, story }: AppFailure, records: readonly TraceRecord[]): DecidingStep | undefined {
+  if (!deciding) return undefined;
+  const { step, instead } = deciding;
+  return {
+    record: records.findIndex(({ at }) => at === step),
+    comparedWith: 'passing',
+    rows: (instead.length > 0 ? instead : ['ends before this step']).map((expected, at) => ({
+      label: `step ${step + at}`,
+      actual: story[step + at]?.[0] ?? '',
+      expected,
+    })),
+    note: `Both runs are the same before step ${step}.`,
+  };
 }
 
 function recordingOf(
@@ -74,7 +120,8 @@ function recordingOf(
   verdict: string,
   records: readonly TraceRecord[],
   lastStepAt: number,
-  evidence = '',
+  { about, evidence }: PropertyExplanation,
+  deciding?: DecidingStep,
 ): Recording {
   const { property: name, message } = file.broken;
   const at = [Math.min(lastStepAt, records.length - 1), records.length] as const;
@@ -84,8 +131,8 @@ function recordingOf(
     verdict,
     records,
     verdicts: {
-      properties: [{ name, kind: 'always', verdict: 'violated', message, at }],
-      diagnosis: { property: name, summary: evidence, facts: [], waits: [], mutatedSteps: [] },
+      properties: [{ name, kind: 'always', verdict: 'violated', message, at, ...(about && { about }) }],
+      diagnosis: { property: name, summary: evidence, deciding, facts: [], waits: [], mutatedSteps: [] },
     },
   };
 }

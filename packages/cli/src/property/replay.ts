@@ -33,7 +33,7 @@ export async function replayProperties(
     );
   const { subject, properties } = await loadPropertySource(options.module ?? file.module, file.seed, file);
   if (options.inspect) {
-    await openInspector({ recording: await recordPropertyRun(path, file, subject) }, options.port, output);
+    await openInspector({ recording: await recordPropertyRun(path, file, subject, properties) }, options.port, output);
     return EXIT.ok;
   }
   const { adapter = file.adapter, deadline } = options;

@@ -1,4 +1,5 @@
 import { loadExport, type MachineProperty } from '@synod/testgen';
+import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
 import {
   type MachineSource as Generated,
   loadMachineSource as generatedFrom,
@@ -22,5 +23,5 @@ export async function loadPropertySource(
 ): Promise<PropertySource> {
   const source = await generatedFrom(text, { ...options, seed });
   const wanted = properties === undefined ? source.beside.properties : await loadExport(properties);
-  return { ...source, properties: (wanted ?? []) as readonly MachineProperty[] };
+  return { ...source, properties: withDefaultEvidence(wanted ?? []) };
 }

@@ -4,6 +4,7 @@ import type { AnyStateMachine, ContextFrom } from 'xstate';
 import { App } from './app.ts';
 import { counted, describeAppCoverage, describeAppFailure } from './describe.ts';
 import type { AppOptions } from './options.ts';
+import { withDecidingStep } from './passing.ts';
 import { RandomAppRuns } from './random-runs.ts';
 import type { AppResult } from './result.ts';
 import { AppSearch } from './search.ts';
@@ -27,7 +28,10 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
   const seconds = () => (performance.now() - begun) / 1_000;
   for (;;) {
     const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds, seconds) : takeAllRuns(app, seconds));
-    if (!app.isStale) return summarise(app, outcome);
+    if (!app.isStale) {
+      const result = summarise(app, outcome);
+      return { ...result, failures: result.failures.map((each) => withDecidingStep(machine, app.options, each)) };
+    }
     app.forgetRuns();
   }
 }

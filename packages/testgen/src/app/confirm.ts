@@ -1,6 +1,8 @@
+import { explainProperty } from '../property/explain.ts';
 import type { App } from './app.ts';
 import { tellRun } from './describe.ts';
 import { goalsOf } from './goals.ts';
+import { runEndOf } from './properties.ts';
 import { repeatsUnderXState } from './real-run.ts';
 import type { AppFailure } from './result.ts';
 import { type Suspect, tryAppStep, violationKey } from './search.ts';
@@ -25,21 +27,33 @@ export function followSteps(app: App, input: unknown, steps: readonly AppStep[])
   return run;
 }
 
+/** Gives each step of a run its earliest time. */
+export function timedStepsOf(untimed: TakenRun): readonly AppStep[] {
+  const times = earliestTimes(
+    untimed.slice(1).map(({ timing }, index) => ({ timing, zone: (untimed[index] as AppTransition).state.zone })),
+  );
+  return stepsOf(untimed).map((step, index) => ({ ...step, atMs: times[index] as number }));
+}
+
 /** Gives each step of a suspect a time, and repeats the run under XState. If the violation does not occur again, records a gap. */
 export function confirmSuspect(app: App, suspect: Suspect): AppFailure | undefined {
   const { violation, input, isStuck, seed } = suspect;
   const untimed = followSteps(app, input, suspect.steps);
-  const times = earliestTimes(
-    untimed.slice(1).map(({ timing }, index) => ({ timing, zone: (untimed[index] as AppTransition).state.zone })),
-  );
-  const steps = stepsOf(untimed).map((step, index) => ({ ...step, atMs: times[index] as number }));
+  const steps = timedStepsOf(untimed);
   const run = followSteps(app, input, steps);
   const { state, violations } = lastOf(run);
   const found = (isStuck ? goalsOf(app, state).map((goal) => goal.violation) : violations).find(
     (each) => violationKey(each) === violationKey(violation),
   );
   if (found && run.length === untimed.length && repeatsUnderXState(run))
-    return { ...found, input, steps, story: tellRun(run), ...(seed !== undefined && { seed }) };
+    return {
+      ...found,
+      ...explainProperty(app.properties, found, () => runEndOf(lastOf(run), run.at(-2)?.state)),
+      input,
+      steps,
+      story: tellRun(run),
+      ...(seed !== undefined && { seed }),
+    };
   app.gaps.add(`A run seemed to violate "${violation.property}", but XState did not repeat it.`);
   return undefined;
 }

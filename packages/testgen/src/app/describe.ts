@@ -1,6 +1,7 @@
 import { canonical, truncateText } from '@synod/protocol';
 import type { EventObject, StateValue } from 'xstate';
 import { withActorPaths } from '../play/refs.ts';
+import { describePropertyExplanation } from '../property/explain.ts';
 import { actorTitle, eventTitle } from '../targets/titles.ts';
 import { displayValueOnOneLine } from '../write/literal.ts';
 import { activeActorsOf } from './member.ts';
@@ -122,13 +123,32 @@ const changedFields = (before: unknown, after: unknown): readonly string[] =>
     .filter(([field, value]) => canonical(withActorPaths(value)) !== canonical(withActorPaths(Object(before)[field])))
     .map(([field, value]) => `${field} = ${show(value)}`);
 
-/** Formats a failure: the violated property, the reason, and the run. */
-export const describeAppFailure = ({ property, message, steps, story, seed }: AppFailure): readonly string[] => [
+/** Formats a failure: the violated property, the reason, the run, and its explanation. */
+export const describeAppFailure = ({
+  property,
+  message,
+  steps,
+  story,
+  seed,
+  deciding,
+  ...explanation
+}: AppFailure): readonly string[] => [
   `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`,
   ...story.flatMap(([step, ...consequences], index) => [
     `${String(index).padStart(3)}. ${step}`,
     ...consequences.map((line) => `       ${line}`),
   ]),
+  ...describePropertyExplanation(property, explanation),
+  ...(deciding ? describeDecidingStep(deciding, story) : []),
+];
+
+const describeDecidingStep = (
+  { step, instead }: NonNullable<AppFailure['deciding']>,
+  story: AppFailure['story'],
+): readonly string[] => [
+  `  It goes wrong at step ${step}: ${story[step]?.[0]}.`,
+  `  The nearest passing run ${instead.length > 0 ? 'continues instead with:' : 'ends before this step.'}`,
+  ...instead.map((text, at) => `${String(step + at).padStart(5)}. ${text}`),
 ];
 
 /** Formats the size and the bounds of a search. */

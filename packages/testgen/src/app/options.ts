@@ -2,7 +2,7 @@ import { describeIssues, isAddress, isMachine, SynodError } from '@synod/protoco
 import * as v from 'valibot';
 import type { AnyStateMachine, StateValue } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
-import type { MachineState } from '../property/property.ts';
+import type { MachineState, NamedProperty } from '../property/property.ts';
 import type { Stimulus } from '../test-case.ts';
 
 /** What a property of an app reads: the checked machine, the state of the fakes, and all deployed machines. */
@@ -15,20 +15,22 @@ export interface AppSnapshot<TContext = unknown, TShared = unknown> extends Mach
 }
 
 /** A property in the form of `MachineProperty`, whose functions get an `AppSnapshot`. */
-export type AppProperty<TContext = unknown, TShared = unknown> = { readonly name: string } & (
-  | { readonly kind: 'always' | 'sometimes' | 'eventually'; holds(state: AppSnapshot<TContext, TShared>): boolean }
-  | {
-      readonly kind: 'step';
-      holds(before: AppSnapshot<TContext, TShared>, after: AppSnapshot<TContext, TShared>, stimulus: Stimulus): boolean;
-    }
-  | {
-      readonly kind: 'leadsTo';
+export type AppProperty<TContext = unknown, TShared = unknown> =
+  | PropertyOf<'always' | 'sometimes' | 'eventually', [state: AppSnapshot<TContext, TShared>]>
+  | PropertyOf<
+      'step',
+      [before: AppSnapshot<TContext, TShared>, after: AppSnapshot<TContext, TShared>, stimulus: Stimulus]
+    >
+  | (PropertyOf<'leadsTo', [state: AppSnapshot<TContext, TShared>]> & {
       when(state: AppSnapshot<TContext, TShared>): boolean;
-      holds(state: AppSnapshot<TContext, TShared>): boolean;
       readonly withinSteps?: number;
       readonly withinMs?: number;
-    }
-);
+    });
+
+interface PropertyOf<TKind, TArgs extends unknown[]> extends NamedProperty<TArgs> {
+  readonly kind: TKind;
+  holds(...args: TArgs): boolean;
+}
 
 /** The work of a promise as one synchronous step. It may change `shared`, and returns the output or throws the error. */
 // biome-ignore lint/suspicious/noExplicitAny: each fake has its own type of input

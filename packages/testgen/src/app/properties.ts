@@ -1,11 +1,12 @@
 import { snapshotOf, VirtualEnvironment } from '@synod/statechart';
+import type { RunEnd } from '../property/explain.ts';
 import { evaluateProperty } from '../property/monitor.ts';
 import type { MachineViolation } from '../property/property.ts';
 import type { Stimulus } from '../test-case.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import type { App } from './app.ts';
 import type { AppProperty, AppSnapshot } from './options.ts';
-import type { AppState } from './state.ts';
+import type { AppState, AppTransition } from './state.ts';
 import type { AppStep } from './step.ts';
 
 /** The view of one machine that properties get. Most read few fields, so the costly ones are getters. */
@@ -56,6 +57,12 @@ class SnapshotView implements AppSnapshot {
 function stimulusOfAppStep(step: AppStep, wait: number): Stimulus {
   if ('deliver' in step) return { send: step.deliver };
   return 'send' in step || 'done' in step || 'fail' in step || 'relay' in step || 'next' in step ? step : { wait };
+}
+
+/** Returns the end of a run as its properties see it. */
+export function runEndOf({ state, step }: AppTransition, before = state): RunEnd {
+  const stimulus = step && stimulusOfAppStep(step, state.zone.nowMs - before.zone.nowMs);
+  return { after: new SnapshotView(state), step: stimulus && { before: new SnapshotView(before), stimulus } };
 }
 
 /** Evaluates the properties after a step, or at the start. */

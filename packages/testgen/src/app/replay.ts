@@ -5,10 +5,11 @@ import { App } from './app.ts';
 import { confirmSuspect, followSteps, lastOf, stepsOf } from './confirm.ts';
 import { describeAppFailure } from './describe.ts';
 import { type AppOptions, appOptionsError } from './options.ts';
+import { withDecidingStep } from './passing.ts';
 import { type RunInspector, repeatsUnderXState } from './real-run.ts';
 import type { AppFailure, AppRun } from './result.ts';
 import { type Suspect, searchOn } from './search.ts';
-import { APP_STEP_SCHEMA, type AppStep } from './step.ts';
+import { APP_STEP_SCHEMA, type AppStep, withoutTime } from './step.ts';
 import { propertyNamesOf } from './summary.ts';
 
 /** How many states are searched after the last step. */
@@ -25,10 +26,10 @@ export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOpt
   if (issues) throw appOptionsError(describeIssues(issues as never));
   if (!propertyNamesOf(app).includes(run.property)) throw appOptionsError(`there is no property "${run.property}"`);
   // A changed delay moves the steps, so their order is also tried without their times.
-  const untimed = run.steps.map(({ atMs: _, ...step }) => step as AppStep);
+  const untimed = run.steps.map(withoutTime);
   const suspect = withPatchedGlobals(() => suspectOf(app, run) ?? suspectOf(app, { ...run, steps: untimed }));
   const failure = suspect && confirmSuspect(app, suspect);
-  if (failure) return failure;
+  if (failure) return withDecidingStep(machine, options, failure);
   if (suspect) throw new SynodError('CHECK_INCOMPLETE', [...app.gaps].join('\n'));
   const taken = followSteps(app, run.input, untimed);
   // A guard may now refuse an event, but an event that no machine knows was probably renamed.

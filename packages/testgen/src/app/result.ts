@@ -1,4 +1,4 @@
-import type { MachineViolation } from '../property/property.ts';
+import type { MachineViolation, PropertyExplanation } from '../property/property.ts';
 import type { AppStep } from './step.ts';
 
 /** A run of an app as data. */
@@ -10,9 +10,16 @@ export interface AppRun {
 }
 
 /** A violation with its run, which XState has repeated. */
-export interface AppFailure extends MachineViolation, AppRun {
+export interface AppFailure extends MachineViolation, PropertyExplanation, AppRun {
   /** The start and each step in words, followed by its consequences. */
   readonly story: readonly (readonly string[])[];
+  /** Where the run leaves the nearest passing one, if one was found. */
+  readonly deciding?: {
+    /** The number of the step, from 1. */
+    readonly step: number;
+    /** The first steps of the passing run from there on, in words. Empty if it ends there. */
+    readonly instead: readonly string[];
+  };
   /** The seed of the random run. */
   readonly seed?: number;
 }

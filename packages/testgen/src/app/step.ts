@@ -54,5 +54,7 @@ export function causeOf(step: AppStep): StepCause {
   return 'crash' in step || 'lose' in step ? 'fault' : 'app';
 }
 
+export const withoutTime = ({ atMs: _, ...step }: AppStep): AppStep => step;
+
 /** Whether a step counts towards `maxEvents`. */
 export const isEventStep = (step: AppStep): boolean => causeOf(step) === 'outside' || causeOf(step) === 'source';

@@ -1,5 +1,6 @@
 import { describeStimulus } from '../play/play.ts';
 import { displayValue } from '../write/literal.ts';
+import { describePropertyExplanation } from './explain.ts';
 import type { ExploreResult, PropertyFailure } from './explored.ts';
 
 /** Formats a failing run, with one line for each stimulus and its resulting state. */
@@ -19,6 +20,7 @@ export function describeSteps({ input, steps }: Pick<PropertyFailure, 'input' | 
 export const describeFailure = (failure: PropertyFailure): readonly string[] => [
   `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}: ${failure.message}`,
   ...describeSteps(failure).map((line) => `  ${line}`),
+  ...describePropertyExplanation(failure.property, failure),
 ];
 
 /** Explains why an exploration without failures is inconclusive. Returns undefined if it passed. */

@@ -2,7 +2,7 @@ import type { AnyAdapter } from '../implementation.ts';
 import type { PayloadOptions } from '../payloads/options.ts';
 import type { Payloads } from '../subject.ts';
 import type { TestStep } from '../test-case.ts';
-import type { MachineProperty, MachineViolation } from './property.ts';
+import type { MachineProperty, MachineViolation, PropertyExplanation } from './property.ts';
 
 export interface ExploreOptions {
   /** A real system to compare with the machine after each step. `errors` and `roundTrip` then default to false. */
@@ -46,7 +46,7 @@ export interface ExploreProgress {
 }
 
 /** A shrunk run that violates a property. */
-export interface PropertyFailure extends MachineViolation {
+export interface PropertyFailure extends MachineViolation, PropertyExplanation {
   readonly input: unknown;
   readonly steps: readonly TestStep[];
   /** The number of steps before shrinking. */

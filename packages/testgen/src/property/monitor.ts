@@ -142,11 +142,24 @@ export function validateProperties(value: unknown): readonly MachineProperty[] {
   if (!Array.isArray(value)) throw invalid('The properties are not a list');
   const names = new Set<string>();
   for (const [index, each] of value.entries()) {
-    const { name, kind, holds, when, withinMs = 0, withinSteps = 0 } = (each ?? {}) as Record<string, unknown>;
+    const {
+      name,
+      kind,
+      holds,
+      when,
+      about,
+      evidence,
+      withinMs = 0,
+      withinSteps = 0,
+    } = (each ?? {}) as Record<string, unknown>;
     if (typeof name !== 'string' || name === '') throw invalid(`Property ${index + 1} has no name`);
     if (!KINDS.has(String(kind))) throw invalid(`Property "${name}" has the unknown kind "${String(kind)}"`);
     if (typeof holds !== 'function') throw invalid(`Property "${name}" has no function "holds"`);
     if (kind === 'leadsTo' && typeof when !== 'function') throw invalid(`Property "${name}" has no function "when"`);
+    if (about !== undefined && typeof about !== 'string')
+      throw invalid(`"about" of property "${name}" is not a string`);
+    if (evidence !== undefined && typeof evidence !== 'function')
+      throw invalid(`"evidence" of property "${name}" is not a function`);
     if (!(Number(withinMs) >= 0 && Number(withinSteps) >= 0))
       throw invalid(`The bound of property "${name}" is not a number from 0 up`);
     if (names.has(name)) throw invalid(`Two properties have the name "${name}"`);

@@ -14,25 +14,31 @@ export interface MachineState<TContext = unknown> {
   readonly atMs: number;
 }
 
-interface NamedProperty {
+/** The fields of every property. `TArgs` are the arguments of its `holds`. */
+export interface NamedProperty<TArgs extends unknown[]> {
   /** Must be unique among the properties. */
   readonly name: string;
+  /** What the property means, in one sentence. */
+  readonly about?: string;
+  /** One sentence with the values that violate the property. Commands default to the values that `holds` read. */
+  evidence?(...args: TArgs): string | undefined;
 }
 
 /** A property that must hold in every state. */
-export interface AlwaysProperty<TContext = unknown> extends NamedProperty {
+export interface AlwaysProperty<TContext = unknown> extends NamedProperty<[state: MachineState<TContext>]> {
   readonly kind: 'always';
   holds(state: MachineState<TContext>): boolean;
 }
 
 /** A property that must hold for every step. */
-export interface MachineStepProperty<TContext = unknown> extends NamedProperty {
+export interface MachineStepProperty<TContext = unknown>
+  extends NamedProperty<[before: MachineState<TContext>, after: MachineState<TContext>, stimulus: Stimulus]> {
   readonly kind: 'step';
   holds(before: MachineState<TContext>, after: MachineState<TContext>, stimulus: Stimulus): boolean;
 }
 
 /** A property that should hold in some state of some run. It is never violated; if no run satisfies it, it is reported as not seen. */
-export interface SometimesProperty<TContext = unknown> extends NamedProperty {
+export interface SometimesProperty<TContext = unknown> extends NamedProperty<[state: MachineState<TContext>]> {
   readonly kind: 'sometimes';
   holds(state: MachineState<TContext>): boolean;
 }
@@ -41,7 +47,7 @@ export interface SometimesProperty<TContext = unknown> extends NamedProperty {
  * A property that must hold at some time in every run. Only a finished run can violate it: the machine is done, or no step is possible. A
  * run that was cut off decides nothing.
  */
-export interface EventuallyProperty<TContext = unknown> extends NamedProperty {
+export interface EventuallyProperty<TContext = unknown> extends NamedProperty<[state: MachineState<TContext>]> {
   readonly kind: 'eventually';
   holds(state: MachineState<TContext>): boolean;
 }
@@ -50,7 +56,7 @@ export interface EventuallyProperty<TContext = unknown> extends NamedProperty {
  * Whenever `when` is true, `holds` must be true in that state or a later one, optionally within a number of steps or virtual milliseconds.
  * The property is violated if the bound passes or the run finishes first. A run that was cut off earlier decides nothing.
  */
-export interface LeadsToProperty<TContext = unknown> extends NamedProperty {
+export interface LeadsToProperty<TContext = unknown> extends NamedProperty<[state: MachineState<TContext>]> {
   readonly kind: 'leadsTo';
   when(state: MachineState<TContext>): boolean;
   holds(state: MachineState<TContext>): boolean;
@@ -75,6 +81,12 @@ export interface MachineViolation {
   readonly message: string;
   /** For an error, where the machine threw it. Errors from different places are reported separately. */
   readonly place?: string;
+}
+
+/** What a violated property means, and the values that violate it. */
+export interface PropertyExplanation {
+  readonly about?: string;
+  readonly evidence?: string;
 }
 
 /** Whether two violations concern the same property and place. Replay files of earlier releases have no place. */

@@ -12,7 +12,7 @@ import { toTestSubject } from '../world/subject.ts';
 import { decodeReplayValue, encodeReplayValue } from './encode.ts';
 import type { ExploreOptions, PropertyFailure } from './explored.ts';
 import { validateProperties } from './monitor.ts';
-import type { MachineViolation } from './property.ts';
+import type { MachineViolation, PropertyExplanation } from './property.ts';
 import { XStateShadowRun } from './shadow-run.ts';
 import { replayStimuli } from './shrink.ts';
 import { PropertyWalk } from './walk.ts';
@@ -64,7 +64,7 @@ export const recordPropertyReplay = (
 });
 
 /** The result of a replay. */
-export interface PropertyReplayed {
+export interface PropertyReplayed extends PropertyExplanation {
   /** The violation that the replay found, if any. */
   readonly broken?: MachineViolation;
   /** Whether the same property was violated after the same steps. */
@@ -104,6 +104,7 @@ export function replayProperty(
   const differs = file.steps.findIndex((step, index) => canonical(step) !== canonical(steps[index]));
   return {
     ...(broken && { broken }),
+    ...walk.explain(),
     sameFailure: found?.steps.length === file.steps.length,
     ...(differs >= 0 && { differsAt: differs + 1 }),
   };

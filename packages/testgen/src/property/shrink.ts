@@ -48,6 +48,7 @@ export async function shrinkViolation(
   const walk = retake(shortest);
   return {
     ...(walk?.found?.broken ?? first.broken),
+    ...walk?.explain(),
     input,
     steps: walk?.steps ?? found.steps,
     foundIn: first.steps.length,

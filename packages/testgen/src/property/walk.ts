@@ -4,8 +4,15 @@ import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../subjec
 import { actorTitle } from '../targets/titles.ts';
 import type { Stimulus, TestStep } from '../test-case.ts';
 import { isStimulusPossible, stimulusChoices } from './choices.ts';
+import { explainProperty, type RunEnd } from './explain.ts';
 import { MachinePropertyMonitor } from './monitor.ts';
-import { isSameViolation, type MachineProperty, type MachineState, type MachineViolation } from './property.ts';
+import {
+  isSameViolation,
+  type MachineProperty,
+  type MachineState,
+  type MachineViolation,
+  type PropertyExplanation,
+} from './property.ts';
 import type { XStateShadowRun } from './shadow-run.ts';
 
 /** A context whose serialised form has more characters than this is assumed to grow without bound. */
@@ -42,6 +49,7 @@ export class PropertyWalk {
   readonly #broken: ViolationWithSteps[] = [];
   #shadow: XStateShadowRun | undefined;
   #world: SubjectState | undefined;
+  #end: RunEnd | undefined;
   #atMs = 0;
 
   constructor(settings: PropertyWalkOptions) {
@@ -54,7 +62,8 @@ export class PropertyWalk {
   start(input: unknown): void {
     const { world } = this.#settings.subject.start(input);
     this.#enter(world);
-    this.#note(this.#monitor.state(this.#state(world)));
+    this.#end = { after: this.#state(world) };
+    this.#note(this.#monitor.state(this.#end.after));
     this.#compareWithShadow((shadow) => shadow.start(input, world));
   }
 
@@ -67,6 +76,12 @@ export class PropertyWalk {
   get found(): ViolationWithSteps | undefined {
     const { about } = this.#settings;
     return about && this.#broken.find(({ broken }) => isSameViolation(broken, about));
+  }
+
+  /** Explains the violation `found`, at which the run has stopped. */
+  explain(): PropertyExplanation {
+    const [found, end] = [this.found, this.#end];
+    return found && end ? explainProperty(this.#settings.properties, found.broken, () => end) : {};
   }
 
   /** Whether the run can continue. */
@@ -107,7 +122,8 @@ export class PropertyWalk {
     this.steps.push(toTestStep(stimulus, taken.seen));
     const was = { ...this.#state(before), atMs: this.#atMs - ('wait' in stimulus ? stimulus.wait : 0) };
     this.#enter(taken.world);
-    this.#note(this.#monitor.step(was, this.#state(taken.world), stimulus));
+    this.#end = { after: this.#state(taken.world), step: { before: was, stimulus } };
+    this.#note(this.#monitor.step(was, this.#end.after, stimulus));
     this.#compareWithShadow((shadow) => shadow.step(stimulus, before, taken.world));
   }
 

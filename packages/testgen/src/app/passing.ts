@@ -1,0 +1,101 @@
+import { canonical, isSynodError, withPatchedGlobals } from '@synod/protocol';
+import type { AnyStateMachine } from 'xstate';
+import { withActorPaths } from '../play/refs.ts';
+import { App } from './app.ts';
+import { appChoices } from './choices.ts';
+import { followSteps, lastOf, stepsOf, type TakenRun, timedStepsOf } from './confirm.ts';
+import { tellRun } from './describe.ts';
+import { goalsOf } from './goals.ts';
+import type { AppOptions } from './options.ts';
+import { repeatsUnderXState } from './real-run.ts';
+import type { AppFailure } from './result.ts';
+import { searchOn, tryAppStep } from './search.ts';
+import type { AppState, AppTransition } from './state.ts';
+import { type AppStep, causeOf, withoutTime } from './step.ts';
+
+// The limits do not depend on time, so a check and its replay find the same run.
+const MAX_STEPS_PER_VARIATION = 3_000;
+const MAX_FINISHING_STEPS = 20;
+const LOOKAHEAD = 100;
+const SHOWN_STEPS = 3;
+
+/** Lists replacements for the rest of a run, which is `step` and then `later`. `pending` are the steps that the app can take by itself. */
+type Variation = (step: AppStep, later: readonly AppStep[], pending: readonly AppStep[]) => (readonly AppStep[])[];
+
+const isSameStep = (a: AppStep, b: AppStep): boolean => canonical(withActorPaths(a)) === canonical(withActorPaths(b));
+const isOtherOutcome = (other: AppStep, step: AppStep): boolean =>
+  'fail' in other || 'fire' in other || ('done' in other && 'done' in step && other.done === step.done);
+
+const anotherOrder: Variation = (step, later, pending) => [
+  ...later.map((other, at) => [other, step, ...later.toSpliced(at, 1)]),
+  ...pending.filter((other) => !isOtherOutcome(other, step)).map((other) => [other, step, ...later]),
+];
+const anotherOutcome: Variation = (step, later, pending) =>
+  pending.filter((other) => isOtherOutcome(other, step)).map((other) => [other, step, ...later]);
+const withoutStep: Variation = (step, later) => (causeOf(step) === 'app' ? [] : [later]);
+
+/** Adds the step at which a failing run leaves the nearest passing one. */
+export function withDecidingStep(machine: AnyStateMachine, options: AppOptions, failure: AppFailure): AppFailure {
+  try {
+    // A separate `App` keeps these runs out of the check's coverage.
+    const app = new App(machine, options);
+    const deciding = withPatchedGlobals(() => findDecidingStep(app, failure));
+    return deciding ? { ...failure, deciding } : failure;
+  } catch (error) {
+    // A property may throw in a state that the check did not reach.
+    if (isSynodError(error)) return failure;
+    throw error;
+  }
+}
+
+function findDecidingStep(app: App, failure: AppFailure): AppFailure['deciding'] {
+  const failing = followSteps(app, failure.input, failure.steps.map(withoutTime));
+  const steps = stepsOf(failing);
+  // A failed request avoids most races without explaining them, so other orders come first.
+  for (const vary of [anotherOrder, anotherOutcome, withoutStep]) {
+    const limit = app.coverage.steps + MAX_STEPS_PER_VARIATION;
+    for (const [at, step] of [...steps.entries()].reverse()) {
+      const { state } = failing[at] as AppTransition;
+      for (const rest of vary(step, steps.slice(at + 1), pendingSteps(app, state))) {
+        if (app.coverage.steps > limit) break;
+        if (vary !== withoutStep && !tryAppStep(app, state, rest[0] as AppStep)) continue;
+        const run = finishPending(app, followSteps(app, failure.input, [...steps.slice(0, at), ...rest]));
+        const other = run[at + 1]?.step;
+        if ((other && isSameStep(other, step)) || !passes(app, run, failure)) continue;
+        const timed = followSteps(app, failure.input, timedStepsOf(run));
+        if (timed.length < run.length || !passes(app, timed, failure) || !repeatsUnderXState(timed)) continue;
+        const story = tellRun(timed).slice(at + 1, at + 1 + SHOWN_STEPS);
+        return { step: at + 1, instead: story.map(([text = '']) => text) };
+      }
+    }
+  }
+  return undefined;
+}
+
+/** Lists the steps that need no outside event or fault: results and messages, then timers, then rejections. */
+function pendingSteps(app: App, state: AppState): readonly AppStep[] {
+  const rank = (step: AppStep) => ['fire', 'fail', 'overdue'].findIndex((key) => key in step);
+  return [...appChoices(app, state).values()]
+    .flat()
+    .filter((step) => ['app', 'abandoned'].includes(causeOf(step)))
+    .sort((a, b) => rank(a) - rank(b));
+}
+
+/** Lets pending work finish, so that a run does not pass merely because it ends early. */
+function finishPending(app: App, begun: TakenRun): TakenRun {
+  const run = [...begun];
+  const extend = (step: AppStep) => {
+    const taken = tryAppStep(app, lastOf(run).state, step);
+    return typeof taken === 'object' && run.push(taken);
+  };
+  for (let count = 0; count < MAX_FINISHING_STEPS; count++)
+    if (lastOf(run).isFatal || !pendingSteps(app, lastOf(run).state).some(extend)) break;
+  return run;
+}
+
+function passes(app: App, run: TakenRun, { property }: AppFailure): boolean {
+  if (run.some(({ isFatal, violations }) => isFatal || violations.some((each) => each.property === property)))
+    return false;
+  const isOpen = goalsOf(app, lastOf(run).state).some(({ violation }) => violation.property === property);
+  return !isOpen || !searchOn(app, lastOf(run), property, LOOKAHEAD);
+}

@@ -1,0 +1,79 @@
+import { describe, expect, it } from 'vitest';
+import { createMachine, fromPromise } from 'xstate';
+import {
+  checkMachine,
+  explore,
+  type MachineProperty,
+  type MachineState,
+  replayRun,
+  searchMachine,
+} from '../../src/index.ts';
+
+const loader = (onDone: string, onError?: string, on = {}) =>
+  createMachine({
+    initial: 'loading',
+    states: {
+      loading: { invoke: { id: 'load', src: fromPromise(async () => {}), onDone, ...(onError && { onError }) }, on },
+      ok: {},
+      bad: {},
+    },
+  });
+const racy = loader('ok', 'ok', { GO: 'bad' });
+const holds = ({ value }: MachineState) => value !== 'bad';
+const safe = { name: 'Safe', about: 'Nothing bad happens.', kind: 'always', holds } as const;
+
+describe.each([
+  ['searchMachine', searchMachine],
+  ['explore', explore],
+] as const)('%s', (_, search) => {
+  it.each<[string, MachineProperty]>([
+    ['It is bad.', { ...safe, evidence: ({ value }) => `It is ${value}.` }],
+    [
+      'loading to bad',
+      { ...safe, kind: 'step', holds: (_, after) => holds(after), evidence: (a, b) => `${a.value} to ${b.value}` },
+    ],
+    [
+      'Still bad.',
+      { ...safe, kind: 'eventually', holds: ({ value }) => value === 'ok', evidence: ({ value }) => `Still ${value}.` },
+    ],
+    ['evidence() threw', { ...safe, evidence: () => JSON.parse('') }],
+    ['must return a string', { ...safe, evidence: () => ({}) as never }],
+  ])('reports the meaning and the evidence "%s"', async (text, property) => {
+    const { failures } = await search(racy, { properties: [property] });
+    expect(failures).toMatchObject([{ about: safe.about, evidence: expect.stringContaining(text) }]);
+  });
+
+  it('says what a built-in property means', async () => {
+    expect((await search(loader('ok'))).failures[0]?.about).toContain('every failure of an actor is handled');
+  });
+
+  it.each(['about', 'evidence'])('refuses a number as %s', async (field) => {
+    await expect(search(racy, { properties: [{ ...safe, [field]: 1 }] })).rejects.toThrow(`"${field}" of property`);
+  });
+});
+
+describe('the deciding step', () => {
+  const options = { properties: [safe] };
+  const direct = createMachine({ initial: 'ok', states: { ok: { on: { GO: 'bad' } }, bad: {} } });
+
+  it.each([
+    ['has another order', racy, ['load resolves', 'GO arrives']],
+    ['has another outcome', loader('bad', 'ok'), [expect.stringContaining('load rejects')]],
+    ['omits an event', direct, []],
+  ])('is the same in a check and its replay, if the passing run %s', async (_, machine, instead) => {
+    const [failure] = (await searchMachine(machine, options)).failures;
+    expect(failure?.deciding).toEqual({ step: 1, instead });
+    expect(failure && replayRun(machine, failure, options)).toEqual(failure);
+  });
+
+  it('is missing if every run fails', async () => {
+    const { failures } = await searchMachine(loader('bad', 'bad'), options);
+    expect(failures.map(({ deciding }) => deciding)).toEqual([undefined]);
+  });
+
+  it('is in the error of checkMachine', async () => {
+    await expect(checkMachine(racy, options)).rejects.toThrow(
+      /"Safe" means: .*goes wrong at step 1: GO arrives.*1\. load resolves/s,
+    );
+  });
+});
