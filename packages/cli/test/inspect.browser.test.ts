@@ -61,22 +61,26 @@ it("the Why? view compares a mutant's step with the original, and opens the orig
   expect(complaints).toEqual([]);
 });
 
-it('explains a race of an ordinary machine as the terminal does', async (context) => {
+it.for([
+  { race: 'stale-response', says: ['context.hasTokens is false', 'means: The app never shows'] },
+  { race: 'missing-child', says: ['means: No code of a machine throws'] },
+])('explains the race $race as the terminal does', async ({ race, says }, context) => {
   const file = join(await emptyDirectory(), 'found.json');
   const { out } = await synod(
     'check',
-    join(import.meta.dirname, '../../examples/races/stale-response.ts#racy'),
+    join(import.meta.dirname, `../../examples/races/${race}.ts#racy`),
     '--save',
     file,
   );
   const [url] = await startCommand(['replay', file, '--inspect']).saw(/http:\S+/);
   const { page, complaints } = await open(context, url);
-  for (const text of ['context.hasTokens is false', 'means: The app never shows', 'It goes wrong at step 1']) {
+  for (const text of [...says, 'It goes wrong at step 1']) {
     expect(out).toContain(text);
     await expect.poll(() => page.locator('.page').textContent()).toContain(text);
   }
   expect(out).toContain(`instead with:\n    1. ${await page.locator('.why tbody td').nth(1).textContent()}\n`);
   await page.locator('.why h2 button').click();
   await expect.poll(() => page.locator('.narrator-time').textContent()).toBe('step 1');
+  expect(await page.locator('.event-details').textContent()).toContain('SIGN_OUT');
   expect(complaints).toEqual([]);
 });

@@ -27,6 +27,12 @@ function asInApp(record: TraceRecord): TraceRecord {
   return ('event' in rest ? { ...rest, event: asXStateEvent(rest.event as AnyEvent) } : rest) as TraceRecord;
 }
 
+/** Records a machine in the test harness. Events for the stand-in of its parent, which has no actor system, are omitted. */
+const recordHarness: typeof recordApp = (node, next) => {
+  const inspect = recordApp(node, (record) => next(asInApp(record)));
+  return (event) => Object(event.actorRef).system && inspect(event);
+};
+
 /** Runs a saved run on the machine under XState, and records it for the inspector with the violation at its last step. */
 export async function recordPropertyRun(
   path: string,
@@ -37,8 +43,8 @@ export async function recordPropertyRun(
   const { machine, hosted } = subject;
   const records: TraceRecord[] = [];
   let [step, lastStepAt] = [0, 0];
-  const inspect = recordApp(machine.id.replaceAll(/\W/g, '') || 'app', (record) =>
-    records.push({ ...asInApp(record), at: step }),
+  const inspect = recordHarness(machine.id.replaceAll(/\W/g, '') || 'app', (record) =>
+    records.push({ ...record, at: step }),
   );
   const run = await machineAdapter(machine, { hosted, inspect })();
   await run.start(file.input);
@@ -80,7 +86,7 @@ export async function recordAppRun(
     if (!nodes.has(node))
       nodes.set(
         node,
-        recordApp(node, (record) => records.push({ ...asInApp(record), at: step })),
+        recordHarness(node, (record) => records.push({ ...record, at: step })),
       );
     nodes.get(node)?.(event);
   });

@@ -27,7 +27,7 @@ describe.each([
   ['explore', explore],
 ] as const)('%s', (_, search) => {
   it.each<[string, MachineProperty]>([
-    ['It is bad.', { ...safe, evidence: ({ value }) => `It is ${value}.` }],
+    ['It is bad.', { ...safe, evidence: ({ value }: MachineState) => `It is ${value}.` }],
     [
       'loading to bad',
       { ...safe, kind: 'step', holds: (_, after) => holds(after), evidence: (a, b) => `${a.value} to ${b.value}` },
