@@ -6,6 +6,7 @@ import { stateValueTitle } from '../suite/name.ts';
 import { ChartIndex, relativeStateName } from '../targets/chart-index.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import { displayValueOnOneLine } from '../write/literal.ts';
+import { effectOfEdge, outlastedTimers } from './features.ts';
 import { extendPath, isUnhandled, type ModelEdge, type ModelPath, stimulusKind } from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
 import { BiasedWalker } from './walker.ts';
@@ -129,12 +130,18 @@ function* boundaries(survey: ModelSurvey): Drafting {
   }
 }
 
+const titleOf = ({ stimulus, from }: ModelEdge) => `${stimulusKind(stimulus, from)} in ${stateValueTitle(from.value)}`;
+
 const HISTORY_RUNS = 100;
-const HISTORY_LENGTH = 30;
+const HISTORY_LENGTH = 40;
 const HISTORY_REPETITIONS = 4;
 
 /** Takes each step after different earlier transitions, and several times in one run. The targets are those that biased runs reach. */
 function* history(survey: ModelSurvey, seed: number): Drafting {
+  for (const [at, { path, cause }] of survey.dependencies.entries()) {
+    const title = `${titleOf(path.edges.at(-1) as ModelEdge)}, with data from ${titleOf(cause)}`;
+    yield { path, targets: [targetOf('history', `dependency ${at}`, title)] };
+  }
   const walker = new BiasedWalker(survey, seed);
   const runs: { readonly path: ModelPath; readonly bySteps: readonly (readonly CoverageTarget[])[] }[] = [];
   for (; runs.length < HISTORY_RUNS; yield) {
@@ -152,17 +159,16 @@ function* history(survey: ModelSurvey, seed: number): Drafting {
 
 function historyTargets(edge: ModelEdge, before: readonly ModelEdge[]): readonly CoverageTarget[] {
   if (isUnhandled(edge)) return [];
-  const titleOf = ({ stimulus, from }: ModelEdge) =>
-    `${stimulusKind(stimulus, from)} in ${stateValueTitle(from.value)}`;
-  const target = (id: string, title: string) =>
-    targetOf('history', `${edge.label} ${id}`, `${titleOf(edge)}, ${title}`);
+  const step = edge.isRefused ? titleOf(edge) : edge.label;
+  const target = (id: string, title: string) => targetOf('history', `${step} ${id}`, `${titleOf(edge)}, ${title}`);
   const moves = before.filter(({ isRefused }) => !isRefused);
   const times = 1 + moves.filter(({ label }) => label === edge.label).length;
-  // Whether a transition restarts a timer shows only if time has passed before it.
-  const waited = before.slice(0, before.lastIndexOf(moves.at(-1) as ModelEdge)).at(-1);
-  const delayed = 'wait' in edge.stimulus && waited?.isRefused && 'wait' in waited.stimulus ? moves.slice(-1) : [];
+  const timers = 'wait' in edge.stimulus ? [...outlastedTimers(before, edge.stimulus.wait)] : [];
   return [
-    ...delayed.map((each) => target(`late ${each.label}`, `after a wait and ${titleOf(each)}`)),
+    target(effectOfEdge(edge), `changing ${Object.keys(edge.taken.seen.context ?? {}).join(', ') || 'no field'}`),
+    ...timers.map(({ timer, by, isKept }) =>
+      target(`${timer} ${by.label}`, `past a timer that ${titleOf(by)} has ${isKept ? 'kept' : 'cancelled'}`),
+    ),
     ...moves.map((each) => target(`since ${each.label}`, `some time after ${titleOf(each)}`)),
     ...moves.slice(-1).map((each) => target(`after ${each.label}`, `directly after ${titleOf(each)}`)),
     ...(times > 1 && times <= HISTORY_REPETITIONS ? [target(`times ${times}`, `${times} times`)] : []),

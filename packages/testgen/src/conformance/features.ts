@@ -2,7 +2,7 @@ import { isPlainObject } from '@synod/protocol';
 import { memoizeWeak } from '../memoize.ts';
 import type { ArmedTimer, SubjectState } from '../subject.ts';
 import { isUnhandled, type ModelEdge } from './graph.ts';
-import { partsOfPayload, partsOfValue } from './parts.ts';
+import { partsOfPayload, partsOfValue, type ValuePart } from './parts.ts';
 
 /** The weights of features by their hashes. A feature is a kind of step in a situation that a system may get wrong. */
 export type StepFeatures = Map<number, number>;
@@ -24,7 +24,7 @@ function hash(text: string): number {
   return sum;
 }
 
-const [AFTER, FOLLOWS, SINCE, TIMES, REUSES, DESPITE, OUTLASTS] = [1, 2, 3, 4, 5, 6, 7];
+const [AFTER, FOLLOWS, SINCE, TIMES, REUSES, DESPITE, OUTLASTS, FRESH] = [1, 2, 3, 4, 5, 6, 7, 8];
 
 function sizeOf(value: unknown): number {
   if (value instanceof Map || value instanceof Set) return value.size;
@@ -48,6 +48,17 @@ const shapeOfContext = memoizeWeak((context: object): readonly number[] =>
   Object.entries(context).map(([field, value]) => combine(hash(field), classOf(value))),
 );
 
+/** Lists longer than this count as equally long. */
+const MAX_LIST = 12;
+
+const lengthsOfLists = memoizeWeak((context: object): readonly number[] =>
+  Object.entries(context).flatMap(([field, value]) =>
+    typeof value === 'object' && sizeOf(value) > 1
+      ? combine(hash(`${field}.length`), Math.min(MAX_LIST, sizeOf(value)))
+      : [],
+  ),
+);
+
 /** Describes the items of a context that ids refer to, by their place in a list and by their other fields. */
 function referencesTo(ids: readonly unknown[], context: object): readonly number[] {
   const parts = partsOfValue(context);
@@ -57,8 +68,9 @@ function referencesTo(ids: readonly unknown[], context: object): readonly number
     if (!ids.includes(value)) return combine(hash(String(keys.toSpliced(idAt, 1))), kindOf(value));
     const owner = idAt > 0 && typeof keys[idAt] === 'string' ? keys.slice(0, -1) : undefined;
     const others = parts.filter((part) => part.value !== value && owner?.every((key, at) => part.keys[at] === key));
+    const isLast = parts.findLast((part) => part.field === field)?.keys === keys;
     return [
-      combine(hash(field), classOf(keys.find((key) => typeof key === 'number'))),
+      combine(hash(`${field} ${isLast}`), classOf(keys.find((key) => typeof key === 'number'))),
       ...others.map((part) => combine(hash(part.field), kindOf(part.value))),
     ];
   });
@@ -90,7 +102,12 @@ const traitsOf = memoizeWeak((edge: ModelEdge) => {
 const together = (hashes: readonly number[]): number => hashes.reduce((sum, each) => combine(sum, each), 1);
 
 /** Adds the features of the step `at` of a run: its behaviour, alone and with its payload, its context and its history. */
-export function addStepFeatures(features: StepFeatures, edges: readonly ModelEdge[], at: number): void {
+export function addStepFeatures(
+  features: StepFeatures,
+  edges: readonly ModelEdge[],
+  at: number,
+  choices: readonly ValuePart[],
+): void {
   const edge = edges[at] as ModelEdge;
   const { behaviour, label, effect, ids, shape, references, distances, classes, exact } = traitsOf(edge);
   const add = (weight: number, step: number, situation: number, detail = 0) =>
@@ -100,6 +117,8 @@ export function addStepFeatures(features: StepFeatures, edges: readonly ModelEdg
   const lastMove = before.findLastIndex(({ isRefused }) => !isRefused);
   add(30, behaviour, 0);
   add(1, behaviour, AFTER, traits[lastMove]?.label);
+  // A system may ignore an event only because it has its values already.
+  if (references.length === 0 && ids.length > 0) add(10, behaviour, FRESH);
   // Most steps are events that a state does not handle. More features would make the runs consist of them.
   if (isUnhandled(edge)) return;
   const share = edge.isNearMiss || !edge.isRefused ? 1 : 0.2;
@@ -109,6 +128,9 @@ export function addStepFeatures(features: StepFeatures, edges: readonly ModelEdg
   add(0.3 * share, label, together(exact));
   add(0.5 * share, effect, together(shape), together(references));
   for (const each of shape) add(share, behaviour, each);
+  for (const each of lengthsOfLists(Object(edge.from.context))) add(0.3 * share, effect, each);
+  // A limit or a rule often depends on a choice, so each choice should meet each boundary.
+  for (const { field, value } of choices) add(8 * share, effect, hash(`${field} ${value}`));
   for (const each of references) add(8 * share, effect, each);
   for (const each of [...classes, ...distances]) add(2 * share, effect, each);
   for (const [index, earlier] of traits.entries()) {
@@ -119,8 +141,8 @@ export function addStepFeatures(features: StepFeatures, edges: readonly ModelEdg
     if (earlier.ids.some((id) => ids.includes(id))) add(share, effect, REUSES, earlier.effect);
   }
   if ('wait' in edge.stimulus)
-    for (const [each, isKept] of outlastedTimers(before, edge.stimulus.wait))
-      add(isKept ? 3 : 15, label, OUTLASTS, each);
+    for (const { timer, by, isKept } of outlastedTimers(before, edge.stimulus.wait))
+      add(isKept ? 3 : 15, label, OUTLASTS, combine(hash(timer), traitsOf(by).label));
 }
 
 const waitOf = ({ stimulus }: ModelEdge): number => ('wait' in stimulus ? stimulus.wait : 0);
@@ -128,11 +150,11 @@ const waitOf = ({ stimulus }: ModelEdge): number => ('wait' in stimulus ? stimul
 const hasTimer = ({ timers }: SubjectState, { id, dueMs }: ArmedTimer): boolean =>
   timers.some((each) => each.id === id && each.dueMs === dueMs);
 
-/** Yields a hash for each earlier step that cancelled or kept a running timer, if the timer's time comes during the next `ms`. */
-function* outlastedTimers(
+/** Yields each earlier step that cancelled or kept a running timer, if the timer's time comes during the next `ms`. */
+export function* outlastedTimers(
   before: readonly ModelEdge[],
   ms: number,
-): Generator<readonly [hash: number, isKept: boolean]> {
+): Generator<{ readonly timer: string; readonly by: ModelEdge; readonly isKept: boolean }> {
   let elapsed = 0;
   for (let at = before.length - 1; at >= 0; at--) {
     const edge = before[at] as ModelEdge;
@@ -144,7 +166,7 @@ function* outlastedTimers(
       const waited = before.findLast((each, index) => index < at && waitOf(each) > 0);
       const hasRun = waited && hasTimer(waited.from, { ...timer, dueMs: timer.dueMs + waitOf(waited) });
       const isKept = hasTimer(edge.taken.world, timer);
-      if (hasRun || !isKept) yield [combine(hash(timer.id), traitsOf(edge).label), isKept];
+      if (hasRun || !isKept) yield { timer: timer.id, by: edge, isKept };
     }
   }
 }

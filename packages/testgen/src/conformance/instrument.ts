@@ -13,7 +13,7 @@ export interface SourceCondition {
   readonly operator: string;
   /** Whether an unreached outcome goes unreported. Helpers, for example, also handle cases of other callers. */
   readonly isOptional: boolean;
-  /** Whether the comparison is the one that `Math.min` or `Math.max` makes. */
+  /** Whether the comparison is the one that `Math.min`, `Math.max` or `slice` makes. */
   readonly isClamp?: boolean;
 }
 
@@ -49,7 +49,10 @@ export function instrumentConditions<F extends Callable>(
     const outcome = listeners[at]?.(Boolean(value), distanceOf(template.conditions[at]?.operator ?? '', operands));
     return outcome === Boolean(value) ? value : outcome;
   };
-  const copy = template.create(report, ...values);
+  // Each call of a helper has its own boundaries, as in `between(age, 18, 65) && between(seats, 1, 9)`.
+  const copies = template.laterCalls.map(({ name, member }) => withHelpers(template.closure.get(name), member, helper));
+  const forCall = (at: number, value: unknown) => (values.includes(value) && copies[at]) || value;
+  const copy = template.create(report, forCall, ...values);
   return Object.assign(function (this: unknown, ...args: never[]) {
     try {
       return copy.apply(this, args);
@@ -87,11 +90,11 @@ const sourceOf = (fn: Callable): string => Function.prototype.toString.call(fn);
 const templateOf = memoizeWeak((fn: Callable) => {
   const syntax = parseFunction(fn);
   if (!syntax) return undefined;
-  const { code, conditions, members } = rewrite(sourceOf(fn), syntax);
+  const { code, conditions, members, laterCalls } = rewrite(sourceOf(fn), syntax);
   const closure = closureOf(fn, [...members.keys()]);
   try {
-    const create = new Function('$report', ...closure.keys(), `'use strict'; return ${code}`);
-    return { conditions, members, closure, create: create as (...values: unknown[]) => Callable };
+    const create = new Function('$report', '$forCall', ...closure.keys(), `'use strict'; return ${code}`);
+    return { conditions, members, laterCalls, closure, create: create as (...values: unknown[]) => Callable };
   } catch {
     return undefined;
   }
@@ -104,10 +107,27 @@ function rewrite(source: string, syntax: FunctionNode) {
   const conditions: Omit<SourceCondition, 'isOptional'>[] = [];
   /** Each identifier, with the members that are read from it. */
   const members = new Map<string, Set<string>>();
+  const callees = new Set<string>();
+  /** The calls of a function after its first one, by the identifier that names the function or its module. */
+  const laterCalls: { readonly node: AnyNode; readonly name: string; readonly member: readonly string[] }[] = [];
   const textOf = ({ start, end }: AnyNode): string => text.slice(start, end).replaceAll(/\s+/g, ' ');
   const add = (node: AnyNode, operator: string): number => conditions.push({ text: textOf(node), operator }) - 1;
   const print = (node: AnyNode, isOperand = false): string => {
     if (node.type === 'Identifier' && !members.has(node.name)) members.set(node.name, new Set());
+    const callAt = laterCalls.findIndex((call) => call.node === node);
+    if (callAt >= 0) return `$forCall(${callAt}, ${textOf(node)})`;
+    if (node.type === 'CallExpression') {
+      const callee = calleeOf(node.callee);
+      if (callee && callees.has(textOf(node.callee))) laterCalls.push(callee);
+      callees.add(textOf(node.callee));
+    }
+    const cut = limitedSliceOf(node);
+    if (cut) {
+      const text = `${textOf(cut.list)}.length > ${textOf(cut.limit)}`;
+      const id = conditions.push({ text, operator: '>', isClamp: true }) - 1;
+      const result = `$report(${id}, a.length > b, a.length, b) === a.length > b ? a.slice(${cut.range}) : a.slice(0, 0)`;
+      return ` ((a, b) => (${result}))((${print(cut.list)}), (${print(cut.limit)}))`;
+    }
     if (node.type === 'BinaryExpression' && COMPARISONS.has(node.operator) && !narrowsType(node, text))
       return ` $report(${add(node, node.operator)}, ...((a, b) => [a ${node.operator} b, a, b])((${print(node.left)}), (${print(node.right)})))`;
     if (node.type === 'CallExpression' && /^Math\.(min|max)$/.test(textOf(node.callee)) && isPair(node.arguments)) {
@@ -129,7 +149,27 @@ function rewrite(source: string, syntax: FunctionNode) {
     return isOperand && node.type !== 'LogicalExpression' ? ` $report(${add(node, '')}, (${code}))` : code;
   };
   const code = print(syntax);
-  return { code: isMethod ? `function ${code}` : code, conditions, members };
+  return { code: isMethod ? `function ${code}` : code, conditions, members, laterCalls };
+}
+
+/** Recognises `helper`, and the forms `module.helper` and `(0, module.helper)` that compilers write for imports. */
+function calleeOf(callee: AnyNode) {
+  const node = callee.type === 'SequenceExpression' ? (callee.expressions.at(-1) as AnyNode) : callee;
+  if (node.type === 'Identifier') return { node, name: node.name, member: [] };
+  if (node.type !== 'MemberExpression' || node.object.type !== 'Identifier' || node.property.type !== 'Identifier')
+    return undefined;
+  return { node: node.object, name: node.object.name, member: [node.property.name] };
+}
+
+/** Recognises `list.slice(-limit)` and `list.slice(0, limit)`. `range` has the arguments, with `b` for the limit. */
+function limitedSliceOf(node: AnyNode) {
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
+  const [{ object: list, property }, [first, second]] = [node.callee, node.arguments];
+  if (property.type !== 'Identifier' || property.name !== 'slice') return undefined;
+  if (!second && first?.type === 'UnaryExpression' && first.operator === '-')
+    return { list, limit: first.argument, range: '-b' };
+  const isPrefix = first?.type === 'Literal' && first.value === 0 && second && second.type !== 'UnaryExpression';
+  return isPrefix ? { list, limit: second, range: '0, b' } : undefined;
 }
 
 const isPair = (args: readonly AnyNode[]): boolean =>

@@ -18,6 +18,8 @@ export class PayloadMixer {
   readonly #accepted = new Map<string, unknown[]>();
   /** The fields in which the model has accepted a given or inferred fraction. */
   readonly #fractional = new Set<string>();
+  /** Whether each field of text allows only listed values. */
+  readonly #isChoice = new Map<string, boolean>();
   readonly #testsForIntegers: boolean;
 
   constructor({ comparisons }: ModelGraph, given: GivenValues) {
@@ -32,6 +34,21 @@ export class PayloadMixer {
         const values = pool.get(field) ?? [];
         if (values.length < MAX_VALUES && !values.includes(value)) pool.set(field, [...values, value]);
       }
+  }
+
+  /** Returns the values of a field that the search of the model has tried. */
+  triedValues(field: string): readonly unknown[] {
+    return this.#tried.get(field) ?? [];
+  }
+
+  /** Returns the flags of a step's payload, and its texts that come from a fixed list, such as a kind or a role. */
+  choicesOf({ stimulus, from }: ModelEdge): readonly ValuePart[] {
+    return partsOfPayload(stimulus).filter(({ field, keys, value }) => {
+      if (typeof value !== 'string') return typeof value === 'boolean';
+      if (!this.#isChoice.has(field))
+        this.#isChoice.set(field, !this.#given.allows(withPart(stimulus, keys, `${value}x`), from));
+      return this.#isChoice.get(field);
+    });
   }
 
   /**

@@ -1,9 +1,9 @@
 import type { BoundarySide } from './boundaries.ts';
-import { BOUNDARY_DISTANCES } from './comparisons.ts';
+import { BOUNDARY_DISTANCES, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';
 import { type ModelEdge, type ModelGraph, type ModelPath, stimuliOfPath } from './graph.ts';
 import type { PayloadMixer } from './mixer.ts';
-import { partsOfPayload, withPart } from './parts.ts';
+import { partsOfPayload, type ValuePart, withPart } from './parts.ts';
 
 /**
  * Finds the boundaries that are not comparisons of numbers, such as a regular expression or `trim()`. It changes each field of an accepted
@@ -59,6 +59,43 @@ export function runsWithFractions(
         .filter((path) => path.edges.length === edges.length && !mixer.hasDoubtfulFraction(path.edges));
     }
   return [];
+}
+
+/** Other choices are tried in this many of the first steps of a run. */
+const MAX_CHOICE_STEPS = 12;
+
+/** Returns runs to the same boundary for each other choice that moves it, such as a plan with a limit of its own. */
+export function runsWithOtherLimits(
+  { graph, given, mixer }: { graph: ModelGraph; given: GivenValues; mixer: PayloadMixer },
+  { comparison, outcome, witness }: BoundarySide,
+): readonly ModelPath[] {
+  if (witness?.offset !== 0 || !BOUNDARY_DISTANCES[comparison.operator]) return [];
+  const { input, edges } = witness.path;
+  const offsetIn = (path: ModelPath | undefined) => {
+    const result = path?.edges[edges.length - 1]?.comparisons.findLast((each) => each.comparison === comparison);
+    return result ? offsetFromBoundary(result, outcome) : Number.NaN;
+  };
+  const withValue = (path: ModelPath, at: number, keys: ValuePart['keys'], value: unknown) => {
+    const { from, stimulus } = path.edges[at] as ModelEdge;
+    const steps = [withPart(stimulus, keys, value), ...stimuliOfPath(path).slice(at + 1)] as const;
+    return given.allows(steps[0], from)
+      ? graph.follow({ input, edges: path.edges.slice(0, at), world: from }, steps)
+      : undefined;
+  };
+  const byOffset = new Map<number, ModelPath>();
+  for (const [at, edge] of edges.slice(0, MAX_CHOICE_STEPS).entries())
+    for (const { field, keys } of mixer.choicesOf(edge))
+      for (const path of mixer.triedValues(field).map((value) => withValue(witness.path, at, keys, value)))
+        if (path && offsetIn(path)) byOffset.set(offsetIn(path), path);
+  return [...byOffset].flatMap(([offset, path]) => {
+    const numbers = partsOfPayload((path.edges.at(-1) as ModelEdge).stimulus).filter(({ value }) =>
+      Number.isFinite(value),
+    );
+    const moved = numbers.flatMap(({ keys, value }) =>
+      [-offset, offset].map((by) => withValue(path, edges.length - 1, keys, Number(value) + by)),
+    );
+    return moved.find((each) => each && offsetIn(each) === 0 && !mixer.hasDoubtfulFraction(each.edges)) ?? [];
+  });
 }
 
 function nearValues(value: unknown): readonly unknown[] {

@@ -5,10 +5,12 @@ import { possibleInputs, possibleStimuli, stimulusKey } from '../search/stimuli.
 import type { Payloads, SubjectState, TestSubject } from '../subject.ts';
 import type { Stimulus } from '../test-case.ts';
 import { BoundarySearch } from './boundaries.ts';
+import { findDependencies, type StepDependency } from './dependencies.ts';
+import { effectOfEdge } from './features.ts';
 import { GivenValues } from './given.ts';
 import { extendPath, type ModelEdge, ModelGraph, type ModelPath } from './graph.ts';
 import { PayloadMixer } from './mixer.ts';
-import { runsWithFractions, stepsWithNearValues } from './near-values.ts';
+import { runsWithFractions, runsWithOtherLimits, stepsWithNearValues } from './near-values.ts';
 
 /** Each round explores the model, and then climbs to the boundaries, which may open further states. */
 const ROUNDS = 3;
@@ -17,6 +19,8 @@ const ROUND_STATES = 300;
 /** Maximum accepted events to remember for each type. */
 const MAX_ACCEPTED = 12;
 const MAX_ELSEWHERE = 4;
+/** Maximum lengths to test for a computed delay. */
+const MAX_DELAYS = 6;
 /** How many new payloads are tried to make a hidden comparison decide. */
 const MIXED_PAYLOADS = 24;
 
@@ -31,12 +35,15 @@ export class ModelSurvey {
   readonly eventTypes: readonly string[];
   /** The shortest run found for each behaviour, by `ModelEdge.behaviour`. */
   readonly behaviours = new Map<string, ModelPath>();
+  /** The shortest run found for each way in which a transition changes the context. */
+  readonly effects = new Map<string, ModelPath>();
   /** A run for each of the user's cases. If possible, the model accepts the case in it. */
   readonly cases = new Map<string, ModelPath>();
-  /** Runs that end with a slightly changed payload of an accepted event. */
+  /** Runs that end with a slightly changed payload of an accepted event, or near the end of a computed delay. */
   readonly nearValues: ModelPath[] = [];
   /** The shortest run found to each state, by its key. */
   readonly states = new Map<string, ModelPath>();
+  dependencies: readonly StepDependency[] = [];
   longestDelayMs = 0;
   readonly #payloads: Payloads;
   readonly #bounds: SearchBounds;
@@ -46,6 +53,7 @@ export class ModelSurvey {
   readonly #arrivals = new Map<string, number>();
   /** The next state value, by state value and label. */
   readonly #targets = new Map<string, Map<string, string>>();
+  readonly #delays = new Map<string, readonly number[]>();
   readonly #ahead = new Map<string, number>();
 
   constructor(subject: TestSubject, payloads: Payloads, bounds: SearchBounds) {
@@ -89,9 +97,10 @@ export class ModelSurvey {
       yield;
     }
     for (const side of this.boundaries.sides) {
-      this.nearValues.push(...runsWithFractions(this, side));
+      this.nearValues.push(...runsWithFractions(this, side), ...runsWithOtherLimits(this, side));
       yield;
     }
+    this.dependencies = yield* findDependencies(this.graph, [...this.effects.values()]);
   }
 
   /** Returns the stimuli for which a state has a transition, a timer or an actor. */
@@ -174,9 +183,23 @@ export class ModelSurvey {
       this.#targets.set(source, (this.#targets.get(source) ?? new Map()).set(edge.label, target));
     }
     keepShortest(this.behaviours, behaviour, path);
+    if (!isRefused) keepShortest(this.effects, effectOfEdge(edge), path);
+    this.#recordDelay(path, edge);
     this.boundaries.record(path);
     this.mixer.record(edge);
-    this.#reach(path, behaviour);
+    this.#reach(path, `${behaviour} ${effectOfEdge(edge)}`);
+  }
+
+  /** Keeps runs to both sides of each new length of a delay, such as the steps of a back-off. */
+  #recordDelay(path: ModelPath, { from }: ModelEdge): void {
+    const [timer] = path.world.timers;
+    if (!timer || timer.dueMs <= 1 || from.timers.some(({ id }) => id === timer.id)) return;
+    const known = this.#delays.get(timer.id) ?? [];
+    if (known.length === MAX_DELAYS || known.includes(timer.dueMs)) return;
+    this.#delays.set(timer.id, [...known, timer.dueMs]);
+    // The coverage of delays has the first length.
+    if (known.length > 0)
+      for (const wait of [timer.dueMs - 1, timer.dueMs]) this.nearValues.push(this.graph.follow(path, [{ wait }]));
   }
 
   #reach(path: ModelPath, behaviour: string): void {

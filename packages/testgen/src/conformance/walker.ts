@@ -2,6 +2,7 @@ import { type RandomStream, streamOf } from '@synod/protocol';
 import { memoizeWeak } from '../memoize.ts';
 import { stimulusKey } from '../search/stimuli.ts';
 import { ContinuationSource, withoutRefusals } from './continuations.ts';
+import type { StepDependency } from './dependencies.ts';
 import { addStepFeatures, effectOfEdge, type StepFeatures } from './features.ts';
 import { isUnhandled, type ModelEdge, type ModelPath } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
@@ -20,6 +21,14 @@ const exactStep = memoizeWeak(
   (edge: ModelEdge) => `${edge.behaviour} ${effectOfEdge(edge)} ${stimulusKey(edge.stimulus)}`,
 );
 
+function showsDependency({ edges }: ModelPath, { path, cause }: StepDependency): boolean {
+  const [at, wanted] = [
+    edges.findIndex((edge) => exactStep(edge) === exactStep(cause)),
+    exactStep(path.edges.at(-1) as ModelEdge),
+  ];
+  return at >= 0 && edges.slice(at + 1).some((edge) => exactStep(edge) === wanted);
+}
+
 /**
  * Takes random runs of a model. Steps of the model cost little next to requests to a real system, so it draws several continuations each
  * time, and takes the one whose features earlier runs have shown least.
@@ -37,14 +46,18 @@ export class BiasedWalker {
   readonly #repeated = new Map<string, number>();
   /** How often the runs have taken a step with each label. */
   readonly #uses = new Map<string, number>();
+  /** The dependencies that no run has shown. */
+  #dependencies: readonly StepDependency[];
   #runs = 0;
 
   constructor(survey: ModelSurvey, seed: number) {
     this.#survey = survey;
     this.#random = streamOf(seed, 'walks');
     this.#continuations = new ContinuationSource(survey, this.#random);
+    this.#dependencies = survey.dependencies;
     this.#goals = [
       ...survey.behaviours.values(),
+      ...survey.effects.values(),
       ...survey.cases.values(),
       ...survey.nearValues,
       ...survey.boundaries.sides.flatMap(({ witness }) => witness?.path ?? []),
@@ -61,6 +74,7 @@ export class BiasedWalker {
       known = path.edges.length;
       path = this.#advance(repeats ? this.#repeatLastStep(path, length) : path, length);
     }
+    this.#dependencies = this.#dependencies.filter((each) => !showsDependency(path, each));
     return path;
   }
 
@@ -93,8 +107,9 @@ export class BiasedWalker {
     const wanted = from.edges.at(-1);
     if (!wanted || isUnhandled(wanted) || (wanted.isRefused && 'wait' in wanted.stimulus)) return from;
     const turns = this.#repeated.get(effectOfEdge(wanted)) ?? 0;
-    if (!this.#random.chance((wanted.isRefused ? 0.5 : 1) / (1 + turns))) return from;
-    this.#repeated.set(effectOfEdge(wanted), turns + 1);
+    if (!this.#random.chance((wanted.isRefused ? 0.5 : 1) / (1 + turns) ** 3)) return from;
+    // A turn near the end of a run has room for few repetitions, so it counts less.
+    this.#repeated.set(effectOfEdge(wanted), turns + Math.max(0, 1 - from.edges.length / length));
     const times = Math.ceil(length * (wanted.isRefused ? 0.12 : this.#random.between(0.2, 0.5)));
     for (let path = from; ; ) {
       const next = this.#advance(path, length, wanted);
@@ -104,9 +119,10 @@ export class BiasedWalker {
     }
   }
 
-  /** Starts with the run to a goal that no run has reached, or else in an initial state. */
+  /** Starts with the run to a dependency or a goal that no run has reached, or else in an initial state. */
   #opening(): ModelPath {
     const unseen = [...this.#unseen.values()];
+    if (this.#dependencies.length > 0 && this.#random.chance(0.5)) return this.#random.pick(this.#dependencies).path;
     if (unseen.length > 0 && this.#random.chance(0.7)) return this.#random.pick(unseen);
     const { starts, states } = this.#survey;
     return starts.length > 0 ? this.#random.pick(starts) : (states.values().next().value as ModelPath);
@@ -142,12 +158,16 @@ export class BiasedWalker {
   /** Rates the steps from `from` on by the rarity of their features. */
   #score(edges: readonly ModelEdge[], from: number): number {
     const features: StepFeatures = new Map();
-    for (let at = from; at < edges.length; at++) addStepFeatures(features, edges, at);
+    for (let at = from; at < edges.length; at++) this.#addFeatures(features, edges, at);
     let rarity = 10 * edges.slice(from).filter((edge) => this.#unseen.has(exactStep(edge))).length;
     for (const [key, weight] of features) rarity += weight / (1 + (this.#counts.get(key) ?? 0)) ** 2;
     // An event with a rich payload always has new features, so each use makes a step more expensive.
     const cost = edges.slice(from).reduce((sum, edge) => sum + (10 + (this.#uses.get(edge.label) ?? 0)) ** 0.7, 0);
     return rarity / cost ** 0.8;
+  }
+
+  #addFeatures(features: StepFeatures, edges: readonly ModelEdge[], at: number): void {
+    addStepFeatures(features, edges, at, this.#survey.mixer.choicesOf(edges[at] as ModelEdge));
   }
 
   #count({ edges }: ModelPath, from: number): void {
@@ -157,7 +177,7 @@ export class BiasedWalker {
     }
     for (let at = from; at < edges.length; at++) {
       const features: StepFeatures = new Map();
-      addStepFeatures(features, edges, at);
+      this.#addFeatures(features, edges, at);
       for (const key of features.keys()) this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
     }
   }

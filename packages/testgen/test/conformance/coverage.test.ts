@@ -283,3 +283,60 @@ it('the mutation score shows what the default tests miss', async () => {
   expect(new Set(missed)).toEqual(new Set(['drop-guard', 'shift-boundary', 'add-transition']));
   expect(together.score).toBe(1);
 });
+
+describe('limits and data that the guards share', () => {
+  const between = (value: number, min: number, max: number) => value >= min && value <= max;
+
+  it('each call of a helper has its own boundaries, also for each choice that moves them', () => {
+    const machine = guarded(({ event }) => between(event.seats, 1, 9) && between(event.n, 0, 11 * event.plan.length));
+    const GO = v.object({ plan: v.picklist(['pro', 'basic']), seats: v.number(), n: v.number() });
+    const sent = stepsOf(testsOf(machine, 'boundaries', { schemas: { events: { GO } } }))
+      .filter(({ send }) => between(send?.seats, 1, 9))
+      .map(({ send }) => `${send?.plan} ${send?.n}`);
+    expect(sent).toEqual(expect.arrayContaining(['pro 33', 'pro 34', 'basic 55', 'basic 56']));
+  });
+
+  it('a list that slice() limits is filled past its limit', async () => {
+    const recent = (limit: number) =>
+      createMachine({
+        context: { list: [] as number[] },
+        on: { ADD: { actions: assign({ list: ({ context }) => [...context.list, 1].slice(-limit) }) } },
+      });
+    const tests = testsOf(recent(9), 'boundaries');
+    expect(await Promise.all([8, 9, 10].map((limit) => fails(recent(limit), tests)))).toEqual([true, false, true]);
+  });
+
+  it('each step of a back-off is tested on both sides', () => {
+    const machine = setup({
+      types: { context: {} as { ms: number } },
+      delays: { pause: ({ context }) => context.ms },
+    }).createMachine({
+      context: { ms: 50 },
+      initial: 'trying',
+      states: {
+        trying: { on: { FAIL: { target: 'waiting', actions: assign({ ms: ({ context }) => context.ms * 2 }) } } },
+        waiting: { after: { pause: 'trying' } },
+      },
+    });
+    const waits = stepsOf(testsOf(machine, 'boundaries')).map(({ wait }) => wait);
+    expect(waits).toEqual(expect.arrayContaining([199, 200, 399, 400, 799, 800]));
+  });
+
+  it('a step is repeated after another has changed the data that it reads', () => {
+    const lock = createMachine({
+      context: { code: 1 },
+      initial: 'setUp',
+      states: {
+        setUp: { on: { CHANGE: { actions: assign({ code: 2 }) }, LOCK: 'locked' } },
+        locked: { on: { OPEN: { guard: ({ context, event }) => event.n === context.code, target: 'open' } } },
+        open: {},
+      },
+    });
+    const tests = testsOf(lock, 'history').filter(({ target }) => target.title.includes('with data from CHANGE'));
+    expect(stepsOf(tests).map(({ send }) => send)).toEqual([
+      { type: 'CHANGE' },
+      { type: 'LOCK' },
+      { type: 'OPEN', n: 1 },
+    ]);
+  });
+});
