@@ -38,6 +38,7 @@ export type {
 export { type PlayClusterOptions, type PlayedCluster, playCluster } from './cluster/play.ts';
 export { CLUSTER_TARGET_KINDS, type ClusterTarget, type ClusterTargetKind } from './cluster/targets.ts';
 export { type ClusterFileOptions, type WrittenCluster, writeClusterTests } from './cluster/write.ts';
+export { defaultAdapterRuns } from './conformance/explore.ts';
 export { replayOnSystem } from './conformance/replay.ts';
 export * from './deprecated.ts';
 export {

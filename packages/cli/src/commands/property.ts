@@ -54,7 +54,11 @@ export function addPropertyCommand(program: Command): void {
     .addOption(deadlineOption)
     .addOption(casesOption)
     .option('--role <name>', 'role of the protocol', parseName)
-    .option('--runs <count>', 'number of runs', wholeNumber(1, 10_000_000), 100)
+    .option(
+      '--runs <count>',
+      'number of runs; default: 100, with --adapter up to 500 for a large model',
+      wholeNumber(1, 10_000_000),
+    )
     .option('--length <steps>', 'maximum length of a run in steps', wholeNumber(1, 100_000), 50)
     .option('--seed <number>', 'seed; the same seed gives the same runs; default: random', wholeNumber(0, LARGEST_SEED))
     .option('--path <number>', 'start with this run of the seed; a failure report names it', wholeNumber(0, 2 ** 40))

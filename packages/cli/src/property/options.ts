@@ -6,7 +6,7 @@ export interface PropertyCommandOptions {
   readonly cases?: string;
   readonly setup?: string;
   readonly role?: string;
-  readonly runs: number;
+  readonly runs?: number;
   readonly length: number;
   readonly seed?: number;
   readonly path?: number;

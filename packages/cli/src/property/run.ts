@@ -7,6 +7,7 @@ import { EXIT, formatCount, type Output, shellQuote } from '@synod/terminal/outp
 import { createProgressBar } from '@synod/terminal/progress';
 import {
   type AnyAdapter,
+  defaultAdapterRuns,
   type ExploreProgress,
   type ExploreResult,
   encodePropertyReplay,
@@ -25,7 +26,8 @@ const LARGEST_SEED = 2 ** 31;
 export async function runProperty(machine: string, options: PropertyCommandOptions, output: Output): Promise<number> {
   const seed = options.seed ?? randomInt(LARGEST_SEED);
   const source = await loadPropertySource(machine, seed, options);
-  const { runs, length, real = false, errors, path, adapter, deadline } = options;
+  const { length, real = false, errors, path, adapter, deadline } = options;
+  const runs = options.runs ?? (adapter === undefined ? 100 : defaultAdapterRuns(source.subject));
   output.remark(
     `${forTerminal(source.subject.machine.id, process.stderr)}: ${runs} runs of at most ${length} steps, seed ${seed}`,
   );

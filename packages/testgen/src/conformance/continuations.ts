@@ -11,6 +11,8 @@ const REPAIRS = 5;
 const MAX_CYCLE = 14;
 /** Maximum unhandled events in one continuation. */
 const MAX_UNHANDLED = 4;
+/** How many events are tried to leave a state and return to it. */
+const DETOUR_TRIES = 6;
 
 /** Draws ways to continue a run. Each is the run with some more steps. */
 export class ContinuationSource {
@@ -88,6 +90,31 @@ export class ContinuationSource {
       }
       if (!edge || (edge.isRefused && !earlier.isRefused)) break;
       path = extendPath(path, edge);
+    }
+    return path;
+  }
+
+  /** Changes an earlier payload of a run or inserts a detour, and repeats the rest. The shortest runs all have the same data. */
+  variant(path: ModelPath): ModelPath {
+    const { graph, mixer } = this.#survey;
+    const at = this.#random.integer(0, path.edges.length - 1);
+    const { from, stimulus } = path.edges[at] as ModelEdge;
+    let next: ModelPath = { input: path.input, edges: path.edges.slice(0, at), world: from };
+    const anyValid = (type: string) =>
+      this.oneOf(this.#survey.validEvents(type, next.world)).map((each) =>
+        this.#random.chance(0.5) ? each : mixer.vary(each, next, this.#random),
+      );
+    if ('send' in stimulus && !stimulus.to && this.#random.chance(0.6))
+      return this.repeat(graph.follow(next, anyValid(stimulus.send.type)), path.edges.slice(at + 1));
+    for (let left = DETOUR_TRIES; left > 0; left--) {
+      const types = graph.subject.accepts(next.world).filter((type) => this.#survey.eventTypes.includes(type));
+      const [edge] = this.oneOf(types)
+        .flatMap(anyValid)
+        .map((each) => graph.step(next.world, each));
+      if (!edge || edge.taken.world.key === next.world.key) continue;
+      next = extendPath(next, edge);
+      if (JSON.stringify(next.world.value) === JSON.stringify(from.value))
+        return this.repeat(next, path.edges.slice(at));
     }
     return path;
   }

@@ -1,60 +1,103 @@
 import { effectOfEdge } from './features.ts';
-import { extendPath, isUnhandled, type ModelEdge, type ModelGraph, type ModelPath } from './graph.ts';
+import { extendPath, isUnhandled, lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath } from './graph.ts';
 
 /** A run whose last step has another result than it would have without the earlier step `cause`. */
 export interface StepDependency {
   readonly path: ModelPath;
   readonly cause: ModelEdge;
+  /** Whether the result depends on the time of `cause`, and not on its data. */
+  readonly isTimed?: boolean;
 }
 
 /** Maximum runs to combine with each other. */
 const MAX_RUNS = 200;
 
+/** Maximum steps of a cycle that is inserted into another run. */
+const MAX_CYCLE = 4;
+
 /**
  * Finds steps that depend on data which an earlier step has changed, as in data flow testing. A system with a stale copy of that data
- * gets them wrong. Each run that ends with a change of the context is continued like each other run, up to the first step that differs.
+ * gets them wrong. Each of `changes` is combined with each of `uses`, to see whether the last step then has another result.
  */
-export function* findDependencies(graph: ModelGraph, all: readonly ModelPath[]): Generator<void, StepDependency[]> {
-  const runs = all.slice(0, MAX_RUNS);
+export function* findDependencies(
+  graph: ModelGraph,
+  changes: readonly ModelPath[],
+  uses: readonly ModelPath[],
+): Generator<void, StepDependency[]> {
   const found = new Map<string, StepDependency>();
-  for (const first of runs) {
-    const cause = first.edges.at(-1) as ModelEdge;
-    if (Object.keys(cause.taken.seen.context ?? {}).length === 0) continue;
-    for (const { edges } of runs) {
-      const pointOf = (value: unknown) => {
-        const prefix = `${JSON.stringify(value)} `;
-        return edges.findLastIndex(({ behaviour }) => behaviour.startsWith(prefix));
-      };
-      const at = [first.world.value, cause.from.value].map(pointOf).find((index) => index >= 0);
-      if (at === undefined || edges.slice(0, at).some(({ label }) => label === cause.label)) continue;
-      const path = untilDifferent(graph, first, edges.slice(at));
-      const last = path?.edges.at(-1);
-      if (!path || !last || !dependsOn(last, cause)) continue;
-      const key = `${cause.label} ${last.label}`;
-      if (path.edges.length < (found.get(key)?.path.edges.length ?? Infinity)) found.set(key, { path, cause });
-    }
+  for (const change of changes.slice(0, MAX_RUNS)) {
+    const { label, taken } = lastEdgeOf(change);
+    const timed = duringDelay(graph, change);
+    if (timed) found.set(label, timed);
+    if (Object.keys(taken.seen.context ?? {}).length === 0) continue;
+    for (const use of uses.slice(0, MAX_RUNS))
+      for (const [start, at] of joints(graph, change, use)) {
+        const [cause, path] = [lastEdgeOf(start), withSameTransitions(graph, start, use.edges.slice(at))];
+        const difference =
+          path && differenceOf(lastEdgeOf(use), lastEdgeOf(path), start === change ? cause : undefined);
+        if (!path || !difference) continue;
+        const key = `${label} ${difference}`;
+        if (path.edges.length < (found.get(key)?.path.edges.length ?? Infinity)) found.set(key, { path, cause });
+      }
     yield;
   }
   return [...found.values()];
 }
 
-/** Whether a step compares or changes a field that `cause` has changed. */
-function dependsOn({ comparisons, taken }: ModelEdge, cause: ModelEdge): boolean {
-  const used = [
-    ...comparisons.flatMap(({ comparison }) => comparison.text.split(/\W+/)),
-    ...Object.keys(taken.seen.context ?? {}),
-  ];
-  return Object.keys(cause.taken.seen.context ?? {}).some((field) => used.includes(field));
+/** Yields runs that end with the last step of `change`, each with the step of `use` at which to go on. */
+function* joints(graph: ModelGraph, change: ModelPath, use: ModelPath): Generator<readonly [ModelPath, number]> {
+  const pointOf = (edges: readonly ModelEdge[], value: unknown) => {
+    const prefix = `${JSON.stringify(value)} `;
+    return edges.findLastIndex(({ behaviour }) => behaviour.startsWith(prefix));
+  };
+  const { from, label } = lastEdgeOf(change);
+  const at = [change.world.value, from.value].map((value) => pointOf(use.edges, value)).find((index) => index >= 0);
+  if (at === undefined) return;
+  const before = { ...use, edges: use.edges.slice(0, at), world: (use.edges[at] as ModelEdge).from };
+  if (!before.edges.some((edge) => edge.label === label)) yield [change, at];
+  const recent = change.edges.slice(-MAX_CYCLE);
+  const inserted = withSameTransitions(graph, before, recent.slice(pointOf(recent, before.world.value)));
+  if (inserted && lastEdgeOf(inserted).label === label) yield [inserted, at];
 }
 
-/** Repeats `edges` after `from`, and returns the run to the first one that has another effect now. */
-function untilDifferent(graph: ModelGraph, from: ModelPath, edges: readonly ModelEdge[]): ModelPath | undefined {
+/** Repeats `edges` after `from`. Returns undefined unless all but the last take the same transitions as before. */
+function withSameTransitions(graph: ModelGraph, from: ModelPath, edges: readonly ModelEdge[]): ModelPath | undefined {
   let path = from;
-  for (const earlier of edges) {
-    const edge = graph.step(path.world, earlier.stimulus);
-    if (!edge || isUnhandled(edge)) return undefined;
+  for (const [at, { stimulus, label }] of edges.entries()) {
+    const edge = graph.step(path.world, stimulus);
+    if (!edge || isUnhandled(edge) || (edge.label !== label && at < edges.length - 1)) return undefined;
     path = extendPath(path, edge);
-    if (effectOfEdge(edge) !== effectOfEdge(earlier)) return path;
   }
-  return undefined;
+  return path;
+}
+
+/** Names the comparison or the effect in which two steps differ. With `cause`, it must involve a field that `cause` has changed. */
+function differenceOf(earlier: ModelEdge, edge: ModelEdge, cause: ModelEdge | undefined): string | undefined {
+  const flipped = edge.comparisons.find(({ comparison, outcome }, at) => {
+    const before = earlier.comparisons[at];
+    return before?.comparison === comparison && before.outcome !== outcome;
+  });
+  if ((edge.isRefused && earlier.isRefused) || (!flipped && effectOfEdge(edge) === effectOfEdge(earlier)))
+    return undefined;
+  const used = flipped?.comparison.text.split(/\W+/) ?? Object.keys(edge.taken.seen.context ?? {});
+  if (cause && !Object.keys(cause.taken.seen.context ?? {}).some((field) => used.includes(field))) return undefined;
+  return flipped ? `${edge.label} ${flipped.comparison.id}` : edge.label;
+}
+
+/** Takes the last step of a run in the middle of a delay that it keeps or restarts, and waits until the delay ends. */
+function duringDelay(graph: ModelGraph, { input, edges, world }: ModelPath): StepDependency | undefined {
+  const { from, stimulus } = edges.at(-1) as ModelEdge;
+  const [timer] = from.timers;
+  if (!timer || timer.dueMs < 4 || 'wait' in stimulus || world.timers[0]?.id !== timer.id) return undefined;
+  const late = graph.follow({ input, edges: edges.slice(0, -1), world: from }, [
+    { wait: Math.ceil(timer.dueMs / 2) },
+    stimulus,
+  ]);
+  const dueMs = late.world.timers[0]?.dueMs ?? 0;
+  if (dueMs < 2) return undefined;
+  return {
+    path: graph.follow(late, [{ wait: dueMs - 1 }, { wait: 1 }]),
+    cause: late.edges.at(-1) as ModelEdge,
+    isTimed: true,
+  };
 }

@@ -138,8 +138,8 @@ const HISTORY_REPETITIONS = 4;
 
 /** Takes each step after different earlier transitions, and several times in one run. The targets are those that biased runs reach. */
 function* history(survey: ModelSurvey, seed: number): Drafting {
-  for (const [at, { path, cause }] of survey.dependencies.entries()) {
-    const title = `${titleOf(path.edges.at(-1) as ModelEdge)}, with data from ${titleOf(cause)}`;
+  for (const [at, { path, cause, isTimed }] of survey.dependencies.entries()) {
+    const title = `${titleOf(path.edges.at(-1) as ModelEdge)}, ${isTimed ? 'after a wait and' : 'with data from'} ${titleOf(cause)}`;
     yield { path, targets: [targetOf('history', `dependency ${at}`, title)] };
   }
   const walker = new BiasedWalker(survey, seed);

@@ -22,6 +22,14 @@ const QUICK_DEADLINE_MS = 100;
 /** The bounds of each of the two searches of the model that precede the runs. */
 const SURVEY_BOUNDS = { ...DEFAULT_BOUNDS, seconds: 60 };
 
+const [RUNS_PER_TRANSITION, MIN_RUNS, MAX_RUNS] = [5, 100, 500];
+
+/** The number of runs with an adapter, unless the user gives one. It grows with the model. */
+export function defaultAdapterRuns(subject: TestSubject): number {
+  const transitions = new CoverageTracker(subject, ['transitions']).targets.length;
+  return Math.min(MAX_RUNS, Math.max(MIN_RUNS, RUNS_PER_TRANSITION * transitions));
+}
+
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Compares a real system with its model on biased random runs, and shrinks the first run in which they differ. */
@@ -30,7 +38,8 @@ export async function exploreSystem(
   options: ExploreOptions & { readonly adapter: AnyAdapter; readonly payloads: Payloads },
   { signal, onProgress }: ExploreControl,
 ): Promise<Pick<ExploreResult, 'runs' | 'steps' | 'worlds' | 'failures' | 'notes' | 'complete' | 'transitions'>> {
-  const { payloads, runs = 100, length = 50, seed = 1, deadlineMs } = options;
+  const { payloads, runs = defaultAdapterRuns(subject), length = 50, seed = 1, deadlineMs } = options;
+  const coverage = new CoverageTracker(subject, ['transitions']);
   const { survey, notes } = await surveyModel(subject, payloads, (worlds) => {
     onProgress?.({ runs: 0, of: runs, steps: 0, worlds, broken: 0 });
     return !signal?.aborted;
@@ -42,7 +51,6 @@ export async function exploreSystem(
     return system;
   };
   const walker = new BiasedWalker(survey, seed);
-  const coverage = new CoverageTracker(subject, ['transitions']);
   const worlds = new Set<string>();
   const counts = { runs: 0, steps: 0, worlds: 0 };
   const failures: PropertyFailure[] = [];

@@ -1,4 +1,5 @@
 import { isPlainObject } from '@synod/protocol';
+import { leafPathsOf } from '@synod/statechart/host';
 import { memoizeWeak } from '../memoize.ts';
 import type { ArmedTimer, SubjectState } from '../subject.ts';
 import { isUnhandled, type ModelEdge } from './graph.ts';
@@ -24,7 +25,7 @@ function hash(text: string): number {
   return sum;
 }
 
-const [AFTER, FOLLOWS, SINCE, TIMES, REUSES, DESPITE, OUTLASTS, FRESH] = [1, 2, 3, 4, 5, 6, 7, 8];
+const [AFTER, FOLLOWS, SINCE, TIMES, REUSES, DESPITE, OUTLASTS] = [1, 2, 3, 4, 5, 6, 7];
 
 function sizeOf(value: unknown): number {
   if (value instanceof Map || value instanceof Set) return value.size;
@@ -82,8 +83,11 @@ const kindOf = (value: unknown): number => (typeof value === 'string' ? hash(val
 /** The properties of a step that do not depend on the run. */
 const traitsOf = memoizeWeak((edge: ModelEdge) => {
   const { from, stimulus, isRefused } = edge;
-  const behaviour = hash(edge.behaviour);
-  const label = hash(isRefused ? `${JSON.stringify(from.value)} ${edge.label}` : edge.label);
+  // Parallel regions count separately. Their combinations would otherwise take most of the steps.
+  const leaves = leafPathsOf(from.value).map(hash);
+  const place = isRefused ? (edge.taken.guards[0]?.transition ?? JSON.stringify(from.value)) : '';
+  const [behaviour, label] = [hash(place + edge.decision), hash(place + edge.label)];
+  const kind = hash(edge.label);
   const effect = hash(
     isRefused ? `${label} ${edge.comparisons.at(-1)?.comparison.id} ${edge.isNearMiss}` : effectOfEdge(edge),
   );
@@ -96,7 +100,7 @@ const traitsOf = memoizeWeak((edge: ModelEdge) => {
   );
   const classes = payload.map(({ field, value }) => combine(hash(field), classOf(value)));
   const exact = payload.map(({ value }) => (typeof value === 'object' ? 0 : hash(String(value))));
-  return { behaviour, label, effect, ids, shape, references, distances, classes, exact };
+  return { leaves, kind, behaviour, label, effect, ids, shape, references, distances, classes, exact };
 });
 
 const together = (hashes: readonly number[]): number => hashes.reduce((sum, each) => combine(sum, each), 1);
@@ -109,19 +113,22 @@ export function addStepFeatures(
   choices: readonly ValuePart[],
 ): void {
   const edge = edges[at] as ModelEdge;
-  const { behaviour, label, effect, ids, shape, references, distances, classes, exact } = traitsOf(edge);
+  const { leaves, kind, behaviour, label, effect, ids, shape, references, distances, classes, exact } = traitsOf(edge);
   const add = (weight: number, step: number, situation: number, detail = 0) =>
     features.set(combine(combine(step, situation), detail), weight);
   const before = edges.slice(Math.max(0, at - WINDOW), at);
   const traits = before.map(traitsOf);
   const lastMove = before.findLastIndex(({ isRefused }) => !isRefused);
-  add(30, behaviour, 0);
-  add(1, behaviour, AFTER, traits[lastMove]?.label);
   // A system may ignore an event only because it has its values already.
-  if (references.length === 0 && ids.length > 0) add(10, behaviour, FRESH);
+  const isFresh = references.length === 0 && ids.length > 0;
+  for (const leaf of leaves) add(20, kind, leaf, Number(isFresh));
+  add(0.5, kind, AFTER, traits[lastMove]?.label);
+  add(1, kind, together(leaves));
   // Most steps are events that a state does not handle. More features would make the runs consist of them.
   if (isUnhandled(edge)) return;
   const share = edge.isNearMiss || !edge.isRefused ? 1 : 0.2;
+  add(30 * share, behaviour, 0);
+  add(share, behaviour, AFTER, traits[lastMove]?.label);
   add(4, behaviour, effect);
   add(share, behaviour, TIMES, Math.min(REPETITIONS, traits.filter((each) => each.label === label).length));
   add(0.3 * share, effect, FOLLOWS, together(traits.slice(-2).map((each) => each.label)));
@@ -142,7 +149,7 @@ export function addStepFeatures(
   }
   if ('wait' in edge.stimulus)
     for (const { timer, by, isKept } of outlastedTimers(before, edge.stimulus.wait))
-      add(isKept ? 3 : 15, label, OUTLASTS, combine(hash(timer), traitsOf(by).label));
+      add(by.isRefused ? 2 : 25, isKept ? 0 : label, OUTLASTS, combine(hash(timer), traitsOf(by).kind));
 }
 
 const waitOf = ({ stimulus }: ModelEdge): number => ('wait' in stimulus ? stimulus.wait : 0);

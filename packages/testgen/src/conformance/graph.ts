@@ -23,7 +23,9 @@ export interface ModelEdge {
   readonly isNearMiss: boolean;
   /** The kind of stimulus and the transitions taken. */
   readonly label: string;
-  /** The label, the state value, the result of each condition, which comparisons are at their boundary, and `isNearMiss`. */
+  /** The label, the result of each condition, which comparisons are at their boundary, and `isNearMiss`. */
+  readonly decision: string;
+  /** The state value and the decision. */
   readonly behaviour: string;
 }
 
@@ -44,6 +46,9 @@ export const extendPath = ({ input, edges }: ModelPath, edge: ModelEdge): ModelP
 /** Whether a step sends an event for which the state has no transition, not even a guarded one. */
 export const isUnhandled = ({ isRefused, taken, stimulus }: ModelEdge): boolean =>
   isRefused && taken.guards.length === 0 && 'send' in stimulus;
+
+/** The last step of a run that has steps. */
+export const lastEdgeOf = ({ edges }: ModelPath): ModelEdge => edges.at(-1) as ModelEdge;
 
 export const stimuliOfPath = ({ edges }: Pick<ModelPath, 'edges'>): Stimulus[] => edges.map(({ stimulus }) => stimulus);
 
@@ -137,8 +142,9 @@ export class ModelGraph {
     ]);
     const [isRefused, last] = [taken.transitions.length === 0, comparisons.at(-1)];
     const isNearMiss = isRefused && (last ? this.decides({ from, stimulus, taken }, last) : taken.guards.length > 0);
-    const behaviour = `${JSON.stringify(from.value)} ${label} ${[...conditions].sort().join()} ${isNearMiss}`;
-    return { from, stimulus, taken, comparisons, isRefused, isNearMiss, label, behaviour };
+    const decision = `${label} ${[...conditions].sort().join()} ${isNearMiss}`;
+    const behaviour = `${JSON.stringify(from.value)} ${decision}`;
+    return { from, stimulus, taken, comparisons, isRefused, isNearMiss, label, decision, behaviour };
   }
 }
 

@@ -100,7 +100,9 @@ export class ModelSurvey {
       this.nearValues.push(...runsWithFractions(this, side), ...runsWithOtherLimits(this, side));
       yield;
     }
-    this.dependencies = yield* findDependencies(this.graph, [...this.effects.values()]);
+    const changes = [...this.effects.values()];
+    const witnesses = this.boundaries.sides.flatMap(({ witness }) => witness?.path ?? []);
+    this.dependencies = yield* findDependencies(this.graph, changes, [...new Set([...changes, ...witnesses])]);
   }
 
   /** Returns the stimuli for which a state has a transition, a timer or an actor. */

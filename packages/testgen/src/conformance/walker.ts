@@ -4,8 +4,8 @@ import { stimulusKey } from '../search/stimuli.ts';
 import { ContinuationSource, withoutRefusals } from './continuations.ts';
 import type { StepDependency } from './dependencies.ts';
 import { addStepFeatures, effectOfEdge, type StepFeatures } from './features.ts';
-import { isUnhandled, type ModelEdge, type ModelPath } from './graph.ts';
-import type { ModelSurvey } from './survey.ts';
+import { isUnhandled, lastEdgeOf, type ModelEdge, type ModelPath } from './graph.ts';
+import { keepShortest, type ModelSurvey } from './survey.ts';
 
 /** One in this many runs repeats single steps often, to fill lists and to exhaust counters that only the system has. */
 const REPEATING_RUNS = 3;
@@ -14,18 +14,24 @@ const MAX_DETOUR = 8;
 /** A run ends after this many consecutive steps without a transition, if it cannot take any. */
 const FINAL_REFUSALS = 3;
 
+/** How many variants of the beginning of a run are tried. */
+const VARIANTS = 30;
+/** A transition counts as rare if it is the least used of this many. */
+const RARE_SAMPLE = 8;
+
 const isAlike = (a: ModelEdge, b: ModelEdge): boolean => effectOfEdge(a) === effectOfEdge(b) && !isUnhandled(a);
 
 /** Includes the effect, because a step that happens to change nothing does not show whether the system has accepted it. */
 const exactStep = memoizeWeak(
-  (edge: ModelEdge) => `${edge.behaviour} ${effectOfEdge(edge)} ${stimulusKey(edge.stimulus)}`,
+  (edge: ModelEdge) => `${edge.decision} ${effectOfEdge(edge)} ${stimulusKey(edge.stimulus)}`,
 );
 
-function showsDependency({ edges }: ModelPath, { path, cause }: StepDependency): boolean {
-  const [at, wanted] = [
-    edges.findIndex((edge) => exactStep(edge) === exactStep(cause)),
-    exactStep(path.edges.at(-1) as ModelEdge),
-  ];
+function showsDependency({ edges }: ModelPath, { path, cause, isTimed }: StepDependency): boolean {
+  if (isTimed) {
+    const labelsOf = (steps: readonly ModelEdge[]) => steps.map(({ label }) => `${label};`).join('');
+    return labelsOf(edges).includes(labelsOf(path.edges.slice(path.edges.lastIndexOf(cause) - 1)));
+  }
+  const [at, wanted] = [edges.findIndex((edge) => exactStep(edge) === exactStep(cause)), exactStep(lastEdgeOf(path))];
   return at >= 0 && edges.slice(at + 1).some((edge) => exactStep(edge) === wanted);
 }
 
@@ -55,19 +61,21 @@ export class BiasedWalker {
     this.#random = streamOf(seed, 'walks');
     this.#continuations = new ContinuationSource(survey, this.#random);
     this.#dependencies = survey.dependencies;
+    const decisions = new Map<string, ModelPath>();
+    for (const path of survey.behaviours.values()) keepShortest(decisions, lastEdgeOf(path).decision, path);
     this.#goals = [
-      ...survey.behaviours.values(),
+      ...decisions.values(),
       ...survey.effects.values(),
       ...survey.cases.values(),
       ...survey.nearValues,
       ...survey.boundaries.sides.flatMap(({ witness }) => witness?.path ?? []),
     ];
-    this.#unseen = new Map(this.#goals.map((goal) => [exactStep(goal.edges.at(-1) as ModelEdge), goal]));
+    this.#unseen = new Map(this.#goals.map((goal) => [exactStep(lastEdgeOf(goal)), goal]));
   }
 
   /** Returns the next run. It exceeds `length` only if a behaviour cannot be reached in fewer steps. */
   next(length: number): ModelPath {
-    let path = this.#opening();
+    let path = this.#opening(length / 2);
     this.#count(path, 0);
     const repeats = ++this.#runs % REPEATING_RUNS === 0;
     for (let known = -1; path.edges.length > known; ) {
@@ -119,13 +127,39 @@ export class BiasedWalker {
     }
   }
 
-  /** Starts with the run to a dependency or a goal that no run has reached, or else in an initial state. */
-  #opening(): ModelPath {
-    const unseen = [...this.#unseen.values()];
-    if (this.#dependencies.length > 0 && this.#random.chance(0.5)) return this.#random.pick(this.#dependencies).path;
-    if (unseen.length > 0 && this.#random.chance(0.7)) return this.#random.pick(unseen);
+  /** Starts with a run to a dependency or a goal that no run has reached, to a rare transition, or in an initial state. */
+  #opening(maxLength: number): ModelPath {
+    const random = this.#random;
+    if (this.#dependencies.length > 0 && random.chance(0.35)) {
+      const dependency = random.pick(this.#dependencies);
+      return this.#varied(dependency.path, maxLength, (path) => showsDependency(path, dependency));
+    }
+    if (this.#unseen.size > 0 && random.chance(0.4)) {
+      const [step, goal] = random.pick([...this.#unseen]);
+      return this.#varied(goal, maxLength, (path) => exactStep(lastEdgeOf(path)) === step);
+    }
+    const usesOf = (goal: ModelPath) => this.#uses.get(lastEdgeOf(goal).label) ?? 0;
+    const [rare] = random
+      .shuffle([...this.#survey.effects.values()])
+      .slice(0, RARE_SAMPLE)
+      .sort((a, b) => usesOf(a) - usesOf(b));
+    if (rare && random.chance(0.6))
+      return this.#varied(rare, maxLength, (path) => lastEdgeOf(path).label === lastEdgeOf(rare).label);
     const { starts, states } = this.#survey;
     return starts.length > 0 ? this.#random.pick(starts) : (states.values().next().value as ModelPath);
+  }
+
+  /** Improves a run by hill climbing: each variant that has rarer features and still `arrives` replaces it. */
+  #varied(goal: ModelPath, maxLength: number, arrives: (path: ModelPath) => boolean): ModelPath {
+    let best = { path: goal, score: this.#score(goal.edges, 0) };
+    for (let left = VARIANTS; left > 0; left--) {
+      const path = this.#continuations.variant(best.path);
+      const { edges } = path;
+      if (edges.length === 0 || edges.length > Math.max(maxLength, goal.edges.length) || !arrives(path)) continue;
+      const score = this.#score(edges, 0);
+      if (score > best.score && !this.#survey.mixer.hasDoubtfulFraction(edges)) best = { path, score };
+    }
+    return best.path;
   }
 
   #isOver({ edges, world }: ModelPath): boolean {
@@ -137,7 +171,9 @@ export class BiasedWalker {
   #candidates(path: ModelPath): readonly ModelPath[] {
     const source = this.#continuations;
     const value = `${JSON.stringify(path.world.value)} `;
-    const unseenHere = [...this.#unseen].flatMap(([key, { edges }]) => (key.startsWith(value) ? edges.slice(-1) : []));
+    const unseenHere = [...this.#unseen.values()]
+      .map(lastEdgeOf)
+      .filter(({ behaviour }) => behaviour.startsWith(value));
     const goals = [this.#goals, this.#goals, this.#goals, [...this.#unseen.values()]];
     return [
       ...source.draw(path),

@@ -10,7 +10,7 @@ export interface ExploreOptions {
   /** Overrides the adapter's `deadlineMs`. */
   readonly deadlineMs?: number;
   readonly properties?: readonly MachineProperty[];
-  /** The number of random runs. Default: 100. */
+  /** The number of random runs. Default: 100; with an adapter, up to 500 for a large model. */
   readonly runs?: number;
   /** Maximum steps per run. Default: 50. */
   readonly length?: number;
