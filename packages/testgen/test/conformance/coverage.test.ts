@@ -332,7 +332,9 @@ describe('limits and data that the guards share', () => {
         open: {},
       },
     });
-    const tests = testsOf(lock, 'history').filter(({ target }) => target.title.includes('with data from CHANGE'));
+    const tests = testsOf(lock, 'history').filter(({ target }) =>
+      target.title.includes('OPEN in locked, with data from CHANGE'),
+    );
     expect(stepsOf(tests).map(({ send }) => send)).toEqual([
       { type: 'CHANGE' },
       { type: 'LOCK' },
