@@ -62,7 +62,7 @@ interface PropertyBase {
   readonly name: string;
   /** Where the paper states it, for example `figure 3`. */
   readonly source: string;
-  /** What the property means, in one sentence: `At most one server leads a term.` */
+  /** A one-sentence description of the property: `At most one server leads a term.` */
   readonly about?: string;
 }
 

@@ -55,7 +55,7 @@ export interface StoryView {
   readonly steps?: Readonly<Record<string, string>>;
   /** Like `steps`, for frequent steps. Only the story of a model run and the explanation of a violation tell them. */
   readonly routineSteps?: Readonly<Record<string, string>>;
-  /** What a step without a template says of its event, by type: `{ Accept: 'slot {slot}' }`. Default: its first simple fields. */
+  /** Payload templates by event type, for steps without a template: `{ Accept: 'slot {slot}' }`. Default: its first simple fields. */
   readonly payloads?: Readonly<Record<string, string>>;
   /** For keys of `steps` and `routineSteps` whose action may do nothing: the context field that a step must change for the template to apply. */
   readonly changes?: Readonly<Record<string, string>>;

@@ -222,7 +222,7 @@ class Reporter {
     );
   }
 
-  /** What the network or a crash did to a step, if its sentence does not say so. */
+  /** Describes a network fault or crash that affected a step, unless the step's sentence mentions it. */
   #circumstance(index: number, text: string): string {
     const { trace, wording, unit } = this.#narrator;
     if (trace.kind(index) === 'transition')

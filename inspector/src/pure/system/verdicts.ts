@@ -21,7 +21,7 @@ export interface JudgedProperty {
     | 'linearizable';
   /** The paper and section that state the property. */
   readonly source?: string;
-  /** What the property means, in one sentence. */
+  /** A one-sentence description of the property. */
   readonly about?: string;
   /** `open` means that this run neither proves nor refutes the property. */
   readonly verdict: 'holds' | 'violated' | 'open';

@@ -4,7 +4,7 @@ import type { Inboxes } from '../space/inbox.ts';
 import type { StateSpace, StateVector } from '../space/state-space.ts';
 import { applyRenaming, type StateRenaming } from './renaming.ts';
 
-/** What the renamers of all permutations share, so that each equivalent state of an actor is built only once. */
+/** Caches shared by the renamers of all permutations, so that each equivalent state of an actor is built only once. */
 export interface RenamerGroup {
   /** By actor and state: the state that it was first renamed from. */
   readonly origins: { readonly index: number; readonly id: number; readonly renamer: StateRenamer }[][];

@@ -18,7 +18,7 @@ export interface MachineState<TContext = unknown> {
 export interface NamedProperty<TArgs extends unknown[]> {
   /** Must be unique among the properties. */
   readonly name: string;
-  /** What the property means, in one sentence. */
+  /** A one-sentence description of the property. */
   readonly about?: string;
   /** One sentence with the values that violate the property. Commands default to the values that `holds` read. */
   evidence?(...args: TArgs): string | undefined;
@@ -83,7 +83,7 @@ export interface MachineViolation {
   readonly place?: string;
 }
 
-/** What a violated property means, and the values that violate it. */
+/** The description of a violated property, and the values that violate it. */
 export interface PropertyExplanation {
   readonly about?: string;
   readonly evidence?: string;

@@ -41,7 +41,7 @@ export function labelMessages(frame: DrawContext, all: readonly ArrowLine[], mar
   }
 }
 
-/** What is unusual about a message's delivery. */
+/** Returns the label of a lost, duplicated or undelivered message. */
 export const fateOf = ({ arrow: { isLost, isDuplicate, end } }: ArrowLine) =>
   isLost ? 'lost' : isDuplicate ? 'duplicate' : end === NO_RECORD ? 'not delivered' : undefined;
 
