@@ -11,23 +11,26 @@ import {
   suspicionOf,
 } from './claims.ts';
 import type { SwimContext } from './context.ts';
-import { MAX_HEALTH, wasPaused } from './health.ts';
+import { MAX_HEALTH } from './health.ts';
 import { MAX_INCARNATION, MAX_MEMBERS, MAX_NAME_CONFLICTS } from './limits.ts';
-import type { SuspectUpdate, Update } from './messages.ts';
+import type { Update } from './messages.ts';
 import { queueUpdates } from './rumors.ts';
-import { suspicionBounds, suspicionTimeout } from './suspicion.ts';
+import type { SpreadStatus, StatusEvent, StatusTimeout } from './status-rules.ts';
+import { stepStatus } from './status-step.ts';
 
-// Processes claims about members (§4.2).
-
-const suspicionTimer = (node: string): string => `suspicion/${node}`;
-const retentionTimer = (node: string): string => `retention/${node}`;
+// Processes claims (§4.2). A member refutes claims about itself. The chart in status.ts decides on claims about others.
 
 interface Timer {
   readonly id: string;
   readonly delayMs: number;
-  readonly event:
-    | { readonly type: 'suspicion.elapsed'; readonly node: string }
-    | { readonly type: 'retention.elapsed'; readonly node: string };
+  readonly event: StatusTimeout;
+}
+
+/** A claim of `from` as an event of the status chart. */
+function eventOf(update: Update, from: string, at: number): StatusEvent {
+  if (update.status === 'suspect') return { type: 'Suspect', update, at };
+  if (update.status === 'dead') return { type: 'Confirm', update: suspicionOf(update, from), at };
+  return { type: update.status === 'alive' ? 'Alive' : 'Leave', update, at };
 }
 
 /** Accumulates the effects of all claims in a message into one step. */
@@ -67,17 +70,27 @@ class ClaimProcessor {
     const { node, members } = this.#context;
     if (!this.#isCredible(said)) return this.#refuse('INCARNATION_OVERFLOW', OVERFLOW(said));
     const known = members.get(said.node);
-    // The sender missed the refutation. Spread it again, or the suspicion would expire there.
-    if (known?.status === 'alive' && known.incarnation > said.incarnation && said.status !== 'alive')
-      return this.#tell(known);
     if (said.node === node) return this.#hearOfSelf(said, known as Update);
-    // As in memberlist, do not record the death of an unknown or forgotten member. Otherwise tables would pass dead members around forever.
-    if (!known && !isUp(said)) return;
-    if (!known && members.size >= MAX_MEMBERS) return this.#refuse('MEMBERS_FULL', FULL);
-    const update = said.status === 'dead' && this.#from !== node ? suspicionOf(said, this.#from) : said;
-    if (update.status === 'suspect' && known?.status === 'suspect' && update.incarnation === known.incarnation)
-      return this.#confirm(update, known);
-    if (!known || compareClaims(update, known) > 0) this.#believe(update, known);
+    // Most claims repeat the known one, and need no step. A repeated suspicion may have another accuser.
+    if (known && said.status !== 'suspect' && compareClaims(said, known) === 0) return;
+    if (!known && isUp(said) && members.size >= MAX_MEMBERS) return this.#refuse('MEMBERS_FULL', FULL);
+    this.step(said.node, known, eventOf(said, this.#from, this.#at));
+  }
+
+  /** Runs the status chart of a member, stores its state, and collects its effects. */
+  step(node: string, known: Update | undefined, event: StatusEvent): void {
+    const { entry, suspicions, effects } = stepStatus(this.#context, node, known, event);
+    if (suspicions !== this.#context.suspicions) this.#change({ suspicions });
+    if (entry && entry !== known) this.#hold(entry, known);
+    if (known && !entry) this.#remove(node);
+    for (const effect of effects) {
+      if (effect.kind === 'setTimer') this.#arm({ ...effect, event: effect.event as StatusTimeout });
+      else if (effect.kind === 'cancelTimer') this.#unset(effect.id);
+      else if (effect.kind === 'emit' && entry && !this.#isAlone) {
+        const { by } = effect.event as SpreadStatus;
+        this.#tell(by !== undefined && entry.status === 'suspect' ? { ...entry, by } : entry);
+      }
+    }
   }
 
   /** An irrefutable claim is accepted only from the member that it concerns, or from direct observation. */
@@ -88,7 +101,9 @@ class ClaimProcessor {
 
   /** §4.2: a member that learns that it is suspected announces that it is alive, with a new incarnation. */
   #hearOfSelf(update: Update, own: Update): void {
-    if (own.status === 'left' || update.incarnation < own.incarnation) return;
+    if (own.status === 'left') return;
+    // The sender of an outdated accusation missed the refutation. Spread it again, or the suspicion would expire there.
+    if (update.incarnation < own.incarnation) return update.status === 'alive' ? undefined : this.#tell(own);
     if (update.status === 'alive') return this.#hearOfNamesake(update, own);
     const { health, settings } = this.#context;
     this.#renew(update.incarnation + 1, own.metadata);
@@ -121,20 +136,6 @@ class ClaimProcessor {
     this.#tell(own);
   }
 
-  #believe(update: Update, known: Update | undefined): void {
-    const { node } = update;
-    this.#hold(update, known);
-    if (!this.#isAlone) this.#tell(update);
-    if (update.status === 'suspect') this.suspect(node, this.#at, []);
-    else if (known?.status === 'suspect') this.#unsuspect(node);
-    if (isUp(update)) {
-      if (known && !isUp(known)) this.#unset(retentionTimer(node));
-    } else if (isUp(known)) {
-      const delayMs = this.#context.settings.retentionMs;
-      this.#arm({ id: retentionTimer(node), delayMs, event: { type: 'retention.elapsed', node } });
-    }
-  }
-
   #hold(update: Update, known: Update | undefined): void {
     const { members, order, size } = this.#context;
     this.#change({
@@ -147,31 +148,9 @@ class ClaimProcessor {
       this.#emit.push(memberChanged(update, known));
   }
 
-  /** Lifeguard §IV-B: an independent suspicion shortens the timeout, and is disseminated, until there are k. */
-  #confirm(update: SuspectUpdate, known: SuspectUpdate): void {
-    const held = compareClaims(update, known) > 0 ? { ...update, by: known.by } : known;
-    if (held !== known) {
-      this.#hold(held, known);
-      this.#tell(held);
-    }
-    const suspicion = this.#context.suspicions.get(update.node);
-    const { k } = suspicionBounds(this.#context);
-    if (!suspicion || suspicion.confirmations.length >= k) return;
-    if (update.by === known.by || suspicion.confirmations.includes(update.by)) return;
-    this.#tell({ ...held, by: update.by });
-    this.suspect(update.node, suspicion.since, [...suspicion.confirmations, update.by]);
-  }
-
-  suspect(node: string, since: number, confirmations: readonly string[]): void {
-    const timeout = suspicionTimeout(suspicionBounds(this.#context), confirmations.length);
-    const dueAt = Math.max(this.#at, since + timeout);
-    this.#change({ suspicions: this.#context.suspicions.set(node, { since, dueAt, confirmations }) });
-    this.#arm({ id: suspicionTimer(node), delayMs: dueAt - this.#at, event: { type: 'suspicion.elapsed', node } });
-  }
-
-  #unsuspect(node: string): void {
-    this.#change({ suspicions: this.#context.suspicions.delete(node) });
-    this.#unset(suspicionTimer(node));
+  #remove(node: string): void {
+    const { members, rumors } = this.#context;
+    this.#change({ members: members.delete(node), rumors: rumors.filter(({ update }) => update.node !== node) });
   }
 
   #arm({ id, delayMs, event }: Timer): void {
@@ -206,15 +185,10 @@ export function processClaims(context: SwimContext, updates: readonly Update[], 
   return hearing.outcome;
 }
 
-/** Declares a member dead whose suspicion has expired without a refutation (§4.2). */
-export function declareDead(context: SwimContext, node: string, at: number) {
-  const held = context.members.get(node);
-  const suspicion = context.suspicions.get(node);
-  if (held?.status !== 'suspect' || !suspicion) return {};
-  const hearing = new ClaimProcessor(context, context.node, at);
-  // A refutation may have queued up while this member was paused, so restart the full timeout.
-  if (wasPaused(context, suspicion.dueAt, at)) hearing.suspect(node, at, suspicion.confirmations);
-  else hearing.hear({ status: 'dead', node, incarnation: held.incarnation, metadata: held.metadata });
+/** Passes the end of a member's suspicion or retention to its status chart. */
+export function processTimeout(context: SwimContext, event: StatusTimeout & { readonly at: number }) {
+  const hearing = new ClaimProcessor(context, context.node, event.at);
+  hearing.step(event.node, context.members.get(event.node), event);
   return hearing.outcome;
 }
 

@@ -1,6 +1,6 @@
 import { forgetting, type Mutant, nodeOf, replacing } from '@synod/protocol';
 import type { SwimContext } from './context.ts';
-import { processClaims } from './hearing.ts';
+import { processClaims, processTimeout } from './hearing.ts';
 import type { Update } from './messages.ts';
 import { startProbe, suspectProbeTarget } from './probing.ts';
 import { act, PIGGYBACK_MESSAGES, PUSH_PULL_MESSAGES } from './rules.ts';
@@ -8,16 +8,15 @@ import { AGREEMENT_GOAL, NO_HEARSAY_PROPERTY } from './simulation.ts';
 
 // Mutants for mistakes that the papers warn about, each in one or two actions.
 
-/** Injects a mistake into the processing of claims: alters the claims, their source, or the resulting state. */
+/** Injects a mistake into the processing of claims: alters the claims or the resulting state. */
 function hearing(mistake: {
   readonly claims?: (member: SwimContext, updates: readonly Update[]) => readonly Update[];
-  readonly by?: (member: SwimContext) => string;
   readonly after?: (before: SwimContext, after: SwimContext, updates: readonly Update[]) => SwimContext;
 }) {
-  const { claims = (_, updates) => updates, by, after = (_, member) => member } = mistake;
+  const { claims = (_, updates) => updates, after = (_, member) => member } = mistake;
   const hear = act([...PIGGYBACK_MESSAGES, ...PUSH_PULL_MESSAGES], (member, event) => {
     const updates = 'updates' in event ? event.updates : event.members;
-    const heard = processClaims(member, claims(member, updates), by?.(member) ?? nodeOf(event.from), event.at);
+    const heard = processClaims(member, claims(member, updates), nodeOf(event.from), event.at);
     return { ...heard, change: after(member, { ...member, ...heard.change }, updates) };
   });
   return replacing({ learn: hear, learnTable: hear });
@@ -109,7 +108,13 @@ export const swimMutants: readonly Mutant[] = [
       'Members believe dead claims of others immediately. A member that returns from a partition makes them declare healthy members dead.',
     source: 'memberlist: a member reported as dead is suspected, and may refute it',
     role: 'member',
-    mutate: hearing({ by: ({ node }) => node }),
+    mutate: hearing({
+      after: (_, after, updates) =>
+        updates.reduce((member, { status, node, incarnation }) => {
+          if (status !== 'dead' || incarnation !== member.members.get(node)?.incarnation) return member;
+          return processTimeout(member, { type: 'suspicion.elapsed', node, at: 0 }).change ?? member;
+        }, after),
+    }),
     violates: ['Suspected First', NO_HEARSAY_PROPERTY],
     simulate: { ...troubled, simulation: 'returning', faults: ['duplicate'] },
   },

@@ -2,6 +2,7 @@ import { defineProtocol } from '@synod/protocol';
 import { swimMachine } from './machine.ts';
 import * as messages from './messages.ts';
 import { swimProperties } from './properties.ts';
+import { statusMachine } from './status.ts';
 import { story } from './story.ts';
 
 /** The SWIM membership protocol. */
@@ -19,5 +20,6 @@ export const swimProtocol = defineProtocol({
   },
   durable: ['incarnation'],
   properties: swimProperties,
+  memberMachine: statusMachine,
   view: { story },
 });

@@ -8,7 +8,7 @@ import {
 } from '@synod/protocol';
 import { isUp, nextIncarnation, refusalEvent, sameMetadata } from './claims.ts';
 import type { SwimContext, SwimInput } from './context.ts';
-import { declareDead, processClaims } from './hearing.ts';
+import { processClaims, processTimeout } from './hearing.ts';
 import { fitsMetadataLimits, MAX_INCARNATION, MAX_METADATA } from './limits.ts';
 import type { Refusal, SwimMessage, SwimTimeout } from './messages.ts';
 import { queueUpdate } from './rumors.ts';
@@ -75,10 +75,8 @@ export const actions = {
   learnTable: act(PUSH_PULL_MESSAGES, (context, { members, from, at }) =>
     processClaims(context, members, nodeOf(from), at),
   ),
-  declareDead: act('suspicion.elapsed', (context, { node, at }) => declareDead(context, node, at)),
-  forget: act('retention.elapsed', ({ members, rumors }, { node }) => ({
-    change: { members: members.delete(node), rumors: rumors.filter(({ update }) => update.node !== node) },
-  })),
+  declareDead: act('suspicion.elapsed', processTimeout),
+  forget: act('retention.elapsed', processTimeout),
 
   /** Publishes new metadata under a new incarnation. */
   describe: act('member.describe', (context, { metadata }) => {

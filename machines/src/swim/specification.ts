@@ -4,11 +4,13 @@ import { swimModels } from './model.ts';
 import { swimMutants } from './mutants.ts';
 import { swimProtocol } from './protocol.ts';
 import { swimSimulations } from './simulation.ts';
+import { statusMachine } from './status.ts';
 
 /** The specification of SWIM. */
 export const specification = defineSpecification({
   name: 'swim',
   title: 'SWIM',
+  charts: { status: statusMachine },
   roles: { member: swimProtocol as unknown as Protocol },
   models: swimModels,
   simulations: swimSimulations,

@@ -39,7 +39,8 @@ export function spawnRecord(
       return description === undefined ? [] : [[type, description] as const];
     });
     const messages = described.length > 0 && { messages: Object.fromEntries(described) };
-    chart = { ...chartOf(protocol.machine, protocol.view), ...messages };
+    const member = protocol.memberMachine && { member: chartOf(protocol.memberMachine) };
+    chart = { ...chartOf(protocol.machine, protocol.view), ...messages, ...member };
     charts.set(protocol, chart);
   }
   return { type: 'spawn', actor, protocol: protocol.name, chart, state, context, recovered, ...(input && { input }) };

@@ -29,6 +29,11 @@ export interface Protocol<TMachine extends AnyStateMachine = AnyStateMachine, TC
   readonly properties: readonly Property<TContext>[];
   /** Tells a viewer how to draw the context. It is sent with the chart. */
   readonly view?: ProtocolView;
+  /**
+   * The machine that a membership protocol runs for each other member. A viewer draws it, and marks the state whose key is the status in the
+   * last `memberChanged`. A member without such an event is in the initial state.
+   */
+  readonly memberMachine?: AnyStateMachine;
   /** Names of the fields that no trace shows, at any depth of messages, events, input and context. Absent if there are none. */
   readonly secrets?: readonly string[];
   /** The fields that the host adds to each event, besides `at`. */
@@ -45,6 +50,7 @@ export interface ProtocolDefinition<TMachine extends AnyStateMachine> {
   readonly durable?: readonly (keyof ContextOf<TMachine> & string)[];
   readonly properties?: readonly Property<ContextOf<TMachine>>[];
   readonly view?: ProtocolView<keyof ContextOf<TMachine> & string>;
+  readonly memberMachine?: AnyStateMachine;
   /** Names of secret fields in requests, emitted events, input and context. Fields of messages are marked in their schemas, by `secret`. */
   readonly secrets?: readonly string[];
   readonly needs?: readonly (keyof HostValues)[];
@@ -54,7 +60,7 @@ export interface ProtocolDefinition<TMachine extends AnyStateMachine> {
 export function defineProtocol<TMachine extends AnyStateMachine>(
   definition: ProtocolDefinition<TMachine>,
 ): Protocol<TMachine, ContextOf<TMachine>> {
-  const { name, machine, messages, durable = [], properties = [], view, needs } = definition;
+  const { name, machine, messages, durable = [], properties = [], view, memberMachine, needs } = definition;
   assert(/^[a-z][a-z0-9-]*$/.test(name), `protocol name "${name}" must be lower-case letters, digits and dashes`);
   assert(new Set(durable).size === durable.length, `${name}: a durable field is declared twice`);
   for (const type of Object.keys(messages)) {
@@ -65,7 +71,12 @@ export function defineProtocol<TMachine extends AnyStateMachine>(
   }
   const secrets = secretsOf(definition);
   if (secrets) declareSecrets(machine.events, secrets);
-  const optional = { ...(view && { view }), ...(secrets && { secrets }), ...(needs && { needs }) };
+  const optional = {
+    ...(view && { view }),
+    ...(memberMachine && { memberMachine }),
+    ...(secrets && { secrets }),
+    ...(needs && { needs }),
+  };
   return { name, machine, messages, durable, properties, ...optional };
 }
 

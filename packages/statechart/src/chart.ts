@@ -10,6 +10,8 @@ export interface Chart {
   readonly view?: ProtocolView;
   /** The descriptions in the schemas of the protocol's messages, by type. Absent if there are none. */
   readonly messages?: Readonly<Record<string, string>>;
+  /** The chart of the protocol's `memberMachine`, if it has one. */
+  readonly member?: Chart;
 }
 
 export interface ChartState {

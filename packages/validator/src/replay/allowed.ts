@@ -49,7 +49,7 @@ const brief = ({ ref, kind, event, guard, targets }: ChartState['transitions'][n
  * actions, whose effects are validated at each step.
  */
 const IGNORED = new Set([
-  ...['view', 'messages', 'source', 'description', 'delayMs', 'history', 'otherwise', 'invoke', 'output'],
+  ...['view', 'messages', 'member', 'source', 'description', 'delayMs', 'history', 'otherwise', 'invoke', 'output'],
   ...['guard', 'actions', 'entry', 'exit'],
 ]);
 
