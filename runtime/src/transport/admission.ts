@@ -13,20 +13,33 @@ export interface AdmissionPolicy {
   readonly origins: ReadonlySet<string>;
   /** Returns the node name of a token. Undefined if no tokens are configured. */
   readonly nodeOf: ((token: string) => string | undefined | Promise<string | undefined>) | undefined;
+  /** The names that belong to tokens. Undefined unless `tokens` is an object. */
+  readonly names: ReadonlySet<string> | undefined;
+  /** Whether nodes prove themselves with a certificate or a cluster key. */
+  readonly hasTrust: boolean;
+  /** Whether this node shows a token to the nodes that it dials. */
+  readonly showsToken: boolean;
 }
 
 /** @throws SynodError `ORIGIN_INVALID`, `TOKEN_INVALID` or `NODE_INVALID`. */
 export function readAdmission(options: {
   readonly allowedOrigins?: readonly string[];
   readonly tokens?: NodeTokens;
+  readonly token?: unknown;
+  readonly trust?: unknown;
 }): AdmissionPolicy {
   const { allowedOrigins = [], tokens } = options;
   if (allowedOrigins.length > 0 && !tokens) {
     const text = 'allowedOrigins needs the option tokens too, which says which node each page is.';
     throw new SynodError('TOKEN_INVALID', text);
   }
-  const nodeOf = typeof tokens === 'object' ? finder(tokens) : tokens;
-  return { origins: new Set(allowedOrigins.map(readOrigin)), nodeOf };
+  return {
+    origins: new Set(allowedOrigins.map(readOrigin)),
+    nodeOf: typeof tokens === 'object' ? finder(tokens) : tokens,
+    names: typeof tokens === 'object' ? new Set(Object.values(tokens)) : undefined,
+    hasTrust: options.trust !== undefined,
+    showsToken: options.token !== undefined,
+  };
 }
 
 function readOrigin(text: string): string {
@@ -49,7 +62,9 @@ function finder(tokens: Readonly<Record<string, string>>): (token: string) => st
   });
   return (token) => {
     const digest = digestOf(token);
-    return known.filter((each) => timingSafeEqual(each.digest, digest))[0]?.node;
+    const [found] = known.filter((each) => timingSafeEqual(each.digest, digest));
+    // The app revokes a token by deleting it from the object.
+    return found && Object.hasOwn(tokens, token) ? found.node : undefined;
   };
 }
 

@@ -14,6 +14,7 @@ import {
 } from './codec.ts';
 import {
   type ConnectionEnd,
+  closedByPeerText,
   handshakeTimeoutError,
   renewedError,
   textFrameError,
@@ -176,6 +177,12 @@ export class Connection {
     if (this.#phase === 'open') this.#heartbeat.probe();
   }
 
+  /** Checks whether the peer is alive, with the usual timeout. */
+  check(): void {
+    this.#heartbeat.start();
+    this.#inFlight.ping();
+  }
+
   /** Ends the connection; the other side learns the error's code. */
   close(error: SynodError): void {
     if (this.#phase === 'closed') return;
@@ -203,7 +210,7 @@ export class Connection {
       },
       closed: (number, cause) => {
         const code = this.#phase === 'connecting' ? 'CONNECT_FAILED' : errorCodeOfClose(number);
-        const text = cause ?? `the other side closed it (${code === 'CONNECTION_LOST' ? number : code})`;
+        const text = cause ?? closedByPeerText(code, number, this.#options.node);
         this.#end({ code, text, byPeer: true });
         gone();
       },

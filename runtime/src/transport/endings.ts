@@ -31,6 +31,21 @@ export const idleError = (node: string, ms: number) =>
 export const surplusConnectionError = (node: string) =>
   new SynodError('HANDSHAKE_DUPLICATE', `A connection to ${node} already exists, so this one is closed.`);
 
+/** The code with which a node refuses a second client under the name of one token. */
+export const TOKEN_IN_USE_CODE = 'TOKEN_IN_USE';
+
+export const tokenInUseError = (node: string) =>
+  new SynodError(
+    TOKEN_IN_USE_CODE,
+    `Another tab or process is already connected as ${node}; close it, or give each tab its own name and token.`,
+  );
+
+/** Says why the other side closed a connection of the node `self`. */
+export const closedByPeerText = (code: string, number: number, self: string): string =>
+  code === TOKEN_IN_USE_CODE
+    ? tokenInUseError(self).message
+    : `the other side closed it (${code === 'CONNECTION_LOST' ? number : code})`;
+
 export const nodeStoppedError = () => new SynodError('NODE_STOPPED', 'The node has stopped; start it again.');
 
 /** The code with which a connection closes to authenticate again. */
@@ -64,9 +79,11 @@ const REFUSALS: ReadonlySet<string> = new Set([
   'NATS_UNREACHABLE',
   'PEER_TOO_FAST',
   'PEER_TOO_SLOW',
+  TOKEN_IN_USE_CODE,
+  'TRUST_MISSING',
 ]);
 
-/** Whether a code means failed authentication, an exceeded limit, or a failure of the NATS server. These are logged. */
+/** Whether a code means failed or weak authentication, an exceeded limit, or a failure of the NATS server. These are logged. */
 export const isRefusal = (code: string): boolean => REFUSALS.has(code);
 
 export const textFrameError = () =>

@@ -10,7 +10,7 @@ import { OpeningConnections } from './opening-connections.ts';
 import type { BoundAddress, ListenSettings } from './options.ts';
 import type { SocketProviderEvents } from './socket-provider.ts';
 import { printable } from './text.ts';
-import { WsSocket, wsOptions } from './ws-socket.ts';
+import { TICKET_HEADER, WsSocket, wsOptions } from './ws-socket.ts';
 
 /** The HTTP server that accepts the WebSockets of peers. It answers and closes all other requests. */
 export class Listener {
@@ -164,8 +164,9 @@ export class Listener {
     if (isSynodError(proof)) return this.#refuse(socket, '401 Unauthorized', proof);
     if (this.#credentials && !proof && !admission.nodeOf) return this.#refuse(socket, '401 Unauthorized', anonymous());
     if (!this.#opening.leave(socket)) return void socket.destroy();
+    const ticket = request.headers[TICKET_HEADER]?.toString().match(/^[\w -]{1,64}$/)?.[0];
     this.#webSockets.handleUpgrade(request, socket, head, (webSocket) =>
-      this.#accept(new WsSocket(webSocket, maxFrameBytes, { stream: socket, origin, proof })),
+      this.#accept(new WsSocket(webSocket, maxFrameBytes, { stream: socket, origin, ticket, proof })),
     );
   }
 

@@ -39,7 +39,10 @@ export interface WebSocketTransportOptions extends ConnectOptions {
    * none.
    */
   readonly allowedOrigins?: readonly string[];
-  /** Maps each token to the only node name that its holder may use. A function may query a database. */
+  /**
+   * Maps each token to the only node name that its holder may use. A function may query a database.
+   * With it, no client gains a name by claiming it: other nodes need `trust`, a token, or an address that this node knows.
+   */
   readonly tokens?: NodeTokens;
 }
 

@@ -18,8 +18,8 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   readonly counters: TransportCounters = createCounters();
   readonly #peers: PeerTable;
   /** All connections with an open socket. */
-  readonly #connections = new Set<Connection>();
-  /** Incoming connections that are not yet established, oldest first. */
+  protected readonly connections = new Set<Connection>();
+  /** Incoming connections and call-backs that are not yet established, oldest first. */
   readonly #handshaking = new Set<Connection>();
   readonly #provider: SocketProvider;
   readonly #messages: RateCounter;
@@ -80,6 +80,10 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     return [...this.#peers.all()].filter(({ current }) => current).map(({ node }) => node);
   }
 
+  protected connectionTo(node: string): Connection | undefined {
+    return this.#peers.get(node)?.current;
+  }
+
   /** Called when a peer connects or disconnects. */
   protected changed(): void {}
 
@@ -94,7 +98,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
 
   /** Makes all peers authenticate again. */
   protected renew(): void {
-    for (const connection of this.#connections) connection.renew();
+    for (const connection of this.connections) connection.renew();
     this.retry();
   }
 
@@ -105,8 +109,8 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
 
   // Called by peers, and by the socket provider.
 
-  dial(node: string, url: string): Connection {
-    return this.#connection(this.#provider.dial(node, url), node);
+  dial(node: string, url: string, ticket?: string): Connection {
+    return this.#connection(this.#provider.dial(node, url, ticket), node);
   }
 
   drop(reason: DropReason, envelope: Envelope | undefined, detail: string): void {
@@ -238,6 +242,11 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   #accept(socket: Socket): void {
     const connection = this.#connection(socket, undefined);
     if (this.#stopping) return connection.close(nodeStoppedError());
+    this.limitHandshakes(connection);
+  }
+
+  /** Counts a connection toward `maxPendingHandshakes` until it is established. */
+  protected limitHandshakes(connection: Connection): void {
     this.#handshaking.add(connection);
     const [oldest] = this.#handshaking;
     if (this.#handshaking.size <= this.settings.maxPendingHandshakes || !oldest) return;
@@ -250,14 +259,14 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     const { self, settings } = this;
     const options = { settings, node: self, url: settings.directory.takenAt(self) };
     const connection = new Connection(socket, dialled, options, this);
-    this.#connections.add(connection);
-    void connection.gone.then(() => this.#connections.delete(connection));
+    this.connections.add(connection);
+    void connection.gone.then(() => this.connections.delete(connection));
     return connection;
   }
 
   /** If the peer is already connected, refuses the second connection and checks whether the first is still alive. */
   #isTaken(connection: Connection, node: string): boolean {
-    const current = this.#peers.get(node)?.current;
+    const current = this.connectionTo(node);
     if (!current) return false;
     const text = `${node} is already connected. If two nodes have the same name, rename one. If the node was restarted, it can connect again soon.`;
     connection.close(new SynodError('HANDSHAKE_DUPLICATE', text));
@@ -274,11 +283,11 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   async #stop(): Promise<void> {
     this.#provider.close?.();
     for (const peer of this.#peers.all()) peer.quiesce();
-    for (const connection of this.#connections) if (connection.phase !== 'open') connection.close(nodeStoppedError());
+    for (const connection of this.connections) if (connection.phase !== 'open') connection.close(nodeStoppedError());
     await this.#peers.settle(this.settings.clock, this.settings.drainMs);
-    for (const connection of this.#connections) connection.close(nodeStoppedError());
+    for (const connection of this.connections) connection.close(nodeStoppedError());
     for (const peer of this.#peers.all()) peer.finish();
-    await Promise.all([...this.#connections].map((connection) => connection.gone));
+    await Promise.all([...this.connections].map((connection) => connection.gone));
     await this.#provider.destroy?.();
   }
 }

@@ -24,6 +24,12 @@ export interface Socket {
   readonly bytesRead: number;
   /** The IP address of the other side, if known. */
   readonly address?: string | undefined;
+  /** The origin of the page that opened the socket, if a browser did. */
+  readonly origin?: string | undefined;
+  /** Set if the other side presented a cluster key, or a certificate with this name. */
+  readonly proof?: { readonly name?: string } | undefined;
+  /** The ticket that the other side passed to `dial`. */
+  readonly ticket?: string | undefined;
   /** Milliseconds until the peer must authenticate again. Undefined if it presented no key or certificate. */
   provenForMs?(): number | undefined;
   listen(events: SocketEvents): void;

@@ -1,18 +1,16 @@
-import { assert, SynodError } from '@synod/protocol';
-import type { Hello } from './codec.ts';
+import { assert } from '@synod/protocol';
 import type { AuthMethod } from './credentials.ts';
 import { dialPeer } from './dial.ts';
+import { GuardedTransport } from './guarded-transport.ts';
 import { Listener } from './listener.ts';
 import { certificateNameError } from './mutual-tls.ts';
 import { type BoundAddress, type ListenSettings, readOptions, type WebSocketTransportOptions } from './options.ts';
 import type { Socket } from './socket.ts';
 import type { SocketProvider, SocketProviderEvents } from './socket-provider.ts';
-import { SocketTransport } from './socket-transport.ts';
 import type { TransportStats } from './stats.ts';
 import { printable } from './text.ts';
 import type { Transport } from './transport.ts';
 import { readTrust, type Trust, trustInvalidError } from './trust.ts';
-import type { WsSocket } from './ws-socket.ts';
 
 /**
  * A transport over WebSockets, with one connection for each pair of nodes. The connection is permanent if one node lists the other in
@@ -33,6 +31,8 @@ export interface WebSocketTransport extends Transport {
    * @throws SynodError `TRUST_INVALID` or `TLS_INVALID`. Nothing has changed then.
    */
   rotate(trust: Trust): void;
+  /** Closes the connection to `node` at once. Revoke a visitor's token first, or the visitor connects again. */
+  disconnect(node: string): void;
 }
 
 /**
@@ -48,7 +48,7 @@ export function createWebSocketTransport(options: WebSocketTransportOptions): We
   return new WebSockets(settings, new WsProvider(settings));
 }
 
-class WebSockets extends SocketTransport implements WebSocketTransport {
+class WebSockets extends GuardedTransport implements WebSocketTransport {
   readonly #provider: WsProvider;
 
   constructor(settings: ListenSettings, provider: WsProvider) {
@@ -79,7 +79,6 @@ class WsProvider implements SocketProvider {
   readonly #settings: ListenSettings;
   #listener: Listener | undefined;
   #bound: BoundAddress | undefined;
-  #events: SocketProviderEvents | undefined;
   #credentials: AuthMethod | undefined;
 
   constructor(settings: ListenSettings) {
@@ -98,22 +97,12 @@ class WsProvider implements SocketProvider {
     return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}${this.#settings.path}`;
   }
 
-  dial(node: string, url: string): Socket {
-    return dialPeer({ ...this.#settings, credentials: this.#credentials }, url, node);
-  }
-
-  refusalOf({ origin, proof }: WsSocket, { node, token }: Hello): Promise<SynodError | undefined> | undefined {
-    if (proof?.name !== undefined && proof.name !== node)
-      return Promise.resolve(certificateNameError(proof.name, node));
-    const isNode = origin === undefined && (proof !== undefined || !this.#credentials);
-    // A node needs no token, but if it presents one, the token must match its name.
-    if (isNode && (token === undefined || !this.#settings.admission.nodeOf)) return undefined;
-    return this.#nodeOf(token).then((name) => (name === node ? undefined : noToken(node)));
+  dial(node: string, url: string, ticket?: string): Socket {
+    return dialPeer({ ...this.#settings, credentials: this.#credentials }, url, node, ticket);
   }
 
   async start(node: string, accept: (socket: Socket) => void, events: SocketProviderEvents): Promise<void> {
     checkName(this.#credentials, node);
-    this.#events = events;
     this.#listener = new Listener(this.#settings, accept, (error, address) => events.refused(error, address));
     this.#bound = await this.#listener.start((error) => events.note(printable(error.message), 'LISTENER_ERROR'));
   }
@@ -137,28 +126,9 @@ class WsProvider implements SocketProvider {
   async destroy(): Promise<void> {
     await this.#listener?.destroy();
   }
-
-  async #nodeOf(token: string | undefined): Promise<string | undefined> {
-    try {
-      return token && (await this.#settings.admission.nodeOf?.(token));
-    } catch {
-      // Do not quote the error, because it may contain the token.
-      this.#events?.note(
-        'The function tokens failed, so a connection was refused; handle its errors there.',
-        'TOKENS_FAILED',
-      );
-      return undefined;
-    }
-  }
 }
 
 function checkName(credentials: AuthMethod | undefined, node: string): void {
   if (credentials?.name !== undefined && credentials.name !== node)
     throw certificateNameError(credentials.name, node, 'TLS_INVALID');
 }
-
-const noToken = (node: string) =>
-  new SynodError(
-    'HANDSHAKE_TOKEN',
-    `No valid token for the name ${node}; give the page the token that the option tokens of this node has for that name.`,
-  );

@@ -26,18 +26,22 @@ export const wsOptions = (maxPayload: number) => ({
   maxPayload,
 });
 
+/** Carries the ticket of a call-back. Earlier releases ignore a header, but would refuse a new field in the hello. */
+export const TICKET_HEADER = 'synod-ticket';
+
 /** Details of a socket. An outgoing one has only `credentials`. */
 interface SocketDetails {
   readonly stream?: Stream;
   readonly origin?: string | undefined;
+  readonly ticket?: string | undefined;
   readonly proof?: PeerProof | undefined;
   readonly credentials?: AuthMethod | undefined;
 }
 
 /** A WebSocket of the package `ws`. */
 export class WsSocket implements Socket {
-  /** The origin of the page that opened the socket, if a browser did. */
   readonly origin: string | undefined;
+  readonly ticket: string | undefined;
   readonly address: string | undefined;
   readonly #socket: WebSocket;
   readonly #maxFrameBytes: number;
@@ -49,8 +53,13 @@ export class WsSocket implements Socket {
   #answers = 0;
   #gathered = 0;
 
-  constructor(socket: WebSocket, maxFrameBytes: number, { stream, origin, proof, credentials }: SocketDetails = {}) {
+  constructor(
+    socket: WebSocket,
+    maxFrameBytes: number,
+    { stream, origin, ticket, proof, credentials }: SocketDetails = {},
+  ) {
     this.origin = origin;
+    this.ticket = ticket;
     this.address = stream?.remoteAddress;
     this.#socket = socket;
     this.#maxFrameBytes = maxFrameBytes;

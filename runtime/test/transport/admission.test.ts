@@ -7,6 +7,7 @@ import {
   rawClient,
   receivedNumbers,
   startNode,
+  untilReceived,
 } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
@@ -105,16 +106,65 @@ describe('a web page', () => {
   });
 });
 
-describe('a node', () => {
-  it("may connect without a token, but not with another node's token", async () => {
+describe('a client outside a browser', () => {
+  it("needs its own token, not another node's", async () => {
     const { node } = await visited();
     const options = { peers: { n1: node.transport.url } };
-    await startNode('n2', options);
-    await eventually(() => expect(node.noted('CONNECTION_OPEN')).toHaveLength(1));
-    await startNode('n3', { ...options, token: TOKEN });
-    await eventually(() => expect(node.noted('HANDSHAKE_TOKEN')).toHaveLength(1));
+    for (const client of [await startNode('n2', options), await startNode('n3', { ...options, token: TOKEN })])
+      await eventually(() => expect(client.noted('HANDSHAKE_TOKEN')).toHaveLength(1));
+    expect(node.noted('CONNECTION_OPEN')).toEqual([]);
     await startNode('page', { ...options, token: () => TOKEN });
-    await eventually(() => expect(node.noted('CONNECTION_OPEN')).toHaveLength(2));
+    await eventually(() => expect(node.noted('CONNECTION_OPEN')).toHaveLength(1));
+  });
+});
+
+describe('disconnect', () => {
+  it('ends the connection of a visitor, whose deleted token is then refused', async () => {
+    const tokens: Record<string, string> = { [TOKEN]: 'page' };
+    const { node, greet } = await visited({ tokens });
+    const page = await greet('page', TOKEN);
+    await eventually(() => expect(page.frames).toHaveLength(2));
+    delete tokens[TOKEN];
+    node.transport.disconnect('page');
+    page.socket.send(batchFrame(numberedEnvelope('page', 'n1', 1)));
+    expect(await page.closed).toMatchObject({ reason: 'PEER_DISCONNECTED' });
+    expect(await (await greet('page', TOKEN)).closed).toMatchObject({ reason: 'HANDSHAKE_TOKEN' });
+    expect(node.received).toEqual([]);
+  });
+
+  it('ends a connection whose token is being looked up', async () => {
+    const tokens = async () => {
+      node.transport.disconnect('page');
+      return 'page';
+    };
+    const { node, greet } = await visited({ tokens });
+    const page = await greet('page', TOKEN);
+    expect(await page.closed).toMatchObject({ reason: 'PEER_DISCONNECTED' });
+    expect(page.frames).toEqual([]);
+  });
+});
+
+describe('a second client with one token', () => {
+  it('is told why it is refused, and connects when the first has left', async () => {
+    const { node, greet } = await visited();
+    const first = await greet('page', TOKEN);
+    await eventually(() => expect(first.frames).toHaveLength(2));
+    const second = await startNode('page', { token: TOKEN, peers: { n1: node.transport.url } });
+    await eventually(() => expect(second.noted('TOKEN_IN_USE')[0]?.text).toContain('Another tab'));
+    first.socket.close(1000);
+    expect(await first.closed).toMatchObject({ number: 1000 });
+    await untilReceived(second, node, { type: 'Second' });
+  });
+
+  it('replaces a first one that does not answer, and loses no message', async () => {
+    const { node } = await visited({ heartbeatMs: 100 });
+    const first = await rawClient(node.transport.url, { autoPong: false });
+    first.socket.send(encodeHello({ node: 'page', cluster: 'test', token: TOKEN }));
+    await eventually(() => expect(first.frames).toHaveLength(2));
+    const second = await startNode('page', { token: TOKEN, peers: { n1: node.transport.url } });
+    second.transport.send(numberedEnvelope('page', 'n1', 1));
+    await eventually(() => expect(receivedNumbers(node)).toEqual([1]));
+    expect(second.noted('TOKEN_IN_USE')).toEqual([]);
   });
 });
 

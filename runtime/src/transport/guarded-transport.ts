@@ -1,0 +1,168 @@
+import { SynodError } from '@synod/protocol';
+import type { AdmissionPolicy } from './admission.ts';
+import type { Hello } from './codec.ts';
+import type { Connection } from './connection.ts';
+import { type ConnectionEnd, surplusConnectionError, tokenInUseError } from './endings.ts';
+import { certificateNameError } from './mutual-tls.ts';
+import { NameOwners } from './name-owners.ts';
+import type { TransportSettings } from './settings.ts';
+import type { SocketProvider } from './socket-provider.ts';
+import { SocketTransport } from './socket-transport.ts';
+
+/*
+ * A node with `tokens` but without `trust` cannot tell another node from a client that left out its token. It never
+ * opens such a connection. If it knows the address of that name, it calls back, and the call-back becomes the connection:
+ *
+ *   caller                                      node with tokens
+ *      | ---- hello, ticket "ask 7f3…" ------------> |    never answered; closed when the call-back is decided
+ *      | <--- hello, ticket "answer 7f3…" ---------- |    a new connection, to the known address
+ *
+ * To a caller without `tokens`, or of an earlier release, the call-back is an ordinary connection. A caller with `tokens`
+ * needs a proof too, so it sends a random ticket. Only the node at the address that it dialled can return that ticket.
+ */
+const ASK = 'ask ';
+const ANSWER = 'answer ';
+
+type GuardedSettings = TransportSettings & { readonly admission: AdmissionPolicy };
+
+/** A socket transport that decides who may use a name: by certificate, cluster key, token or call-back. */
+export class GuardedTransport extends SocketTransport {
+  readonly #policy: AdmissionPolicy;
+  readonly #owners: NameOwners;
+  readonly #callsBack: boolean;
+  /** The tickets of this node's attempts to connect, by the dialled name. */
+  readonly #tickets = new Map<string, { readonly connection: Connection; readonly secret: string }>();
+  /** The incoming connections that wait for another connection to answer or to end. */
+  readonly #waiting = new Map<Connection, Connection>();
+  /** The connections that showed a valid token. */
+  readonly #visitors = new WeakSet<Connection>();
+  #hasWarned = false;
+
+  constructor(settings: GuardedSettings, provider: SocketProvider) {
+    super(settings, provider);
+    this.#policy = settings.admission;
+    this.#owners = new NameOwners(settings.admission, settings.directory);
+    this.#callsBack = this.#policy.nodeOf !== undefined && !this.#policy.hasTrust;
+  }
+
+  /** Closes the connections of `node`, including one whose token is being looked up. */
+  disconnect(node: string): void {
+    const error = new SynodError('PEER_DISCONNECTED', `The app has disconnected ${node}.`);
+    for (const connection of this.connections) if (connection.peer === node) connection.close(error);
+  }
+
+  override dial(node: string, url: string): Connection {
+    if (!this.#callsBack) return super.dial(node, url);
+    // The option `random` is predictable. The value of a ticket does not affect a simulated run.
+    const secret = crypto.randomUUID();
+    const connection = super.dial(node, url, ASK + secret);
+    this.#tickets.set(node, { connection, secret });
+    return connection;
+  }
+
+  override hello(connection: Connection, hello: Hello): void {
+    const { origin, proof } = connection.socket;
+    const { node, token } = hello;
+    const { nodeOf, hasTrust } = this.#policy;
+    if (connection.dialled !== undefined || this.#returnsTicket(connection, node))
+      return this.#reached(connection, hello);
+    if (proof?.name !== undefined && proof.name !== node)
+      return connection.close(certificateNameError(proof.name, node));
+    // A node needs no token, but if it presents one, the token must match its name.
+    if (nodeOf && token !== undefined) return void this.#checkToken(connection, hello, token);
+    if (origin !== undefined || (hasTrust && !proof)) return connection.close(noTokenError(node));
+    // `identifyNode` gets an answer, but no connection.
+    if (this.#callsBack && hello.cluster !== this.settings.clusterName) return this.#callBack(connection, hello);
+    super.hello(connection, hello);
+  }
+
+  override confirmed(connection: Connection): void {
+    super.confirmed(connection);
+    if (this.#waiting.size === 0) return;
+    this.#refuseWaiting(connection, this.#visitors.has(connection) ? tokenInUseError : surplusConnectionError);
+  }
+
+  override closed(connection: Connection, ending: ConnectionEnd): void {
+    const { dialled = '' } = connection;
+    if (this.#tickets.get(dialled)?.connection === connection) this.#tickets.delete(dialled);
+    this.#waiting.delete(connection);
+    super.closed(connection, ending);
+    const wasReached = ending.wasOpen || ending.code === 'HANDSHAKE_DUPLICATE';
+    this.#refuseWaiting(connection, wasReached ? surplusConnectionError : (node) => callBackError(node, ending.code));
+  }
+
+  #returnsTicket({ socket }: Connection, node: string): boolean {
+    const sent = this.#tickets.get(node);
+    return sent?.connection.phase === 'greeting' && socket.ticket === ANSWER + sent.secret;
+  }
+
+  /** Handles the hello of a node at an address that this node dialled. */
+  #reached(connection: Connection, hello: Hello): void {
+    if (this.#callsBack && !this.#owners.isProvenByAddress(hello.node))
+      return connection.close(noTokenError(hello.node));
+    if (this.#callsBack && !this.#hasWarned) {
+      this.#hasWarned = true;
+      const text = `Only its address identifies ${hello.node}, because this node has the option tokens without trust; give all nodes the option trust.`;
+      this.note(text, 'TRUST_MISSING');
+    }
+    super.hello(connection, hello);
+  }
+
+  async #checkToken(connection: Connection, hello: Hello, token: string): Promise<void> {
+    const name = await this.#nameOf(token);
+    if (connection.phase !== 'checking') return;
+    if (name !== hello.node) return connection.close(noTokenError(hello.node));
+    if (this.#callsBack) this.#owners.showedToken(hello);
+    this.#visitors.add(connection);
+    const current = this.connectionTo(name);
+    if (!current || !this.#visitors.has(current)) return super.hello(connection, hello);
+    // If the first connection answers, this is a second tab. If not, the visitor has lost that connection.
+    this.#waiting.set(connection, current);
+    current.check();
+  }
+
+  async #nameOf(token: string): Promise<string | undefined> {
+    try {
+      return await this.#policy.nodeOf?.(token);
+    } catch {
+      // Do not quote the error, because it may contain the token.
+      this.note('The function tokens failed, so a connection was refused; handle its errors there.', 'TOKENS_FAILED');
+      return undefined;
+    }
+  }
+
+  #callBack(claim: Connection, { node, cluster }: Hello): void {
+    const { ticket } = claim.socket;
+    const isPeer = cluster === this.settings.cluster && node !== this.self;
+    const url = isPeer ? this.#owners.callBackUrl(node, { hasTokens: ticket !== undefined }) : undefined;
+    if (url === undefined) return claim.close(noTokenError(node));
+    const current = this.connectionTo(node);
+    if (current) {
+      claim.close(surplusConnectionError(node));
+      // The node may have restarted. A probe would let a stranger shorten the timeout of the connection.
+      return current.check();
+    }
+    // A call-back is never called back, or two nodes would call each other forever.
+    if (ticket !== undefined && !ticket.startsWith(ASK)) return claim.close(noTokenError(node));
+    const callBack = super.dial(node, url, ANSWER + (ticket?.slice(ASK.length) ?? '-'));
+    this.#waiting.set(claim, callBack);
+    this.limitHandshakes(callBack);
+  }
+
+  #refuseWaiting(awaited: Connection, errorFor: (node: string) => SynodError): void {
+    for (const [connection, other] of this.#waiting)
+      if (other === awaited) connection.close(errorFor(connection.peer ?? ''));
+  }
+}
+
+const noTokenError = (node: string) =>
+  new SynodError(
+    'HANDSHAKE_TOKEN',
+    `No valid token for the name ${node}; give the client the token that the option tokens of this node has for that name. If it is a node of yours, give all nodes the option trust, or list it in peers.`,
+  );
+
+const callBackError = (node: string, code: string) =>
+  new SynodError(
+    'HANDSHAKE_TOKEN',
+    `The client has no token, and the call-back to the address of ${node} failed (${code}); correct that address, or give all nodes the option trust.`,
+  );

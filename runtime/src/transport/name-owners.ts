@@ -1,0 +1,65 @@
+import type { AdmissionPolicy } from './admission.ts';
+import type { Hello } from './codec.ts';
+import type { TransportSettings } from './settings.ts';
+
+/** Maximum number of remembered visitors. A further one replaces the one that connected longest ago. */
+const MAX_VISITORS = 10_000;
+
+/** Tells the names that belong to a token from those that belong to an address, on a node with `tokens` but without `trust`. */
+export class NameOwners {
+  readonly #policy: AdmissionPolicy;
+  readonly #directory: TransportSettings['directory'];
+  /** The names for which a token was shown, each with the URL that its holder gave. */
+  readonly #visitors = new Map<string, string | undefined>();
+
+  constructor(policy: AdmissionPolicy, directory: TransportSettings['directory']) {
+    this.#policy = policy;
+    this.#directory = directory;
+  }
+
+  showedToken({ node, url }: Hello): void {
+    this.#visitors.delete(node);
+    this.#visitors.set(node, url);
+    const [oldest = node] = this.#visitors.keys();
+    if (this.#visitors.size > MAX_VISITORS) this.#visitors.delete(oldest);
+  }
+
+  /**
+   * Whether the node that this node dialled may use its name. Gossip cannot give away the name of a token, except among
+   * nodes that use tokens themselves.
+   */
+  isProvenByAddress(node: string): boolean {
+    if (!this.#hasToken(node) || this.#policy.showsToken || this.#directory.kept.has(node)) return true;
+    const gossiped = this.#directory.takenAt(node);
+    return gossiped === undefined || gossiped === this.#visitors.get(node);
+  }
+
+  /** Returns where to call back a client that claims a name without a token, if anywhere. The URL in its hello never counts. */
+  callBackUrl(node: string, caller: { readonly hasTokens: boolean }): string | undefined {
+    const url = this.#hasToken(node) ? undefined : this.#urlOf(node);
+    if (url === undefined || this.#directory.kept.has(node) || this.#directory.takenAt(node)) return url;
+    // Functions do not say which names are visitors, so a caller that serves no visitors is taken for one.
+    // This rule catches mistakes. Only the address is a proof.
+    if (!this.#policy.names && !caller.hasTokens) return undefined;
+    return choosesHost(node, url) ? undefined : url;
+  }
+
+  #hasToken(node: string): boolean {
+    return this.#policy.names?.has(node) || this.#visitors.has(node);
+  }
+
+  #urlOf(node: string): string | undefined {
+    try {
+      return this.#directory.urlOf(node);
+    } catch {
+      // A stranger chose the name, so the function `peers` may not expect it.
+      return undefined;
+    }
+  }
+}
+
+/** Whether a name is the domain or IP address of its own URL. A function that puts names into URLs would let a stranger choose any host. */
+function choosesHost(node: string, url: string): boolean {
+  const host = URL.canParse(`ws://${node}`) ? new URL(`ws://${node}`).hostname : node.toLowerCase();
+  return (host.includes('.') || host === 'localhost') && new URL(url).hostname.endsWith(host);
+}

@@ -1,0 +1,175 @@
+import { randomUUID } from 'node:crypto';
+import {
+  eventually,
+  numberedEnvelope,
+  rawClient,
+  receivedNumbers,
+  startNode,
+  type TestNode,
+  untilReceived,
+} from '@synod/test-support/transport/support';
+import { describe, expect, it } from 'vitest';
+import { createVirtualClock, type WebSocketTransportOptions } from '../../src/index.ts';
+import { encodeHello } from '../../src/transport/codec.ts';
+
+const TOKEN = randomUUID();
+const TOKENS = {
+  object: { [TOKEN]: 'visitor' },
+  function: async (token: string) => (token === TOKEN ? 'visitor' : undefined),
+};
+
+/** Returns a function that starts nodes whose function `peers` knows all of them. */
+function network() {
+  const urls = new Map<string, string>();
+  return async (name: string, options: Partial<WebSocketTransportOptions> = {}) => {
+    const node = await startNode(name, { peers: (peer) => urls.get(peer), ...options });
+    urls.set(name, node.transport.url);
+    return node;
+  };
+}
+
+/** Claims a name without a token, and returns the code of the refusal. */
+async function claim(at: TestNode, node: string, { url, ticket }: { url?: string; ticket?: string } = {}) {
+  const { socket, closed, frames } = await rawClient(at.transport.url, {
+    headers: ticket ? { 'synod-ticket': ticket } : {},
+  });
+  socket.send(encodeHello({ node, cluster: 'test', ...(url && { url }) }));
+  const { reason } = await closed;
+  expect(frames).toEqual([]);
+  return reason;
+}
+
+async function deliver(from: TestNode, to: TestNode) {
+  from.transport.send(numberedEnvelope(from.name, to.name, 1));
+  await eventually(() => expect(receivedNumbers(to)).toEqual([1]));
+}
+
+describe.each(['object', 'function'] as const)('a node without trust, with tokens as %s', (kind) => {
+  const tokens = TOKENS[kind];
+
+  it('refuses a visitor without a token, although peers knows its address', async () => {
+    const start = network();
+    const [server, visitor] = [await start('server', { tokens }), await start('visitor')];
+    visitor.transport.send(numberedEnvelope('visitor', 'server', 1));
+    await eventually(() => expect(visitor.noted('HANDSHAKE_TOKEN')).toHaveLength(1));
+    expect(server.noted('CONNECTION_OPEN')).toEqual([]);
+  });
+
+  it('does not call the URL that a client claims', async () => {
+    const [server, other] = [await startNode('server', { tokens }), await startNode('n2')];
+    expect(await claim(server, 'n2', { url: other.transport.url, ticket: 'ask 1' })).toBe('HANDSHAKE_TOKEN');
+    expect(other.notes).toEqual([]);
+  });
+
+  it.each(['a', 'z'])('calls back the member %s, and recommends trust', async (name) => {
+    const server = await startNode('server', { tokens });
+    const member = await startNode(name, { peers: () => server.transport.url });
+    server.transport.learn?.(name, member.transport.url);
+    await deliver(member, server);
+    expect(server.noted('TRUST_MISSING')).toHaveLength(1);
+  });
+
+  it.each(['a', 'z'])('calls back the peer %s, which has tokens too', async (name) => {
+    const start = network();
+    const [server, peer] = [await start('server', { tokens }), await start(name, { tokens })];
+    await deliver(peer, server);
+    await deliver(server, peer);
+    expect([server, peer].flatMap((node) => node.noted('HANDSHAKE_TOKEN'))).toEqual([]);
+  });
+
+  it('keeps one connection if both sides dial and call back at once', async () => {
+    const start = network();
+    const [a, b] = [await start('a', { tokens }), await start('b', { tokens })];
+    await Promise.all([deliver(a, b), deliver(b, a)]);
+    expect([a, b].map((node) => node.noted('CONNECTION_OPEN').length)).toEqual([1, 1]);
+  });
+
+  it("does not give a visitor's name to a gossiped URL", async () => {
+    const server = await startNode('server', { tokens });
+    const visitor = await startNode('visitor', { token: TOKEN, peers: () => server.transport.url });
+    await deliver(visitor, server);
+    await visitor.transport.stop();
+    await eventually(() => expect(server.transport.stats().connections).toBe(0));
+    const impostor = await startNode('visitor');
+    server.transport.learn?.('visitor', impostor.transport.url);
+    server.transport.send(numberedEnvelope('server', 'visitor', 1));
+    await eventually(() => expect(server.noted('HANDSHAKE_TOKEN')).toHaveLength(1));
+    expect(await claim(server, 'visitor', { ticket: 'ask 1' })).toBe('HANDSHAKE_TOKEN');
+    expect(impostor.received).toEqual([]);
+  });
+
+  it('dials a member with a token at the URL that the member gave', async () => {
+    const server = await startNode('server', { tokens });
+    const member = await startNode('visitor', { token: TOKEN, peers: () => server.transport.url });
+    for (const { transport } of [server, member]) transport.learn?.('visitor', member.transport.url);
+    await deliver(member, server);
+    server.transport.disconnect('visitor');
+    await untilReceived(server, member, { type: 'Again' });
+  });
+});
+
+describe("a client that claims a peer's name", () => {
+  const tokens = TOKENS.object;
+
+  it('gets nothing, while the call-back connects the real peer', async () => {
+    const start = network();
+    const [server, peer] = [await start('server', { tokens }), await start('n2')];
+    expect(await claim(server, 'n2')).toBe('HANDSHAKE_DUPLICATE');
+    await deliver(peer, server);
+  });
+
+  it.each(['ask 1', 'answer 1', ''])('is refused with the ticket "%s", and does not block the name', async (ticket) => {
+    const start = network();
+    const [server, peer] = [await start('server', { tokens }), await start('n2', { tokens })];
+    expect(await claim(server, 'n2', { ticket })).toBe('HANDSHAKE_TOKEN');
+    await deliver(peer, server);
+  });
+
+  it('cannot pass for the call-back that the node waits for', async () => {
+    const start = network();
+    let isAsked = false;
+    await start('n2', {
+      tokens: () =>
+        new Promise(() => {
+          isAsked = true;
+        }),
+    });
+    const server = await start('server', { tokens, token: TOKEN });
+    server.transport.send(numberedEnvelope('server', 'n2', 1));
+    await eventually(() => expect(isAsked).toBe(true));
+    expect(await claim(server, 'n2', { ticket: `answer ${randomUUID()}` })).toBe('HANDSHAKE_TOKEN');
+  });
+
+  it('does not shorten the timeout of the established connection', async () => {
+    const [start, clock] = [network(), createVirtualClock()];
+    const server = await start('server', { tokens, clock });
+    await deliver(await start('n2'), server);
+    const { socket, closed } = await rawClient(server.transport.url);
+    // The next heartbeat is due right after the claim, before the peer can answer.
+    const { note } = server.events;
+    server.events.note = (text, code) => {
+      note(text, code);
+      queueMicrotask(() => void clock.advance(500));
+    };
+    socket.send(encodeHello({ node: 'n2', cluster: 'test' }));
+    expect(await closed).toMatchObject({ reason: 'HANDSHAKE_DUPLICATE' });
+    expect(server.transport.stats().connections).toBe(1);
+  });
+
+  it.each(['127.0.0.1', '2130706433'])('cannot choose the host of the call-back by the name %s', async (name) => {
+    const other = await startNode(name);
+    const server = await startNode('server', { tokens, peers: (node) => `ws://${node}:${other.transport.port}` });
+    expect(await claim(server, name)).toBe('HANDSHAKE_TOKEN');
+    expect(other.notes).toEqual([]);
+  });
+
+  it('is refused if the function peers throws', async () => {
+    const server = await startNode('server', {
+      tokens,
+      peers: () => {
+        throw new Error('unknown node');
+      },
+    });
+    expect(await claim(server, 'n2')).toBe('HANDSHAKE_TOKEN');
+  });
+});
