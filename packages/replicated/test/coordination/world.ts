@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { createVirtualClock, type SkewedClock, type VirtualClock } from '@synod/runtime';
+import { VirtualProcess } from '@synod/test-support/simulation/process';
 import { Observable, Subject } from 'rxjs';
 import { LeaseCoordinator } from '../../src/coordination/coordinator.ts';
 import {
@@ -9,7 +10,6 @@ import {
   leaseTableMachine,
 } from '../../src/coordination/names.ts';
 import type { AppliedCommand, CoordinationDeps, LeaseLog } from '../../src/coordination/parts.ts';
-import { VirtualProcess } from './process.ts';
 
 export const LEASE_MS = 1_000;
 

@@ -1,5 +1,5 @@
 import type { Clock } from '@synod/runtime';
-import type { VirtualProcess } from '../process.ts';
+import type { VirtualProcess } from '@synod/test-support/simulation/process';
 
 /** A node from one start until it stops. */
 export interface NodeIncarnation {

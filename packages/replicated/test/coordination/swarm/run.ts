@@ -7,8 +7,8 @@ import {
   type LogEntry,
   type System,
 } from '@synod/runtime';
+import { VirtualProcess } from '@synod/test-support/simulation/process';
 import { type Coordination, coordinate } from '../../../src/coordination/index.ts';
-import { VirtualProcess } from '../process.ts';
 import { RandomCallers } from './app.ts';
 import { CoordinationOracle, type NodeIncarnation } from './oracle.ts';
 import { type CoordinationScenario, drawOptions, drawPlan, FAULTS_MS, type Fault } from './plan.ts';

@@ -10,7 +10,11 @@ const SHORTEST_MS = 0.001;
 export class VirtualProcess {
   readonly clock: SkewedClock;
   isDead = false;
+  /** Returns how late a new timer fires, in milliseconds. */
+  lateness: (() => number) | undefined;
   readonly #time: Clock;
+  /** The callbacks that became due during a pause, oldest first. */
+  readonly #backlog: (() => void)[] = [];
   #pausedUntil = 0;
 
   constructor(time: Clock) {
@@ -22,7 +26,7 @@ export class VirtualProcess {
       setTimer: (callback, delayMs) => {
         let isCancelled = false;
         const fire = () => this.run(() => isCancelled || callback());
-        const timer = skewed.setTimer(fire, Math.max(SHORTEST_MS, delayMs));
+        const timer = skewed.setTimer(fire, Math.max(SHORTEST_MS, delayMs) + (this.lateness?.() ?? 0));
         const cancel = () => {
           isCancelled = true;
           timer.cancel();
@@ -36,17 +40,33 @@ export class VirtualProcess {
     return this.#pausedUntil > this.#time.now();
   }
 
+  /** The end of the latest pause, in true time. */
+  get pausedUntil(): number {
+    return this.#pausedUntil;
+  }
+
   pause(ms: number): void {
     this.#pausedUntil = Math.max(this.#pausedUntil, this.#time.now() + ms);
   }
 
   run(callback: () => void): void {
     if (this.isDead) return;
-    if (!this.isPaused) callback();
-    else this.#time.setTimer(() => this.run(callback), this.#pausedUntil - this.#time.now() + SHORTEST_MS);
+    if (!this.isPaused && this.#backlog.length === 0) callback();
+    else if (this.#backlog.push(callback) === 1) this.#resumeLater();
   }
 
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => this.clock.setTimer(resolve, ms));
+  }
+
+  /** Runs each callback of the backlog in its own timer, so that promises settle between them. */
+  #resumeLater(): void {
+    const resume = () => {
+      if (this.isDead) return;
+      const callback = this.isPaused ? undefined : this.#backlog.shift();
+      if (this.#backlog.length > 0) this.#resumeLater();
+      callback?.();
+    };
+    this.#time.setTimer(resume, this.isPaused ? this.#pausedUntil - this.#time.now() + SHORTEST_MS : 0);
   }
 }

@@ -1,0 +1,51 @@
+// `npm run simulate`: bundles the simulation of clusters with the sources that it runs, and starts it.
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { bootstrap } from './bootstrap.mjs';
+import { root, run } from './run.mjs';
+
+const SOURCES = join(root, 'packages/test-support/src/simulation/cluster');
+// The runtime's own dependencies resolve from this folder.
+const CACHE = join(root, 'runtime/node_modules/.cache');
+
+function refuse(text) {
+  process.stderr.write(`${text}\n`);
+  process.exit(2);
+}
+
+/** Returns the text of each file that the mutant changes. */
+async function mutatedFiles(name) {
+  const mutants = JSON.parse(await readFile(join(SOURCES, 'mutants.json'), 'utf8'));
+  if (!Object.hasOwn(mutants, name))
+    refuse(`Unknown mutant "${name}"; use one of: ${Object.keys(mutants).join(', ')}.`);
+  const files = new Map();
+  for (const { file, from, to } of mutants[name].edits) {
+    const path = join(root, file);
+    const parts = (files.get(path) ?? (await readFile(path, 'utf8'))).split(from);
+    if (parts.length !== 2) refuse(`${file} must contain "${from}" once; update the mutant ${name}.`);
+    files.set(path, parts.join(to));
+  }
+  return files;
+}
+
+const { mutant } = parseArgs({ options: { mutant: { type: 'string' } }, strict: false }).values;
+const files = mutant === undefined ? new Map() : await mutatedFiles(mutant);
+if (!existsSync(join(root, 'node_modules/rolldown'))) await bootstrap({ site: false });
+const { build } = await import('rolldown');
+await mkdir(CACHE, { recursive: true });
+const dir = await mkdtemp(join(CACHE, 'simulation-'));
+try {
+  await build({
+    input: join(SOURCES, 'main.ts'),
+    platform: 'node',
+    external: ['lmdb', 'msgpackr', 'ws'],
+    resolve: { conditionNames: ['@synod/source', 'node', 'import', 'default'] },
+    plugins: [{ name: 'mutant', load: (path) => files.get(path) }],
+    output: { dir, entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' },
+  });
+  process.exitCode = await run('node', [join(dir, 'main.mjs'), ...process.argv.slice(2)], { tolerate: true });
+} finally {
+  await rm(dir, { recursive: true });
+}

@@ -1,0 +1,73 @@
+import { SimulatedWorld, type Violation, type WorldOptions } from '../world.ts';
+import { MEMBERS_PERIODS } from './bounds.ts';
+import { Deployment } from './deployment.ts';
+import { checkMemory, checkTraffic } from './footprint.ts';
+import { Nemesis } from './nemesis.ts';
+import type { Plan } from './plan.ts';
+import { coordination } from './workloads/coordination.ts';
+import { membership } from './workloads/membership.ts';
+import { registry } from './workloads/registry.ts';
+import { replication } from './workloads/replication.ts';
+import { requests } from './workloads/requests.ts';
+
+export interface RunResult {
+  readonly violation: Violation | undefined;
+  readonly counts: Readonly<Record<string, number>>;
+  readonly virtualMs: number;
+}
+
+const WORKLOADS = {
+  membership: [membership, registry],
+  replicate: [replication],
+  coordinate: [coordination],
+  visitors: [],
+};
+
+/** Memory and traffic are judged after at least this many members have come and gone. */
+const MANY_PODS = 100;
+
+/** Runs the cluster of a plan through its rounds of faults, until the first violation. */
+export async function runPlan(plan: Plan, print?: WorldOptions['print']): Promise<RunResult> {
+  const world = new SimulatedWorld({ seed: plan.seed, links: plan.links, print });
+  const deployment = new Deployment(world, plan);
+  const workloads = [...plan.layers.flatMap((layer) => WORKLOADS[layer]), requests];
+  deployment.workloads.push(...workloads.map((create) => create(deployment)));
+  await world.run(() => runRounds(deployment));
+  if (plan.pods >= MANY_PODS && !world.violation) await world.run(() => checkTraffic(deployment));
+  if (plan.pods >= MANY_PODS && !world.violation) await checkMemory(deployment);
+  for (const node of deployment.nodes) {
+    const process = deployment.running.get(node)?.process;
+    if (process) process.isDead = true;
+  }
+  return { violation: world.violation, counts: world.counts, virtualMs: world.time.now() };
+}
+
+async function runRounds(deployment: Deployment): Promise<void> {
+  const { world, plan, workloads } = deployment;
+  const random = world.random('rounds');
+  const nemesis = new Nemesis(deployment);
+  const check = async (nodes: readonly string[]) => {
+    for (const workload of workloads) await workload.check?.(nodes);
+  };
+  // A split-brain strategy may stop the majority too, so no service is required of it.
+  const duringOutage = plan.splitBrain ? () => world.sleep(MEMBERS_PERIODS * plan.periodMs) : check;
+
+  for (const node of random.shuffle(plan.nodes)) {
+    await deployment.start(node);
+    await world.sleep(random.pick([0, 0, plan.periodMs]));
+  }
+  await check(plan.nodes);
+  for (let round = 1; round <= plan.rounds; round++) {
+    for (let left = plan.pods / plan.rounds; left > 0; left--) {
+      await deployment.replacePod();
+      await world.sleep(random.between(0, 8 * plan.periodMs));
+    }
+    if (plan.pods > 0) await check(plan.nodes);
+    deployment.phase = plan.nodes.length > 2 && random.chance(0.4) ? 'outage' : 'storm';
+    world.note(`round ${round}: ${deployment.phase}`);
+    await (deployment.phase === 'outage' ? nemesis.outage(duringOutage) : nemesis.storm());
+    deployment.phase = 'calm';
+    world.note('the faults have ended');
+    await check(plan.nodes);
+  }
+}
