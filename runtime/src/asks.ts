@@ -1,9 +1,15 @@
 import { type Address, actorOf, address, type Message, nodeOf, SynodError } from '@synod/protocol';
 import type { Clock, Timer } from './clock.ts';
+import { RequestDelivery } from './transport/delivery.ts';
 
 export interface AskOptions {
   /** Milliseconds until the request fails with `ASK_TIMEOUT`. `Infinity`: never. Default 5,000. */
   readonly timeoutMs?: number;
+}
+
+/** The options of `ask` for other packages of Synod, which may follow or withdraw the request. */
+export interface TrackedAskOptions extends AskOptions {
+  readonly delivery?: RequestDelivery | undefined;
 }
 
 /** The name prefix of the temporary actors that wait for a reply. Their names are reserved. */
@@ -15,6 +21,7 @@ interface Pending {
   readonly resolve: (message: Message) => void;
   readonly reject: (error: SynodError) => void;
   readonly to: Address;
+  readonly delivery: RequestDelivery;
   readonly timeoutMs: number;
   /** The clock time at which the request times out. */
   readonly due: number;
@@ -38,18 +45,22 @@ export class PendingAsks {
     this.#clock = clock;
   }
 
-  /**
-   * Sends a request with `send`, and waits for the reply. After `timeoutMs`, rejects with an indefinite `ASK_TIMEOUT`.
-   */
-  ask(to: Address, timeoutMs: number, send: (from: Address) => void): Promise<Message> {
+  /** Sends a request with `send`, and waits for the reply. A request that ends before it has left is withdrawn. */
+  ask(to: Address, options: TrackedAskOptions, send: (from: Address) => void): Promise<Message> {
+    const { timeoutMs = 5_000, delivery = new RequestDelivery() } = options;
     const name = `${PREFIX}${this.#incarnationId}-${++this.#count}`;
     const from = address(name, this.#node);
     return new Promise((resolve, reject) => {
       const due = this.#clock.now() + timeoutMs;
-      this.#pending.set(from, { resolve, reject, to, timeoutMs, due });
+      this.#pending.set(from, { resolve, reject, to, delivery, timeoutMs, due });
       this.#wakeAt(due);
       send(from);
     });
+  }
+
+  /** The delivery of the pending request at `from`. */
+  deliveryAt(from: Address): RequestDelivery | undefined {
+    return this.#pending.get(from)?.delivery;
   }
 
   /** Resolves the request at `to` with its reply. Returns false if it is no longer pending. */
@@ -91,6 +102,7 @@ export class PendingAsks {
     if (!pending) return false;
     this.#pending.delete(from);
     if (this.#pending.size === 0) this.#sleep();
+    pending.delivery.withdraw();
     how(pending);
     return true;
   }
@@ -112,11 +124,13 @@ export class PendingAsks {
     this.#sleep();
     const now = this.#clock.now();
     let next = Number.POSITIVE_INFINITY;
-    for (const [from, { to, timeoutMs, due }] of this.#pending) {
+    for (const [from, { to, delivery, timeoutMs, due }] of this.#pending) {
       if (due > now) next = Math.min(next, due);
       else {
-        const text = `No reply from ${to} within ${timeoutMs} ms; the request may still take effect.`;
-        this.fail(from, new SynodError('ASK_TIMEOUT', text, { definite: false }));
+        const definite = delivery.isUnsent;
+        const outcome = definite ? 'could not be sent, and was withdrawn' : 'may still take effect';
+        const text = `No reply from ${to} within ${timeoutMs} ms; the request ${outcome}.`;
+        this.fail(from, new SynodError('ASK_TIMEOUT', text, { definite }));
       }
     }
     this.#wakeAt(next);

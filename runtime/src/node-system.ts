@@ -175,8 +175,7 @@ export class NodeSystem implements System {
 
   async ask<TReply extends Message>(to: Address, message: Message, options: AskOptions = {}): Promise<TReply> {
     if (this.#stopping) throw systemStoppedError();
-    const { timeoutMs = 5_000 } = options;
-    return (await this.#asks.ask(to, timeoutMs, (from) => this.post.submit(from, to, message))) as TReply;
+    return (await this.#asks.ask(to, options, (from) => this.post.submit(from, to, message))) as TReply;
   }
 
   at(node: string): RemoteNode {

@@ -18,6 +18,7 @@ import { type PeerRules, readRules, refuseByRules } from './rules.ts';
 import type { ResumedSnapshot } from './snapshot/resumed.ts';
 import { actorParkedError } from './system-errors.ts';
 import type { Tracer } from './tracer.ts';
+import { DELIVERY, deliveryOf, messageDeliveries, type TrackedEnvelope, WITHDRAWN } from './transport/delivery.ts';
 import { isRefusal } from './transport/endings.ts';
 import type { Transport, TransportEvents } from './transport/transport.ts';
 import { SYSTEM_ACTOR } from './watches.ts';
@@ -67,14 +68,16 @@ export class MessageRouter {
 
   /** Sends from an actor of this node. */
   send(from: Address, to: Address, message: Message, step?: SpanOfStep, receipt?: DurabilityWaiter): void {
-    const { node, tracer, instruments, transport } = this.#parts;
+    const { node, tracer, instruments, transport, asks } = this.#parts;
     const id = tracer.tick();
     if (tracer.watched) tracer.record({ type: 'send', id: tracer.idOf(id), from, to, message });
     const traceparent = instruments.spans?.sending(to, message, step);
     const actor = this.#localActor(to);
     if (actor !== undefined) this.#deliver(actor, { kind: 'message', id, from, to, message, traceparent, receipt });
     else if (transport) {
-      const envelope = { id: tracer.idOf(id), from, to, message, clock: tracer.clock };
+      const envelope: TrackedEnvelope = { id: tracer.idOf(id), from, to, message, clock: tracer.clock };
+      const delivery = asks.deliveryAt(from) ?? messageDeliveries.get(message);
+      if (delivery) envelope[DELIVERY] = delivery;
       transport.send(traceparent === undefined ? envelope : { ...envelope, traceparent });
     } else {
       const text = `${node} has no transport and cannot reach ${to}; pass a transport to createSystem.`;
@@ -196,9 +199,14 @@ export class MessageRouter {
     const { id, from, to, message } = envelope;
     tracer.record({ type: 'drop', reason, detail, id, from, to, message: message.type });
     const text = `The request to ${to} was lost (${reason}); check whether it took effect before you try again.`;
-    const error = new SynodError('MESSAGE_UNDELIVERED', text, { definite: reason !== 'unreachable' });
+    const delivery = asks.deliveryAt(from) ?? deliveryOf(envelope);
+    delivery?.lost();
+    // A fault may have duplicated the request, so another copy may have left.
+    const definite =
+      detail === WITHDRAWN ? delivery?.isUnsent === true : reason !== 'unreachable' && !delivery?.hasLeft;
+    const error = new SynodError('MESSAGE_UNDELIVERED', text, { definite });
     if (nodeOf(from) === node && asks.fail(from, error)) return;
-    if (isLossLogged(to)) reporter.lostOnTheWay(reason, envelope, detail);
+    if (isLossLogged(to) && detail !== WITHDRAWN) reporter.lostOnTheWay(reason, envelope, detail);
   }
 }
 

@@ -108,7 +108,7 @@ export interface System {
   send<TMessage extends Message = AnyMessage>(to: Address, message: TMessage): void;
   /**
    * Sends a message and waits for the first reply.
-   * @throws SynodError `ASK_TIMEOUT` (the receiver may have processed the message), `ACTOR_UNKNOWN`, `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`,
+   * @throws SynodError `ASK_TIMEOUT` (unless it is `definite`, the receiver may process the message), `ACTOR_UNKNOWN`, `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`,
    * `EVENT_REFUSED`, `ACTOR_CRASHED`, `ACTOR_PARKED`, `SYSTEM_STOPPED`.
    */
   ask<TReply extends Message = Message, TMessage extends Message = AnyMessage>(

@@ -1,4 +1,5 @@
 // The parts of the transports that other packages of Synod build on, without the actor system. They may change in any release.
+export type { TrackedAskOptions } from './asks.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
 export type { Line, Settings } from './deprecated.ts';
 export { MAX_TOKEN } from './deprecated.ts';
@@ -12,9 +13,11 @@ export {
   unpackMessage,
   unpackValue,
 } from './transport/codec.ts';
+export { messageDeliveries, RequestDelivery } from './transport/delivery.ts';
 export { Heartbeat } from './transport/heartbeat.ts';
 export { HEAD_BYTES, pack, packInto, type ReplaceBinary } from './transport/pack.ts';
 export { PageSocket } from './transport/page-socket.ts';
+export { PIECE_BYTES } from './transport/pieces.ts';
 export { checkSerialisable, MAX_DEPTH } from './transport/serialisable.ts';
 export { type ConnectOptions, readSettings, type TransportSettings } from './transport/settings.ts';
 export type { Socket, SocketEvents } from './transport/socket.ts';

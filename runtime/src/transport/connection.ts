@@ -1,28 +1,20 @@
 import { assert, type Envelope, isSynodError, SynodError } from '@synod/protocol';
 import type { Timer } from '../clock.ts';
 import { closeCode, errorCodeOfClose } from './close-codes.ts';
-import {
-  decodeFrame,
-  encodeBatch,
-  encodeHello,
-  encodePing,
-  encodePong,
-  encodeRenew,
-  encodeWelcome,
-  type Frame,
-  type Hello,
-} from './codec.ts';
+import { encodeHello, encodeRenew, encodeWelcome, type Frame, type Hello } from './codec.ts';
 import {
   type ConnectionEnd,
   closedByPeerText,
   handshakeTimeoutError,
   renewedError,
-  textFrameError,
   tooSlowError,
   unexpectedFrameError,
 } from './endings.ts';
+import { readFrame } from './frame-reader.ts';
+import { FrameWriter } from './frame-writer.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { UnconfirmedFrames } from './in-flight.ts';
+import { RECEIPT, ReadProgress } from './progress.ts';
 import { ConnectionRenewal } from './renewal.ts';
 import type { OutgoingEnvelope } from './send-queue.ts';
 import type { TransportSettings } from './settings.ts';
@@ -36,7 +28,9 @@ export interface ConnectionEvents {
   /** Called when the peer has selected this connection as the one to keep. */
   welcome(connection: Connection): void;
   batch(connection: Connection, envelopes: readonly Envelope[]): void;
-  /** The connection accepts frames again, after `hasCapacity` returned false. */
+  /** Data is arriving, perhaps a part of a large frame. */
+  reading(connection: Connection): void;
+  /** The connection accepts frames again, after it was full or congested. */
   writable(connection: Connection): void;
   /** The peer has confirmed the frames up to a ping. */
   confirmed(connection: Connection): void;
@@ -69,16 +63,16 @@ export class Connection {
   readonly socket: Socket;
   readonly #options: ConnectionOptions;
   readonly #events: ConnectionEvents;
+  readonly #writer: FrameWriter;
   readonly #heartbeat: Heartbeat;
   readonly #inFlight: UnconfirmedFrames;
   readonly #renewal: ConnectionRenewal;
+  readonly #progress: ReadProgress;
   #phase: Phase;
   #peer: string | undefined;
   #deadline: Timer | undefined;
   #isKept = false;
   #blocked = false;
-  /** Whether the peer uses `PingFrame`s instead of WebSocket pings, which a browser answers even for a frozen page. */
-  #pingsByFrame = false;
 
   constructor(socket: Socket, dialled: string | undefined, options: ConnectionOptions, events: ConnectionEvents) {
     this.socket = socket;
@@ -87,7 +81,8 @@ export class Connection {
     this.#options = options;
     this.#events = events;
     this.#phase = dialled === undefined ? 'greeting' : 'connecting';
-    this.#inFlight = new UnconfirmedFrames({ clock, limits: queue, ping: (text) => this.#ping(text) });
+    this.#writer = new FrameWriter(socket, () => this.#unblock());
+    this.#inFlight = new UnconfirmedFrames({ clock, limits: queue, ping: (text) => this.#writer.ping(text) });
     this.#heartbeat = new Heartbeat({
       clock,
       intervalMs: heartbeatMs,
@@ -100,10 +95,16 @@ export class Connection {
     this.#renewal = new ConnectionRenewal({
       clock,
       patienceMs: handshakeMs,
+      longestMs: stalledMs,
       isSettled: () => this.settled,
-      ask: () => this.#write(encodeRenew()),
+      ask: () => this.#writer.write(encodeRenew()),
       close: () => this.close(renewedError()),
     });
+    const receipt = () => {
+      this.#writer.pong(RECEIPT);
+      events.reading(this);
+    };
+    this.#progress = new ReadProgress({ settings: options.settings, receipt, moved: () => this.#moved() });
     this.#deadline = clock.setTimer(() => this.close(handshakeTimeoutError(handshakeMs)), handshakeMs);
     this.gone = new Promise((resolve) => this.#listen(resolve));
   }
@@ -129,8 +130,12 @@ export class Connection {
   hasCapacity(): boolean {
     const isWritable =
       this.socket.bufferedAmount < this.#options.settings.highWaterBytes && this.#inFlight.hasCapacity();
-    this.#blocked = !isWritable;
+    this.#blocked = !isWritable || this.isCongested;
     return this.#phase === 'open' && isWritable && !this.#renewal.isBegun;
+  }
+
+  get isCongested(): boolean {
+    return this.#inFlight.isCongested;
   }
 
   /** Whether the peer has confirmed all sent messages. */
@@ -146,7 +151,7 @@ export class Connection {
     assert(this.#phase === 'checking', 'a hello is accepted once');
     this.#phase = 'waiting';
     if (this.dialled === undefined && this.#peer !== undefined) this.#greet(this.#peer);
-    if (welcome) this.#write(encodeWelcome());
+    if (welcome) this.#writer.write(encodeWelcome());
   }
 
   /** Marks the connection as established, and starts its heartbeats. */
@@ -167,7 +172,7 @@ export class Connection {
 
   /** Sends one frame. */
   send(items: readonly OutgoingEnvelope[]): void {
-    this.#write(encodeBatch(items.map((item) => item.bytes)));
+    this.#writer.batch(items);
     this.#inFlight.add(items);
     this.#heartbeat.start();
   }
@@ -201,6 +206,7 @@ export class Connection {
         if (this.dialled !== undefined) this.#greet(this.dialled);
       },
       frame: (bytes) => this.#onBytes(bytes),
+      reading: () => this.#phase === 'open' && this.#progress.read(this.socket.bytesRead),
       pong: (text) => this.#onPong(text),
       fault: (error) => this.close(error),
       failed: (text) => {
@@ -219,17 +225,9 @@ export class Connection {
 
   #onBytes(bytes: Uint8Array | undefined): void {
     if (this.#phase === 'closed') return;
-    let frame: Frame;
-    try {
-      if (!bytes) throw textFrameError();
-      frame = decodeFrame(bytes, this.#options.settings.maxFrameBytes);
-    } catch (error) {
-      if (!isSynodError(error)) throw error;
-      // A version mismatch in the first frame means that the peer runs another release.
-      const foreign = error.code === 'FRAME_VERSION' && this.#phase === 'greeting';
-      return this.close(foreign ? new SynodError('HANDSHAKE_VERSION', error.message) : error);
-    }
-    this.#onFrame(frame);
+    const frame = readFrame(bytes, this.#options.settings.maxFrameBytes, this.#phase === 'greeting');
+    if (frame instanceof SynodError) this.close(frame);
+    else this.#onFrame(frame);
   }
 
   #onFrame(frame: Frame): void {
@@ -250,13 +248,22 @@ export class Connection {
     if (frame.kind === 'batch') return this.#events.batch(this, frame.envelopes);
     if (frame.kind === 'pong') return this.#onPong(frame.text);
     if (frame.kind === 'renew') return this.#renewal.begin({ byPeer: true });
-    this.#pingsByFrame = true;
-    if (this.socket.answer) this.socket.answer(encodePong(frame.text));
-    else this.#write(encodePong(frame.text));
+    this.#writer.pingsByFrame = true;
+    this.#writer.pong(frame.text);
+  }
+
+  #moved(): void {
+    this.#heartbeat.confirmed();
+    this.#renewal.extend();
+    this.#unblock();
   }
 
   #onPong(text: string): void {
-    if (this.#phase !== 'open' || !this.#inFlight.pong(text)) return;
+    if (this.#phase !== 'open') return;
+    this.#progress.pong(this.socket.bytesRead);
+    this.#writer.getsReceipts ||= text === RECEIPT;
+    // Any other pong shows that the peer is reading the data before the ping.
+    if (!this.#inFlight.pong(text)) return this.settled ? undefined : this.#moved();
     this.#heartbeat.confirmed();
     if (this.settled && !this.#isKept) this.#heartbeat.stop();
     this.#events.confirmed(this);
@@ -279,11 +286,6 @@ export class Connection {
     this.#events.closed(this, { ...how, wasOpen, unconfirmed: this.#inFlight.clear() });
   }
 
-  #ping(text: string): void {
-    if (this.socket.ping && !this.#pingsByFrame) this.socket.ping(text);
-    else this.#write(encodePing(text));
-  }
-
   #greet(peer: string): void {
     const { node, url, settings } = this.#options;
     const keep = settings.keep || settings.directory.kept.has(peer);
@@ -296,11 +298,9 @@ export class Connection {
     }
     this.#isKept ||= keep;
     const { cluster } = settings;
-    this.#write(encodeHello({ node, cluster, ...(url && { url }), ...(keep && { keep }), ...(token && { token }) }));
-  }
-
-  #write(frame: Uint8Array): void {
-    this.socket.send(frame, () => this.#unblock());
+    this.#writer.write(
+      encodeHello({ node, cluster, ...(url && { url }), ...(keep && { keep }), ...(token && { token }) }),
+    );
   }
 
   #unblock(): void {

@@ -22,10 +22,12 @@ interface HeartbeatParts {
 export class Heartbeat {
   readonly #parts: HeartbeatParts;
   #timer: Timer | undefined;
+  #dueAt = 0;
   #missed = 0;
   /** Beats since the peer last confirmed. */
   #unconfirmed = 0;
   #received = -1;
+  #isProbing = false;
 
   constructor(parts: HeartbeatParts) {
     this.#parts = parts;
@@ -39,15 +41,19 @@ export class Heartbeat {
     this.#set();
   }
 
-  /** Pings a suspect peer, which counts as dead unless it responds before the next beat. */
+  /** Pings a suspect peer, which counts as dead unless it responds before the next beat. It gets at least half an interval. */
   probe(): void {
+    const { clock, intervalMs } = this.#parts;
     this.start();
+    if (this.#isProbing) return;
+    this.#isProbing = true;
+    if (this.#dueAt - clock.now() < intervalMs / 2) this.#set(intervalMs / 2);
     this.#missed = this.#parts.maxMissed - 1;
     this.#received = this.#parts.received();
     this.#parts.beat();
   }
 
-  /** Call when the peer has answered a ping. */
+  /** Call when the peer has answered a ping, or data delays its answer. */
   confirmed(): void {
     this.#unconfirmed = 0;
   }
@@ -55,13 +61,18 @@ export class Heartbeat {
   stop(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
+    this.#isProbing = false;
   }
 
-  #set(): void {
-    this.#timer = this.#parts.clock.setTimer(() => this.#tick(), this.#parts.intervalMs);
+  #set(delayMs = this.#parts.intervalMs): void {
+    const { clock } = this.#parts;
+    this.#timer?.cancel();
+    this.#dueAt = clock.now() + delayMs;
+    this.#timer = clock.setTimer(() => this.#tick(), delayMs);
   }
 
   #tick(): void {
+    this.#isProbing = false;
     const received = this.#parts.received();
     this.#missed = received === this.#received ? this.#missed + 1 : 0;
     this.#received = received;

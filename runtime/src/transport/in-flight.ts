@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../clock.ts';
+import { deliveryOf } from './delivery.ts';
 import type { OutgoingEnvelope, QueueLimits } from './send-queue.ts';
 
 /**
@@ -6,6 +7,12 @@ import type { OutgoingEnvelope, QueueLimits } from './send-queue.ts';
  * messages.
  */
 const CONFIRM_MS = 20;
+
+/** A link is congested when it needs this many milliseconds for the unconfirmed bytes. */
+const WINDOW_MS = 2_000;
+
+/** Fewer unconfirmed bytes never count as congestion. They take `WINDOW_MS` at 1 Mbit/s. */
+const MIN_WINDOW_BYTES = 256 * 1024;
 
 interface InFlightParts {
   readonly clock: Clock;
@@ -17,10 +24,11 @@ interface InFlightParts {
 /** Tracks messages that were sent but not yet confirmed. A pong confirms all frames before its ping. */
 export class UnconfirmedFrames {
   readonly #parts: InFlightParts;
-  #frames: { readonly number: number; readonly items: readonly OutgoingEnvelope[] }[] = [];
+  #frames: { readonly number: number; readonly at: number; readonly items: readonly OutgoingEnvelope[] }[] = [];
   #sent = 0;
   #bytes = 0;
   #length = 0;
+  #windowBytes = MIN_WINDOW_BYTES;
   /** The last frame that the outstanding ping covers. */
   #pinged: number | undefined;
   #confirming: Timer | undefined;
@@ -33,6 +41,11 @@ export class UnconfirmedFrames {
     return this.#length;
   }
 
+  /** Whether a further frame would wait for long in the buffers of the network, judged by the last confirmation. */
+  get isCongested(): boolean {
+    return this.#bytes >= this.#windowBytes;
+  }
+
   /** Whether less than this fraction of the limits is used. */
   hasCapacity(part = 1): boolean {
     const { maxMessages, maxBytes } = this.#parts.limits;
@@ -41,7 +54,8 @@ export class UnconfirmedFrames {
 
   /** Tracks a sent frame. */
   add(items: readonly OutgoingEnvelope[]): void {
-    this.#frames.push({ number: ++this.#sent, items });
+    this.#frames.push({ number: ++this.#sent, at: this.#parts.clock.now(), items });
+    for (const { envelope } of items) deliveryOf(envelope)?.sent();
     this.#count(items, 1);
     this.#confirm();
   }
@@ -60,7 +74,13 @@ export class UnconfirmedFrames {
     this.#pinged = undefined;
     const rest = this.#frames.findIndex((frame) => frame.number > number);
     const confirmed = this.#frames.splice(0, rest < 0 ? this.#frames.length : rest);
-    for (const { items } of confirmed) this.#count(items, -1);
+    const before = this.#bytes;
+    for (const { items } of confirmed) {
+      this.#count(items, -1);
+      for (const { envelope } of items) deliveryOf(envelope)?.arrived();
+    }
+    const tookMs = Math.max(1, this.#parts.clock.now() - (confirmed[0]?.at ?? 0));
+    this.#windowBytes = Math.max(MIN_WINDOW_BYTES, ((before - this.#bytes) * WINDOW_MS) / tookMs);
     if (this.#length > 0) this.#confirm();
     return true;
   }
@@ -75,9 +95,9 @@ export class UnconfirmedFrames {
     return items;
   }
 
-  /** Schedules a ping, or sends it now if half of a limit is used. */
+  /** Schedules a ping, or sends it now if the link is congested or half of a limit is used. */
   #confirm(): void {
-    if (!this.hasCapacity(0.5)) return this.ping();
+    if (this.isCongested || !this.hasCapacity(0.5)) return this.ping();
     this.#confirming ??= this.#parts.clock.setTimer(() => {
       this.#confirming = undefined;
       this.ping();

@@ -166,7 +166,7 @@ export class Listener {
     if (!this.#opening.leave(socket)) return void socket.destroy();
     const ticket = request.headers[TICKET_HEADER]?.toString().match(/^[\w -]{1,64}$/)?.[0];
     this.#webSockets.handleUpgrade(request, socket, head, (webSocket) =>
-      this.#accept(new WsSocket(webSocket, maxFrameBytes, { stream: socket, origin, ticket, proof })),
+      this.#accept(new WsSocket(webSocket, maxFrameBytes, { stream: socket, origin, ticket, proof, url: request.url })),
     );
   }
 

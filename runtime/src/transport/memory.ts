@@ -1,5 +1,6 @@
 import { assert, type Envelope, isSynodError, nodeOf } from '@synod/protocol';
 import { BATCH_OVERHEAD, decodeFrame, encodeBatch, encodeEnvelope } from './codec.ts';
+import { deliveryOf, WITHDRAWN } from './delivery.ts';
 import type { Transport, TransportEvents } from './transport.ts';
 
 export interface MemoryNetworkOptions {
@@ -57,10 +58,15 @@ class MemoryTransport implements Transport {
     if (!this.#running) {
       return events.drop('stopped', envelope, 'NODE_STOPPED: This node has stopped; start it again.');
     }
+    const delivery = deliveryOf(envelope);
+    if (delivery?.isWithdrawn) {
+      delivery.held();
+      return events.drop('unreachable', envelope, WITHDRAWN);
+    }
     const sent = this.#options.serialise ? overTheWire(envelope, events) : envelope;
     if (!sent) return;
     const { schedule = queueMicrotask, route } = this.#options;
-    const deliver = () => schedule(() => this.#deliver(sent, events));
+    const deliver = () => schedule(() => this.#deliver(envelope, sent, events));
     if (route) route(sent, deliver, (detail) => events.drop('fault', sent, detail));
     else deliver();
   }
@@ -71,11 +77,19 @@ class MemoryTransport implements Transport {
     this.#nodes.delete(this.#self);
   }
 
-  #deliver(envelope: Envelope, sender: TransportEvents): void {
+  /** `copy` is what arrives of `envelope`. */
+  #deliver(envelope: Envelope, copy: Envelope, sender: TransportEvents): void {
+    const delivery = deliveryOf(envelope);
+    // Another copy was reported as unsent, and the sender relies on that.
+    if (delivery?.isUnsent) return sender.drop('unreachable', envelope, WITHDRAWN);
     const node = nodeOf(envelope.to);
     const target = this.#nodes.get(node);
-    if (target) target.receive(envelope);
-    else sender.drop('unreachable', envelope, `PEER_UNKNOWN: No node ${node} runs on this network; start it.`);
+    if (target) {
+      delivery?.arrived();
+      return target.receive(copy);
+    }
+    delivery?.held();
+    sender.drop('unreachable', envelope, `PEER_UNKNOWN: No node ${node} runs on this network; start it.`);
   }
 }
 

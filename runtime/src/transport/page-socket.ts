@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../clock.ts';
+import { askForPieces, PieceJoiner } from './pieces.ts';
 import type { Socket, SocketEvents } from './socket.ts';
 
 /** Milliseconds that a browser may take to close before the socket counts as gone. Without a network it would take a minute. */
@@ -20,7 +21,7 @@ export class PageSocket implements Socket {
   constructor(url: string, clock: Clock, Constructor: typeof WebSocket) {
     this.#clock = clock;
     try {
-      this.#socket = new Constructor(url);
+      this.#socket = new Constructor(askForPieces(url));
       this.#socket.binaryType = 'arraybuffer';
     } catch {
       this.#refusal = 'the browser refuses the address; a page that came by https can only use wss://';
@@ -44,10 +45,11 @@ export class PageSocket implements Socket {
       isOpen = true;
       this.#events?.open();
     };
+    const pieces = new PieceJoiner();
     socket.onmessage = ({ data }: MessageEvent<unknown>) => {
-      const bytes = data instanceof ArrayBuffer ? new Uint8Array(data) : undefined;
-      this.#bytesRead += bytes?.length ?? 0;
-      this.#events?.frame(bytes);
+      if (data instanceof ArrayBuffer) this.#bytesRead += data.byteLength;
+      this.#events?.reading?.();
+      pieces.take(data, (bytes) => this.#events?.frame(bytes));
     };
     // The error event has no details, and `close` always follows it.
     socket.onerror = () => {};

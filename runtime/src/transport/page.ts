@@ -14,7 +14,7 @@ export interface WebSocketTransport extends Transport {
   stats(): TransportStats;
 }
 
-/** Browsers allow more missed heartbeats, because they do not report a partly received frame. */
+/** Browsers allow more missed heartbeats, because nodes of older releases do not send large frames in pieces. */
 const MISSED_BEATS = 10;
 
 /**

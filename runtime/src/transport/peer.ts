@@ -12,7 +12,8 @@ import {
   surplusConnectionError,
 } from './endings.ts';
 import { choosesConnection, isPermanentRefusal } from './handshake.ts';
-import { type OutgoingEnvelope, SendQueue } from './send-queue.ts';
+import { PeerQueue } from './peer-queue.ts';
+import type { OutgoingEnvelope } from './send-queue.ts';
 import type { TransportSettings } from './settings.ts';
 import type { TransportCounters } from './stats.ts';
 
@@ -35,7 +36,7 @@ export interface PeerHost {
 export class Peer {
   readonly node: string;
   readonly #host: PeerHost;
-  readonly #queue: SendQueue;
+  readonly #queue: PeerQueue;
   readonly #backoff: Backoff;
   readonly #frameBytes: number;
   /** Whether this node chooses the connection to keep when both nodes dial. That node also redials sooner. */
@@ -60,7 +61,7 @@ export class Peer {
     const { queue, backoff, random, maxFrameBytes } = host.settings;
     this.node = node;
     this.#host = host;
-    this.#queue = new SendQueue(queue);
+    this.#queue = new PeerQueue({ node, limits: queue, drop: host.drop.bind(host), changed: () => this.#pumpSoon() });
     this.#backoff = new Backoff(backoff, random);
     this.#frameBytes = Math.min(maxFrameBytes, TARGET_FRAME_BYTES) - BATCH_OVERHEAD;
     this.#first = choosesConnection(host.self, node);
@@ -83,14 +84,12 @@ export class Peer {
 
   /** Queues an envelope. Envelopes queued in the same event loop turn are sent together. */
   send(item: OutgoingEnvelope): void {
-    for (const { envelope } of this.#queue.push(item)) {
-      this.#host.drop(
-        'queue-full',
-        envelope,
-        `QUEUE_FULL: The send queue for ${this.node} is full; send less, or raise the limits of queue.`,
-      );
-    }
-    if (!this.#current) return this.connect();
+    this.#queue.push(item);
+    if (this.#current) this.#pumpSoon();
+    else this.connect();
+  }
+
+  #pumpSoon(): void {
     if (this.#pumping) return;
     this.#pumping = true;
     this.#host.settings.clock.defer(() => {
@@ -101,9 +100,11 @@ export class Peer {
 
   /** Sends queued messages until the connection is full. */
   pump(): void {
+    this.#queue.dropWithdrawn();
     const connection = this.#current;
     while (this.#queue.length > 0 && connection?.hasCapacity()) {
-      const items = this.#queue.take(this.#frameBytes);
+      const items = this.#queue.take(this.#frameBytes, connection.isCongested);
+      if (items.length === 0) return;
       this.#host.counters.sent += items.length;
       this.#host.counters.framesSent++;
       this.active();
@@ -195,13 +196,7 @@ export class Peer {
 
   /** Drops the queued messages. */
   finish(): void {
-    for (const { envelope } of this.#queue.clear()) {
-      this.#host.drop(
-        'stopped',
-        envelope,
-        `NODE_STOPPED: This node stopped before the message could leave for ${this.node}.`,
-      );
-    }
+    this.#queue.dropAll('stopped', `NODE_STOPPED: This node stopped before the message could leave for ${this.node}.`);
   }
 
   #dial(): void {
@@ -280,8 +275,7 @@ export class Peer {
     if (this.#stopped) return;
     const { clock, forgetMs } = this.#host.settings;
     this.#forgetting ??= clock.setTimer(() => {
-      for (const { envelope } of this.#queue.clear())
-        this.#host.drop('unreachable', envelope, peerGoneError(this.node));
+      this.#queue.dropAll('unreachable', peerGoneError(this.node));
       this.#host.forget(this);
       this.quiesce();
       this.#dialling?.close(new SynodError('PEER_GONE', peerGoneError(this.node)));

@@ -2,8 +2,10 @@ import type { Clock, Timer } from '../clock.ts';
 
 interface RenewalParts {
   readonly clock: Clock;
-  /** How long to wait for the peer to complete the renewal. */
+  /** How long to wait for the peer to complete the renewal while no data moves. */
   readonly patienceMs: number;
+  /** How long moving data may delay the renewal. The limit applies because the peer's credentials may be revoked. */
+  readonly longestMs: number;
   /** Whether the peer has confirmed all sent messages. */
   readonly isSettled: () => boolean;
   /** Sends the frame `renew`. */
@@ -18,6 +20,7 @@ interface RenewalParts {
 export class ConnectionRenewal {
   readonly #parts: RenewalParts;
   #timer: Timer | undefined;
+  #latestAt = 0;
   #state: 'unneeded' | 'draining' | 'asked' | 'closing' = 'unneeded';
 
   constructor(parts: RenewalParts) {
@@ -37,10 +40,19 @@ export class ConnectionRenewal {
     if (!this.isBegun) {
       this.cancel();
       this.#timer = this.#parts.clock.setTimer(this.#parts.close, this.#parts.patienceMs);
+      this.#latestAt = this.#parts.clock.now() + this.#parts.longestMs;
       this.#state = 'draining';
     }
     if (byPeer) this.#state = 'closing';
     this.advance();
+  }
+
+  /** Gives a renewal more time, because data is still on its way. */
+  extend(): void {
+    const { clock, close, patienceMs } = this.#parts;
+    if (!this.isBegun || clock.now() + patienceMs > this.#latestAt) return;
+    this.cancel();
+    this.#timer = clock.setTimer(close, patienceMs);
   }
 
   /** Continues the renewal. Call after each confirmation. */

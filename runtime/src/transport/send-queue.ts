@@ -50,17 +50,33 @@ export class SendQueue {
     return evicted;
   }
 
-  /** Removes and returns the oldest items, up to `maxBytes` in total, but at least one if there is any. */
-  take(maxBytes: number): OutgoingEnvelope[] {
+  /** Removes and returns the oldest items, up to `maxBytes` in total, but at least one if there is any. Stops before an item that `stays`. */
+  take(maxBytes: number, stays?: (item: OutgoingEnvelope) => boolean): OutgoingEnvelope[] {
     const taken: OutgoingEnvelope[] = [];
     let bytes = 0;
     for (let next = this.#items[this.#head]; next; next = this.#items[this.#head]) {
       bytes += next.bytes.length;
       if (taken.length > 0 && bytes > maxBytes) break;
+      if (stays?.(next)) break;
       this.#shift();
       taken.push(next);
     }
     return taken;
+  }
+
+  /** Removes and returns the items that `goes` selects. */
+  remove(goes: (item: OutgoingEnvelope) => boolean): OutgoingEnvelope[] {
+    const removed: OutgoingEnvelope[] = [];
+    let kept = 0;
+    for (let at = this.#head; at < this.#items.length; at++) {
+      const item = this.#items[at] as OutgoingEnvelope;
+      if (goes(item)) removed.push(item);
+      else this.#items[kept++] = item;
+    }
+    this.#items.length = kept;
+    this.#head = 0;
+    for (const { bytes } of removed) this.#bytes -= bytes.length;
+    return removed;
   }
 
   /** Removes and returns all items. */

@@ -43,7 +43,7 @@ export interface ConnectOptions {
   readonly maxPeers?: number;
   /** A peer that sends more messages in a second is cut off. A function gives each peer its own limit. Default 1,000,000. */
   readonly messagesPerSecond?: number | ((peer: string) => number);
-  /** A peer that is alive but confirms nothing for this many milliseconds is disconnected. Default 60,000. */
+  /** A peer that is alive but reads nothing for this many milliseconds is disconnected. Default 60,000. */
   readonly stalledMs?: number;
   readonly backoff?: Partial<BackoffOptions>;
   /**

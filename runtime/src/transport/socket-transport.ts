@@ -1,6 +1,7 @@
 import { assert, type DropReason, type Envelope, isName, isSynodError, nodeOf, SynodError } from '@synod/protocol';
 import { BATCH_OVERHEAD, encodeEnvelope, type Hello } from './codec.ts';
 import { Connection, type ConnectionEvents } from './connection.ts';
+import { deliveryOf } from './delivery.ts';
 import { type ConnectionEnd, isRefusal, nodeStoppedError, RENEWED_CODE, tooFastError } from './endings.ts';
 import { choosesConnection, isFrameFault, refuseHello, replyWithClusterId } from './handshake.ts';
 import { Peer, type PeerHost } from './peer.ts';
@@ -61,6 +62,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
       this.#peers.get(node) ?? (this.settings.directory.knows(node) ? this.#peers.remember(node) : undefined);
     if (!peer) {
       const text = `PEER_UNKNOWN: ${node} is not connected, and its address is unknown; add it to the peers.`;
+      deliveryOf(envelope)?.held();
       return this.drop('unreachable', envelope, text);
     }
     const bytes = this.#encode(envelope);
@@ -174,6 +176,10 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
       this.counters.received++;
       this.#sink?.receive(envelope);
     }
+  }
+
+  reading(connection: Connection): void {
+    this.#peerOf(connection)?.active();
   }
 
   writable(connection: Connection): void {

@@ -6,6 +6,8 @@ export interface SocketEvents {
   open(): void;
   /** A frame arrived. `bytes` is undefined for a text frame, which nodes never send. */
   frame(bytes: Uint8Array | undefined): void;
+  /** Bytes arrived, which may be only a part of a frame. */
+  reading?(): void;
   /** A pong arrived, with the text of its ping. */
   pong(text: string): void;
   /** The peer sent an invalid frame, or was refused. */
@@ -35,6 +37,8 @@ export interface Socket {
   listen(events: SocketEvents): void;
   /** Sends a frame. Calls `written` once it is flushed, if the socket supports that. */
   send(frame: Uint8Array, written?: () => void): void;
+  /** As `send`, with native pings between the bytes. Their pongs show that the peer is reading. */
+  sendWithPings?(frame: Uint8Array, written: () => void): void;
   /** Buffers the following frames until the end of the tick, so that several share one write. */
   gather?(): void;
   /** Sends a reply. Reports a fault if the peer keeps requesting replies without reading them. */

@@ -4,11 +4,15 @@ import { assert, isSynodError, SynodError } from '@synod/protocol';
 import type { WebSocket } from 'ws';
 import type { AuthMethod, PeerProof } from './credentials.ts';
 import { tooSlowError } from './endings.ts';
+import { asksForPieces, PIECE_BYTES } from './pieces.ts';
 import type { Socket, SocketEvents } from './socket.ts';
 import { encodeSmallFrame, SMALL_FRAME_BYTES } from './ws-frame.ts';
 
-/** Maximum number of unwritten replies. A well-behaved node has only one ping outstanding. */
+/** Maximum number of unwritten replies. A well-behaved node has far fewer pings outstanding. */
 const MAX_ANSWERS = 1_000;
+
+/** The bytes between two pings of `sendWithPings`: half a second at 1 Mbit/s. */
+const PING_BYTES = 64 * 1024;
 
 /** Maximum number of frames per system call. With larger batches, each side would idle while the other works. */
 const MAX_GATHERED = 16;
@@ -34,6 +38,8 @@ interface SocketDetails {
   readonly stream?: Stream;
   readonly origin?: string | undefined;
   readonly ticket?: string | undefined;
+  /** The path and query that the peer requested. */
+  readonly url?: string | undefined;
   readonly proof?: PeerProof | undefined;
   readonly credentials?: AuthMethod | undefined;
 }
@@ -47,16 +53,19 @@ export class WsSocket implements Socket {
   readonly #maxFrameBytes: number;
   readonly #credentials: AuthMethod | undefined;
   readonly #hasDialled: boolean;
+  readonly #sendsPieces: boolean;
   #stream: Stream | undefined;
   #proof: PeerProof | undefined;
   #events: SocketEvents | undefined;
   #answers = 0;
   #gathered = 0;
+  /** The bytes that `sendWithPings` has sent since the last ping. */
+  #unpinged = 0;
 
   constructor(
     socket: WebSocket,
     maxFrameBytes: number,
-    { stream, origin, ticket, proof, credentials }: SocketDetails = {},
+    { stream, origin, ticket, url, proof, credentials }: SocketDetails = {},
   ) {
     this.origin = origin;
     this.ticket = ticket;
@@ -65,6 +74,7 @@ export class WsSocket implements Socket {
     this.#maxFrameBytes = maxFrameBytes;
     this.#credentials = credentials;
     this.#hasDialled = stream === undefined;
+    this.#sendsPieces = asksForPieces(url);
     this.#stream = stream;
     this.#proof = proof;
   }
@@ -95,7 +105,13 @@ export class WsSocket implements Socket {
       if (isSynodError(verdict)) events.fault(verdict);
       else this.#proof = verdict;
     });
-    this.#socket.on('open', () => events.open());
+    // An outgoing stream is watched only once `ws` reads it, because a listener makes it flow.
+    const watch = () => this.#stream?.on('data', () => events.reading?.());
+    watch();
+    this.#socket.on('open', () => {
+      watch();
+      events.open();
+    });
     this.#socket.on('message', (data, isBinary) => {
       assert(data instanceof Uint8Array, 'ws hands over a Buffer');
       events.frame(isBinary ? data : undefined);
@@ -111,7 +127,20 @@ export class WsSocket implements Socket {
     // Writing directly to the stream keeps the order, because `ws` queues no frames without compression.
     if (stream && frame.length <= SMALL_FRAME_BYTES && socket.readyState === socket.OPEN)
       stream.write(encodeSmallFrame(frame, this.#hasDialled), written);
+    else if (this.#sendsPieces && frame.length > PIECE_BYTES) this.#sendPieces(frame, written);
     else socket.send(frame, { binary: true }, written);
+  }
+
+  sendWithPings(frame: Uint8Array, written: () => void): void {
+    if (this.#sendsPieces) return this.send(frame, written);
+    for (let at = 0; at < frame.length; at += PING_BYTES) {
+      const fin = at + PING_BYTES >= frame.length;
+      // RFC 6455, 5.4: a ping may stand between the fragments of a message.
+      if (at === 0 && fin) this.send(frame, written);
+      else this.#socket.send(frame.subarray(at, at + PING_BYTES), { binary: true, fin }, fin ? written : undefined);
+      this.#unpinged += Math.min(PING_BYTES, frame.length - at);
+      if (this.#unpinged >= PING_BYTES) this.ping('');
+    }
   }
 
   gather(): void {
@@ -129,6 +158,7 @@ export class WsSocket implements Socket {
   }
 
   ping(text: string): void {
+    this.#unpinged = 0;
     if (this.#socket.readyState === this.#socket.OPEN) this.#socket.ping(text);
   }
 
@@ -138,6 +168,14 @@ export class WsSocket implements Socket {
 
   terminate(): void {
     this.#socket.terminate();
+  }
+
+  #sendPieces(frame: Uint8Array, written: (() => void) | undefined): void {
+    this.#socket.send(String(frame.length));
+    for (let at = 0; at < frame.length; at += PIECE_BYTES) {
+      const end = at + PIECE_BYTES;
+      this.#socket.send(frame.subarray(at, end), { binary: true }, end >= frame.length ? written : undefined);
+    }
   }
 
   #answer(write: (written: () => void) => void): void {

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import type { Socket, SocketEvents } from '@synod/runtime/wire';
+import { PIECE_BYTES, type Socket, type SocketEvents } from '@synod/runtime/wire';
 import type { NatsPayload, OutgoingPayload } from './payloads.ts';
 
 /** The close code of WebSockets for a connection that broke. */
@@ -56,7 +56,8 @@ export class NatsSocket implements Socket {
   send(frame: Uint8Array): void {
     const { life: to, link } = this;
     if (to === undefined || this.#isClosed) return;
-    const size = this.#host.partBytes();
+    // Small parts let the receiver see progress on a slow link.
+    const size = Math.min(this.#host.partBytes(), PIECE_BYTES);
     for (let at = 0; at < frame.length; at += size) {
       const [bytes, isLast] = [frame.subarray(at, at + size), at + size >= frame.length];
       this.#host.post({ kind: 'part', to, link, sequence: this.#sent++, bytes, isLast });
@@ -90,6 +91,7 @@ export class NatsSocket implements Socket {
       return this.#events?.fault(new SynodError('FRAME_TOO_LARGE', text));
     }
     this.#parts.push(bytes);
+    this.#events?.reading?.();
     if (!isLast) return;
     const frame = this.#parts.length === 1 ? bytes : Buffer.concat(this.#parts);
     this.#parts = [];
