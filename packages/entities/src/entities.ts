@@ -72,7 +72,7 @@ async function startInstance(
   const ownership = await startOwnership({ ...settings, id: instance, server, update }).catch(abort);
   cleanUps.push(() => ownership.close());
   const router = new EntityRouter(settings, server, ownership);
-  const calls = new EntityCalls(settings, (batch) => router.send(batch));
+  const calls = new EntityCalls(settings, (batch, ticket) => router.send(batch, ticket));
   const status = () => ({
     shards: server.shards.length,
     active: server.active,

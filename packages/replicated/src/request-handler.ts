@@ -1,5 +1,6 @@
 import { type Address, defineProtocol, isSynodError, type Received, rulesFor, SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
+import type { RequestDelivery, TrackedAskOptions } from '@synod/runtime/wire';
 import * as v from 'valibot';
 import { setup } from 'xstate';
 
@@ -65,8 +66,10 @@ export async function askRequestHandler(
   handler: Address,
   question: unknown,
   timeoutMs: number,
+  delivery?: RequestDelivery,
 ): Promise<unknown> {
-  const reply = await system.ask<Answer, Question>(handler, { type: 'Question', question }, { timeoutMs });
+  const options: TrackedAskOptions = { timeoutMs, delivery };
+  const reply = await system.ask<Answer, Question>(handler, { type: 'Question', question }, options);
   if (reply.type === 'Answer') return reply.answer;
   throw new SynodError(String(reply.code), String(reply.text));
 }

@@ -1,5 +1,6 @@
 import type { SynodError } from '@synod/protocol';
 import { wallTime } from '@synod/runtime/hosting';
+import { RequestDelivery } from '@synod/runtime/wire';
 import type { Subscription } from 'rxjs';
 import { entitiesClosedError, entityBusyError, entityLabel, entityTimeoutError, withDefinite } from '../errors.ts';
 import {
@@ -27,13 +28,15 @@ interface PendingCall {
   openTries: number;
   /** Why the last try failed. */
   reason?: string;
+  /** The delivery of the last try. If it is withdrawn, the other calls of its batch are tried again. */
+  delivery?: RequestDelivery;
   settle(result: Exclude<EntityResult, RetryResult>): void;
 }
 
 /** The unanswered requests of this instance. Those for one entity go out in order, one batch at a time, until they are answered or time out. */
 export class EntityCalls {
   readonly #settings: EntitySettings;
-  readonly #send: (batch: EntityBatch) => Promise<EntityResult[]>;
+  readonly #send: (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>;
   readonly #pending = new Map<PendingCall, Promise<unknown>>();
   /** By the id of the entity. */
   readonly #queues = new Map<string, Set<PendingCall>>();
@@ -42,7 +45,10 @@ export class EntityCalls {
   #sequence = 0;
   #isClosed = false;
 
-  constructor(settings: EntitySettings, send: (batch: EntityBatch) => Promise<EntityResult[]>) {
+  constructor(
+    settings: EntitySettings,
+    send: (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>,
+  ) {
     this.#settings = settings;
     this.#send = send;
   }
@@ -79,6 +85,7 @@ export class EntityCalls {
     const answered = new Promise<StoredSnapshots>((resolve, reject) => {
       call.settle = (result) => {
         timer.cancel();
+        call.delivery?.withdraw();
         queue.delete(call);
         if (this.#pending.delete(call)) this.#counts[kind]--;
         subscription?.remove(cancel);
@@ -116,8 +123,12 @@ export class EntityCalls {
     const { instance: caller, clock } = this.#settings;
     for (let pauseMs = RETRY_MS; queue.size > 0; ) {
       const calls = nextBatch(queue);
-      for (const call of calls) call.openTries++;
-      const results = await this.#send({ id, caller, requests: calls.map(({ request }) => request) });
+      const delivery = new RequestDelivery();
+      for (const call of calls) {
+        call.openTries++;
+        call.delivery = delivery;
+      }
+      const results = await this.#send({ id, caller, requests: calls.map(({ request }) => request) }, delivery);
       for (const [at, call] of calls.entries()) {
         const result = results[at] as EntityResult;
         if (!('retry' in result) || result.definite) call.openTries--;

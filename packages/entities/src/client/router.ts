@@ -2,6 +2,7 @@ import type { OwnershipTable } from '@synod/machines/shard-ownership';
 import { address, describeError, isSynodError, nodeOf } from '@synod/protocol';
 import { askRequestHandler, startRequestHandler } from '@synod/replicated/request-handler';
 import { internalsOf, wallTime } from '@synod/runtime/hosting';
+import type { RequestDelivery } from '@synod/runtime/wire';
 import { storeUnavailableError } from '../errors.ts';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/server.ts';
@@ -56,9 +57,11 @@ export class EntityRouter {
   }
 
   /** Tries a batch once. It never rejects. */
-  async send(batch: EntityBatch): Promise<EntityResult[]> {
+  async send(batch: EntityBatch, delivery: RequestDelivery): Promise<EntityResult[]> {
     const shard = shardOfRow(rowIdOf(batch.id), this.#settings.shards);
-    return this.#checked(await (this.#server.serves(shard) ? this.#server.handle(batch) : this.#forward(shard, batch)));
+    return this.#checked(
+      await (this.#server.serves(shard) ? this.#server.handle(batch) : this.#forward(shard, batch, delivery)),
+    );
   }
 
   #checked(results: EntityResult[]): EntityResult[] {
@@ -66,7 +69,7 @@ export class EntityRouter {
     return results;
   }
 
-  async #forward(shard: number, batch: EntityBatch): Promise<EntityResult[]> {
+  async #forward(shard: number, batch: EntityBatch, delivery: RequestDelivery): Promise<EntityResult[]> {
     const { system, clock } = this.#settings;
     const { table$, failure } = this.#ownership;
     if (failure) {
@@ -84,13 +87,14 @@ export class EntityRouter {
     try {
       const answer = await new Promise((resolve, reject) => {
         forwarded.abandon = () => reject(new Error('it has lost the shard.'));
-        askRequestHandler(system, address(this.#actor, node), batch, timeoutMs).then(resolve, reject);
+        askRequestHandler(system, address(this.#actor, node), batch, timeoutMs, delivery).then(resolve, reject);
       });
       return unpackResults(answer as Uint8Array);
     } catch (error) {
       const retry = `its owner ${node} did not answer: ${describeError(error)}`;
       return forAll(batch, { retry, definite: isSynodError(error) && error.definite });
     } finally {
+      delivery.withdraw();
       this.#forwarded.delete(forwarded);
     }
   }

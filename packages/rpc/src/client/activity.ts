@@ -67,7 +67,7 @@ export class CallerActivity extends HostedRpcMachine<CallerContext, CallerEvent,
   protected linkFor(message: TracedMessage, cause: EventObject): RpcLink | undefined {
     const link = this.#owner.linkFor(message);
     const mayWait = message.type === 'Call' && message.repeated && cause.type !== 'rpc.reconnected';
-    return mayWait && link?.isCongested ? undefined : link;
+    return mayWait && (link?.isCongested || link?.isCarrying?.(message.activity)) ? undefined : link;
   }
 
   protected emitted(event: CallerEmitted): void {

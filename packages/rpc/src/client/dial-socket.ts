@@ -48,6 +48,7 @@ const handshake = (url: string, sockets: SocketPlatform, { hello, end, connectMs
     };
     const link: SocketLink = new SocketLink(socket, end.marshaller, TO_CLIENT_SCHEMAS, {
       open: () => link.send({ ...hello, ...(offer && { local: offer.local }) }),
+      reading: () => end.reading?.(),
       frame(frame) {
         if (frame.type === 'Refused') return fail(new SynodError(frame.code, frame.message));
         if (session && frame.type !== 'Welcome') return end.receive(frame as TracedMessage, link);

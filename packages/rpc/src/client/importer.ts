@@ -55,7 +55,7 @@ export class CallerPool implements ActivityOwner, LinkEndpoint {
   readonly #waiting = new Set<PendingCall>();
   #made = 0;
   #isStarting = false;
-  /** The start time of the first call made since the server's last message. */
+  /** The start time of the first call made since the server's last message, or the time of later bytes from the server. */
   #silentSince: number | undefined;
   #ended: FailureReason | undefined;
 
@@ -95,11 +95,16 @@ export class CallerPool implements ActivityOwner, LinkEndpoint {
     this.#activities.get(message.activity)?.receive(message, link);
   }
 
+  reading(): void {
+    if (this.#silentSince !== undefined) this.#silentSince = this.clock.now();
+  }
+
   linkFor(message: TracedMessage): RpcLink | undefined {
     return this.#lose?.(message, 'sent') ? undefined : this.connection.link;
   }
 
   release(activity: CallerActivity, code: string | undefined): void {
+    if (code !== undefined) this.connection.link?.withdraw?.(activity.context.activity);
     if (code === 'OUTCOME_UNKNOWN') this.#tell('rpc.unbind');
     const since = this.#silentSince;
     if (since !== undefined && this.clock.now() - since >= this.connection.welcome.silenceMs / 2)

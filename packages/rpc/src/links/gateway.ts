@@ -1,5 +1,6 @@
 import { type Address, defineProtocol, type Received, rulesFor } from '@synod/protocol';
 import type { System } from '@synod/runtime';
+import { messageDeliveries, RequestDelivery } from '@synod/runtime/wire';
 import { setup } from 'xstate';
 import type { FrameSchemas, RpcFrame } from '../wire.ts';
 import type { RpcLink } from './link.ts';
@@ -40,10 +41,22 @@ export async function spawnGateway(
     on: { ...inwards, 'rpc.send': { actions: 'passOut' } },
   });
   const actor = await system.spawn(name, defineProtocol({ name: 'rpc-gateway', machine, messages }));
+  /** The delivery of each activity's last call. */
+  const deliveries = new Map<string, RequestDelivery>();
   const linkTo = (to: Address): GatewayLink => ({
     via: 'actors',
     isCongested: false,
-    send: (frame) => actor.send({ type: 'rpc.send', to, frame }),
+    isCarrying: (activity) => deliveries.get(activity)?.isUnconfirmed === true,
+    send(frame) {
+      if (frame.type === 'Call') {
+        const delivery = new RequestDelivery();
+        deliveries.get(frame.activity)?.withdraw();
+        deliveries.set(frame.activity, delivery);
+        messageDeliveries.set(frame, delivery);
+      }
+      actor.send({ type: 'rpc.send', to, frame });
+    },
+    withdraw: (activity) => deliveries.get(activity)?.withdraw(),
     close: () => {},
   });
   actor.on('rpc.received', ({ frame }) => receive(frame, linkTo(frame.from)));

@@ -1,7 +1,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import { copyInto } from '@synod/runtime/wire/node';
 import type { TracedMessage } from '../wire.ts';
-import type { LinkEndpoint, RpcLink } from './link.ts';
+import { isCallOf, type LinkEndpoint, type RpcLink } from './link.ts';
 import { OutOfBandChannel } from './out-of-band.ts';
 import { AdaptivePolling } from './polling.ts';
 import { MAX_RECORD_BYTES, RingBuffer } from './ring.ts';
@@ -33,7 +33,7 @@ export class SharedMemoryLink implements RpcLink {
   readonly #end: LinkEndpoint;
   readonly #outOfBand: OutOfBandChannel | undefined;
   /** Messages that wait for space, including the remainder of one that spans several records. */
-  readonly #waiting: (TracedMessage | Uint8Array)[] = [];
+  #waiting: (TracedMessage | Uint8Array)[] = [];
   /** A message that arrives in several records. */
   #whole: Uint8Array | undefined;
   readonly #polling = new AdaptivePolling();
@@ -55,6 +55,10 @@ export class SharedMemoryLink implements RpcLink {
   send(message: TracedMessage): void {
     if (!this.#isOpen || this.#waiting.length >= MAX_WAITING) return;
     if (this.#waiting.push(message) === 1) this.#flush();
+  }
+
+  withdraw(activity: string): void {
+    this.#waiting = this.#waiting.filter((each) => each instanceof Uint8Array || !isCallOf(activity, each));
   }
 
   drain(): void {

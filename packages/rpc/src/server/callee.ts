@@ -78,9 +78,9 @@ export class Callee extends HostedRpcMachine<CalleeContext, CalleeEvent, CalleeE
     this.take({ type: 'rpc.silence', at: this.#now() });
   }
 
-  protected linkFor({ type }: TracedMessage, cause: EventObject): RpcLink | undefined {
+  protected linkFor({ type, activity }: TracedMessage, cause: EventObject): RpcLink | undefined {
     const isRepeat = (type === 'Result' || type === 'Item') && (cause.type === 'Call' || cause.type === 'Probe');
-    return isRepeat && this.#link?.isCongested ? undefined : this.#link;
+    return isRepeat && (this.#link?.isCongested || this.#link?.isCarrying?.(activity)) ? undefined : this.#link;
   }
 
   protected override stamps(): boolean {

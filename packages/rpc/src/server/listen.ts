@@ -75,6 +75,7 @@ function accept({ exporter, strangers, admitted, maxConnections, identify }: Lis
   let hasGreeted = false;
   let end: LinkEndpoint | undefined;
   let local: RpcLink | undefined;
+  let pingedAt = systemClock.now();
   const cut = () => {
     strangers.delete(socket);
     socket.terminate();
@@ -107,6 +108,13 @@ function accept({ exporter, strangers, admitted, maxConnections, identify }: Lis
     link.send(answer);
   };
   const link: SocketLink = new SocketLink(socket, exporter.marshaller, TO_SERVER_SCHEMAS, {
+    // A client hears nothing while its large call is on a slow link. Pings show it that the server is reading.
+    reading() {
+      const now = systemClock.now();
+      if (!end || now - pingedAt < exporter.limits.silenceMs / 8) return;
+      pingedAt = now;
+      socket.ping?.('');
+    },
     frame(frame) {
       if (end && frame.type !== 'Hello') return end.receive(frame as TracedMessage, link);
       if (hasGreeted || frame.type !== 'Hello')
