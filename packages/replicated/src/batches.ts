@@ -27,6 +27,7 @@ interface Batch {
   bytes: number;
   /** The earliest deadline of the batch's commands. */
   deadline: number;
+  readonly signals: AbortSignal[];
 }
 
 export interface CommandBatcherDeps {
@@ -46,17 +47,18 @@ export class CommandBatcher {
   }
 
   /** Assigns `command` a sequence number in `session` and adds it to the current batch. */
-  send(session: ClientSession, command: unknown, deadline: number): Promise<BatchedResult> {
+  send(session: ClientSession, command: unknown, deadline: number, signal?: AbortSignal): Promise<BatchedResult> {
     const bytes = this.#parts.bytes(command);
     let batch = this.#open;
     if (batch?.session !== session || batch.bytes + bytes > MAX_BYTES) {
-      batch = { session, members: [], bytes: 0, deadline };
+      batch = { session, members: [], bytes: 0, deadline, signals: [] };
       this.#open = batch;
       const opened = batch;
       this.#parts.rounds.add({ size: () => opened.members.length, send: () => this.#exchange(opened) });
     }
     const { members } = batch;
     this.#parts.rounds.count();
+    if (signal) batch.signals.push(signal);
     batch.bytes += bytes;
     batch.deadline = Math.min(batch.deadline, deadline);
     return new Promise((resolve) => members.push({ number: session.begin(), command, resolve }));
@@ -64,7 +66,7 @@ export class CommandBatcher {
 
   async #exchange(batch: Batch): Promise<void> {
     if (this.#open === batch) this.#open = undefined;
-    const { session, members, deadline } = batch;
+    const { session, members } = batch;
     const { sequenceNum } = (members[0] as Member).number;
     const request: ClientRequests = {
       type: 'ClientRequests',
@@ -73,7 +75,7 @@ export class CommandBatcher {
       answeredBelow: session.answeredBelow,
       commands: members.map(({ command }) => command),
     };
-    const { reply, ...tried } = await this.#parts.leader.tryOnce<ClientReplies>(request, deadline);
+    const { reply, ...tried } = await this.#parts.leader.tryOnce<ClientReplies>(request, batch);
     const sent = reply?.status === 'NOT_TAKEN' ? 0 : tried.sent;
     for (const [at, { number, resolve }] of members.entries())
       resolve({ number, sent, response: responseIn(reply, at) });

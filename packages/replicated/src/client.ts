@@ -15,7 +15,7 @@ export interface ClientOptions {
   readonly clock?: Clock;
   /** Milliseconds until a request without a `timeoutMs` of its own fails. Default 5,000. */
   readonly timeoutMs?: number;
-  /** Milliseconds until a request is sent to the leader again. Default 1,000. */
+  /** Milliseconds until a request is sent to the leader again. Large commands get more time. Default 1,000. */
   readonly attemptTimeoutMs?: number;
   /** Factories for request errors. By default, their codes begin with `REPLICATED`. */
   readonly errors?: RequestErrors;
@@ -82,11 +82,11 @@ export class RaftGroupClient<State, Command, Response> {
    * Executes `command` and returns its answer. The local replica answers a read once it has applied all commands that were acknowledged before
    * the call. If there is no local replica, or it lags, the leader answers.
    */
-  async execute(command: Command, options: CommandOptions = {}): Promise<Response> {
-    const { timeoutMs = this.#timeoutMs, session } = options;
+  async execute(command: Command, options: CommandOptions & Pick<RequestDeadline, 'signal'> = {}): Promise<Response> {
+    const { timeoutMs = this.#timeoutMs, session, signal } = options;
     if (this.#isClosed) throw this.errors.stopped(true);
     if (session) checkSession(this.errors, session);
-    const limit: RequestDeadline = { timeoutMs, deadline: this.#clock.now() + timeoutMs };
+    const limit: RequestDeadline = { timeoutMs, deadline: this.#clock.now() + timeoutMs, signal };
     if (!this.#stateMachine.isRead?.(command)) {
       if (session?.owner !== undefined) await this.#checkOwner(session, timeoutMs);
       return (await this.#requests.execute(command, limit, session)) as Response;

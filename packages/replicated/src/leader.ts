@@ -2,13 +2,14 @@ import { type Address, isSynodError, type Message } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
 import { Backoff, DEFAULT_BACKOFF } from '@synod/runtime/wire';
 import type { Observable } from 'rxjs';
+import { type AttemptOutcome, type LeaderReply, RequestAttempts } from './attempts.ts';
 import type { FailedDisk } from './errors.ts';
 
 /** Exponential backoff between retries. The election of a new leader ends the wait early. */
 const RETRY = { ...DEFAULT_BACKOFF, minMs: 25, maxMs: 400, jitter: 0 };
 
-/** A server's reply. A server that is not the leader adds a hint about which one is. */
-type LeaderReply = Message & { readonly status: string; readonly leaderHint?: Address | null };
+/** The slowest rate at which commands are expected to commit: four transfers, one after the other, at 1 Mbit/s. */
+const BYTES_PER_MS = 32;
 
 /** The result of a request that no leader answered. */
 export interface RequestFailure {
@@ -30,9 +31,11 @@ export interface LeaderRequestOptions {
   readonly before?: number;
   /** Sends the request to the local Raft server, which then asks the leader. */
   readonly own?: boolean;
+  /** Approximate size of the request's commands. Default 0. */
+  readonly bytes?: number;
+  /** Ends the request if no copy has left this node. */
+  readonly signal?: AbortSignal | undefined;
 }
-
-type Attempt<R> = { readonly reply: R } | { readonly error: unknown } | 'superseded';
 
 export interface LeaderClientDeps {
   readonly system: Pick<System, 'ask' | 'instruments'>;
@@ -52,6 +55,8 @@ export interface LeaderClientDeps {
 /** Sends requests to the current leader, and retries after elections and lost messages until a deadline. */
 export class LeaderClient {
   readonly #parts: LeaderClientDeps;
+  /** The size of the commands that wait for an answer. */
+  #bytes = 0;
 
   constructor(parts: LeaderClientDeps) {
     this.#parts = parts;
@@ -73,94 +78,53 @@ export class LeaderClient {
   async request<R extends LeaderReply>(
     message: Message,
     deadline: number,
-    { before = 0, own = false }: LeaderRequestOptions = {},
+    { before = 0, own = false, bytes = 0, signal }: LeaderRequestOptions = {},
   ): Promise<LeaderResult<R>> {
-    const { clock, known, self, failedDisk, attemptTimeoutMs } = this.#parts;
-    let [sent, cause]: [number, unknown] = [before, undefined];
-    let hint: Address | null = null;
+    const { known, self, failedDisk } = this.#parts;
+    const attempts = new RequestAttempts<R>(this.#parts, message, deadline, signal ? [signal] : []);
     const backoff = new Backoff(RETRY, () => 0);
-    for (;;) {
-      const remaining = deadline - clock.now();
-      if (remaining <= 0) return { reply: undefined, sent, cause };
+    let hint: Address | null = null;
+    let broken: FailedDisk | undefined;
+    this.#bytes += bytes;
+    while (!attempts.isOver && !(signal?.aborted && before + attempts.sent === 0)) {
       const leader: Address | null = hint ?? known();
-      const broken = leader === null ? failedDisk() : undefined;
-      if (broken) return { reply: undefined, sent, cause, failedDisk: broken };
-      const hinted = hint !== null;
+      broken = leader === null ? failedDisk() : undefined;
+      if (broken) break;
+      const hinted: boolean = hint !== null;
+      const outcome: AttemptOutcome<R> = leader
+        ? await attempts.send(own ? self : leader, leader, this.#patienceMs)
+        : undefined;
       hint = null;
-      if (leader) {
-        const to: Address = own ? self : leader;
-        const result: Attempt<R> = await this.#attempt(to, leader, message, Math.min(remaining, attemptTimeoutMs));
-        if (result === 'superseded') {
-          sent++;
-          continue;
-        }
-        if ('error' in result) {
-          cause = result.error;
-          if (!isSynodError(cause)) throw cause;
-          if (!isDefinite(cause)) sent++;
-          if (cause.code === 'SYSTEM_STOPPED') return { reply: undefined, sent, cause };
-        } else {
-          // Count NOT_LEADER too: a leader that steps down sends it for requests that are in its log and may still commit.
-          sent++;
-          if (result.reply.status !== 'NOT_LEADER') return { reply: result.reply, sent, cause };
-          // Follow only one hint without a pause, because successive hints may form a cycle.
-          if (!hinted && result.reply.leaderHint !== leader) hint = result.reply.leaderHint ?? null;
-        }
-      }
-      if (hint) continue;
-      await this.#pause(Math.min(backoff.next(), deadline - clock.now()));
+      if (outcome === 'superseded') continue;
+      // Follow only one hint without a pause, because successive hints may form a cycle.
+      if (!hinted && outcome?.leaderHint !== leader) hint = outcome?.leaderHint ?? null;
+      if (!hint && !attempts.isOver) await attempts.pause(backoff.next());
     }
+    this.#bytes -= bytes;
+    const { reply, sent, cause } = attempts;
+    if (cause !== undefined && !isSynodError(cause)) throw cause;
+    return { reply, sent: before + sent, cause, ...(broken && { failedDisk: broken }) };
   }
 
-  /** Sends `message` to the leader once, if one is known. `sent`: how many copies may have reached the log. */
-  async tryOnce<R extends LeaderReply>(message: Message, deadline: number): Promise<{ reply?: R; sent: number }> {
-    const { clock, known, attemptTimeoutMs } = this.#parts;
-    const leader = known();
-    if (leader === null) return { sent: 0 };
-    const result: Attempt<R> = await this.#attempt(
-      leader,
-      leader,
-      message,
-      Math.min(deadline - clock.now(), attemptTimeoutMs),
-    );
-    if (result === 'superseded') return { sent: 1 };
-    return 'reply' in result ? { reply: result.reply, sent: 1 } : { sent: isDefinite(result.error) ? 0 : 1 };
-  }
-
-  /** Sends the request once. `superseded` means that another leader was elected meanwhile, so the answer may never come. */
-  #attempt<R extends LeaderReply>(
-    to: Address,
-    leader: Address,
+  /**
+   * Sends `message` to the leader once, if one is known. Each of `signals` withdraws it. `sent`: how many copies may have reached the log.
+   */
+  async tryOnce<R extends LeaderReply>(
     message: Message,
-    timeoutMs: number,
-  ): Promise<Attempt<R>> {
-    const { system, elected$ } = this.#parts;
-    return new Promise((resolve) => {
-      const elections = elected$.subscribe((elected) => {
-        if (elected !== leader) resolve('superseded');
-      });
-      system
-        .ask<R>(to, message, { timeoutMs })
-        .then(
-          (reply) => resolve({ reply }),
-          (error: unknown) => resolve({ error }),
-        )
-        .finally(() => elections.unsubscribe());
-    });
+    { deadline, bytes, signals }: { deadline: number; bytes: number; signals: readonly AbortSignal[] },
+  ): Promise<Pick<LeaderResult<R>, 'reply' | 'sent'>> {
+    const leader = this.#parts.known();
+    const attempts = new RequestAttempts<R>(this.#parts, message, deadline, signals);
+    if (leader !== null && !attempts.isOver && !signals.some(({ aborted }) => aborted)) {
+      this.#bytes += bytes;
+      await attempts.send(leader, leader, this.#patienceMs);
+      this.#bytes -= bytes;
+    }
+    return { reply: attempts.reply, sent: attempts.sent };
   }
 
-  #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const done = () => {
-        timer.cancel();
-        elections.unsubscribe();
-        resolve();
-      };
-      const timer = this.#parts.clock.setTimer(done, ms);
-      const elections = this.#parts.elected$.subscribe(done);
-    });
+  /** The time until a request is sent again. It grows with the unanswered commands, which the leader has to replicate first. */
+  get #patienceMs(): number {
+    return this.#parts.attemptTimeoutMs + Math.floor(this.#bytes / BYTES_PER_MS);
   }
 }
-
-/** Whether the request certainly had no effect. */
-const isDefinite = (error: unknown): boolean => isSynodError(error) && error.definite;

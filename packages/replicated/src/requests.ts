@@ -34,6 +34,8 @@ const NO_SESSION: Session = { clientId: 0, sequenceNum: 0, answeredBelow: 0 };
 export interface RequestDeadline {
   readonly deadline: number;
   readonly timeoutMs: number;
+  /** Ends the request if it has not left this node. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Sends commands through the log. Each belongs to a session, so that it takes effect once however often it is retried. */
@@ -85,7 +87,7 @@ export class CommandSender {
     for (;;) {
       const own = this.#own ?? (await this.#openOwn(limit));
       const { clientId } = own;
-      const { number, ...first } = await this.#batches.send(own, command, limit.deadline);
+      const { number, ...first } = await this.#batches.send(own, command, limit.deadline, limit.signal);
       try {
         const { response, sent } =
           first.response === undefined
@@ -138,7 +140,8 @@ export class CommandSender {
     const { errors, leader } = this.#parts;
     const { clientId, sequenceNum, answeredBelow } = session;
     const request: ClientRequest = { type: 'ClientRequest', clientId, sequenceNum, answeredBelow, command };
-    const { reply, ...rest } = await leader.request<ClientReply>(request, limit.deadline, { before });
+    const options = { before, bytes: this.#parts.bytes(command), signal: limit.signal };
+    const { reply, ...rest } = await leader.request<ClientReply>(request, limit.deadline, options);
     if (!reply) throw unansweredError(errors, rest, limit.timeoutMs, harmless);
     if (reply.type !== 'ClientReply' || reply.status === 'NOT_LEADER') throw errors.replyInvalid('The leader');
     // An earlier copy may be in the log.
@@ -153,7 +156,7 @@ export class CommandSender {
 export function checkSession(errors: RequestErrors, { sequenceNum, answeredBelow }: Session): void {
   const isNumbered = 0 <= answeredBelow && answeredBelow <= sequenceNum;
   if (!isNumbered || sequenceNum - answeredBelow >= MAX_UNANSWERED) {
-    throw errors.sessionInvalid(`A session can have at most ${MAX_UNANSWERED} unansweredError commands`);
+    throw errors.sessionInvalid(`A session can have at most ${MAX_UNANSWERED} unanswered commands`);
   }
 }
 
