@@ -12,6 +12,8 @@ export interface AcquireRequest {
   readonly since: JobRun | null;
   /** Cancels the wait. */
   readonly signal: AbortSignal;
+  /** Called when the request has to wait for a holder. */
+  readonly onHeld?: (() => void) | undefined;
 }
 
 /** The acquired lease, or the number of the finished run that made it unnecessary. */
@@ -24,6 +26,10 @@ interface WaitQueue {
   isWanted: boolean;
   /** Callbacks that resume the queued calls, in call order. */
   readonly waiting: (() => void)[];
+  /** The `onHeld` callbacks of the calls. */
+  readonly onHeld: Set<() => void>;
+  /** Whether the first call holds the name, or waits for its holder. */
+  isHeld: () => boolean;
 }
 
 /**
@@ -31,6 +37,11 @@ interface WaitQueue {
  * pause a node that keeps requesting the name would starve them.
  */
 const FAIRNESS_PAUSE_MS = 150;
+
+function markHeld(queue: WaitQueue, isHeld: () => boolean): void {
+  queue.isHeld = isHeld;
+  if (isHeld()) for (const onHeld of queue.onHeld) onHeld();
+}
 
 /** Acquires leases on names for this node. */
 export class LeaseAcquirer {
@@ -51,12 +62,20 @@ export class LeaseAcquirer {
 
   /** Waits to acquire the name. @throws the reason of `signal`; SynodError `SYSTEM_STOPPED`. */
   async enter(attempt: AcquireRequest): Promise<AcquireResult> {
-    const { name, signal } = attempt;
+    const { name, signal, onHeld } = attempt;
     signal.throwIfAborted();
-    await this.#enqueue(name, signal);
-    const acquisition = this.#contend(attempt);
-    void this.#follow(acquisition, attempt);
-    return raceWithAbort(acquisition, signal);
+    const turn = this.#enqueue(name, signal);
+    const queue = this.#queues.get(name) as WaitQueue;
+    if (queue.isHeld()) onHeld?.();
+    if (onHeld) queue.onHeld.add(onHeld);
+    try {
+      await turn;
+      const acquisition = this.#contend(attempt);
+      void this.#follow(acquisition, attempt);
+      return await raceWithAbort(acquisition, signal);
+    } finally {
+      if (onHeld) queue.onHeld.delete(onHeld);
+    }
   }
 
   /** Resolves when all names are released, or after `ms` milliseconds. */
@@ -102,8 +121,11 @@ export class LeaseAcquirer {
   /** Resolves when all earlier local calls have finished with the name. */
   async #enqueue(name: string, signal: AbortSignal): Promise<void> {
     const queue = this.#queues.get(name);
-    if (!queue)
-      return void this.#queues.set(name, { tracker: new HolderTracker(this.#parts), isWanted: false, waiting: [] });
+    if (!queue) {
+      const tracker = new HolderTracker(this.#parts);
+      this.#queues.set(name, { tracker, isWanted: false, waiting: [], onHeld: new Set(), isHeld: () => false });
+      return;
+    }
     let begin = () => {};
     const begun = new Promise<void>((resolve) => {
       begin = resolve;
@@ -118,23 +140,29 @@ export class LeaseAcquirer {
     });
   }
 
-  async #contend({ name, since, signal }: AcquireRequest): Promise<AcquireResult> {
+  async #contend({ name, since, signal, onHeld }: AcquireRequest): Promise<AcquireResult> {
     const { log, clock, node, leaseMs } = this.#parts;
-    const { tracker } = this.#queues.get(name) as WaitQueue;
+    const queue = this.#queues.get(name) as WaitQueue;
+    const { tracker } = queue;
     const holder = newHolderId(leaseMs);
     for (;;) {
       signal.throwIfAborted();
       const requestedAt = clock.now();
       const command: LeaseCommand = { type: 'acquire', name, holder, node, over: tracker.over, since };
-      const answer = await log.execute(command, { timeoutMs: leaseMs }).catch(ignoreRetryable);
+      const answer = await log.execute(command, { timeoutMs: leaseMs, signal }).catch(ignoreRetryable);
       if (!answer) await interruptibleSleep(clock, RETRY_MS, { signal });
       else if (answer.type === 'done') return answer.run;
       else if (answer.type === 'granted') {
         const lease = new Lease(this.#parts, { name, token: answer.token, requestedAt });
         // The lease may have expired while the answer was in flight.
-        if (!lease.isOver) return lease;
+        if (lease.isOver) continue;
+        tracker.see(answer);
+        if (onHeld) queue.onHeld.delete(onHeld);
+        if (!signal.aborted) markHeld(queue, () => !lease.isOver);
+        return lease;
       } else if (answer.type === 'held') {
         tracker.see(answer);
+        markHeld(queue, () => tracker.isHeld && !signal.aborted);
         await tracker.change(signal);
       }
     }

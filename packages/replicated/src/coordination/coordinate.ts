@@ -2,9 +2,10 @@ import type { Protocol } from '@synod/protocol';
 import { type SpawnArguments, type SpawnOptions, systemClock } from '@synod/runtime';
 import { BehaviorSubject } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
-import { type ReplicateOptions, replicate } from '../replicate.ts';
+import { type Replicated, type ReplicateOptions, replicate } from '../replicate.ts';
 import { LeaseCoordinator } from './coordinator.ts';
 import type { ElectOptions, LeaderJob } from './elections.ts';
+import { LeaseExpiry } from './expiry.ts';
 import type { Lock, LockOptions } from './locks.ts';
 import { type LeaseAnswer, type LeaseCommand, type LeaseTable, leaseTableMachine } from './names.ts';
 import { type Singleton, singleton } from './singletons.ts';
@@ -26,7 +27,8 @@ export interface CoordinateOptions
 }
 
 /** One node's handle on the elections, locks and singletons of a cluster. */
-export interface Coordination {
+export interface Coordination
+  extends Pick<Replicated<unknown, unknown, unknown>, 'changeMembers' | 'members$' | 'status'> {
   readonly node: string;
   /**
    * Runs `job` on one of the nodes that call this, and waits until it is done. Returns the job's result if it ran on this node, otherwise
@@ -61,11 +63,13 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   const { system, clock = systemClock } = rest;
   const { node } = system;
   const log = await replicate({ ...rest, name, stateMachine: leaseTableMachine });
-  const coordinator = new LeaseCoordinator({ log, clock, node, leaseMs, clockDriftBound });
+  const expiry = new LeaseExpiry({ log, clock, leaseMs });
+  const coordinator = new LeaseCoordinator({ log, clock, node, leaseMs, clockDriftBound, seenAt: expiry.seenAt });
   const { elections } = coordinator;
   const local$ = new BehaviorSubject<readonly string[]>([]);
   let closing: Promise<void> | undefined;
   const close = () => {
+    expiry.close();
     closing ??= coordinator.close().then(() => log.close());
     return closing;
   };
@@ -81,6 +85,9 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
         { system, clock, elections, state$: log.state$, local$ },
         { name: actor, logic, options: spawn as SpawnOptions },
       ),
+    changeMembers: (...call) => log.changeMembers(...call),
+    members$: log.members$,
+    status: () => log.status(),
     close,
   };
 }

@@ -2,7 +2,7 @@ import { isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import type { LeaseAcquirer } from './acquirer.ts';
 import type { Lease } from './lease.ts';
-import type { JobRun } from './names.ts';
+import { type JobRun, MAX_RUNS } from './names.ts';
 import { earliestServingRun, wallTimeOf } from './times.ts';
 import { anySignal } from './waiting.ts';
 
@@ -60,7 +60,7 @@ export class Elections {
       for (;;) {
         const acquisition = await acquirer.enter({ name: key, since, signal });
         if (typeof acquisition === 'number') {
-          this.#answered.set(key, { number: acquisition, at: 0 });
+          this.#remember(key, { number: acquisition, at: 0 });
           return undefined;
         }
         const outcome = await this.#run(acquisition, job, { signal, once });
@@ -73,6 +73,13 @@ export class Elections {
     } finally {
       done();
     }
+  }
+
+  /** Keeps as many runs as the lease table does. A run that the table has forgotten serves no call. */
+  #remember(key: string, run: JobRun): void {
+    this.#answered.delete(key);
+    this.#answered.set(key, run);
+    if (this.#answered.size > MAX_RUNS) this.#answered.delete(this.#answered.keys().next().value as string);
   }
 
   async #run<T>(
@@ -101,9 +108,9 @@ export class Elections {
   async #end(lease: Lease, isDone: boolean): Promise<void> {
     const endedAt = wallTimeOf(this.#parts.clock);
     const number = await lease.release(isDone ? endedAt : null);
-    if (number !== null) this.#answered.set(lease.name, { number, at: 0 });
+    if (number !== null) this.#remember(lease.name, { number, at: 0 });
     // A release without an answer may still take effect.
-    else if (isDone) this.#answered.set(lease.name, { number: 0, at: endedAt + 1 });
+    else if (isDone) this.#remember(lease.name, { number: 0, at: endedAt + 1 });
   }
 }
 

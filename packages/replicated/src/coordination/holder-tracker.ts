@@ -5,13 +5,13 @@ import { interruptibleSleep } from './waiting.ts';
 
 /** Tracks the holder of a name for a contender, and when the holder's lease expires on the local clock. */
 export class HolderTracker {
-  readonly #parts: Pick<CoordinationDeps, 'clock' | 'leaseMs'>;
+  readonly #parts: Pick<CoordinationDeps, 'clock' | 'leaseMs' | 'seenAt'>;
   #seen: (Pick<LeaseRecord, 'token' | 'renewal' | 'node'> & { readonly overAt: number }) | undefined;
   /** The highest released token. The local replica may be ahead of an answer, which must not revive a released lease. */
   #released = 0;
   #wake = () => {};
 
-  constructor(parts: Pick<CoordinationDeps, 'clock' | 'leaseMs'>) {
+  constructor(parts: Pick<CoordinationDeps, 'clock' | 'leaseMs' | 'seenAt'>) {
     this.#parts = parts;
   }
 
@@ -27,17 +27,23 @@ export class HolderTracker {
     return { token, renewal };
   }
 
+  /** Whether a lease is known that has not expired. */
+  get isHeld(): boolean {
+    return this.#remainingMs > 0;
+  }
+
   get #remainingMs(): number {
     return this.#seen ? this.#seen.overAt - this.#parts.clock.now() : 0;
   }
 
-  see({ holder, token, renewal, node }: LeaseRecord): void {
-    const { clock, leaseMs } = this.#parts;
+  see(lease: LeaseRecord): void {
+    const { holder, token, renewal, node } = lease;
+    const { clock, leaseMs, seenAt } = this.#parts;
     const seen = this.#seen;
     // The local replica may also lag behind an answer.
     const isNews = !seen || token > seen.token || (token === seen.token && renewal > seen.renewal);
     if (isNews && token > this.#released)
-      this.#seen = { token, renewal, node, overAt: clock.now() + leaseMsOf(holder, leaseMs) };
+      this.#seen = { token, renewal, node, overAt: (seenAt?.(lease) ?? clock.now()) + leaseMsOf(holder, leaseMs) };
   }
 
   follow({ command, answer }: AppliedCommand): void {

@@ -7,7 +7,7 @@ import { checkLeaseName } from './limits.ts';
 import { anySignal, onAbort } from './waiting.ts';
 
 export interface LockOptions {
-  /** Milliseconds until the call fails with `LOCK_TIMEOUT`. `Infinity`: never. Default 30,000. */
+  /** Milliseconds until the call fails with `LOCK_TIMEOUT`. `Infinity`: never. 0: asks the cluster, but waits for no holder. Default 30,000. */
   readonly timeoutMs?: number;
   /** Cancels the wait. */
   readonly signal?: AbortSignal;
@@ -31,6 +31,9 @@ interface LockParts {
   readonly stop: AbortSignal;
 }
 
+/** How long a call with `timeoutMs: 0` waits for the cluster's answer, in milliseconds. */
+const ANSWER_MS = 5_000;
+
 /** Waits for a lock. */
 export async function acquireLock(parts: LockParts, name: string, options: LockOptions = {}): Promise<Lock> {
   checkLeaseName(name);
@@ -38,10 +41,12 @@ export async function acquireLock(parts: LockParts, name: string, options: LockO
   const { timeoutMs = 30_000 } = options;
   const key = `lock/${name}`;
   const late = new AbortController();
-  const timer = clock.setTimer(() => late.abort(lockTimeoutError(name, timeoutMs, acquirer.holderOf(key))), timeoutMs);
+  const giveUp = (afterMs: number) => late.abort(lockTimeoutError(name, afterMs, acquirer.holderOf(key)));
+  const [waitMs, onHeld] = timeoutMs === 0 ? [ANSWER_MS, () => giveUp(0)] : [timeoutMs];
+  const timer = clock.setTimer(() => giveUp(waitMs), waitMs);
   const { signal, done } = anySignal([stop, options.signal, late.signal]);
   try {
-    const lease = await acquirer.enter({ name: key, since: null, signal });
+    const lease = await acquirer.enter({ name: key, since: null, signal, onHeld });
     assert(lease instanceof Lease, 'a lock has no runs that could make a turn needless');
     return held(lease, name, stop);
   } finally {

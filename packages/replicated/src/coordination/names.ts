@@ -65,7 +65,7 @@ export type LeaseAnswer =
 type Command<T extends LeaseCommand['type']> = Extract<LeaseCommand, { type: T }>;
 
 /** Maximum number of jobs whose last run is remembered. */
-const MAX_RUNS = 10_000;
+export const MAX_RUNS = 10_000;
 
 function acquire(
   state: LeaseTable,

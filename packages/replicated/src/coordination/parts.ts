@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import type { Observable } from 'rxjs';
-import type { LeaseAnswer, LeaseCommand } from './names.ts';
+import type { LeaseAnswer, LeaseCommand, LeaseRecord } from './names.ts';
 
 /** A command that this node has applied to its copy of the lease table. */
 export interface AppliedCommand {
@@ -11,8 +11,11 @@ export interface AppliedCommand {
 
 /** The interface through which elections and locks use the replicated lease table. */
 export interface LeaseLog {
-  /** Resolves once the command is applied. @throws SynodError if there was no answer in time. */
-  execute(command: LeaseCommand, options: { readonly timeoutMs: number }): Promise<LeaseAnswer>;
+  /** Resolves once the command is applied. `signal` withdraws a command that has not left. @throws SynodError if there was no answer in time. */
+  execute(
+    command: LeaseCommand,
+    options: { readonly timeoutMs: number; readonly signal?: AbortSignal },
+  ): Promise<LeaseAnswer>;
   readonly applied$: Observable<AppliedCommand>;
 }
 
@@ -25,6 +28,8 @@ export interface CoordinationDeps {
   readonly leaseMs: number;
   /** How much faster another clock may run than this node's. */
   readonly clockDriftBound: number;
+  /** When this node first saw a renewal of a lease, if that is known. */
+  readonly seenAt?: (lease: LeaseRecord) => number | undefined;
 }
 
 /** Time between two tries when there is no leader or no answer, in milliseconds. */

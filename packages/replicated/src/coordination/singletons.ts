@@ -11,6 +11,7 @@ import {
   SynodError,
 } from '@synod/protocol';
 import type { AskOptions, Clock, EventOf, SpawnOptions, System } from '@synod/runtime';
+import { RequestDelivery, type TrackedAskOptions } from '@synod/runtime/wire';
 import { BehaviorSubject, filter, firstValueFrom, type Observable } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import type { Elections, Leadership } from './elections.ts';
@@ -25,7 +26,8 @@ export interface Singleton<TMachine extends AnyStateMachine = AnyStateMachine> {
   /** Sends a message, at most once. */
   send(message: EventOf<TMachine>): void;
   /**
-   * Sends a message and waits for the first reply. While the actor moves, the message waits.
+   * Sends a message and waits for the first reply. While the actor moves, the message waits. A message that may have reached
+   * the old instance is not sent again.
    * @throws SynodError as `ask` of a system; `ACTOR_UNKNOWN` if no node runs the actor in this time.
    */
   ask<TReply extends Message = Message>(message: EventOf<TMachine>, options?: AskOptions): Promise<TReply>;
@@ -95,7 +97,7 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
   return {
     address$: address$.asObservable(),
     send: (message) => system.send(present(), message),
-    ask: (message, options) => ask(parts, present, message, options),
+    ask: (message, options) => ask(parts, { address$, present }, message, options),
     async stop() {
       leaving.abort(WITHDRAWN);
       await running.catch(() => {});
@@ -123,20 +125,26 @@ async function runActor(
   await actor.stop();
 }
 
-/** Asks the actor at its current address. Retries after `ACTOR_UNKNOWN`, which means that the message was not processed. */
+/** Asks the actor at its current address. Retries only if no actor has got the message: it has not left, or it has found no actor. */
 async function ask<TReply extends Message>(
   { system, clock }: SingletonDeps,
-  present: () => Address,
+  { address$, present }: { address$: Observable<unknown>; present: () => Address },
   message: Message,
   { timeoutMs = 5_000 }: AskOptions = {},
 ): Promise<TReply> {
   const deadline = clock.now() + timeoutMs;
   for (;;) {
+    const [to, delivery] = [present(), new RequestDelivery()];
+    const options: TrackedAskOptions = { timeoutMs: deadline - clock.now(), delivery };
+    const moves = address$.subscribe(() => present() !== to && delivery.withdraw());
     try {
-      return await system.ask<TReply>(present(), message, { timeoutMs: deadline - clock.now() });
+      return await system.ask<TReply>(to, message, options);
     } catch (error) {
-      if (!isSynodError(error, 'ACTOR_UNKNOWN') || clock.now() + RETRY_MS >= deadline) throw error;
+      const isUnsent = isSynodError(error, 'MESSAGE_UNDELIVERED') && delivery.isUnsent;
+      if (!(isUnsent || isSynodError(error, 'ACTOR_UNKNOWN')) || clock.now() + RETRY_MS >= deadline) throw error;
       await interruptibleSleep(clock, RETRY_MS);
+    } finally {
+      moves.unsubscribe();
     }
   }
 }
