@@ -35,12 +35,14 @@ export class SimulatedSocket implements Socket {
   bytesRead = 0;
   /** The node at the other end. */
   readonly address: string;
+  readonly ticket: string | undefined;
   readonly #owner: SocketOwner;
   #stream: Stream<Packet> | undefined;
   #events: SocketEvents | undefined;
   #state: 'connecting' | 'open' | 'closing' | 'closed' = 'connecting';
 
-  constructor(owner: SocketOwner, address: string) {
+  constructor(owner: SocketOwner, address: string, ticket?: string) {
+    this.ticket = ticket;
     this.#owner = owner;
     this.address = address;
     owner.sockets.add(this);
@@ -111,6 +113,7 @@ export class SimulatedSocket implements Socket {
       if (this.isClosed) return;
       read();
       this.bytesRead += bytes;
+      this.#events?.reading?.();
       if (packet) this.#handle(packet);
     });
 

@@ -1,14 +1,14 @@
+import { GuardedTransport } from '../../../../runtime/src/transport/guarded-transport.ts';
 import { readOptions, type WebSocketTransportOptions } from '../../../../runtime/src/transport/options.ts';
-import { SocketTransport } from '../../../../runtime/src/transport/socket-transport.ts';
 import type { Endpoint } from './network.ts';
 
 /** The WebSocket transport with simulated sockets. Only `ws`, HTTP and TLS are left out. */
-export class SimulatedTransport extends SocketTransport {
+export class SimulatedTransport extends GuardedTransport {
   readonly url: string;
 
   constructor(endpoint: Endpoint, options: WebSocketTransportOptions) {
     super(readOptions(options), {
-      dial: (_node, url) => endpoint.dial(url),
+      dial: (_node, url, ticket) => endpoint.dial(url, ticket),
       async start(_node, accept) {
         endpoint.listener = accept;
       },

@@ -78,6 +78,11 @@ export function drawPlan(seed: number): Plan {
   const size = random.pick(hasRaft || isLong ? [3, 3, 3, 4, 5] : [2, 3, 3, 5, 5, 8, 12, 20]);
   const nodes = upTo(size).map((number) => `n${number}`);
   const pods = periodMs === SLOW_PERIOD_MS ? 1_300 : isLong ? 100 : hasMembership ? random.pick([0, 0, 6]) : 0;
+  const addressing = random.pick(
+    hasMembership ? (['list', 'function', 'seeds'] as const) : (['list', 'function'] as const),
+  );
+  // Without `trust`, a node with tokens admits only the nodes whose address is configured.
+  const allowsTokens = addressing === 'function' || (addressing === 'list' && pods === 0);
   const strategies = [
     { strategy: 'keep-majority' },
     { strategy: 'keep-majority' },
@@ -94,9 +99,9 @@ export function drawPlan(seed: number): Plan {
     layers: [
       ...(hasMembership ? (['membership'] as const) : []),
       ...(hasRaft ? random.pick([['replicate'], ['coordinate'], ['replicate', 'coordinate']] as const) : []),
-      ...(random.chance(0.25) && !isLong ? (['visitors'] as const) : []),
+      ...(random.chance(0.3) && allowsTokens ? (['visitors'] as const) : []),
     ],
-    addressing: random.pick(hasMembership ? ['list', 'function', 'seeds'] : ['list', 'function']),
+    addressing,
     splitBrain:
       hasMembership && !isLong && periodMs === 1_000 && random.chance(0.4) ? random.pick(strategies) : undefined,
     links: random.chance(0.5) ? LAN : drawLinks(random),

@@ -9,6 +9,7 @@ import { membership } from './workloads/membership.ts';
 import { registry } from './workloads/registry.ts';
 import { replication } from './workloads/replication.ts';
 import { requests } from './workloads/requests.ts';
+import { visitors } from './workloads/visitors.ts';
 
 export interface RunResult {
   readonly violation: Violation | undefined;
@@ -20,7 +21,7 @@ const WORKLOADS = {
   membership: [membership, registry],
   replicate: [replication],
   coordinate: [coordination],
-  visitors: [],
+  visitors: [visitors],
 };
 
 /** Memory and traffic are judged after at least this many members have come and gone. */
