@@ -188,7 +188,10 @@ export class Inspector implements InspectorServer {
   }
 
   get #authority(): string {
-    return `${this.host.includes(':') ? `[${this.host}]` : this.host}:${this.port}`;
+    const { port } = this;
+    // No client can open a wildcard address. Loopback always passes the check of the host name.
+    const host = ['0.0.0.0', '::'].includes((this.#http.address() as AddressInfo).address) ? '127.0.0.1' : this.host;
+    return `${host.includes(':') ? `[${host}]` : host}:${port}`;
   }
 
   async #sendEvent(actor: Address, event: EventObject): Promise<void> {

@@ -35,10 +35,19 @@ function isLocal(request: IncomingMessage): boolean {
   return (
     /^(::1$|(::ffff:)?127\.)/.test(socket.remoteAddress ?? '') &&
     hasOwnHostName(request, 'localhost') &&
-    (headers['x-forwarded-for'] ?? headers.forwarded) === undefined &&
+    !isProxied(request) &&
     (headers.origin === undefined || isOurOrigin(request))
   );
 }
+
+/**
+ * Whether a proxy has left a mark on the request. By default, nginx adds no header, but speaks HTTP/1.0. Set up for
+ * WebSockets, it often sends `Connection: upgrade` with every request.
+ */
+const isProxied = ({ headers, httpVersion }: IncomingMessage): boolean =>
+  Object.keys(headers).some((name) => /^(x-forwarded-.*|forwarded|x-real-ip|via)$/.test(name)) ||
+  httpVersion === '1.0' ||
+  (headers.connection?.toLowerCase() === 'upgrade' && headers.upgrade === undefined);
 
 /** Removes the inspector's path from a request's URL. Returns false if the request is for something else. */
 function claim(request: IncomingMessage): boolean {

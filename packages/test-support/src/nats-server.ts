@@ -1,17 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
-import { expect, onTestFinished, type TestContext } from 'vitest';
-
-// Debian puts it in /usr/sbin, which is not on everybody's path.
-const PROGRAM = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']
-  .map((directory) => join(directory, 'nats-server'))
-  .find((path) => existsSync(path));
+import { onTestFinished, type TestContext } from 'vitest';
+import { findProgram } from './program.ts';
 
 export interface NatsServer {
   /** `nats://127.0.0.1:PORT`. */
@@ -40,13 +36,7 @@ export async function startNatsServer(
   context: Pick<TestContext, 'skip'>,
   { config = '', jetstream = false }: { readonly config?: string; readonly jetstream?: boolean } = {},
 ): Promise<NatsServer> {
-  if (PROGRAM === undefined) {
-    expect(process.env.CI ?? '', 'in CI, a missing nats-server is a failure').toBe('');
-    process.stderr.write(
-      '\n*** NO NATS SERVER: a test is SKIPPED. Install it (Debian: apt-get install nats-server).\n',
-    );
-    return context.skip('nats-server is not installed');
-  }
+  const program = findProgram(context, 'nats-server');
   const file = temporaryFile(config);
   let child: ChildProcess | undefined;
   let port = '-1';
@@ -57,7 +47,7 @@ export async function startNatsServer(
     if (changed !== undefined) writeFileSync(file, changed);
     const store = jetstream ? ['--jetstream', '--store_dir', `${file}.store`] : [];
     const args = ['--config', file, '--addr', '127.0.0.1', '--port', port, ...store];
-    child = spawn(PROGRAM, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
     port = await portOf(child);
   };
   const reload = (changed: string) => {

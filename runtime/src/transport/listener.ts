@@ -2,12 +2,14 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createSecureServer, type Server as SecureServer, type ServerOptions } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { TLSSocket } from 'node:tls';
+import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { assert, isSynodError, SynodError } from '@synod/protocol';
 import { WebSocketServer } from 'ws';
-import type { AuthMethod } from './credentials.ts';
+import { pathOf } from './app-server.ts';
+import type { AuthMethod, PeerProof } from './credentials.ts';
 import { OpeningConnections } from './opening-connections.ts';
 import type { BoundAddress, ListenSettings } from './options.ts';
+import { rotatedTls, serverTlsError } from './server-tls.ts';
 import type { SocketProviderEvents } from './socket-provider.ts';
 import { printable } from './text.ts';
 import { TICKET_HEADER, WsSocket, wsOptions } from './ws-socket.ts';
@@ -21,6 +23,7 @@ export class Listener {
   readonly #refused: SocketProviderEvents['refused'];
   readonly #opening: OpeningConnections;
   #credentials: AuthMethod | undefined;
+  #tls: SecureContextOptions | undefined;
   #server: Server | undefined;
   #started: Promise<BoundAddress> | undefined;
   #closed: Promise<void> | undefined;
@@ -34,6 +37,7 @@ export class Listener {
     this.#accept = accept;
     this.#refused = refused;
     this.#credentials = settings.credentials;
+    this.#tls = settings.tls.server;
     this.#opening = new OpeningConnections(settings, refused);
     this.#webSockets = new WebSocketServer({
       ...wsOptions(settings.maxFrameBytes),
@@ -48,6 +52,20 @@ export class Listener {
     this.#credentials = credentials;
     (this.#server as SecureServer).setSecureContext(credentials.server);
     this.#opening.clear();
+  }
+
+  /**
+   * Uses another key and certificate for new connections.
+   * @throws SynodError `TLS_INVALID`.
+   */
+  rotateTls(next: SecureContextOptions): void {
+    this.#tls = rotatedTls(this.#tls, next);
+    (this.#server as SecureServer).setSecureContext(this.#tls);
+  }
+
+  /** Accepts a WebSocket from the app's server. The TLS of that server proves no node. */
+  acceptFromApp(request: IncomingMessage, head: Buffer): void {
+    if (this.#checkRequest(request)) this.#open(request, head, undefined);
   }
 
   /**
@@ -98,8 +116,7 @@ export class Listener {
     try {
       server = tls ? createSecureServer(tls, answer) : createServer(answer);
     } catch (cause) {
-      const text = `Invalid TLS options of the server (${printable(String(cause))}); check the key and the certificate.`;
-      throw new SynodError('TLS_INVALID', text, { cause });
+      throw serverTlsError(cause);
     }
     server.maxConnections = maxPeers + 2 * maxPendingHandshakes + maxOpeningConnections;
     server.on('drop', (from) => this.#refused(full(), from?.remoteAddress));
@@ -136,7 +153,7 @@ export class Listener {
   }
 
   #here(request: IncomingMessage): boolean {
-    return request.url?.split('?', 1)[0] === this.#settings.path;
+    return pathOf(request) === this.#settings.path;
   }
 
   #answer(request: IncomingMessage, response: ServerResponse): void {
@@ -151,19 +168,32 @@ export class Listener {
   }
 
   #upgrade(request: IncomingMessage, head: Buffer): void {
+    if (!this.#checkRequest(request)) return;
     const { socket } = request;
-    socket.on('error', () => socket.destroy());
-    if (!this.#here(request)) return this.#refuse(socket, '404 Not Found', noNode());
-    // Only browsers send an origin. Refuse unlisted ones, so that a web page cannot reach a node on its visitor's
-    // network.
-    const { origin } = request.headers;
-    const { admission, maxFrameBytes } = this.#settings;
-    if (origin !== undefined && !admission.origins.has(origin))
-      return this.#refuse(socket, '403 Forbidden', otherOrigin(origin));
     const proof = this.#credentials?.verify(socket as TLSSocket);
     if (isSynodError(proof)) return this.#refuse(socket, '401 Unauthorized', proof);
-    if (this.#credentials && !proof && !admission.nodeOf) return this.#refuse(socket, '401 Unauthorized', anonymous());
+    if (this.#credentials && !proof && !this.#settings.admission.nodeOf)
+      return this.#refuse(socket, '401 Unauthorized', anonymous());
     if (!this.#opening.leave(socket)) return void socket.destroy();
+    this.#open(request, head, proof);
+  }
+
+  /** Refuses a request for another path, or from a foreign page. Returns whether the request passed. */
+  #checkRequest(request: IncomingMessage): boolean {
+    const { socket, headers } = request;
+    socket.on('error', () => socket.destroy());
+    // Refuse unlisted origins, so that a web page cannot reach a node on its visitor's network.
+    if (!this.#here(request)) this.#refuse(socket, '404 Not Found', noNode());
+    else if (headers.origin !== undefined && !this.#settings.admission.origins.has(headers.origin))
+      this.#refuse(socket, '403 Forbidden', otherOrigin(headers.origin));
+    else return true;
+    return false;
+  }
+
+  #open(request: IncomingMessage, head: Buffer, proof: PeerProof | undefined): void {
+    const { socket } = request;
+    const { origin } = request.headers;
+    const { maxFrameBytes } = this.#settings;
     const ticket = request.headers[TICKET_HEADER]?.toString().match(/^[\w -]{1,64}$/)?.[0];
     this.#webSockets.handleUpgrade(request, socket, head, (webSocket) =>
       this.#accept(new WsSocket(webSocket, maxFrameBytes, { stream: socket, origin, ticket, proof, url: request.url })),

@@ -1,4 +1,5 @@
 import type { ServerOptions } from 'node:https';
+import { Server } from 'node:net';
 import { createSecureContext, type ConnectionOptions as TlsClientOptions } from 'node:tls';
 import { assert, SynodError } from '@synod/protocol';
 import { type AdmissionPolicy, type NodeTokens, readAdmission } from './admission.ts';
@@ -19,8 +20,13 @@ export interface WebSocketTransportOptions extends ConnectOptions {
    * with another id are refused. A new node learns it with `identifyNode`.
    */
   readonly clusterId?: string;
-  /** Where to listen. Default: a free port on 127.0.0.1. */
+  /** Where to listen. Default: a free port on 127.0.0.1; see also `server`. */
   readonly listen?: { readonly host?: string; readonly port?: number };
+  /**
+   * The app's HTTP or HTTPS server, from which the transport takes the WebSockets at `path`. It needs `tokens`. The
+   * transport then opens its own port only with `listen`, `trust` or `tls.server`. The app starts and closes its server.
+   */
+  readonly server?: Server;
   /** How nodes authenticate. With it, all connections use TLS 1.3. Default: anyone who reaches the port is trusted. */
   readonly trust?: Trust | undefined;
   /** Maximum number of connections that one IP address may open in a second. Default: 256 with `trust`, else no limit. */
@@ -50,6 +56,9 @@ export interface WebSocketTransportOptions extends ConnectOptions {
 export interface ListenSettings extends TransportSettings {
   readonly host: string;
   readonly port: number;
+  readonly server: Server | undefined;
+  /** Whether the transport listens at `host` and `port`. */
+  readonly hasOwnPort: boolean;
   readonly tls: NonNullable<WebSocketTransportOptions['tls']>;
   readonly admission: AdmissionPolicy;
   /** The initial credentials, before any rotation. */
@@ -59,7 +68,7 @@ export interface ListenSettings extends TransportSettings {
 }
 
 /**
- * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`, `ORIGIN_INVALID` or `TOKEN_INVALID`.
+ * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`, `ORIGIN_INVALID`, `LISTEN_FAILED` or `TOKEN_INVALID`.
  * @throws AssertionError for a limit that is out of its range.
  */
 export function readOptions(options: WebSocketTransportOptions): ListenSettings {
@@ -81,19 +90,33 @@ export function readOptions(options: WebSocketTransportOptions): ListenSettings 
     ...limits,
     host,
     port,
+    server: serverOf(options),
+    hasOwnPort: !options.server || Boolean(options.listen ?? trust ?? tls.server),
     tls,
     admission: readAdmission(options),
     credentials: credentialsOf(options),
   };
 }
 
-function credentialsOf({ trust, cluster, tls, tokens }: WebSocketTransportOptions): AuthMethod | undefined {
+function serverOf({ server, tokens }: WebSocketTransportOptions): Server | undefined {
+  if (server === undefined) return undefined;
+  if (!(server instanceof Server)) {
+    const text =
+      'The option server is not a server of node:http or node:https; with Express, pass the result of app.listen().';
+    throw new SynodError('LISTEN_FAILED', text);
+  }
+  if (!tokens)
+    throw new SynodError('TOKEN_INVALID', 'The option server needs the option tokens too, or anyone could connect.');
+  return server;
+}
+
+function credentialsOf({ trust, cluster, tls, tokens, server }: WebSocketTransportOptions): AuthMethod | undefined {
   if (trust === undefined) return undefined;
   if (tls) throw trustInvalidError('The option trust sets up TLS by itself; leave out the option tls.');
   const credentials = readTrust(trust, cluster);
-  if (tokens && credentials.kind === 'clusterKey')
+  if (tokens && !server && credentials.kind === 'clusterKey')
     throw trustInvalidError(
-      'A client with only a token cannot connect to a node with a cluster key; use certificates.',
+      'A client with only a token cannot connect to a node with a cluster key; use certificates, or the option server.',
     );
   return credentials;
 }

@@ -1,7 +1,10 @@
-import { assert } from '@synod/protocol';
+import { type SecureContextOptions, Server as TlsServer } from 'node:tls';
+import { assert, SynodError } from '@synod/protocol';
+import { takeUpgrades } from './app-server.ts';
 import type { AuthMethod } from './credentials.ts';
 import { dialPeer } from './dial.ts';
 import { GuardedTransport } from './guarded-transport.ts';
+import { advertisedHost } from './hosts.ts';
 import { Listener } from './listener.ts';
 import { certificateNameError } from './mutual-tls.ts';
 import { type BoundAddress, type ListenSettings, readOptions, type WebSocketTransportOptions } from './options.ts';
@@ -12,25 +15,29 @@ import { printable } from './text.ts';
 import type { Transport } from './transport.ts';
 import { readTrust, type Trust, trustInvalidError } from './trust.ts';
 
+type Rotation = Trust | { readonly tls: { readonly server: SecureContextOptions } };
+
 /**
  * A transport over WebSockets, with one connection for each pair of nodes. The connection is permanent if one node lists the other in
  * `peers`. Otherwise it is opened on demand and closed when idle.
  */
 export interface WebSocketTransport extends Transport {
-  /** The address at which this node listens. Only available after `start`. */
+  /** The address at which this node listens: its own, or else that of `server`. Only available after `start`. */
   address(): BoundAddress;
   /** The port at which this node listens. Only available after `start`. */
   readonly port: number;
-  /** The URL for the `peers` of other nodes. Only available after `start`. */
+  /** The URL for the `peers` of other nodes. For `0.0.0.0` and `::`, it has an address of the machine. Only available after `start`. */
   readonly url: string;
   /** Returns the counters since the start. */
   stats(): TransportStats;
   /**
    * Replaces the option `trust`, after `start`. Each connection delivers its messages in flight, and is then replaced
    * by one with the new keys or certificates.
+   *
+   * With `{ tls: { server } }`, replaces the key and certificate of `tls.server`. Established connections stay.
    * @throws SynodError `TRUST_INVALID` or `TLS_INVALID`. Nothing has changed then.
    */
-  rotate(trust: Trust): void;
+  rotate(next: Rotation): void;
   /** Closes the connection to `node` at once. Revoke a visitor's token first, or the visitor connects again. */
   disconnect(node: string): void;
 }
@@ -41,7 +48,7 @@ export interface WebSocketTransport extends Transport {
  * Messages for a disconnected peer wait, up to the limits of `queue`; beyond them, the oldest are dropped (`queue-full`). Messages for a
  * node that is not connected and has no known URL are dropped (`unreachable`). Messages in flight when a connection breaks are reported as
  * dropped (`unreachable`), although they may have arrived; they are never sent twice.
- * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`, `ORIGIN_INVALID` or `TOKEN_INVALID`.
+ * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`, `ORIGIN_INVALID`, `LISTEN_FAILED` or `TOKEN_INVALID`.
  */
 export function createWebSocketTransport(options: WebSocketTransportOptions): WebSocketTransport {
   const settings = readOptions(options);
@@ -68,8 +75,9 @@ class WebSockets extends GuardedTransport implements WebSocketTransport {
     return this.#provider.bound;
   }
 
-  rotate(trust: Trust): void {
-    this.#provider.rotate(trust, this.self);
+  rotate(next: Rotation): void {
+    if (typeof next === 'object' && next !== null && 'tls' in next) return this.#provider.rotateTls(next.tls?.server);
+    this.#provider.rotate(next, this.self);
     this.renew();
   }
 }
@@ -79,6 +87,8 @@ class WsProvider implements SocketProvider {
   readonly #settings: ListenSettings;
   #listener: Listener | undefined;
   #bound: BoundAddress | undefined;
+  #url: string | undefined;
+  #leaveServer: (() => void) | undefined;
   #credentials: AuthMethod | undefined;
 
   constructor(settings: ListenSettings) {
@@ -87,14 +97,23 @@ class WsProvider implements SocketProvider {
   }
 
   get bound(): BoundAddress {
-    assert(this.#bound, 'the transport was not started');
-    return this.#bound;
+    const { server, hasOwnPort } = this.#settings;
+    if (hasOwnPort) {
+      assert(this.#bound, 'the transport was not started');
+      return this.#bound;
+    }
+    const bound = server?.address();
+    if (bound && typeof bound === 'object') return { host: bound.address, port: bound.port };
+    const text =
+      "This node has no address, because the app's server listens on no port; start that server first, or set the option listen.";
+    throw new SynodError('LISTEN_FAILED', text);
   }
 
   get url(): string {
-    const { host, port } = this.bound;
-    const scheme = this.#credentials || this.#settings.tls.server ? 'wss' : 'ws';
-    return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}${this.#settings.path}`;
+    const { server, hasOwnPort, tls, path } = this.#settings;
+    const isSecure = hasOwnPort ? this.#credentials || tls.server : server instanceof TlsServer;
+    this.#url ??= `${isSecure ? 'wss' : 'ws'}://${advertisedHost(this.bound.host)}:${this.bound.port}${path}`;
+    return this.#url;
   }
 
   dial(node: string, url: string, ticket?: string): Socket {
@@ -103,8 +122,22 @@ class WsProvider implements SocketProvider {
 
   async start(node: string, accept: (socket: Socket) => void, events: SocketProviderEvents): Promise<void> {
     checkName(this.#credentials, node);
-    this.#listener = new Listener(this.#settings, accept, (error, address) => events.refused(error, address));
-    this.#bound = await this.#listener.start((error) => events.note(printable(error.message), 'LISTENER_ERROR'));
+    const { server, hasOwnPort, path } = this.#settings;
+    const listener = new Listener(this.#settings, accept, (error, address) => events.refused(error, address));
+    this.#listener = listener;
+    this.#leaveServer = server && takeUpgrades(server, path, (request, head) => listener.acceptFromApp(request, head));
+    try {
+      if (hasOwnPort)
+        this.#bound = await listener.start((error) => events.note(printable(error.message), 'LISTENER_ERROR'));
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  rotateTls(next: SecureContextOptions): void {
+    assert(this.#listener, 'the transport was not started');
+    this.#listener.rotateTls(next);
   }
 
   rotate(trust: Trust, node: string): void {
@@ -112,7 +145,7 @@ class WsProvider implements SocketProvider {
     const credentials = readTrust(trust, clusterName);
     if (credentials.kind !== this.#credentials?.kind)
       throw trustInvalidError(
-        'This node was not started with that kind of trust; restart all nodes to change the kind.',
+        'This node was not started with that kind of trust; restart all nodes to change the kind. To replace tls.server, pass { tls: { server } }.',
       );
     checkName(credentials, node);
     this.#listener?.rotate(credentials);
@@ -120,6 +153,8 @@ class WsProvider implements SocketProvider {
   }
 
   close(): void {
+    this.#leaveServer?.();
+    this.#leaveServer = undefined;
     void this.#listener?.close();
   }
 

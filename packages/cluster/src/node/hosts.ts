@@ -1,9 +1,7 @@
 import { hostname, networkInterfaces } from 'node:os';
+import { isWildcard } from '@synod/runtime/wire/node';
 
 export const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.test(host);
-
-/** Whether `host` stands for all addresses of the machine. */
-export const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';
 
 /** The names by which clients reach a server that listens at `host`, besides `host` itself. */
 export function hostNamesOf(host: string): readonly string[] {

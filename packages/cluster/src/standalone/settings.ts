@@ -1,8 +1,9 @@
 import { dirname, resolve } from 'node:path';
 import { readJson } from '@synod/files';
+import { isWildcard } from '@synod/runtime/wire/node';
 import { usageError } from '@synod/terminal/options';
 import { InvalidArgumentError } from 'commander';
-import { isLoopback, isWildcard } from '../node/hosts.ts';
+import { isLoopback } from '../node/hosts.ts';
 import { environmentVariableOf, type GivenOptions, NODE_OPTIONS, type NodeOption, VARIABLE_PREFIX } from './options.ts';
 
 /** A node's validated options, with defaults applied. */

@@ -3,6 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { assert, SynodError } from '@synod/protocol';
 import type { Log } from '@synod/runtime';
+import { advertisedHost, bracketed, isWildcard } from '@synod/runtime/wire/node';
 import { MAX_TIMER_DELAY_MS } from '../client/failover.ts';
 import type { KvCluster } from '../members.ts';
 import type { KvNode } from '../node.ts';
@@ -128,7 +129,9 @@ export function createKvServer(options: KvServerOptions): KvServer {
       });
       observer.start();
       const bound = server.address() as AddressInfo;
-      url = `${access.tls ? 'https' : 'http'}://${bracketed(host)}:${bound.port}`;
+      const name = advertisedHost(isWildcard(bound.address) ? bound.address : host);
+      hosts.add(name.toLowerCase());
+      url = `${access.tls ? 'https' : 'http'}://${name}:${bound.port}`;
     },
     rotate: (changed) => access.rotate(changed),
     stats: () => ({ refusals: { ...access.refusals } }),
@@ -152,9 +155,6 @@ const limitsOf = (requestTimeoutMs: number) => ({
   // Otherwise a second Host header would be ignored here, although a proxy may use it.
   joinDuplicateHeaders: true,
 });
-
-/** Formats a host for URLs and `Host` headers, with brackets around an IPv6 address. */
-const bracketed = (host: string): string => (host.includes(':') && !host.startsWith('[') ? `[${host}]` : host);
 
 /** Waits for requests in progress, then closes all connections. */
 async function close(server: Server): Promise<void> {

@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { Heartbeat, type Socket, systemClock } from '@synod/runtime/wire';
-import { Listener, readOptions } from '@synod/runtime/wire/node';
+import { advertisedHost, Listener, readOptions } from '@synod/runtime/wire/node';
 import { type FailureReason, resolveLimits } from '../errors.ts';
 import type { LinkEndpoint, RpcLink } from '../links/link.ts';
 import { acceptLocalLink } from '../links/local.ts';
@@ -67,8 +67,7 @@ export async function listen(exporter: CalleeTable, options: ListenOptions) {
     await listener.close();
     timer.cancel();
   });
-  const name = bound.host.includes(':') ? `[${bound.host}]` : bound.host;
-  return { url: `${tls ? 'wss' : 'ws'}://${name}:${bound.port}`, token };
+  return { url: `${tls ? 'wss' : 'ws'}://${advertisedHost(bound.host)}:${bound.port}`, token };
 }
 
 function accept({ exporter, strangers, admitted, maxConnections, identify }: ListenerState, socket: Socket): void {

@@ -1,0 +1,14 @@
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { expect, type TestContext } from 'vitest';
+
+/** Returns the path of a program from the Debian package of that name. Where it is missing, the test is skipped; in CI, it fails. */
+export function findProgram(context: Pick<TestContext, 'skip'>, name: string): string {
+  // Debian puts servers in /usr/sbin, which is not on everybody's path.
+  const directories = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];
+  const program = directories.map((directory) => join(directory, name)).find((path) => existsSync(path));
+  if (program !== undefined) return program;
+  expect(process.env.CI ?? '', `in CI, a missing ${name} is a failure`).toBe('');
+  process.stderr.write(`\n*** NO ${name}: a test is SKIPPED. Install it (Debian: apt-get install ${name}).\n`);
+  return context.skip(`${name} is not installed`);
+}
