@@ -19,7 +19,7 @@ import type { ResumedSnapshot } from './snapshot/resumed.ts';
 import { actorParkedError } from './system-errors.ts';
 import type { Tracer } from './tracer.ts';
 import { DELIVERY, deliveryOf, messageDeliveries, type TrackedEnvelope, WITHDRAWN } from './transport/delivery.ts';
-import { isRefusal } from './transport/endings.ts';
+import { isRefusal, TOKEN_IN_USE_CODE, tokenInUseError } from './transport/endings.ts';
 import type { Transport, TransportEvents } from './transport/transport.ts';
 import { SYSTEM_ACTOR } from './watches.ts';
 
@@ -204,7 +204,8 @@ export class MessageRouter {
     // A fault may have duplicated the request, so another copy may have left.
     const definite =
       detail === WITHDRAWN ? delivery?.isUnsent === true : reason !== 'unreachable' && !delivery?.hasLeft;
-    const error = new SynodError('MESSAGE_UNDELIVERED', text, { definite });
+    const isSecondTab = detail.startsWith(TOKEN_IN_USE_CODE) && !delivery?.hasLeft;
+    const error = isSecondTab ? tokenInUseError(node) : new SynodError('MESSAGE_UNDELIVERED', text, { definite });
     if (nodeOf(from) === node && asks.fail(from, error)) return;
     if (isLossLogged(to) && detail !== WITHDRAWN) reporter.lostOnTheWay(reason, envelope, detail);
   }

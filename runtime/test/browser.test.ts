@@ -87,6 +87,54 @@ describe('a page', () => {
     await expect.poll(heard).toMatchObject({ context: { heard: 2 } });
   });
 
+  it('is told that another tab uses its token, takes over from that tab, and stays out once revoked', async (context) => {
+    const [origin, token] = [await serveBundle(code), randomUUID()];
+    const tokens: Record<string, string> = { [token]: 'page' };
+    const transport = createWebSocketTransport({ cluster: 'test', allowedOrigins: [origin], tokens, ...PATIENT });
+    const system = await createSystem({ node: 'server', transport, log: false });
+    onTestFinished(() => system.shutdown());
+    await system.spawn('counter', counter);
+    const { page: second } = await open(context, origin);
+    const first = await second.context().newPage();
+    await first.goto(origin);
+    type Tab = { system: Runtime.System; logged: string[] };
+    const join = (tab: typeof first) =>
+      tab.evaluate(
+        async (options) => {
+          const logged: string[] = [];
+          const transport = runtime.createWebSocketTransport(options);
+          const system = await runtime.createSystem({ node: 'page', transport, log: ({ code }) => logged.push(code) });
+          Object.assign(globalThis, { system, logged });
+        },
+        { cluster: 'test', peers: { server: transport.url }, token, ...PATIENT },
+      );
+    const read = (tab: typeof first) =>
+      tab.evaluate(
+        (timeoutMs) =>
+          (globalThis as unknown as Tab).system
+            .ask('counter@server' as never, { type: 'Read' } as never, { timeoutMs })
+            .then(
+              () => 'answered',
+              ({ code, message }) => `${code}: ${message}`,
+            ),
+        PAGE_TIMEOUT_MS,
+      );
+    await join(first);
+    expect(await read(first)).toBe('answered');
+    await join(second);
+    expect(await read(second)).toMatch(/^TOKEN_IN_USE: Another tab/);
+    expect(await read(first)).toBe('answered');
+    await first.close();
+    await expect.poll(() => read(second)).toBe('answered');
+
+    delete tokens[token];
+    transport.disconnect('page');
+    await expect
+      .poll(() => second.evaluate(() => (globalThis as unknown as Tab).logged))
+      .toEqual(expect.arrayContaining(['TOKEN_IN_USE', 'HANDSHAKE_TOKEN']));
+    expect(transport.stats().connections).toBe(0);
+  });
+
   it('discovers other tabs, refuses a duplicate node name, and notices when a tab closes', async (context) => {
     const { page } = await open(context, await serveBundle(code));
     const other = await page.context().newPage();

@@ -35,6 +35,7 @@ export const ANYBODY: Pick<PeerDirectory, keyof PeerDirectory> = {
   kept: new Set(),
   urlOf: (node) => node,
   knows: () => true,
+  isConfigured: () => true,
   takenAt: () => undefined,
   learn: () => false,
   release: () => {},

@@ -55,6 +55,11 @@ export class PeerDirectory {
     }
   }
 
+  /** Whether the app gave this URL for the node. Other URLs come from other nodes. */
+  isConfigured(node: string, url: string): boolean {
+    return url === this.#given(node);
+  }
+
   /** Returns the URL of the current member with this name, if any. */
   takenAt(node: string): string | undefined {
     const place = this.#learnt.get(node);

@@ -36,6 +36,8 @@ export class GuardedTransport extends SocketTransport {
   readonly #waiting = new Map<Connection, Connection>();
   /** The connections that showed a valid token. */
   readonly #visitors = new WeakSet<Connection>();
+  /** The URLs of outgoing connections. */
+  readonly #urls = new WeakMap<Connection, string>();
   #hasWarned = false;
 
   constructor(settings: GuardedSettings, provider: SocketProvider) {
@@ -55,7 +57,7 @@ export class GuardedTransport extends SocketTransport {
     if (!this.#callsBack) return super.dial(node, url);
     // The option `random` is predictable. The value of a ticket does not affect a simulated run.
     const secret = crypto.randomUUID();
-    const connection = super.dial(node, url, ASK + secret);
+    const connection = this.#dial(node, url, ASK + secret);
     this.#tickets.set(node, { connection, secret });
     return connection;
   }
@@ -64,8 +66,8 @@ export class GuardedTransport extends SocketTransport {
     const { origin, proof } = connection.socket;
     const { node, token } = hello;
     const { nodeOf, hasTrust } = this.#policy;
-    if (connection.dialled !== undefined || this.#returnsTicket(connection, node))
-      return this.#reached(connection, hello);
+    const outgoing = connection.dialled === undefined ? this.#answeredBy(connection, node) : connection;
+    if (outgoing) return this.#reached(connection, hello, outgoing);
     if (proof?.name !== undefined && proof.name !== node)
       return connection.close(certificateNameError(proof.name, node));
     // A node needs no token, but if it presents one, the token must match its name.
@@ -91,16 +93,26 @@ export class GuardedTransport extends SocketTransport {
     this.#refuseWaiting(connection, wasReached ? surplusConnectionError : (node) => callBackError(node, ending.code));
   }
 
-  #returnsTicket({ socket }: Connection, node: string): boolean {
-    const sent = this.#tickets.get(node);
-    return sent?.connection.phase === 'greeting' && socket.ticket === ANSWER + sent.secret;
+  #dial(node: string, url: string, ticket: string): Connection {
+    const connection = super.dial(node, url, ticket);
+    this.#urls.set(connection, url);
+    return connection;
   }
 
-  /** Handles the hello of a node at an address that this node dialled. */
-  #reached(connection: Connection, hello: Hello): void {
-    if (this.#callsBack && !this.#owners.isProvenByAddress(hello.node))
+  /** Returns the outgoing connection whose ticket a call-back returns. */
+  #answeredBy({ socket }: Connection, node: string): Connection | undefined {
+    const sent = this.#tickets.get(node);
+    return sent?.connection.phase === 'greeting' && socket.ticket === ANSWER + sent.secret
+      ? sent.connection
+      : undefined;
+  }
+
+  /** Handles the hello of the node at the address that `outgoing` dialled. */
+  #reached(connection: Connection, hello: Hello, outgoing: Connection): void {
+    if (!this.#callsBack) return super.hello(connection, hello);
+    if (!this.#owners.isProvenByAddress(hello.node, this.#urls.get(outgoing) ?? ''))
       return connection.close(noTokenError(hello.node));
-    if (this.#callsBack && !this.#hasWarned) {
+    if (!this.#hasWarned) {
       this.#hasWarned = true;
       const text = `Only its address identifies ${hello.node}, because this node has the option tokens without trust; give all nodes the option trust.`;
       this.note(text, 'TRUST_MISSING');
@@ -144,7 +156,7 @@ export class GuardedTransport extends SocketTransport {
     }
     // A call-back is never called back, or two nodes would call each other forever.
     if (ticket !== undefined && !ticket.startsWith(ASK)) return claim.close(noTokenError(node));
-    const callBack = super.dial(node, url, ANSWER + (ticket?.slice(ASK.length) ?? '-'));
+    const callBack = this.#dial(node, url, ANSWER + (ticket?.slice(ASK.length) ?? '-'));
     this.#waiting.set(claim, callBack);
     this.limitHandshakes(callBack);
   }

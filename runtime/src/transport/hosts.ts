@@ -9,11 +9,20 @@ export function isWildcard(host: string): boolean {
   return URL.canParse(url) && ['0.0.0.0', '[::]', '[::ffff:0:0]'].includes(new URL(url).hostname);
 }
 
+function readInterfaces(): ReturnType<typeof networkInterfaces> {
+  try {
+    return networkInterfaces();
+  } catch {
+    // Some sandboxes forbid the call.
+    return {};
+  }
+}
+
 /**
  * Returns the host for the URL of a server that listens at `host`. A wildcard becomes the machine's first address that is
  * neither loopback nor link-local, with IPv4 first. Without a network, it becomes loopback.
  */
-export function advertisedHost(host: string, interfaces = networkInterfaces): string {
+export function advertisedHost(host: string, interfaces = readInterfaces): string {
   if (!isWildcard(host)) return bracketed(host);
   const usable = Object.values(interfaces())
     .flatMap((each) => each ?? [])

@@ -25,18 +25,17 @@ export class NameOwners {
   }
 
   /**
-   * Whether the node that this node dialled may use its name. Gossip cannot give away the name of a token, except among
+   * Whether the node that answers at `url` may use its name. Gossip cannot give away the name of a token, except among
    * nodes that use tokens themselves.
    */
-  isProvenByAddress(node: string): boolean {
-    if (!this.#hasToken(node) || this.#policy.showsToken || this.#directory.kept.has(node)) return true;
-    const gossiped = this.#directory.takenAt(node);
-    return gossiped === undefined || gossiped === this.#visitors.get(node);
+  isProvenByAddress(node: string, url: string): boolean {
+    if (!this.#hasToken(node) || this.#policy.showsToken || url === this.#visitors.get(node)) return true;
+    return lookUp(() => this.#directory.isConfigured(node, url)) === true;
   }
 
   /** Returns where to call back a client that claims a name without a token, if anywhere. The URL in its hello never counts. */
   callBackUrl(node: string, caller: { readonly hasTokens: boolean }): string | undefined {
-    const url = this.#hasToken(node) ? undefined : this.#urlOf(node);
+    const url = this.#hasToken(node) ? undefined : lookUp(() => this.#directory.urlOf(node));
     if (url === undefined || this.#directory.kept.has(node) || this.#directory.takenAt(node)) return url;
     // Functions do not say which names are visitors, so a caller that serves no visitors is taken for one.
     // This rule catches mistakes. Only the address is a proof.
@@ -47,14 +46,14 @@ export class NameOwners {
   #hasToken(node: string): boolean {
     return this.#policy.names?.has(node) || this.#visitors.has(node);
   }
+}
 
-  #urlOf(node: string): string | undefined {
-    try {
-      return this.#directory.urlOf(node);
-    } catch {
-      // A stranger chose the name, so the function `peers` may not expect it.
-      return undefined;
-    }
+/** A stranger may have chosen the name, so the function `peers` may not expect it. */
+function lookUp<T>(ask: () => T): T | undefined {
+  try {
+    return ask();
+  } catch {
+    return undefined;
   }
 }
 

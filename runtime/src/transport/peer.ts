@@ -10,6 +10,7 @@ import {
   peerGoneError,
   RENEWED_CODE,
   surplusConnectionError,
+  TOKEN_IN_USE_CODE,
 } from './endings.ts';
 import { choosesConnection, isPermanentRefusal } from './handshake.ts';
 import { PeerQueue } from './peer-queue.ts';
@@ -119,6 +120,12 @@ export class Peer {
 
   /** Starts connecting, unless a connection or an attempt exists. */
   connect(): void {
+    // The other tab may have closed, and a request should not wait for the back-off to learn that it has not.
+    if (this.#retry && this.#noted === TOKEN_IN_USE_CODE) {
+      this.#retry.cancel();
+      this.#retry = undefined;
+      this.#dial();
+    }
     if (this.#stopped || this.#current || this.#dialling || this.#retry) return;
     // Both nodes may dial a permanent connection, so the one whose name sorts last waits. An on-demand connection is
     // dialled at once, because the peer may have nothing to send.
@@ -254,6 +261,7 @@ export class Peer {
     const pauseMs = this.#pause(code);
     const next = isPermanentRefusal(code) ? `the next attempt is in ${Math.round(pauseMs / 1000)} s` : 'retrying';
     this.#noteOnce(`${this.node} cannot be reached: ${sentence(text)}; ${next}.`, code);
+    if (code === TOKEN_IN_USE_CODE) this.#queue.dropAll('unreachable', `${code}: ${text}`);
     this.#again(pauseMs);
   }
 

@@ -84,7 +84,7 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
     expect([a, b].map((node) => node.noted('CONNECTION_OPEN').length)).toEqual([1, 1]);
   });
 
-  it("does not give a visitor's name to a gossiped URL", async () => {
+  it.each(['live', 'dead'])("does not give a visitor's name to the gossiped URL of a %s member", async (status) => {
     const server = await startNode('server', { tokens });
     const visitor = await startNode('visitor', { token: TOKEN, peers: () => server.transport.url });
     await deliver(visitor, server);
@@ -92,10 +92,16 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
     await eventually(() => expect(server.transport.stats().connections).toBe(0));
     const impostor = await startNode('visitor');
     server.transport.learn?.('visitor', impostor.transport.url);
+    if (status === 'dead') server.transport.release?.('visitor');
     server.transport.send(numberedEnvelope('server', 'visitor', 1));
     await eventually(() => expect(server.noted('HANDSHAKE_TOKEN')).toHaveLength(1));
     expect(await claim(server, 'visitor', { ticket: 'ask 1' })).toBe('HANDSHAKE_TOKEN');
     expect(impostor.received).toEqual([]);
+  });
+
+  it('dials a node with a token at its configured address', async () => {
+    const start = network();
+    await deliver(await start('server', { tokens }), await start('visitor', { token: TOKEN }));
   });
 
   it('dials a member with a token at the URL that the member gave', async () => {
