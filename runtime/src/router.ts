@@ -110,7 +110,7 @@ export class MessageRouter {
       reporter.refused(refusal.code, refusal.message);
       return this.#refuse(envelope, 'forbidden', refusal, refusal.message);
     }
-    tracer.receive(envelope.clock);
+    tracer.receive(envelope.clock, from);
     if (actorOf(to) === SYSTEM_ACTOR && control(envelope)) {
       return tracer.record({ type: 'deliver', id, from, to, message: message.type });
     }

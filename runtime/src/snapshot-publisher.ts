@@ -76,7 +76,13 @@ export class SnapshotPublisher {
       version: '',
     };
     const reader = { at: clock.now(), sent: seen, isWaiting: true };
+    published.readers.delete(from);
     published.readers.set(from, reader);
+    // An idle actor publishes nothing, so readers also expire here. They are in the order of their last requests.
+    for (const [other, { at }] of published.readers) {
+      if (at >= reader.at - GONE_MS) break;
+      published.readers.delete(other);
+    }
     if (!published.subscription) this.#follow(actor, cell, published);
     else if (published.version !== seen) this.#publish(actor, published, cell.snapshots.latest);
   }

@@ -1,7 +1,8 @@
 import { type VectorClock, vectorMerge } from '@synod/clocks';
-import type { TraceBase, TraceEvent, TraceRecord } from '@synod/protocol';
+import { type Address, nodeOf, type TraceBase, type TraceEvent, type TraceRecord } from '@synod/protocol';
 import { map, Observable, Subject } from 'rxjs';
 import type { Clock } from './clock.ts';
+import { ClockPruner } from './clock-pruner.ts';
 
 /**
  * Each incarnation of a node gets this many values of its vector clock entry, so that values do not repeat after a
@@ -9,12 +10,19 @@ import type { Clock } from './clock.ts';
  */
 const EVENTS_PER_INCARNATION = 1e11;
 
+const PRUNED: TraceEvent = {
+  type: 'note',
+  code: 'CLOCK_PRUNED',
+  text: 'The vector clock of this node omits nodes that are gone.',
+};
+
 /**
  * A node's vector clock and trace. Records are built only while there is a subscriber. Events are always counted,
  * because envelopes carry the clock; the clock object is built lazily.
  */
 export class Tracer {
   readonly trace$: Observable<TraceRecord>;
+  readonly pruner: ClockPruner;
   readonly #records = new Subject<TraceRecord>();
   readonly #node: string;
   readonly #time: Clock;
@@ -22,6 +30,7 @@ export class Tracer {
   #vector: VectorClock = {};
   #own: number;
   #seq = 0;
+  #isPruned = false;
   readonly #hide: (event: TraceEvent) => TraceEvent;
 
   /**
@@ -37,11 +46,13 @@ export class Tracer {
     this.#hide = hide;
     this.#node = node;
     this.#time = clock;
+    this.pruner = new ClockPruner(node);
     this.#own = (incarnation - 1) * EVENTS_PER_INCARNATION;
     this.trace$ = new Observable((subscriber) => {
       // Only the new subscriber sees these records, so offset only its sequence numbers. No subscriber then sees a gap.
       let more = 0;
       for (const event of present()) subscriber.next(Object.assign(this.#stamp(this.#seq + ++more), hide(event)));
+      if (this.#isPruned) subscriber.next(Object.assign(this.#stamp(this.#seq + ++more), PRUNED));
       if (more === 0) return this.#records.subscribe(subscriber);
       return this.#records.pipe(map((record) => ({ ...record, seq: record.seq + more }))).subscribe(subscriber);
     });
@@ -63,9 +74,16 @@ export class Tracer {
     return ++this.#own;
   }
 
-  /** Merges a received message's vector clock into this node's, and counts the receive event. */
-  receive(stamp: VectorClock): void {
-    this.#vector = vectorMerge(this.clock, stamp);
+  /** Merges a received message's vector clock into this node's, and counts the receive event. With `from`, the clock may be pruned. */
+  receive(stamp: VectorClock, from?: Address): void {
+    const pruned = from && this.pruner.prune(this.clock, this.#time.now());
+    if (pruned) {
+      this.#vector = pruned;
+      this.#isPruned = true;
+      this.record(PRUNED);
+    }
+    const { clock } = this;
+    this.#vector = vectorMerge(clock, from && this.#isPruned ? this.pruner.admit(clock, stamp, nodeOf(from)) : stamp);
     this.#own++;
   }
 

@@ -23,6 +23,8 @@ export class NodeTracker {
   #seq: number;
   #at = Number.NEGATIVE_INFINITY;
   #clock: VectorTimestamp;
+  /** Whether the node has announced that its clock omits nodes that are gone. */
+  #isPruned = false;
   /** Ranges of the node's own clock entry that the trace lacks: those before the first record of each incarnation. */
   readonly #untraced: (readonly [from: number, to: number])[] = [];
 
@@ -71,6 +73,7 @@ export class NodeTracker {
         'TIME_BACKWARD',
         `Record ${seq} of ${this.name} has the time ${at} ms, but the previous one has ${this.#at} ms; a node's clock never goes back.`,
       );
+    if (record.type === 'note' && record.code === 'CLOCK_PRUNED') this.#isPruned = true;
     this.#checkClock(record, merges, mayMerge);
     this.#seq = seq;
     this.#at = at;
@@ -85,6 +88,7 @@ export class NodeTracker {
         `${this.name} restarts with its vector clock at ${own}, but had already reached ${this.own}; the clock must increase.`,
       );
     this.#seq = 0;
+    this.#isPruned = false;
     this.#at = Number.NEGATIVE_INFINITY;
     this.#begin(record);
   }
@@ -109,7 +113,7 @@ export class NodeTracker {
       throw this.#clockDiffers(record, this.name, own, step < 0 || !ticks ? this.own : this.own + 1);
     if (type === 'send' && step !== 1) throw this.#clockDiffers(record, this.name, own, this.own + 1);
     for (const node of new Set([...Object.keys(clock), ...Object.keys(known)])) {
-      if (node === this.name) continue;
+      if (node === this.name || (this.#isPruned && !(node in clock))) continue;
       const [before, now] = [known[node] ?? 0, clock[node] ?? 0];
       if (now === before && !merges) continue;
       if (mayMerge && !merges && now >= before) continue;

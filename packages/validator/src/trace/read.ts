@@ -124,7 +124,7 @@ export async function* mergeTraces(
     if (!done) heads.push({ records, placed: value, sum: sumOf(value.record.clock), nodes: new Set() });
   }
   while (heads.length > 0) {
-    const first = heads.reduce((least, head) => (head.sum < least.sum ? head : least));
+    const first = earliest(heads);
     first.nodes.add(first.placed.record.node);
     yield first.placed;
     const { value, done } = await first.records.next();
@@ -136,6 +136,21 @@ export async function* mergeTraces(
       first.sum = sumOf(value.record.clock);
     }
   }
+}
+
+/** The head with the smallest sum, or a cause of it: a clock that omits nodes that are gone can have a smaller sum than its cause. */
+function earliest(heads: readonly Head[]): Head {
+  let first = heads.reduce((least, head) => (head.sum < least.sum ? head : least));
+  for (let steps = 1; steps < heads.length; steps++) {
+    const effect = first.placed.record;
+    const cause = heads.find(({ placed: { record } }) => {
+      const known = effect.clock[record.node];
+      return record.node !== effect.node && known !== undefined && known >= (record.clock[record.node] ?? 0);
+    });
+    if (!cause) break;
+    first = cause;
+  }
+  return first;
 }
 
 function sumOf(clock: VectorTimestamp): number {
