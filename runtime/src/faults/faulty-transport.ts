@@ -93,8 +93,13 @@ class Faulty implements FaultyTransport {
     this.#inner.learn?.(node, url);
   }
 
-  release(node: string): void {
-    this.#inner.release?.(node);
+  release(node: string, seedUrl?: string): void {
+    this.#inner.release?.(node, seedUrl);
+  }
+
+  forget(node: string): void {
+    if (this.#queues.get(node)?.isEmpty) this.#queues.delete(node);
+    this.#inner.forget?.(node);
   }
 
   async stop(): Promise<void> {

@@ -38,7 +38,9 @@ export const ANYBODY: Pick<PeerDirectory, keyof PeerDirectory> = {
   isConfigured: () => true,
   takenAt: () => undefined,
   learn: () => false,
+  failed: () => false,
   release: () => {},
+  forget: () => {},
 };
 
 class Broadcast extends SocketTransport implements BroadcastTransport {

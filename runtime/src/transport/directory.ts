@@ -11,9 +11,12 @@ interface PeerLocation {
   readonly url: string;
   /** Whether the node is a current member, which reserves its name. */
   readonly isTaken: boolean;
+  readonly seedUrl?: string | undefined;
+  /** Which of a former member's URLs is dialled next. */
+  attempt: number;
 }
 
-/** The URLs of nodes. Those learnt at run time override the configured ones. */
+/** The URLs of nodes. A member is dialled at the URL that it has published. A former member is also dialled at its configured URLs. */
 export class PeerDirectory {
   /** The nodes listed in `peers`, whose connections are kept open. */
   readonly kept: ReadonlySet<string>;
@@ -42,7 +45,17 @@ export class PeerDirectory {
    * @throws SynodError `NODE_INVALID` or `URL_INVALID` when the lookup function returns an invalid URL.
    */
   urlOf(node: string): string | undefined {
-    return this.#learnt.get(node)?.url ?? this.#given(node);
+    const place = this.#learnt.get(node);
+    if (!place) return this.#given(node);
+    return place.attempt === 0 ? place.url : (this.#urlsOf(node, place)[place.attempt] ?? place.url);
+  }
+
+  /** Moves on to the next URL of a former member, after a failed dial. Returns false once all were tried. */
+  failed(node: string): boolean {
+    const place = this.#learnt.get(node);
+    if (!place || place.isTaken) return false;
+    place.attempt = (place.attempt + 1) % this.#urlsOf(node, place).length;
+    return place.attempt > 0;
   }
 
   /** Whether the node has a URL. An invalid one counts too, and is reported when it is dialled. */
@@ -77,14 +90,30 @@ export class PeerDirectory {
       const text = `Cannot store the URL of ${node}, because the limit of ${MAX_LEARNT} URLs is reached; restart this node to forget old ones.`;
       throw new SynodError('PEERS_TOO_MANY', text);
     }
-    this.#learnt.set(node, { url, isTaken: true });
+    this.#learnt.set(node, { url, isTaken: true, attempt: 0 });
     return true;
   }
 
   /** Frees the name of a former member. */
-  release(node: string): void {
+  release(node: string, seedUrl?: string): void {
     const place = this.#learnt.get(node);
-    if (place) this.#learnt.set(node, { ...place, isTaken: false });
+    if (place)
+      this.#learnt.set(node, { ...place, isTaken: false, seedUrl: seedUrl && peerUrl(node, seedUrl, this.#path) });
+  }
+
+  forget(node: string): void {
+    this.#learnt.delete(node);
+  }
+
+  /** The distinct valid URLs of a former member. */
+  #urlsOf(node: string, { url, seedUrl }: PeerLocation): readonly string[] {
+    const urls = new Set([url, seedUrl ?? url]);
+    try {
+      urls.add(this.#given(node) ?? url);
+    } catch (error) {
+      if (!isSynodError(error)) throw error;
+    }
+    return [...urls];
   }
 }
 

@@ -30,7 +30,7 @@ export interface PeerHost {
   drop(reason: DropReason, envelope: Envelope, detail: string): void;
   note(text: string, code: string): void;
   /** Removes a peer from the table. */
-  forget(peer: Peer): void;
+  remove(peer: Peer): void;
 }
 
 /** The send queue, connection and reconnection state for one other node. */
@@ -258,6 +258,7 @@ export class Peer {
 
   #failed({ code, text }: ConnectionEnd): void {
     if (code === RENEWED_CODE) return this.#dialLater(0);
+    if (this.#host.settings.directory.failed(this.node)) return this.#again(0);
     const pauseMs = this.#pause(code);
     const next = isPermanentRefusal(code) ? `the next attempt is in ${Math.round(pauseMs / 1000)} s` : 'retrying';
     this.#noteOnce(`${this.node} cannot be reached: ${sentence(text)}; ${next}.`, code);
@@ -284,7 +285,7 @@ export class Peer {
     const { clock, forgetMs } = this.#host.settings;
     this.#forgetting ??= clock.setTimer(() => {
       this.#queue.dropAll('unreachable', peerGoneError(this.node));
-      this.#host.forget(this);
+      this.#host.remove(this);
       this.quiesce();
       this.#dialling?.close(new SynodError('PEER_GONE', peerGoneError(this.node)));
     }, forgetMs);

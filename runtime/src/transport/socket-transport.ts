@@ -73,8 +73,12 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     if (this.settings.directory.learn(node, url)) this.#peers.get(node)?.moved();
   }
 
-  release(node: string): void {
-    this.settings.directory.release(node);
+  release(node: string, seedUrl?: string): void {
+    this.settings.directory.release(node, seedUrl);
+  }
+
+  forget(node: string): void {
+    this.settings.directory.forget(node);
   }
 
   /** The nodes that are connected. */
@@ -130,7 +134,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     this.note(`A connection${address ? ` from ${address}` : ''} was refused: ${message}`, code);
   }
 
-  forget(peer: Peer): void {
+  remove(peer: Peer): void {
     this.#peers.forget(peer.node);
   }
 

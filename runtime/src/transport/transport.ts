@@ -29,8 +29,10 @@ export interface Transport {
    * @throws SynodError when the URL cannot be used, for example `URL_INVALID`. Nothing has changed then.
    */
   learn?(node: string, url: string): void;
-  /** Frees the name of a member that is gone. The transport may remember its URL. */
-  release?(node: string): void;
+  /** Frees the name of a member that is gone. The transport may remember its URL. `seedUrl` is another URL at which the node may return. */
+  release?(node: string, seedUrl?: string): void;
+  /** Drops what the transport has learnt about a node that is gone. */
+  forget?(node: string): void;
   /** Closes all connections. Idempotent. */
   stop(): Promise<void>;
 }

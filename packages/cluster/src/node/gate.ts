@@ -27,7 +27,8 @@ export class PauseGate {
         return inner.transport.url;
       },
       learn: (node, url) => inner.transport.learn?.(node, url),
-      release: (node) => inner.transport.release?.(node),
+      release: (node, seedUrl) => inner.transport.release?.(node, seedUrl),
+      forget: (node) => inner.transport.forget?.(node),
       stop: () => inner.transport.stop(),
     };
     this.clock = {
