@@ -160,12 +160,14 @@ export class NodeSystem implements System {
       isAlive: (actor) => this.#cells.has(actor),
       nodeEnded: (node, reason) => this.#watches.nodeEnded(node, reason),
       note: this.post.events.note,
+      warn: (text, code) => this.#reporter.warn(code, text),
       fail: (error) => {
         this.#tracer.record({ type: 'crash', reason: describeError(error) });
         this.#reporter.crashed(this.node, error, 'escalate');
         void this.#close(error);
       },
     });
+    this.#tracer.pruner.isMember = this.#cluster.has.bind(this.#cluster);
     return this.#cluster.start();
   }
 
@@ -272,16 +274,9 @@ export class NodeSystem implements System {
 
   #release(): void {
     this.#cells.clear();
-    const parts = [
-      this.#diskNotifier,
-      this.#cluster,
-      this.#snapshots,
-      this.#asks,
-      this.#watches,
-      this.#remote,
-      this.storage,
-    ];
+    const parts = [this.#diskNotifier, this.#cluster, this.#snapshots, this.#asks, this.#watches, this.#remote];
     for (const part of parts) part?.close();
+    this.storage.close();
     this.#tracer.complete();
   }
 

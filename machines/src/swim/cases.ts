@@ -1,4 +1,5 @@
 import type { Cases } from '@synod/protocol';
+import { CALL } from './calls.ts';
 
 const n2 = { status: 'alive', node: 'n2', incarnation: 0 } as const;
 const joining = (from: string, url: string) => ({
@@ -19,7 +20,7 @@ const nack = (from: string) => ({
 
 /**
  * Inputs and events for generated tests of a cluster's first member, with short intervals. They cover a duplicate
- * name, a forged sender, a wrong cluster name, an unanswered probe, updates on a relayed Ack, new metadata and the
+ * name, a forged sender, a wrong cluster name, an unanswered probe, updates on a relayed Ack, new metadata, calls and the
  * expiry of dead members.
  */
 export const memberCases: Cases = {
@@ -42,6 +43,11 @@ export const memberCases: Cases = {
       from: 'swim@n2',
     },
     { type: 'member.describe', metadata: { zone: 'a' } },
+    { type: 'member.call', direct: ['n2'], indirect: ['n3'] },
+    { type: 'member.suspect', nodes: ['n2'] },
+    { type: 'member.exchange', node: 'n2' },
+    { ...nack('n2'), type: 'Ping', sequence: CALL, updates: [{ ...n2, incarnation: 7, metadata: {} }] },
+    { ...nack('n2'), type: 'Ack', sequence: CALL, node: 'n2', updates: [{ ...n2, incarnation: 8, metadata: {} }] },
     { type: 'retention.elapsed', node: 'n2' },
   ],
 };

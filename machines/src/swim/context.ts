@@ -110,7 +110,7 @@ export interface SwimSettings {
   readonly confirmations: number;
   /** Interval between exchanges of the full member table, in milliseconds; longer with more than 32 members; 0 disables them. Default 30,000. */
   readonly pushPullMs: number;
-  /** How long dead and departed members are remembered, in milliseconds. Default 24 hours. */
+  /** How long dead and departed members are remembered, in milliseconds. Default: 600 periods and at least 10 minutes with `swim()`, otherwise 24 hours. */
   readonly retentionMs: number;
   /** Timeout for the answer of a seed, in milliseconds. Default 1,000. */
   readonly joinTimeoutMs: number;
@@ -191,8 +191,10 @@ export function initialContext(input: SwimInput): SwimContext {
   };
 }
 
+export const DEFAULT_PERIOD_MS = 1_000;
+
 function settingsOf(input: SwimInput): SwimSettings {
-  const { periodMs = 1_000, lifeguard = true } = input;
+  const { periodMs = DEFAULT_PERIOD_MS, lifeguard = true } = input;
   const all = typeof lifeguard === 'boolean' ? lifeguard : true;
   const settings: SwimSettings = {
     periodMs,

@@ -1,5 +1,5 @@
 import { type MembershipEvent, nodeOf } from '@synod/protocol';
-import { isRefutable, memberChanged, refusalEvent } from './claims.ts';
+import { isRefutable, isUp, memberChanged, refusalEvent } from './claims.ts';
 import { memberAddress, type SwimContext } from './context.ts';
 import { drawInteger, drawMembers } from './draws.ts';
 import { MAX_MEMBERS } from './limits.ts';
@@ -39,6 +39,37 @@ const SMALL = 32;
 const pushPullInterval = ({ settings, size }: SwimContext): number =>
   settings.pushPullMs * (size <= SMALL ? 1 : Math.ceil(Math.log2(size / SMALL)) + 1);
 
+/** Maximum number of former members, other than seeds, in the draw for an exchange. More would crowd out the live members and the seeds. */
+const MAX_FORMER = 8;
+
+/** The known members among which the partner of an exchange is drawn. */
+function exchangeCandidates({ order, members, size, seeds }: SwimContext): SwimContext['order'] {
+  if (order.size - size <= MAX_FORMER) return order;
+  const isPreferred = (name: string) => isUp(members.get(name)) || seeds.includes(name);
+  const dead = order.filter((name) => !isPreferred(name) && members.get(name)?.status === 'dead');
+  return order.filter(isPreferred).concat(dead.takeLast(MAX_FORMER));
+}
+
+/**
+ * Exchanges tables with a random member or seed. This includes dead members, so that the two sides of a healed partition merge again. It
+ * includes seeds that have left, because a seed may restart without knowing any member.
+ */
+export function beginPushPull(context: SwimContext) {
+  const { members, node, seeds } = context;
+  const order = exchangeCandidates(context);
+  const forgotten = seeds.filter((seed) => !members.has(seed));
+  let { random } = context;
+  for (let tries = 0; tries < 20; tries++) {
+    const [index, next] = drawInteger(random, order.size + forgotten.length);
+    random = next;
+    const name = order.get(index) ?? (forgotten[index - order.size] as string);
+    const isGone = !seeds.includes(name) && (members.get(name)?.status ?? 'left') === 'left';
+    if (name !== node && !isGone)
+      return { change: { random }, send: { to: memberAddress(context, name), message: pushPull(context, false) } };
+  }
+  return { change: { random } };
+}
+
 export const exchangeDelays = {
   joinTimeout: delay(({ settings }) => settings.joinTimeoutMs),
   firstPushPull: delay((context) => Math.ceil(context.phase * pushPullInterval(context))),
@@ -71,31 +102,17 @@ export const exchangeActions = {
   announce: act((context, event) => ({ emit: joined(context, 'from' in event ? nodeOf(event.from) : null) })),
   announceAlone: act((context) => ({ emit: joined(context, null) })),
 
-  /**
-   * Exchanges tables with a random member that has not left. This includes dead members and forgotten seeds, so that the two sides of a healed
-   * partition merge again.
-   */
-  beginPushPull: act((context) => {
-    const { members, order, node, seeds } = context;
-    const forgotten = seeds.filter((seed) => !members.has(seed));
-    let { random } = context;
-    for (let tries = 0; tries < 20; tries++) {
-      const [index, next] = drawInteger(random, order.size + forgotten.length);
-      random = next;
-      const name = order.get(index) ?? (forgotten[index - order.size] as string);
-      const isGone = index < order.size && (members.get(name)?.status ?? 'left') === 'left';
-      if (name !== node && !isGone)
-        return { change: { random }, send: { to: memberAddress(context, name), message: pushPull(context, false) } };
-    }
-    return { change: { random } };
-  }),
+  beginPushPull: act(beginPushPull),
+  exchangeWith: act('member.exchange', (context, { node }) => ({
+    send: { to: memberAddress(context, node), message: pushPull(context, false) },
+  })),
   /** A rejected joiner gets a refusal instead of the table, which would make it consider itself a member. */
   answerPushPull: act('PushPull', (context, { from }) => {
     const { members, cluster } = context;
     const name = nodeOf(from);
     if (members.has(name) || members.size < MAX_MEMBERS)
       return { reply: { type: 'PushPullReply', cluster, members: table(context) } };
-    const text = `${name} was not let in: a cluster has ${MAX_MEMBERS} members at most, those gone within a day among them; split it.`;
+    const text = `${name} was not let in: a cluster has ${MAX_MEMBERS} members at most, including those that it remembers as gone; split it.`;
     return { reply: { type: 'Refusal', code: 'MEMBERS_FULL', text } };
   }),
 

@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { callActions } from './calls.ts';
 import { initialContext } from './context.ts';
 import { exchangeActions, exchangeDelays, exchangeGuards } from './exchange.ts';
 import { detectorActions, detectorDelays, detectorGuards } from './probing.ts';
@@ -15,14 +16,14 @@ export const swimMachine = setup({
   types,
   delays: { ...detectorDelays, ...exchangeDelays },
   guards: { ...guards, ...detectorGuards, ...exchangeGuards },
-  actions: { ...actions, ...detectorActions, ...exchangeActions },
+  actions: { ...actions, ...detectorActions, ...exchangeActions, ...callActions },
 }).createMachine({
   id: 'swim',
   context: ({ input }) => initialContext(input),
 
   // Handled in every state, because updates are piggybacked on all messages (§4.1).
   on: {
-    Ping: [foreign, { actions: ['learn', 'answerPing'], description: 'Answer the ping (§3.1)' }],
+    Ping: [foreign, { actions: ['learn', 'answerPing', 'reportCall'], description: 'Answer the ping (§3.1)' }],
     PingReq: [
       foreign,
       { actions: ['learn', 'relayPing'], description: 'Ping the target on behalf of the requester (§3.1)' },
@@ -32,7 +33,7 @@ export const swimMachine = setup({
       { guard: 'isForgedAck', actions: 'refuseForged' },
       { guard: 'isRelayed', actions: ['learn', 'passOn'], description: 'Forward the answer to the requester (§3.1)' },
       { guard: 'answersProbe', actions: ['learn', 'countAck'], description: 'The target is alive' },
-      { actions: 'learn', description: 'Too late for its period; the updates count all the same' },
+      { actions: ['learn', 'reportAnswer'], description: 'The answer to a call, or too late for its period' },
     ],
     Nack: [
       foreign,
@@ -87,7 +88,12 @@ export const swimMachine = setup({
 
     member: {
       type: 'parallel',
-      on: { 'member.leave': { target: 'leaving' } },
+      on: {
+        'member.leave': { target: 'leaving' },
+        'member.call': { actions: 'call', description: 'The host asks which of these nodes answer' },
+        'member.suspect': { actions: 'suspectSilent', description: 'These members answer no calls' },
+        'member.exchange': { actions: 'exchangeWith', description: 'The host has found a node that is no member' },
+      },
       states: {
         detector: {
           initial: 'settling',

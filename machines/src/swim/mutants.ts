@@ -1,5 +1,6 @@
 import { forgetting, type Mutant, nodeOf, replacing } from '@synod/protocol';
 import type { SwimContext } from './context.ts';
+import { beginPushPull } from './exchange.ts';
 import { processClaims, processTimeout } from './hearing.ts';
 import type { Update } from './messages.ts';
 import { startProbe, suspectProbeTarget } from './probing.ts';
@@ -117,6 +118,15 @@ export const swimMutants: readonly Mutant[] = [
     }),
     violates: ['Suspected First', NO_HEARSAY_PROPERTY],
     simulate: { ...troubled, simulation: 'returning', faults: ['duplicate'] },
+  },
+  {
+    name: 'abandons-seeds',
+    mistake: 'Members never contact a seed that has left, so it remains a cluster of its own after a restart.',
+    source: 'memberlist: a member without other seeds starts a new cluster',
+    role: 'member',
+    mutate: replacing({ beginPushPull: act((member) => beginPushPull({ ...member, seeds: [] })) }),
+    violates: [AGREEMENT_GOAL],
+    simulate: { ...troubled, simulation: 'restarted-seed', faults: ['duplicate'] },
   },
   {
     name: 'tells-for-ever',

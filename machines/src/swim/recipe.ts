@@ -1,6 +1,6 @@
 import { assert, isName, type Membership, type Metadata } from '@synod/protocol';
 import { type GossipOptions, gossipRecipe } from '../gossip/index.ts';
-import type { SwimSettings } from './context.ts';
+import { DEFAULT_PERIOD_MS, type SwimSettings } from './context.ts';
 import { swimProtocol } from './protocol.ts';
 
 export interface SwimOptions extends Partial<Omit<SwimSettings, 'lifeguard'>> {
@@ -22,12 +22,16 @@ export interface SwimOptions extends Partial<Omit<SwimSettings, 'lifeguard'>> {
 export function swim({ seeds = [], gossip, ...settings }: SwimOptions = {}): Membership {
   const names = seeds.map((seed) => (typeof seed === 'string' ? seed : seed.node));
   for (const name of names) assert(isName(name), `"${name}" names no node`);
+  const { periodMs = DEFAULT_PERIOD_MS, pushPullMs = Number.POSITIVE_INFINITY } = settings;
+  // The host searches for dead members by calls, so the table keeps them only until the news has spread.
+  const { retentionMs = 600 * Math.max(periodMs, DEFAULT_PERIOD_MS) } = settings;
   return {
     member: {
       name: 'swim',
       protocol: swimProtocol,
       input: ({ cluster, metadata }: { readonly cluster: string; readonly metadata: Metadata }) => ({
         ...settings,
+        retentionMs,
         seeds: names,
         cluster,
         metadata,
@@ -35,5 +39,11 @@ export function swim({ seeds = [], gossip, ...settings }: SwimOptions = {}): Mem
     },
     gossip: gossipRecipe(gossip),
     seedUrls: Object.fromEntries(seeds.flatMap((seed) => (typeof seed === 'string' ? [] : [[seed.node, seed.url]]))),
+    calls: {
+      seeds: names,
+      periodMs,
+      suspicionMs: settings.suspicionMinMs ?? 4 * periodMs,
+      reconnectMs: Math.min(5 * periodMs, pushPullMs),
+    },
   };
 }

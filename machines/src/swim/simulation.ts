@@ -91,6 +91,31 @@ const returning: Simulation = {
   },
 };
 
+const restartedSeed: Simulation = {
+  name: 'restarted-seed',
+  about: 'A seed has left and restarted. It has no seeds itself, so the others must find it.',
+  nodes: { default: 4, min: 3, max: 64 },
+  clients: { default: 0, min: 0, max: 0 },
+  configure: ({ nodes }) => {
+    const names = memberNames(nodes);
+    const input = { pushPullMs: 5_000 };
+    // The members ask their first seed when they start, which must not be n1.
+    const known = { ...input, ...initialMembers(names), seeds: ['n2', 'n3', 'n1'] };
+    const left = { status: 'left', node: 'n1', incarnation: 0, metadata: {} };
+    const event = { type: 'Nack', cluster: 'synod', sequence: 0, updates: [left] };
+    return {
+      members: names.map((node) => ({
+        address: addressOf(node),
+        role: 'member',
+        input: node === 'n1' ? input : known,
+      })),
+      requests: names.slice(1).map((node) => ({ atMs: 0, from: addressOf('n1'), to: addressOf(node), event })),
+      properties: swimProperties,
+      progress: { about: AGREEMENT_GOAL, withinMs: 120_000, holds: allSeeEachOtherAlive },
+    };
+  },
+};
+
 /** Members under every fault: a member wrongly declared dead must come back. */
 export const swimSimulations: readonly Simulation[] = [
   simulation(
@@ -104,4 +129,5 @@ export const swimSimulations: readonly Simulation[] = [
     pushPullMs: 5_000,
   })),
   returning,
+  restartedSeed,
 ];

@@ -51,15 +51,28 @@ export interface MembershipRefused extends EventObject {
   readonly text: string;
 }
 
+/** Emitted when a node has answered a `member.call` of this node, or has called this node. */
+export interface MemberHeard extends EventObject {
+  readonly type: 'memberHeard';
+  readonly node: string;
+  readonly isAnswer: boolean;
+}
+
 /** The events that a membership machine emits to its host. */
-export type MembershipEvent = MemberChanged | MemberJoined | MemberDeparted | MembershipRefused;
+export type MembershipEvent = MemberChanged | MemberJoined | MemberDeparted | MemberHeard | MembershipRefused;
 
 /** The requests that a host may send to a membership machine. */
 export type MembershipRequest =
   /** Leave the cluster gracefully. */
   | { readonly type: 'member.leave' }
   /** Publish new metadata of this node. */
-  | { readonly type: 'member.describe'; readonly metadata: Metadata };
+  | { readonly type: 'member.describe'; readonly metadata: Metadata }
+  /** Ask nodes to answer, directly or through other members. They need not be members. */
+  | { readonly type: 'member.call'; readonly direct: readonly string[]; readonly indirect: readonly string[] }
+  /** Suspect members that answer no calls. */
+  | { readonly type: 'member.suspect'; readonly nodes: readonly string[] }
+  /** Exchange the lists of members with a node. */
+  | { readonly type: 'member.exchange'; readonly node: string };
 
 /** Emitted when a fact of a node was added, changed, or removed (`value` is null). */
 export interface FactChanged extends EventObject {
@@ -88,6 +101,17 @@ export interface ServiceRecipe {
   input(node: { readonly node: string; readonly cluster: string; readonly metadata: Metadata }): object;
 }
 
+/** What a host must know to call nodes through a membership machine. Times are in milliseconds. */
+export interface MembershipCalls {
+  readonly seeds: readonly string[];
+  /** The interval at which the machine probes a member and passes on news. */
+  readonly periodMs: number;
+  /** The shortest time for which the machine suspects a member before it declares it dead. */
+  readonly suspicionMs: number;
+  /** The interval between calls to seeds and dead members; 0 disables them. */
+  readonly reconnectMs: number;
+}
+
 /** The option `membership` of `createSystem`: the protocols that maintain the member list and spread facts. */
 export interface Membership {
   /** Receives `MembershipRequest`s, emits `MembershipEvent`s. */
@@ -96,4 +120,6 @@ export interface Membership {
   readonly gossip: ServiceRecipe;
   /** URLs of the seeds by node, as far as known in advance. */
   readonly seedUrls: Readonly<Record<string, string>>;
+  /** Set if `member` handles `member.call`, `member.suspect` and `member.exchange`. */
+  readonly calls?: MembershipCalls;
 }

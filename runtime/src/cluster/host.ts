@@ -20,6 +20,8 @@ export interface ClusterHost {
   /** Reports that all actors of a node have ended. */
   nodeEnded(node: string, reason: string): void;
   note(text: string, code: string): void;
+  /** Logs a warning. */
+  warn(text: string, code: string): void;
   /** Stops the system, and resolves `closed` with the error. */
   fail(error: SynodError): void;
 }

@@ -24,8 +24,6 @@ export class MemberTable {
   readonly #present = new Map<string, MemberView>();
   /** Former members, in order of departure. */
   readonly #gone = new Map<string, MemberView>();
-  /** For each node, the incarnation that was declared down. Later reports about it are ignored. */
-  readonly #downed = new Map<string, string>();
   #hasJoined = false;
 
   constructor(self: string, metadata: Metadata, waits: boolean) {
@@ -67,9 +65,15 @@ export class MemberTable {
     return gone && reasonOf(gone.status);
   }
 
+  /** The incarnation of a node that this side has declared down, if any. */
+  downedLifeOf(node: string): string | undefined {
+    const gone = this.#gone.get(node);
+    return this.#waits && gone?.status === 'dead' ? incarnationIdOf(gone) : undefined;
+  }
+
   /** Whether an update concerns an incarnation that this side has declared down. */
   isDowned(member: MemberView): boolean {
-    const incarnationId = this.#downed.get(member.node);
+    const incarnationId = this.downedLifeOf(member.node);
     return incarnationId !== undefined && incarnationId === incarnationIdOf(member);
   }
 
@@ -96,8 +100,6 @@ export class MemberTable {
   markDown(node: string): MembershipChange {
     const member = this.#present.get(node);
     if (!member) return NOTHING;
-    const incarnationId = incarnationIdOf(member);
-    if (incarnationId !== undefined) this.#downed.set(node, incarnationId);
     return this.#remove({ ...member, status: 'dead' });
   }
 
@@ -118,7 +120,6 @@ export class MemberTable {
   }
 
   #up(member: MemberView, before: MemberView | undefined): MembershipChange {
-    this.#downed.delete(member.node);
     this.#gone.delete(member.node);
     this.#present.set(member.node, member);
     const hasRestarted = before !== undefined && incarnationIdOf(before) !== incarnationIdOf(member);

@@ -22,11 +22,11 @@ import * as errors from './errors.ts';
 import { GossipedFacts } from './facts.ts';
 import type { ClusterHost } from './host.ts';
 import { type MembershipChange, MemberTable } from './members.ts';
-import { checkMetadata, incarnationIdOf, METADATA_KEYS, nextJoinOrder } from './metadata.ts';
+import { checkMetadata, METADATA_KEYS } from './metadata.ts';
 import { OneTimeEvent } from './milestone.ts';
 import type { ClusterOptions } from './options.ts';
+import { Partitions } from './partitions.ts';
 import { FactRegistry } from './registry.ts';
-import { SplitBrainResolver } from './resolver.ts';
 import { FactTopics } from './topics.ts';
 
 /** Implements `ClusterHandle` for one node, on top of a membership actor and a gossip actor. */
@@ -39,7 +39,7 @@ export class NodeCluster implements ClusterHandle {
   readonly #host: ClusterHost;
   readonly #members: MemberTable;
   readonly #facts: GossipedFacts;
-  readonly #resolver: SplitBrainResolver | undefined;
+  readonly #partitions: Partitions;
   readonly #joined: OneTimeEvent;
   readonly #departed: OneTimeEvent;
   #refusal: SynodError | undefined;
@@ -67,16 +67,14 @@ export class NodeCluster implements ClusterHandle {
     const publish = (other: string, topic: string, message: Message) =>
       this.#sendControl(other, { type: 'Publish', topic, message });
     this.topics = new FactTopics({ node, self: address(SYSTEM_ACTOR, node), facts, isAlive, publish, send });
-    this.#resolver =
-      options.splitBrain &&
-      new SplitBrainResolver(options.splitBrain, {
-        clock,
-        members: () => this.#members.all(),
-        decided: (decision, dead) => {
-          if (decision === 'down') return this.#down('this side of a split must stop');
-          for (const other of dead) this.#apply(other, this.#members.markDown(other));
-        },
-      });
+    this.#partitions = new Partitions(options, this.#members, {
+      ...host,
+      ask: (request) => this.#askMember(request),
+      sendControl: (other, message) => this.#sendControl(other, message),
+      remove: (other) => this.#apply(other, this.#members.markDown(other)),
+      describe: (metadata) => this.#describe(metadata),
+      down: (why) => this.#down(why),
+    });
   }
 
   get members(): readonly MemberView[] {
@@ -124,7 +122,7 @@ export class NodeCluster implements ClusterHandle {
     const { node, note, isAlive } = this.#host;
     if (!this.#leaving) {
       this.#leaving = true;
-      this.#resolver?.close();
+      this.#partitions.close();
       this.#joined.settle(errors.clusterLeftError(node));
       if (!isAlive(this.#options.membership.member.name)) this.#departed.settle();
       this.#askMember({ type: 'member.leave' });
@@ -151,10 +149,14 @@ export class NodeCluster implements ClusterHandle {
       return true;
     }
     const isMember = this.#members.has(nodeOf(from)) || this.#members.endOf(nodeOf(from)) !== undefined;
-    if (control?.type !== 'Down' || control.life !== this.#host.incarnationId || !this.#resolver || !isMember)
+    if (control?.type !== 'Down' || control.life !== this.#host.incarnationId || !this.#options.splitBrain || !isMember)
       return false;
-    this.#down(`${nodeOf(from)} is on the side that continued`);
+    this.#partitions.toldToStop(nodeOf(from));
     return true;
+  }
+
+  has(node: string): boolean {
+    return this.#members.has(node);
   }
 
   /** Returns why a node's actors have ended, if it is a former member. */
@@ -171,7 +173,7 @@ export class NodeCluster implements ClusterHandle {
 
   close(): void {
     this.#closed = true;
-    this.#resolver?.close();
+    this.#partitions.close();
     this.#joined.settle(errors.clusterStoppedError());
     this.#departed.settle();
     this.topics.close();
@@ -185,11 +187,10 @@ export class NodeCluster implements ClusterHandle {
       case 'memberChanged':
         return this.#leaving ? undefined : this.#onChange(event.member);
       case 'memberJoined':
-        if (this.#options.splitBrain?.strategy === 'keep-oldest' && !this.#joined.isReached) {
-          const { metadata } = this.#members.self;
-          this.#describe({ ...metadata, [METADATA_KEYS.age]: String(nextJoinOrder(this.#members.all())) });
-        }
+        if (!this.#joined.isReached) this.#partitions.takeAge();
         return this.#joined.settle();
+      case 'memberHeard':
+        return this.#leaving ? undefined : this.#partitions.heard(event);
       case 'memberDeparted':
         return this.#departed.settle();
       case 'membershipRefused':
@@ -206,11 +207,7 @@ export class NodeCluster implements ClusterHandle {
   #onChange(member: MemberView): void {
     const { node, status, metadata } = member;
     const isUp = status === 'alive' || status === 'suspect';
-    const life = incarnationIdOf(member);
-    if (this.#members.isDowned(member)) {
-      if (isUp && life !== undefined) this.#sendControl(node, { type: 'Down', life });
-      return;
-    }
+    if (this.#members.isDowned(member)) return isUp ? this.#partitions.tellIfDowned(node) : undefined;
     const url = metadata.url;
     if (isUp && url !== undefined && node !== this.#host.node) this.#learn(node, url);
     this.#apply(node, this.#members.take(member));
@@ -235,7 +232,8 @@ export class NodeCluster implements ClusterHandle {
     if (ended !== undefined) {
       this.#host.nodeEnded(node, ended);
       if (!this.#members.has(node)) {
-        this.#host.transport?.release?.(node);
+        const { seedUrls } = this.#options.membership;
+        this.#host.transport?.release?.(node, Object.hasOwn(seedUrls, node) ? seedUrls[node] : undefined);
         this.#askGossip({ type: 'gossip.forget', node } satisfies GossipRequest);
       }
     }
@@ -244,7 +242,7 @@ export class NodeCluster implements ClusterHandle {
       this.#updatePeersSoon();
     }
     for (const event of events) this.events$.next(event);
-    this.#resolver?.update();
+    this.#partitions.update(node, events);
   }
 
   /** Updates the gossip peers at most once per turn, because many members can change at once. */
@@ -272,7 +270,7 @@ export class NodeCluster implements ClusterHandle {
   #down(why: string): void {
     if (this.#closed || this.#leaving) return;
     this.#leaving = true;
-    this.#resolver?.close();
+    this.#partitions.close();
     this.#departed.settle();
     const error = errors.clusterDownedError(this.#host.node, why);
     this.#host.note(error.message, error.code);

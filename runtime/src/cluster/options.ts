@@ -1,6 +1,6 @@
-import { assert, isName, type Membership, type Metadata, SynodError } from '@synod/protocol';
+import { assert, isName, type Membership, type MembershipCalls, type Metadata, SynodError } from '@synod/protocol';
 import { checkMetadata } from './metadata.ts';
-import type { SplitBrainOptions } from './split-brain.ts';
+import { DEFAULT_STABLE_MS, type SplitBrainOptions } from './split-brain.ts';
 
 /** Options for a node that joins a cluster. */
 export interface ClusterOptions {
@@ -15,6 +15,21 @@ export interface ClusterOptions {
    * membership protocol says so, and every side of a partition keeps running.
    */
   readonly splitBrain?: SplitBrainOptions;
+}
+
+/** The protocol periods within which a member is suspected and all members of a side have heard of it. */
+const NOTICE_PERIODS = 20;
+
+/** Explains why a losing side may stop too late with these options, if it may. */
+export function splitBrainWarning(
+  { stableAfterMs = DEFAULT_STABLE_MS }: SplitBrainOptions,
+  calls: MembershipCalls | undefined,
+): string | undefined {
+  const risk = 'A member that is cut off may still run when the others announce its death';
+  if (!calls) return `${risk}, because the membership protocol cannot call members; use swim().`;
+  const leastMs = NOTICE_PERIODS * calls.periodMs;
+  if (stableAfterMs >= leastMs) return undefined;
+  return `${risk}, because stableAfterMs (${stableAfterMs}) is less than ${NOTICE_PERIODS} times periodMs (${calls.periodMs}); raise stableAfterMs to ${leastMs}, or lower periodMs.`;
 }
 
 /** @throws SynodError `CLUSTER_INVALID` or `METADATA_INVALID`. */

@@ -1,11 +1,15 @@
 import type { MemberView } from '@synod/protocol';
 import type { Clock, Timer } from '../clock.ts';
 import { joinOrderOf, METADATA_KEYS } from './metadata.ts';
-import { resolveSplitBrain, type SplitBrainOptions, type SplitDecision, type SplitMember } from './split-brain.ts';
+import {
+  DEFAULT_STABLE_MS,
+  resolveSplitBrain,
+  type SplitBrainOptions,
+  type SplitDecision,
+  type SplitMember,
+} from './split-brain.ts';
 
-const DEFAULT_STABLE_MS = 20_000;
-
-interface ResolverHost {
+export interface ResolverHost {
   readonly clock: Clock;
   /** Returns all members, including this node. Those with the status `dead` await a decision. */
   members(): Iterable<MemberView>;
@@ -14,8 +18,8 @@ interface ResolverHost {
 }
 
 /**
- * Resolves a split brain once the members, and which of them are dead, have been stable for long enough. It first waits
- * until each member suspected at that moment is confirmed alive or dead.
+ * Resolves a split brain for a membership protocol without calls. It decides once the members, and which of them are dead, have been stable for
+ * long enough. It first waits until each member suspected at that moment is confirmed alive or dead.
  */
 export class SplitBrainResolver {
   readonly #options: SplitBrainOptions;
@@ -77,16 +81,20 @@ export class SplitBrainResolver {
     this.close();
     const dead = members.filter(isDead).map(({ node }) => node);
     const beforeSplit = Math.min(...dead.map((node) => this.#since.get(node) ?? 0));
-    const sides: SplitMember[] = members.map((member) => ({
-      node: member.node,
-      isReachable: !isDead(member),
-      isJoining: (this.#arrivalOrder.get(member.node) ?? 0) > beforeSplit,
-      role: member.metadata[METADATA_KEYS.role],
-      age: joinOrderOf(member),
-    }));
+    const sides = members.map((member) =>
+      splitMemberOf(member, !isDead(member), (this.#arrivalOrder.get(member.node) ?? 0) > beforeSplit),
+    );
     this.#host.decided(resolveSplitBrain(this.#options, sides), dead);
   }
 }
+
+export const splitMemberOf = (member: MemberView, isReachable: boolean, isJoining: boolean): SplitMember => ({
+  node: member.node,
+  isReachable,
+  isJoining,
+  role: member.metadata[METADATA_KEYS.role],
+  age: joinOrderOf(member),
+});
 
 const isDead = ({ status }: MemberView): boolean => status === 'dead';
 const isSuspect = ({ status }: MemberView): boolean => status === 'suspect';

@@ -74,16 +74,18 @@ function first(members: readonly SplitMember[], order: (a: SplitMember, b: Split
   return lowest;
 }
 
+export const DEFAULT_STABLE_MS = 20_000;
+
 export interface SplitBrainLimits {
   /**
-   * Milliseconds without a change in reachability before a decision. Must be longer than the time from the first to the last detection of an
-   * unreachable member; otherwise a side decides on incomplete information. Default 20,000.
+   * Milliseconds for which the other side must be silent before a losing side stops. The winning side waits as long again before it announces
+   * the deaths. Less than 20 periods of the membership protocol gets the warning `SPLIT_BRAIN_UNSAFE`. Default 20,000.
    */
   readonly stableAfterMs?: number;
 }
 
 export type SplitBrainOptions = SplitBrainStrategy &
   SplitBrainLimits & {
-    /** Called on the side that stops, instead of shutting down the system. Shut it down soon, because the other side considers this node dead. */
+    /** Called on the side that stops, instead of shutting down the system. Stop its work at once, because the other side will consider this node dead. */
     readonly onDown?: (error: Error) => void;
   };

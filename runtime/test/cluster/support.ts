@@ -25,12 +25,12 @@ export interface Node {
 }
 
 /** A member whose trace and events are kept; it is killed after the test. */
-export async function startNode(options: ClusterSystemOptions): Promise<Node> {
+export async function startNode(options: ClusterSystemOptions, isTraced = true): Promise<Node> {
   const system = await createSystem({ log: false, ...options });
   afterTest(() => system.kill());
   const trace: TraceRecord[] = [];
   const events: ClusterEvent[] = [];
-  system.trace$.subscribe((record) => trace.push(record));
+  if (isTraced) system.trace$.subscribe((record) => trace.push(record));
   system.cluster.events$.subscribe((event) => events.push(event));
   return {
     name: options.node,

@@ -1,64 +1,15 @@
 /** @module-tag exhaustive */
 
 import { swim } from '@synod/machines/swim';
-import { address, type Envelope, nodeOf } from '@synod/protocol';
+import { address } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import {
-  type ClusterSystemOptions,
-  createMemoryNetwork,
-  createMemoryStorage,
-  createVirtualClock,
-  type Publication,
-} from '../../src/index.ts';
+import { createMemoryStorage, type Publication } from '../../src/index.ts';
 import { counter } from '../support.ts';
-import { type Node, startNode } from './support.ts';
+import type { Node } from './support.ts';
+import { all, cluster, names, network } from './swim-network.ts';
 
 /** SWIM's own defaults: in a small cluster a dead member is found within half a minute. */
 const FOUND_MS = 40_000;
-
-/** Members over the memory network, in virtual time; their network can be partitioned. */
-function network(options: Partial<ClusterSystemOptions> = {}) {
-  const clock = createVirtualClock();
-  let cut = (_a: string, _b: string) => false;
-  const memory = createMemoryNetwork({
-    serialise: true,
-    route: ({ from, to }: Envelope, deliver) => {
-      if (!cut(nodeOf(from), nodeOf(to))) queueMicrotask(deliver);
-    },
-  });
-  const start = (node: string, more: Partial<ClusterSystemOptions> = {}): Promise<Node> =>
-    startNode({
-      node,
-      clock,
-      seed: 1,
-      transport: memory.transport(),
-      membership: swim({ seeds: ['n1', 'n2'] }),
-      ...options,
-      ...more,
-    });
-  const part = (side: readonly string[]) => {
-    cut = (a, b) => side.includes(a) !== side.includes(b);
-  };
-  const heal = () => {
-    cut = () => false;
-  };
-  return { clock, start, part, heal };
-}
-
-const names = (node: Node) => node.system.cluster.members.map((member) => member.node);
-const all = (count: number) => Array.from({ length: count }, (_, index) => `n${index + 1}`);
-
-async function cluster(count: number, options: Partial<ClusterSystemOptions> = {}) {
-  const net = network(options);
-  const nodes: Node[] = [];
-  for (const name of all(count)) {
-    nodes.push(await net.start(name));
-    await net.clock.advance(1_000);
-  }
-  await net.clock.advance(10_000);
-  const [n1, n2, n3] = nodes as [Node, Node, Node];
-  return { ...net, nodes, n1, n2, n3 };
-}
 
 describe('a few nodes with SWIM', () => {
   it('know each other, with metadata, registry and topics', async () => {

@@ -58,6 +58,36 @@ const trio = async (options: Options = {}) => {
   return { n1, n2, n3 };
 };
 
+describe('a seed that returns at another address than it had published', () => {
+  const allMeet = (nodes: readonly Node[]) =>
+    eventually(() => expect(nodes.map(names)).toEqual(nodes.map(() => ['n1', 'n2'])));
+
+  it('is found at the address that the function peers gives', async () => {
+    let n1 = await start('n1');
+    const system = { membership: swim({ ...QUICK, seeds: ['n1'] }) };
+    const n2 = await start('n2', { transport: { peers: () => n1.transport.url }, system });
+    await allMeet([n1, n2]);
+    const old = n1;
+    n1 = await start('n1');
+    await old.system.kill();
+    await allMeet([n1, n2]);
+  });
+
+  it.each(['seeds', 'peers'])('is found at its address in the list %s', async (list) => {
+    const n1 = await start('n1');
+    const { url } = n1.transport;
+    const byName = { transport: { peers: { n1: url } }, system: { membership: swim({ ...QUICK, seeds: ['n1'] }) } };
+    const n2 = await start('n2', list === 'seeds' ? { seeds: [n1] } : byName);
+    await allMeet([n1, n2]);
+    // Another node has the published address by the time that the seed returns.
+    const published = (await start('other')).transport.url;
+    n1.system.cluster.describe({ url: published });
+    await eventually(() => expect(n2.system.cluster.members[0]?.metadata.url).toBe(published));
+    await n1.system.shutdown();
+    await allMeet([await start('n1', { transport: { listen: { port: Number(new URL(url).port) } } }), n2]);
+  });
+});
+
 describe('members over WebSockets', () => {
   it('find each other through one seed, and learn where the others listen', async () => {
     const { n1, n2, n3 } = await trio({ system: { metadata: { zone: 'a' } } });

@@ -166,6 +166,13 @@ describe('push-pull', () => {
     expect([...asked].toSorted()).toEqual(['n2', 'n3', 'n7']);
   });
 
+  it('reaches live members and seeds, however many members are dead', () => {
+    const one = exchanging(member(200, { seeds: ['n3'] })).receive('n2', ping([claim('left', 'n3')]));
+    for (let index = 4; index <= 200; index++) one.findDead(`n${index}`);
+    const asked = Array.from({ length: 100 }, () => one.fire('pushPullInterval').sent[0]?.to);
+    for (const node of ['n2', 'n3']) expect(asked.filter((to) => to === node).length).toBeGreaterThan(4);
+  });
+
   it('of a member that is alone goes to its seeds', () => {
     const one = exchanging(member(2, { pushPullMs: 5_000, seeds: ['n7'] }));
     one

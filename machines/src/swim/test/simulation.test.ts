@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { EventObject } from 'xstate';
 import { initialMembers, type SwimContext, specification } from '../index.ts';
 
-describe.each(['group', 'joining', 'returning'])('%s', (simulation) => {
+describe.each(['group', 'joining', 'returning', 'restarted-seed'])('%s', (simulation) => {
   it.each([1, 2, 3, 4, 5, 6])('seed %i: all properties hold under faults, and afterwards all members agree', (seed) => {
     expect(simulate(specification, { simulation, seed, seconds: 60 }).violations).toEqual([]);
   });
