@@ -15,12 +15,11 @@ import {
 import { describeError, SynodError } from '@synod/protocol';
 import { printable } from '@synod/runtime/wire';
 import { type NatsOptions, natsOptionsError, serverUrlsOf } from './options.ts';
+import { watchServer } from './watch-server.ts';
+import { systemClock } from '@synod/runtime/wire';
 
 /** Reconnect quickly: a server restarts in about a second, and followers get no heartbeats meanwhile. */
 const RECONNECT = { maxReconnectAttempts: -1, reconnectTimeWait: 250, ignoreAuthErrorAbort: true };
-
-/** A silent connection is closed after three of these intervals. The library's default is two minutes. */
-const PING_MS = 5_000;
 
 const CONNECT_MS = 5_000;
 
@@ -43,7 +42,6 @@ export async function connectToNats(options: NatsOptions, own: ConnectionOptions
   const settings: ConnectionOptions = {
     servers: urls.map(({ host }) => host),
     ...RECONNECT,
-    pingInterval: PING_MS,
     timeout: CONNECT_MS,
     authenticator: [
       ...(creds === undefined ? [] : [fromFile('creds', creds, credsAuthenticator)]),
@@ -57,6 +55,7 @@ export async function connectToNats(options: NatsOptions, own: ConnectionOptions
   const connection = await connect(settings).catch((error: unknown) => {
     throw natsError(error, urls.map(({ host }) => host).join(', '));
   });
+  watchServer(connection, systemClock);
   if ((connection.info?.max_payload ?? MIN_PAYLOAD) >= MIN_PAYLOAD) return connection;
   await connection.close();
   throw natsOptionsError(`The NATS server's max_payload is too small; raise it to at least ${MIN_PAYLOAD}.`);

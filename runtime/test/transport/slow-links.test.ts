@@ -1,0 +1,93 @@
+import { senderOf, sendToActor } from '@synod/protocol';
+import { runScenario, SLOW_LINKS } from '@synod/test-support/simulation/scenario';
+import type { NodeOptions, SimulatedWorld } from '@synod/test-support/simulation/world';
+import { upTo } from '@synod/test-support/transport/support';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { createMachine } from 'xstate';
+import { createFaultyTransport, createMemoryNetwork, createSystem, createVirtualClock, type System } from '../../src/index.ts';
+
+const put = (bytes: number) => ({ type: 'Put', bytes: new Uint8Array(bytes) });
+
+/** Starts an actor that answers each message. Returns the types that it gets. */
+async function sink(system: System) {
+  const seen: string[] = [];
+  const machine = createMachine({
+    on: { '*': { actions: [({ event }) => seen.push(event.type), sendToActor(({ event }) => senderOf(event), { type: 'Done' })] } },
+  });
+  await system.spawn('sink', machine);
+  return seen;
+}
+
+describe.each(['listed', 'on demand'])('with peers %s, at 1 Mbit/s', (kind) => {
+  async function start(world: SimulatedWorld, name: string, wire: NodeOptions['wire'] = {}) {
+    const urlOf = (peer: string) => world.network.hostNameOf(peer);
+    const peers = kind === 'listed' ? { a: urlOf('a'), b: urlOf('b') } : urlOf;
+    const node = await world.start(name, { wire: { peers, ...wire } });
+    return { ...node, seen: await sink(node.system) };
+  }
+
+  async function pair(world: SimulatedWorld, wire?: NodeOptions['wire']) {
+    const [a, b] = [await start(world, 'a', wire), await start(world, 'b', wire)];
+    await a.system.ask('sink@b', { type: 'Hello' });
+    return { a, b };
+  }
+
+  it.each(['one direction', 'both directions'])('a full queue crosses in %s', (directions) =>
+    runScenario(SLOW_LINKS, async (world) => {
+      const { a, b } = await pair(world, { idleMs: 10_000, stalledMs: 20_000 });
+      for (const _ of upTo(4)) {
+        a.system.send('sink@b', put(4_190_000));
+        if (directions === 'both directions') b.system.send('sink@a', put(4_190_000));
+      }
+      await a.system.ask('sink@b', { type: 'Last' }, { timeoutMs: 160_000 });
+      expect(b.seen).toHaveLength(6);
+      expect([a, b].map(({ transport }) => transport.stats().dropped)).toEqual([{}, {}]);
+    }),
+  );
+
+  it.each(['a', 'b', 'a and b'])('a transfer fails within 7 seconds when the bytes of %s get lost', (cut) =>
+    runScenario(SLOW_LINKS, async (world) => {
+      const { a, b } = await pair(world);
+      const failure = a.system.ask('sink@b', put(4_000_000), { timeoutMs: 17_000 }).catch((error) => error);
+      b.system.send('sink@a', put(4_000_000));
+      await world.sleep(10_000);
+      expect(a.transport.stats().dropped).toEqual({});
+      world.network.cut((from) => cut.split(' ').includes(from));
+      expect(await failure).toMatchObject({ code: 'MESSAGE_UNDELIVERED', definite: false });
+    }),
+  );
+
+  it('a request that times out while its peer is down is never sent, and frees its place in the queue', () =>
+    runScenario(SLOW_LINKS, async (world) => {
+      const a = await start(world, 'a', { queue: { maxMessages: 2 } });
+      a.system.send('sink@b', { type: 'First' });
+      for (const timeoutMs of [0, 200, 200])
+        await expect(a.system.ask('sink@b', { type: 'Charge' }, { timeoutMs })).rejects.toMatchObject({ code: 'ASK_TIMEOUT', definite: true });
+      const b = await start(world, 'b');
+      await a.system.ask('sink@b', { type: 'Last' }, { timeoutMs: 20_000 });
+      expect(b.seen).toEqual(['First', 'Last']);
+    }));
+
+  it('a request that times out behind a large one is never sent, and only its error is definite', () =>
+    runScenario(SLOW_LINKS, async (world) => {
+      const { a, b } = await pair(world);
+      const asks = [put(500_000), { type: 'Charge' }].map((each) => a.system.ask('sink@b', each, { timeoutMs: 500 }));
+      expect(await Promise.allSettled(asks)).toMatchObject([{ reason: { definite: false } }, { reason: { definite: true } }]);
+      await a.system.ask('sink@b', { type: 'Last' }, { timeoutMs: 20_000 });
+      expect(b.seen).toEqual(['Hello', 'Put', 'Last']);
+    }));
+});
+
+it('a request that times out in a wrapper of the transport is never sent', async () => {
+  const [clock, network] = [createVirtualClock(), createMemoryNetwork()];
+  const transport = createFaultyTransport(network.transport(), { clock });
+  transport.setFaults({ groups: [], links: [{ kind: 'delay', addMs: [500, 500] }] });
+  const a = await createSystem({ node: 'a', transport, clock });
+  const b = await createSystem({ node: 'b', transport: network.transport(), clock });
+  onTestFinished(async () => void (await Promise.all([a.kill(), b.kill()])));
+  const seen = await sink(b);
+  const asks = Promise.allSettled([a.ask('sink@b', { type: 'Charge' }, { timeoutMs: 100 }), a.ask('sink@b', { type: 'Last' })]);
+  await clock.advance(1_000);
+  await asks;
+  expect(seen).toEqual(['Last']);
+});
