@@ -14,7 +14,7 @@ import type { Observable } from 'rxjs';
 import type { EventObject } from 'xstate';
 import type { RecordedActor } from './cells/recorded-actor.ts';
 import { StepWriter } from './cells/step-writer.ts';
-import type { CellOptions, CellPhase, CellRecord, CellStep } from './cells/types.ts';
+import type { CellPhase, CellRecord, CellStep, LeasedCellOptions } from './cells/types.ts';
 import type { CellHost } from './host.ts';
 import { type ArrivedMessage, Mailbox, type MailboxEntry, type MailboxTask } from './mailbox.ts';
 import { ActorStreams } from './snapshots.ts';
@@ -57,18 +57,20 @@ export abstract class Cell {
   /** Created at the first failure. */
   protected supervisor: Supervisor | undefined;
   protected readonly mailbox: Mailbox;
+  protected readonly hasExpired: LeasedCellOptions['hasExpired'];
   readonly #supervision: Supervision | undefined;
   #scheduled = false;
   #starts = 0;
   /** The actor as it was when it failed, for snapshots of the system. */
   #lastCopy: RecordedActor | undefined;
 
-  constructor(host: CellHost, address: Address, protocol: Protocol, isDurable: boolean, options: CellOptions) {
+  constructor(host: CellHost, address: Address, protocol: Protocol, isDurable: boolean, options: LeasedCellOptions) {
     this.host = host;
     this.address = address;
     this.protocol = protocol;
     this.isDurable = isDurable;
     this.mailbox = new Mailbox(options.mailbox);
+    this.hasExpired = options.hasExpired;
     this.#supervision = options.supervision;
     this.writer = new StepWriter(host, address, this.snapshots, (error) => {
       if (this.hasEnded) return;
@@ -253,6 +255,7 @@ export abstract class Cell {
 
   async #restart(attempt: number): Promise<void> {
     if (this.phase !== 'backingOff') return;
+    if (this.hasExpired?.()) return this.stop();
     this.host.tracer.record({ type: 'restart', actor: this.address, attempt });
     await this.start().catch((cause: unknown) => this.hasEnded || this.fail(cause));
   }
@@ -272,6 +275,7 @@ export abstract class Cell {
     this.#scheduled = false;
     for (let steps = 0; steps < TURN; steps++) {
       if (this.phase !== 'running' || this.isHeld) return;
+      if (this.hasExpired?.()) return void this.stop();
       const { outbox } = this.writer;
       if (outbox.length >= MAX_UNSYNCED) return outbox.whenEmpty(() => this.schedule());
       const entry = this.mailbox.shift();

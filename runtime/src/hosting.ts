@@ -5,6 +5,7 @@ import { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
 
 export { type ActorJournal, type JournalEntry, JournaledCell, type JournalStep } from './cells/journaled-cell.ts';
+export type { LeasedCellOptions } from './cells/types.ts';
 export { wallTime } from './clock.ts';
 export { changePages, readPages, type SortedPages, sortableKey } from './storage/sorted-pages.ts';
 export { storageFullError } from './storage/storage-errors.ts';

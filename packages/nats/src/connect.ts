@@ -13,10 +13,9 @@ import {
   UserAuthenticationExpiredError,
 } from '@nats-io/transport-node';
 import { describeError, SynodError } from '@synod/protocol';
-import { printable } from '@synod/runtime/wire';
+import { printable, systemClock } from '@synod/runtime/wire';
 import { type NatsOptions, natsOptionsError, serverUrlsOf } from './options.ts';
 import { watchServer } from './watch-server.ts';
-import { systemClock } from '@synod/runtime/wire';
 
 /** Reconnect quickly: a server restarts in about a second, and followers get no heartbeats meanwhile. */
 const RECONNECT = { maxReconnectAttempts: -1, reconnectTimeWait: 250, ignoreAuthErrorAbort: true };

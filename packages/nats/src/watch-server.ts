@@ -16,7 +16,11 @@ export function watchServer(connection: NatsConnection, clock: Clock): void {
     maxMissed: 2,
     received: () => pongs + connection.stats().inMsgs,
     // A ping fails while the library reconnects, which needs no further help.
-    beat: () => void connection.rtt().catch(() => {}).then(() => pongs++),
+    beat: () =>
+      void connection
+        .rtt()
+        .catch(() => {})
+        .then(() => pongs++),
     dead() {
       heartbeat.stop();
       heartbeat.start();

@@ -3,7 +3,7 @@ import { runScenario, SLOW_LINKS } from '@synod/test-support/simulation/scenario
 import type { SimulatedWorld } from '@synod/test-support/simulation/world';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';
-import { createMachine } from 'xstate';
+import { createMachine, fromCallback } from 'xstate';
 import { type Coordination, coordinate, replicate } from '../src/index.ts';
 
 const NODES = ['a', 'b', 'c'];
@@ -31,7 +31,11 @@ async function byRole<T extends Pick<Coordination, 'status'>>(world: SimulatedWo
   return nodes.sort((x, y) => leads(y) - leads(x)) as [T, T, T];
 }
 
-const members = (world: SimulatedWorld) => byRole(world, NODES.map((name) => member(world, name)));
+const members = (world: SimulatedWorld) =>
+  byRole(
+    world,
+    NODES.map((name) => member(world, name)),
+  );
 
 function abortIn(world: SimulatedWorld, ms: number) {
   const controller = new AbortController();
@@ -44,7 +48,8 @@ describe("a dead holder's name", () => {
     'short timeouts': (node) => node.lock('x', { timeoutMs: 100 }),
     'no timeout': (node) => node.lock('x', { timeoutMs: 0 }),
     aborts: (node, world) => node.lock('x', abortIn(world, 100)),
-    'calls that wait for each other': (node) => Promise.any([20, 10, 100].map((timeoutMs) => node.lock('x', { timeoutMs }))),
+    'calls that wait for each other': (node) =>
+      Promise.any([20, 10, 100].map((timeoutMs) => node.lock('x', { timeoutMs }))),
     elections: (node, world) => node.elect('x', () => true, abortIn(world, 100)),
   };
 
@@ -56,7 +61,8 @@ describe("a dead holder's name", () => {
       await new Promise((running) => void holder.elect('x', () => new Promise(running)));
       await world.sleep(300);
       world.kill(holder.life);
-      for (let turn = 0; turn < 200 && !(await poll(turn % 2 ? b : c, world).catch(() => false)); turn++) await world.sleep(100);
+      for (let turn = 0; turn < 200 && !(await poll(turn % 2 ? b : c, world).catch(() => false)); turn++)
+        await world.sleep(100);
       expect(world.time.now() - begun).toBeGreaterThan(5_000);
       expect(world.time.now() - begun).toBeLessThan(5_600);
     }),
@@ -72,7 +78,9 @@ describe("a dead holder's name", () => {
       const again = await member(world, holder.node);
       await Promise.all(upTo(20).map((each) => again.lock(`x${each}`, { timeoutMs: 0 })));
       for (const node of [leader, again])
-        await expect(node.lock('live', { timeoutMs: 0 })).rejects.toMatchObject({ details: { holder: leader.node, timeoutMs: 0 } });
+        await expect(node.lock('live', { timeoutMs: 0 })).rejects.toMatchObject({
+          details: { holder: leader.node, timeoutMs: 0 },
+        });
       expect(live.signal.aborted).toBe(false);
     }));
 });
@@ -111,6 +119,28 @@ it("a singleton's next instance answers a request that had not left, and never g
     await world.sleep(10_000);
     expect(seen).toEqual(['Early', 'Late']);
   }));
+
+it.each(['timer', 'message', 'callback'])(
+  'a singleton that was paused beyond its lease takes no step for a %s',
+  (cause) =>
+    runScenario(LAN, async (world) => {
+      const [leader, host] = await members(world);
+      const { process } = host.life;
+      const step = { actions: () => world.fail('one singleton runs', `a step for a ${cause}`) };
+      const callback = fromCallback(({ sendBack }) => void process.clock.setTimer(() => sendBack({ type: 'Go' }), 100));
+      const machine = createMachine({
+        on: { Go: step },
+        ...(cause === 'timer' && { after: { 100: step } }),
+        ...(cause === 'callback' && { invoke: { src: callback } }),
+      });
+      await host.singleton('one', machine);
+      process.pause(8_000);
+      const { send, address$ } = await leader.singleton('one', createMachine({}));
+      if (cause === 'message') send({ type: 'Go' });
+      await world.sleep(10_000);
+      expect(await firstValueFrom(address$)).toBe(`one@${leader.node}`);
+    }),
+);
 
 it('coordinate replaces its members, keeps the locks of those that stay, and moves the singleton of one that goes', () =>
   runScenario(LAN, async (world) => {

@@ -33,7 +33,9 @@ describe.each(Object.entries(WAYS))('over %s on a slow link', (_, start) => {
     const { proxy, clock, call } = await held();
     const large = [1, 2, 3, 4].map(() => call.echo(new Uint8Array(3_900_000), AT_ONCE));
     const cancel = new AbortController();
-    const small = [{ timeoutMs: 100 }, { signal: cancel.signal }].map((options) => outcomeOf(call.deposit(undefined, { ...AT_ONCE, ...options })));
+    const small = [{ timeoutMs: 100 }, { signal: cancel.signal }].map((options) =>
+      outcomeOf(call.deposit(undefined, { ...AT_ONCE, ...options })),
+    );
     await proxy.pass(0);
     await clock.advance(100);
     cancel.abort();

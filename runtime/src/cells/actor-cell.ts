@@ -56,7 +56,8 @@ export class ActorCell extends HostingCell implements ActorHost {
   request(step: () => StepTransaction, { type }: EventObject): void {
     const { live } = this;
     const cause = { type: String(type).startsWith('xstate.') ? undefined : type };
-    if (!this.isHeld && this.#queued === 0 && this.phase === 'running') return this.run(step, cause);
+    if (!this.isHeld && this.#queued === 0 && this.phase === 'running' && !this.hasExpired?.())
+      return this.run(step, cause);
     this.#queued++;
     const run = () => {
       if (this.live !== live) return;

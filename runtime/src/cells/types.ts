@@ -22,6 +22,12 @@ export interface CellOptions extends Versions {
   readonly hostFields?: boolean | undefined;
 }
 
+/** The options of `spawn` for other packages of Synod, whose actor runs under a lease. */
+export interface LeasedCellOptions extends CellOptions {
+  /** Asked before each step and restart, because a timer may fire late. If it returns true, the actor stops instead. */
+  readonly hasExpired?: () => boolean;
+}
+
 export type CellPhase = 'starting' | 'running' | 'backingOff' | 'parked' | 'ended';
 
 /** The result of a step: its outputs, and the changes that must be stored first. */

@@ -4,7 +4,13 @@ import type { NodeOptions, SimulatedWorld } from '@synod/test-support/simulation
 import { upTo } from '@synod/test-support/transport/support';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
-import { createFaultyTransport, createMemoryNetwork, createSystem, createVirtualClock, type System } from '../../src/index.ts';
+import {
+  createFaultyTransport,
+  createMemoryNetwork,
+  createSystem,
+  createVirtualClock,
+  type System,
+} from '../../src/index.ts';
 
 const put = (bytes: number) => ({ type: 'Put', bytes: new Uint8Array(bytes) });
 
@@ -12,7 +18,11 @@ const put = (bytes: number) => ({ type: 'Put', bytes: new Uint8Array(bytes) });
 async function sink(system: System) {
   const seen: string[] = [];
   const machine = createMachine({
-    on: { '*': { actions: [({ event }) => seen.push(event.type), sendToActor(({ event }) => senderOf(event), { type: 'Done' })] } },
+    on: {
+      '*': {
+        actions: [({ event }) => seen.push(event.type), sendToActor(({ event }) => senderOf(event), { type: 'Done' })],
+      },
+    },
   });
   await system.spawn('sink', machine);
   return seen;
@@ -62,7 +72,10 @@ describe.each(['listed', 'on demand'])('with peers %s, at 1 Mbit/s', (kind) => {
       const a = await start(world, 'a', { queue: { maxMessages: 2 } });
       a.system.send('sink@b', { type: 'First' });
       for (const timeoutMs of [0, 200, 200])
-        await expect(a.system.ask('sink@b', { type: 'Charge' }, { timeoutMs })).rejects.toMatchObject({ code: 'ASK_TIMEOUT', definite: true });
+        await expect(a.system.ask('sink@b', { type: 'Charge' }, { timeoutMs })).rejects.toMatchObject({
+          code: 'ASK_TIMEOUT',
+          definite: true,
+        });
       const b = await start(world, 'b');
       await a.system.ask('sink@b', { type: 'Last' }, { timeoutMs: 20_000 });
       expect(b.seen).toEqual(['First', 'Last']);
@@ -72,7 +85,10 @@ describe.each(['listed', 'on demand'])('with peers %s, at 1 Mbit/s', (kind) => {
     runScenario(SLOW_LINKS, async (world) => {
       const { a, b } = await pair(world);
       const asks = [put(500_000), { type: 'Charge' }].map((each) => a.system.ask('sink@b', each, { timeoutMs: 500 }));
-      expect(await Promise.allSettled(asks)).toMatchObject([{ reason: { definite: false } }, { reason: { definite: true } }]);
+      expect(await Promise.allSettled(asks)).toMatchObject([
+        { reason: { definite: false } },
+        { reason: { definite: true } },
+      ]);
       await a.system.ask('sink@b', { type: 'Last' }, { timeoutMs: 20_000 });
       expect(b.seen).toEqual(['Hello', 'Put', 'Last']);
     }));
@@ -86,7 +102,10 @@ it('a request that times out in a wrapper of the transport is never sent', async
   const b = await createSystem({ node: 'b', transport: network.transport(), clock });
   onTestFinished(async () => void (await Promise.all([a.kill(), b.kill()])));
   const seen = await sink(b);
-  const asks = Promise.allSettled([a.ask('sink@b', { type: 'Charge' }, { timeoutMs: 100 }), a.ask('sink@b', { type: 'Last' })]);
+  const asks = Promise.allSettled([
+    a.ask('sink@b', { type: 'Charge' }, { timeoutMs: 100 }),
+    a.ask('sink@b', { type: 'Last' }),
+  ]);
   await clock.advance(1_000);
   await asks;
   expect(seen).toEqual(['Last']);

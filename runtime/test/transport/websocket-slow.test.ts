@@ -46,14 +46,20 @@ it.each([
       ? await startTransport('n0', new PageTransport(dialling, NodeWebSocket as unknown as typeof WebSocket))
       : await startNode('n0', dialling);
   const [from, to] = direction === 'from' ? [n0, n1] : [n1, n0];
-  await run(() => from.transport.send(envelope(from.name, to.name, LARGE)), () => to.received.length > 0);
+  await run(
+    () => from.transport.send(envelope(from.name, to.name, LARGE)),
+    () => to.received.length > 0,
+  );
   expect([to.received[0]?.message, n0.drops]).toEqual([LARGE, []]);
 });
 
 it('a large message reaches a peer that sends no receipts', async () => {
   const { n1, url, run } = await slowNode();
   const { frames } = await rawPeer(`${url}/synod`, 'n2');
-  await run(() => n1.transport.send(envelope('n1', 'n2', LARGE)), () => frames.some(({ length }) => length > 2_000_000));
+  await run(
+    () => n1.transport.send(envelope('n1', 'n2', LARGE)),
+    () => frames.some(({ length }) => length > 2_000_000),
+  );
 });
 
 it('a rotation waits for a large message', async () => {
@@ -61,13 +67,23 @@ it('a rotation waits for a large message', async () => {
   const { n1, options, url, run } = await slowNode({ trust });
   const n0 = await startNode('n0', { ...options, trust, peers: { n1: url.replace('ws:', 'wss:') } });
   options.clock.setTimer(() => n1.transport.rotate(trust), 1_000);
-  await run(() => n0.transport.send(envelope('n0', 'n1', LARGE)), () => n1.received.length > 0);
+  await run(
+    () => n0.transport.send(envelope('n0', 'n1', LARGE)),
+    () => n1.received.length > 0,
+  );
   expect([n0.drops, n1.noted('CONNECTION_RENEWED').length]).toEqual([[], 1]);
 });
 
 it('a peer cannot delay a renewal for longer than its limit', async () => {
   const [clock, close] = [createVirtualClock(), vi.fn()];
-  const renewal = new ConnectionRenewal({ clock, patienceMs: 5, longestMs: 60, isSettled: () => true, ask() {}, close });
+  const renewal = new ConnectionRenewal({
+    clock,
+    patienceMs: 5,
+    longestMs: 60,
+    isSettled: () => true,
+    ask() {},
+    close,
+  });
   renewal.begin();
   for (const _ of upTo(60)) {
     expect(close).not.toHaveBeenCalled();

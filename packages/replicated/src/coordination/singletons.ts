@@ -11,6 +11,7 @@ import {
   SynodError,
 } from '@synod/protocol';
 import type { AskOptions, Clock, EventOf, SpawnOptions, System } from '@synod/runtime';
+import type { LeasedCellOptions } from '@synod/runtime/hosting';
 import { RequestDelivery, type TrackedAskOptions } from '@synod/runtime/wire';
 import { BehaviorSubject, filter, firstValueFrom, type Observable } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
@@ -112,7 +113,10 @@ async function runActor(
   { signal }: Leadership,
   leaving: AbortController,
 ): Promise<void> {
-  const actor = await system.spawn(name, logic, options).catch((error: unknown) => {
+  const lease = {
+    hasExpired: () => signal.aborted && isSynodError(signal.reason, 'LEASE_LOST'),
+  } satisfies LeasedCellOptions;
+  const actor = await system.spawn(name, logic, { ...options, ...lease }).catch((error: unknown) => {
     // Another node may be able to run it.
     leaving.abort(error);
     throw error;

@@ -6,7 +6,10 @@ import { SimulatedWorld } from './world.ts';
 export const SLOW_LINKS: LinkQuality = { megabits: 1, roundTripMs: 300 };
 
 /** Runs a test's own scenario in a simulated world, and fails the test on a violation. */
-export async function runScenario(links: LinkQuality, scenario: (world: SimulatedWorld) => Promise<void>): Promise<void> {
+export async function runScenario(
+  links: LinkQuality,
+  scenario: (world: SimulatedWorld) => Promise<void>,
+): Promise<void> {
   const world = new SimulatedWorld({ seed: 1, links });
   await world.run(() => scenario(world));
   expect(world.violation).toBeUndefined();

@@ -20,9 +20,15 @@ export async function meteredProxy(url: string) {
   const server = createServer({ noDelay: true }, (near) => {
     const far = connect({ port: Number(new URL(url).port), host: '127.0.0.1', noDelay: true });
     proxy.connections++;
-    for (const way of [{ from: near, to: far, allowed: 0 }, { from: far, to: near, allowed: 0 }]) {
+    for (const way of [
+      { from: near, to: far, allowed: 0 },
+      { from: far, to: near, allowed: 0 },
+    ]) {
       ways.push(way);
-      way.from.on('readable', forward).on('error', () => {}).on('close', () => way.to.destroy());
+      way.from
+        .on('readable', forward)
+        .on('error', () => {})
+        .on('close', () => way.to.destroy());
     }
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
