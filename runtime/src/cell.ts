@@ -47,6 +47,8 @@ export abstract class Cell {
   readonly snapshots = new ActorStreams();
   /** Set once a failure has ended or parked the actor. */
   failure: { readonly error: unknown } | undefined;
+  /** Set for an actor of the system itself. A full mailbox drops no request of `owner`. */
+  service: { readonly owner: Address; readonly restarted: (() => void) | undefined } | undefined;
 
   protected readonly host: CellHost;
   protected readonly writer: StepWriter;
@@ -136,6 +138,7 @@ export abstract class Cell {
     const seed = this.host.seed(actor, this.#starts++);
     const begun = recorded ? this.resume(seed, recorded) : this.begin(seed, stored);
     this.host.started(actor);
+    this.service?.restarted?.();
     this.schedule();
     if (begun) await begun;
     this.host.spawned(actor);
@@ -143,7 +146,7 @@ export abstract class Cell {
 
   /** Adds an entry to the mailbox. Returns the message that was dropped if the mailbox was full. */
   post(entry: MailboxEntry | MailboxTask): ArrivedMessage | undefined {
-    const dropped = this.mailbox.push(entry);
+    const dropped = this.mailbox.push(entry, entry.kind === 'message' && entry.from === this.service?.owner);
     this.schedule();
     return dropped;
   }

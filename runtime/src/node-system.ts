@@ -153,8 +153,10 @@ export class NodeSystem implements System {
       incarnationId: this.#incarnationId,
       clock,
       transport: this.#transport,
-      spawn: async ({ name, protocol }, input, emitted) =>
-        void (await this.#start(name, protocol, { input: { ...input } }, emitted)),
+      spawn: async ({ name, protocol }, input, emitted, restarted) => {
+        const cell = await this.#start(name, protocol, { input: { ...input } }, emitted);
+        cell.service = { owner: this.#embedder, restarted };
+      },
       send: (to, message) => send(this.#embedder, to, message),
       deliver: (envelope) => this.post.deliver(envelope),
       isAlive: (actor) => this.#cells.has(actor),

@@ -22,6 +22,8 @@ export interface ReplicaContext extends ReplicaDurable {
   readonly random: RandomState;
   /** Time until the next exchange, in milliseconds. */
   readonly waitMs: number;
+  /** Rounds until the replica may again send all facts of an owner at once. */
+  readonly restRounds?: number;
   readonly settings: AntiEntropySettings;
 }
 
@@ -36,7 +38,7 @@ export interface AntiEntropySettings {
   readonly jitter: number;
   /** Number of peers that receive a new fact at once. With 0, facts only spread through exchanges. Default 3. */
   readonly fanout: number;
-  /** Maximum number of entries in one message. The rest follows in later rounds. Default 256. */
+  /** Maximum number of entries in one message. The rest follows in later rounds. A full fetch that stalls gets messages of eight times the size. Default 256. */
   readonly maxEntries: number;
   /** No more entries are added to a message once its keys and values have this many characters. Default 65,536. */
   readonly maxCharacters: number;
@@ -46,7 +48,7 @@ export interface AntiEntropySettings {
   readonly leafOwners: number;
   /**
    * Number of rounds for which death certificates are kept and forgotten owners are rejected. Choose it longer than any expected disconnection.
-   * A replica that was away for longer discards its copy and fetches everything again, so deleted facts never return. Default 600: ten minutes.
+   * A replica that was away for longer fetches everything again, so deleted facts never return. Default 600: ten minutes.
    */
   readonly retentionRounds: number;
 }

@@ -1,6 +1,6 @@
 import { type Address, nextRandom, type RandomState } from '@synod/protocol';
 import type { ReplicaContext } from './context.ts';
-import { sendDeltas } from './deliver.ts';
+import { answerVersions } from './deliver.ts';
 import { isLaterEpoch, UNKNOWN_EPOCH } from './epochs.ts';
 import { deltaFor, isAhead, isForgotten, type OwnerFacts } from './facts.ts';
 import { refuteForgedWrites } from './learn.ts';
@@ -8,6 +8,7 @@ import { MAX_ITEMS_PER_MESSAGE, MAX_MERKLE_DEPTH } from './limits.ts';
 import { type MerkleNode, merkleTreeOf, subtreeAt } from './merkle.ts';
 import type { Delta, Digest, Exchange, Hashes, KnownVersion } from './messages.ts';
 import { act, type OutgoingGossip, type ReplicaOutcome } from './outcome.ts';
+import { isStranger } from './owners.ts';
 import { drawPeers } from './peers.ts';
 import { nextRound } from './rules.ts';
 
@@ -114,10 +115,10 @@ export function answerDigest(context: ReplicaContext, message: Digest & { from: 
   const claim = versions.find(({ owner }) => owner === context.owner);
   const refuted = claim && refuteForgedWrites(context, claim);
   const now = { ...context, ...refuted?.change };
-  const delivered = sendDeltas(now, message.from, lackingOf(now, message));
+  const delivered = answerVersions(now, message.from, lackingOf(now, message), versions);
   const send = [...delivered.send];
   if (exchange !== 'pull') {
-    const wanted = versions.filter((theirs) => isWanted(now, theirs));
+    const wanted = versions.filter((theirs) => isWanted(now, theirs) && !isStranger(now, theirs.owner));
     const known = wanted.map(({ owner }) => {
       const life = now.lives.get(owner);
       return life ? knownOf(owner, life) : { owner, epoch: UNKNOWN_EPOCH, version: 0, floor: 0 };
@@ -138,6 +139,6 @@ export const exchangeActions = {
       const delta = life && deltaFor(theirs.owner, life, theirs);
       return delta ? [delta] : [];
     });
-    return sendDeltas(context, from, deltas);
+    return answerVersions(context, from, deltas, versions);
   }),
 };

@@ -1,5 +1,6 @@
 import { Map as ImmutableMap } from 'immutable';
 import { isLaterEpoch, UNKNOWN_EPOCH } from './epochs.ts';
+import { CERTIFICATE_WRITES, MAX_FACTS } from './limits.ts';
 import type { Delta, KnownVersion, WrittenFact } from './messages.ts';
 
 // The facts of one owner in a replica. Only the owner writes, and it numbers its writes, so a version always identifies the same value of the
@@ -26,6 +27,8 @@ export interface OwnerFacts {
   readonly facts: FactsByKey;
   /** Above 0: the owner is forgotten, and facts of this epoch are rejected for this many more rounds. */
   readonly forgotten: number;
+  /** The latest write that the replica knew before it forgot the owner. */
+  readonly seen?: Pick<KnownVersion, 'epoch' | 'version'>;
 }
 
 export const NO_FACTS: FactsByKey = ImmutableMap();
@@ -41,6 +44,16 @@ export const emptyOwnerFacts = (epoch: number, floor = 0): OwnerFacts => ({
 /** Whether the owner is forgotten and this epoch is not newer than the forgotten one. If no epoch was known, all are rejected. */
 export const isForgotten = (life: OwnerFacts, epoch: number): boolean =>
   life.forgotten > 0 && (life.epoch === UNKNOWN_EPOCH || !isLaterEpoch(epoch, life.epoch));
+
+/** Whether a replica is fetching all facts of an owner again, because it has missed discarded certificates. */
+export const isRefetching = ({ version, floor }: Pick<KnownVersion, 'version' | 'floor'>): boolean => floor > version;
+
+/** Whether the copy of a returned owner is older than the forgotten one. It may then have facts whose deletion the app has seen. */
+const isHidden = ({ epoch, version, seen }: OwnerFacts): boolean => seen?.epoch === epoch && version < seen.version;
+
+/** The facts that the app sees. */
+export const visibleFacts = (life: OwnerFacts | undefined): FactsByKey =>
+  !life || isHidden(life) ? NO_FACTS : life.facts;
 
 /** A fact that was added, changed or (null) deleted. */
 export interface FactChange {
@@ -123,14 +136,32 @@ export const lastWriteDelta = (
   entries: [{ key, value, version }],
 });
 
-/**
- * The facts to apply a delta to. A new epoch starts empty. A full refetch drops the facts up to the delta's floor.
- * Otherwise all known facts are kept.
- */
+/** The facts to apply a delta to. A new epoch starts empty. A full fetch starts at version 0, and keeps the values until it reaches them. */
 function baseFor(life: OwnerFacts | undefined, { epoch, from, floor }: Delta): OwnerFacts {
-  if (!life || isLaterEpoch(epoch, life.epoch)) return emptyOwnerFacts(epoch, from === 0 ? floor : 0);
+  if (!life || isLaterEpoch(epoch, life.epoch)) return { ...life, ...emptyOwnerFacts(epoch, from === 0 ? floor : 0) };
   if (from > 0 || floor <= Math.max(life.version, life.floor)) return life;
-  return { ...life, version: 0, floor, facts: life.facts.filter(({ version }) => version > floor) };
+  return { ...withoutCertificatesUpTo(life, floor), version: 0, floor };
+}
+
+/** The keys that a part of a full fetch covers but does not contain. The owner has deleted or overwritten their values. */
+function omittedKeys({ facts, version, floor }: OwnerFacts, { to, entries }: Delta): readonly string[] {
+  const sent = new Set(entries.map(({ key }) => key));
+  const last = Math.min(to, floor);
+  return [...facts.filter((fact, key) => fact.version > version && fact.version <= last && !sent.has(key)).keys()];
+}
+
+/** The changes that the app sees. Within an epoch only `keys` can differ, which saves a comparison of all facts. */
+function visibleChanges(
+  before: OwnerFacts | undefined,
+  after: OwnerFacts,
+  keys: readonly string[],
+): readonly FactChange[] {
+  if (before?.epoch !== after.epoch || isHidden(before) || isHidden(after))
+    return factChanges(visibleFacts(before), visibleFacts(after));
+  return [...new Set(keys)]
+    .map((key) => ({ key, value: shown(after.facts.get(key)) }))
+    .filter(({ key, value }) => value !== shown(before.facts.get(key)))
+    .sort(byKey);
 }
 
 /**
@@ -144,27 +175,65 @@ export function applyDelta(
 ): DeltaResult | undefined {
   if (life && isLaterEpoch(life.epoch, delta.epoch)) return undefined;
   const base = baseFor(life, delta);
+  // A sender that has not reached the floor may still hold deleted facts, whose certificates would never arrive.
+  if (Math.max(delta.to, delta.floor) < base.floor) return undefined;
+  const isWithoutGap = delta.from <= base.version && delta.floor <= Math.max(base.version, base.floor);
+  const omitted = isWithoutGap && isRefetching(base) ? omittedKeys(base, delta) : [];
   const facts = base.facts.withMutations((all) => {
+    for (const key of omitted) all.delete(key);
     for (const { key, value, version } of delta.entries)
       if (version > (all.get(key)?.version ?? base.version))
         all.set(key, { value, version, rounds: value === null ? retentionRounds : 0 });
   });
-  const isWithoutGap = delta.from <= base.version && delta.floor <= Math.max(base.version, base.floor);
   const version = isWithoutGap ? Math.max(base.version, delta.to) : base.version;
   if (base === life && facts === base.facts && version === base.version) return undefined;
-  return { life: { ...base, version, facts }, changes: factChanges(life?.facts ?? NO_FACTS, facts) };
+  const next = withRoomFor(withFewCertificates({ ...base, version, facts }, base.version), 0);
+  if (next.facts.size > MAX_FACTS && version > base.version) {
+    // Facts beyond the version may be outdated, and must not block the fetch that replaces them.
+    const trimmed = { ...next, facts: next.facts.filter((fact) => fact.version <= version) };
+    return { life: trimmed, changes: factChanges(visibleFacts(life), visibleFacts(trimmed)) };
+  }
+  const { seen: _, ...caughtUp } = next;
+  const keys = [...omitted, ...delta.entries.map(({ key }) => key)];
+  const hasCaughtUp = next.seen?.epoch === next.epoch && !isHidden(next);
+  return { life: hasCaughtUp ? caughtUp : next, changes: visibleChanges(life, next, keys) };
 }
+
+/** Discards the death certificates up to a version, and raises `floor`. */
+function withoutCertificatesUpTo(life: OwnerFacts, last: number): OwnerFacts {
+  const old = life.facts.toSeq().filter(({ value, version }) => value === null && version <= last);
+  const floor = old.reduce((highest, { version }) => Math.max(highest, version), life.floor);
+  return { ...life, floor, facts: life.facts.deleteAll(old.keys()) };
+}
+
+/** The number of writes between two searches for certificates to discard. */
+const SWEEP_WRITES = 256;
+
+/** Discards the certificates that `CERTIFICATE_WRITES` later writes have followed. `before` is the previous version. */
+export function withFewCertificates(life: OwnerFacts, before: number): OwnerFacts {
+  const sweptAt = life.version - (life.version % SWEEP_WRITES);
+  return sweptAt > before ? withoutCertificatesUpTo(life, sweptAt - CERTIFICATE_WRITES) : life;
+}
+
+/** Discards the certificates if `count` more facts would exceed the limit. */
+export const withRoomFor = (life: OwnerFacts, count: number): OwnerFacts =>
+  life.facts.size + count > MAX_FACTS ? withoutCertificatesUpTo(life, life.version) : life;
+
+/** Caches the maps of facts that have no certificate, so that an idle round does not read them. */
+const withoutCertificate = new WeakSet<FactsByKey>();
 
 /**
  * Ages death certificates, discards the expired ones and raises `floor`. A certificate beyond `version` is kept, because the fact that it
  * deletes may still arrive.
  */
-export function withoutOldCertificates(life: OwnerFacts, rounds: number): OwnerFacts {
+function withoutOldCertificates(life: OwnerFacts): OwnerFacts {
+  if (withoutCertificate.has(life.facts)) return life;
+  if (life.facts.every(({ value }) => value !== null)) withoutCertificate.add(life.facts);
   let { floor } = life;
   const facts = life.facts.withMutations((all) => {
     for (const [key, fact] of life.facts) {
       if (fact.value !== null || fact.version > life.version) continue;
-      if (fact.rounds > rounds) all.set(key, { ...fact, rounds: fact.rounds - rounds });
+      if (fact.rounds > 1) all.set(key, { ...fact, rounds: fact.rounds - 1 });
       else {
         all.delete(key);
         floor = Math.max(floor, fact.version);
@@ -176,7 +245,7 @@ export function withoutOldCertificates(life: OwnerFacts, rounds: number): OwnerF
 
 /** Ages an owner's facts by one round. Returns undefined when the retention of a forgotten owner ends. */
 export function ageFacts(life: OwnerFacts): OwnerFacts | undefined {
-  if (life.forgotten === 0) return withoutOldCertificates(life, 1);
+  if (life.forgotten === 0) return withoutOldCertificates(life);
   return life.forgotten === 1 ? undefined : { ...life, forgotten: life.forgotten - 1 };
 }
 

@@ -1,11 +1,12 @@
 import type { Address, MembershipRefused } from '@synod/protocol';
 import type { ReplicaContext } from './context.ts';
-import { sendDeltas, sendUpdate } from './deliver.ts';
+import { joinParts, sendDeltas, sendUpdate } from './deliver.ts';
 import { isLaterEpoch, nextEpoch, UNKNOWN_EPOCH } from './epochs.ts';
 import * as facts from './facts.ts';
 import { MAX_FACTS, MAX_OWNERS } from './limits.ts';
 import type { Delta, KnownVersion } from './messages.ts';
 import { act, factChangedEvents, ownFacts, type ReplicaEmitted, type ReplicaOutcome, refusalEvent } from './outcome.ts';
+import { isStranger } from './owners.ts';
 
 // Validates and applies the deltas that peers send.
 
@@ -52,20 +53,17 @@ function contradictionOf(
   return undefined;
 }
 
-/** Drops death certificates early if an owner exceeds the limit on facts: the owner may have discarded them and written new facts. */
-const withinBounds = (life: facts.OwnerFacts): facts.OwnerFacts =>
-  life.facts.size > MAX_FACTS ? facts.withoutOldCertificates(life, Number.POSITIVE_INFINITY) : life;
-
 /** Applies one delta. Returns undefined if it has nothing new. */
 function learnOne(context: ReplicaContext, delta: Delta): ReplicaOutcome | undefined {
   if (delta.owner === context.owner) return refuteForgedWrites(context, { epoch: delta.epoch, version: delta.to });
+  if (isStranger(context, delta.owner)) return undefined;
   const known = context.lives.get(delta.owner);
   if (known && facts.isForgotten(known, delta.epoch)) return undefined;
   const problem = contradictionOf(context, delta);
   if (problem) return { emit: [problem] };
   const learnt = facts.applyDelta(known, delta, context.settings.retentionRounds);
   if (!learnt) return undefined;
-  const life = withinBounds(learnt.life);
+  const { life } = learnt;
   if (life.facts.size > MAX_FACTS)
     return {
       emit: [
@@ -96,7 +94,7 @@ export function applyDeltas(
 ): Required<ReplicaOutcome> {
   let now = context;
   const emit: ReplicaEmitted[] = [];
-  for (const delta of deltas) {
+  for (const delta of joinParts(deltas)) {
     const learnt = learnOne(now, delta);
     if (learnt?.change) now = { ...now, ...learnt.change };
     if (learnt?.emit) emit.push(...learnt.emit);

@@ -9,7 +9,10 @@ export const MAX_VALUE_LENGTH = 8_192;
 /** Maximum length of a rumour. */
 export const MAX_RUMOR_LENGTH = 4_096;
 
-/** Maximum number of facts of one owner, including death certificates. */
+/** A death certificate is discarded after about this many later writes of its owner, even before its retention ends. */
+export const CERTIFICATE_WRITES = 1_024;
+
+/** Maximum number of facts of one owner. Death certificates are discarded to make room. */
 export const MAX_FACTS = 10_000;
 
 /** Maximum number of owners in one replica. */

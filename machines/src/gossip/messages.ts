@@ -121,7 +121,7 @@ export type ReplicaMessage =
 /** As `GossipRequest`, but `peers` may be names of nodes. */
 type ReplicaRequest =
   | Exclude<GossipRequest, { readonly type: 'gossip.peers' }>
-  | { readonly type: 'gossip.peers'; readonly peers: readonly string[] };
+  | { readonly type: 'gossip.peers'; readonly peers: readonly string[]; readonly complete?: boolean };
 
 export type ReplicaEvent = Received<ReplicaMessage> | ReplicaRequest;
 

@@ -6,6 +6,7 @@ import {
   convergence,
   everybodyHears,
   everybodyMayHear,
+  membersOnly,
   quiescence,
   refetchesAllFacts,
   replicaProperties,
@@ -185,6 +186,35 @@ export const gossipModels: readonly Model[] = [
       { nodes: 2, distinct: 10_414, depth: 21 },
       { nodes: 3, distinct: 906_270, depth: 39 },
     ],
+  },
+  {
+    name: 'former-member',
+    about: 'An owner leaves the complete list of peers of a replica, and may return. Its facts keep arriving.',
+    nodes: size(2),
+    configure: (count) => ({
+      ...replicas(count, { retentionRounds: 1, fanout: 0 }, [
+        put(1, 'k', 'a'),
+        put(1, 'k', null),
+        ...[[], [at(1)]].map((peers) => ({ to: at(2), event: { type: 'gossip.peers', peers, complete: true } })),
+      ]),
+      network: lossy,
+      properties: [...replicaProperties, membersOnly],
+    }),
+    expected: [{ nodes: 2, distinct: 807, depth: 18 }],
+  },
+  {
+    name: 'refetch',
+    about: 'A full fetch takes several messages, and an outdated one may arrive between them. No deleted fact stays.',
+    nodes: size(2),
+    configure: (count) => ({
+      ...replicas(count, { exchange: 'pull', retentionRounds: 1, fanout: 0, maxEntries: 1 }, [
+        ...WRITES,
+        put(1, 'i', 'c'),
+      ]),
+      network: { ...lossy, capacity: 2 },
+      properties: [...replicaProperties, refetchesAllFacts],
+    }),
+    expected: [{ nodes: 2, distinct: 119_931, depth: 28 }],
   },
   {
     name: 'forgery',

@@ -172,6 +172,31 @@ export const gossipMutants: readonly Mutant[] = [
     check: { model: 'forgery', nodes: 2 },
   },
   {
+    name: 'accepts-former-members',
+    mistake: 'A replica accepts the facts of a node that is no member, so they circulate forever.',
+    source: 'Demers et al. §2: old copies spread deleted items back',
+    role: 'replica',
+    mutate: replacing({
+      learn: act('Delta', (context, { deltas, from }) =>
+        applyDeltas({ ...context, peers: { ...context.peers, isComplete: false } }, deltas, from),
+      ),
+    }),
+    violates: ['Members Only'],
+    check: { model: 'former-member', nodes: 2 },
+  },
+  {
+    name: 'refetches-outdated-facts',
+    mistake: 'During a full fetch, a replica accepts facts from before a deletion whose certificate is discarded.',
+    source: 'Demers et al. §2: without certificates, old copies bring deleted items back',
+    role: 'replica',
+    mutate: learnsOther(({ lives }, delta) => ({
+      ...delta,
+      floor: Math.max(delta.floor, lives.get(delta.owner)?.floor ?? 0),
+    })),
+    violates: ['Summary'],
+    check: { model: 'refetch', nodes: 2 },
+  },
+  {
     name: 'removed-too-early',
     mistake: 'A site stops spreading a rumour after the first cycle, regardless of the feedback.',
     source: 'Demers et al. §1.4: after k contacts that were unnecessary',

@@ -1,10 +1,12 @@
-import { type Address, nextRandom, peerAddresses, type RandomState } from '@synod/protocol';
+import { type Address, nextRandom, nodeOf, peerAddresses, type RandomState } from '@synod/protocol';
 
 /** The peers of an actor. The list may include the actor itself, so that all nodes can share one list. */
 export interface GossipPeers {
   readonly all: readonly Address[];
   /** The actor's own index in the list, or −1. */
   readonly selfAt: number;
+  /** Whether the list names all members. */
+  readonly isComplete?: boolean;
 }
 
 export function peersOf(peers: readonly string[], self: Address): GossipPeers {
@@ -13,6 +15,15 @@ export function peersOf(peers: readonly string[], self: Address): GossipPeers {
 }
 
 export const hasPeers = ({ all, selfAt }: GossipPeers): boolean => all.length > (selfAt < 0 ? 0 : 1);
+
+/** Caches the nodes of each list of peers. */
+const nodeSets = new WeakMap<GossipPeers['all'], ReadonlySet<string>>();
+
+export function isPeer({ all }: GossipPeers, node: string): boolean {
+  const nodes = nodeSets.get(all) ?? new Set(all.map(nodeOf));
+  nodeSets.set(all, nodes);
+  return nodes.has(node);
+}
 
 /** The context fields needed to draw peers. */
 interface Drawing {

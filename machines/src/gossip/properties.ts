@@ -3,6 +3,7 @@ import { describeFirstPair, listOf, namesOf } from '../_shared/evidence.ts';
 import type { ReplicaContext } from './context.ts';
 import { isLaterEpoch } from './epochs.ts';
 import type { Fact, OwnerFacts } from './facts.ts';
+import { isStranger } from './owners.ts';
 import type { RumorContext } from './rumor-context.ts';
 
 // --- Anti-entropy --------------------------------------------------------------------------------------------------
@@ -139,9 +140,9 @@ export const versionsNeverDecrease: StepProperty = {
     const lives = (after as Replica).context.lives;
     for (const [owner, old] of (before as Replica).context.lives) {
       const now = lives.get(owner);
-      if (now === old || old.forgotten > 0) continue;
+      if (now === old || old.forgotten > 0 || (now && now.forgotten > 0)) continue;
       if (!now || isLaterEpoch(old.epoch, now.epoch)) return false;
-      if (now.epoch !== old.epoch || now.forgotten > 0) continue;
+      if (now.epoch !== old.epoch) continue;
       if (now.floor < old.floor || (now.version < old.version && now.floor === old.floor)) return false;
       for (const [key, { version }] of old.facts) {
         const fact = now.facts.get(key);
@@ -150,6 +151,18 @@ export const versionsNeverDecrease: StepProperty = {
     }
     return true;
   },
+};
+
+/** A replica that knows all members holds facts only of these. */
+export const membersOnly: StateProperty = {
+  name: 'Members Only',
+  about: 'A replica with a complete list of peers holds no facts of other owners.',
+  source: 'Demers et al. §2: old copies spread deleted items back',
+  kind: 'always',
+  holds: (nodes) =>
+    replicas(nodes).every(({ context }) =>
+      context.lives.every(({ facts }, owner) => facts.size === 0 || !isStranger(context, owner)),
+    ),
 };
 
 /** The safety properties of replicas. */

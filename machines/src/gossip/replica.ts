@@ -3,6 +3,7 @@ import { replicaContext } from './context.ts';
 import { exchangeActions } from './exchange.ts';
 import { learningActions } from './learn.ts';
 import { types } from './outcome.ts';
+import { ownerActions } from './owners.ts';
 import { actions, delays, guards } from './rules.ts';
 
 /**
@@ -13,7 +14,7 @@ export const replicaMachine = setup({
   types,
   delays,
   guards,
-  actions: { ...actions, ...exchangeActions, ...learningActions },
+  actions: { ...actions, ...ownerActions, ...exchangeActions, ...learningActions },
 }).createMachine({
   id: 'replica',
   context: ({ input }) => replicaContext(input),

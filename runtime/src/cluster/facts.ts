@@ -1,18 +1,29 @@
+import type { Address, GossipRequest, MemberView } from '@synod/protocol';
 import { Subject } from 'rxjs';
+import { incarnationIdOf } from './metadata.ts';
 
 /** Maximum number of facts accepted from one node. A node's registry and topics stay below it. */
 const MAX_PER_NODE = 4_096;
 
+/**
+ * The key of a node's first fact, which names the incarnation that publishes the others. Nodes up to 0.3.0 omit it. The key sorts last, so gossip
+ * reports a new incarnation after it has removed the facts of the old one.
+ */
+const INCARNATION = '~life';
+
 interface FactsHost {
   readonly node: string;
-  /** Publishes a fact of this node; null removes it. */
-  put(key: string, value: string | null): void;
-  /** Whether a node is a member, so that its facts are visible. */
-  isPresent(node: string): boolean;
+  /** Sends a request to this node's gossip actor. */
+  ask(request: GossipRequest): void;
+  /** The gossip actors of all members. */
+  peers(): readonly Address[];
+  /** Returns a current member. */
+  member(node: string): MemberView | undefined;
+  defer(callback: () => void): void;
   note(text: string, code: string): void;
 }
 
-/** The key-value facts that nodes publish by gossip. Facts of former members are hidden. */
+/** The key-value facts that nodes publish by gossip. Facts of former members and of their earlier incarnations are hidden. */
 export class GossipedFacts {
   /** Emits a key when one of its facts is added, changed or removed. */
   readonly changed$ = new Subject<string>();
@@ -21,6 +32,9 @@ export class GossipedFacts {
   readonly #byNode = new Map<string, Set<string>>();
   /** Nodes that have exceeded the limit. Each is reported only once. */
   readonly #noted = new Set<string>();
+  /** The keys that this node has changed in this turn, with the values that the gossip actor still has. */
+  readonly #unsent = new Map<string, string | null>();
+  #peersAreDue = false;
 
   constructor(host: FactsHost) {
     this.#host = host;
@@ -28,27 +42,85 @@ export class GossipedFacts {
 
   /** Publishes a fact of this node, which is visible locally at once. Null removes it. */
   put(key: string, value: string | null): void {
-    this.#host.put(key, value);
-    this.#set(this.#host.node, key, value);
+    const { node, member } = this.#host;
+    const self = key !== INCARNATION && !this.#byNode.has(node) && member(node);
+    if (self) this.put(INCARNATION, incarnationIdOf(self) ?? null);
+    this.#sendSoon(key, this.#valueOf(node, key));
+    this.#set(node, key, value);
   }
 
   /** Stores a fact received from another node. */
   learn(node: string, key: string, value: string | null): void {
-    if (node !== this.#host.node) this.#set(node, key, value);
+    if (node === this.#host.node) return;
+    this.#set(node, key, value);
+    if (key === INCARNATION) this.#signalAll(node);
+  }
+
+  /** Publishes this node's facts again, and drops those of others: a restarted gossip actor has lost both. */
+  gossipRestarted(): void {
+    this.#updatePeersSoon();
+    for (const [node, keys] of [...this.#byNode]) {
+      for (const key of [...keys]) {
+        if (node !== this.#host.node) this.#set(node, key, null);
+        else {
+          this.#unsent.delete(key);
+          this.#sendSoon(key, null);
+        }
+      }
+    }
   }
 
   /** Yields each member's value for a key. */
   *valuesOf(key: string): Iterable<readonly [node: string, value: string]> {
-    for (const values of this.#byKey.get(key) ?? []) if (this.#host.isPresent(values[0])) yield values;
+    for (const values of this.#byKey.get(key) ?? []) if (this.#isCurrent(values[0])) yield values;
   }
 
-  /** Signals a change of all keys of a node that has joined or left. */
+  /** Must be called when a node has joined or left. */
   membershipChanged(node: string): void {
-    for (const key of this.#byNode.get(node) ?? []) this.changed$.next(key);
+    this.#updatePeersSoon();
+    this.#signalAll(node);
   }
 
   close(): void {
     this.changed$.complete();
+  }
+
+  /** Updates the gossip peers at most once per turn, because many members can change at once. */
+  #updatePeersSoon(): void {
+    if (this.#peersAreDue) return;
+    this.#peersAreDue = true;
+    this.#host.defer(() => {
+      this.#peersAreDue = false;
+      this.#host.ask({ type: 'gossip.peers', peers: this.#host.peers(), complete: true });
+    });
+  }
+
+  #signalAll(node: string): void {
+    for (const key of this.#byNode.get(node) ?? []) this.changed$.next(key);
+  }
+
+  #valueOf(node: string, key: string): string | null {
+    return this.#byKey.get(key)?.get(node) ?? null;
+  }
+
+  #isCurrent(node: string): boolean {
+    const member = this.#host.member(node);
+    const publisher = this.#valueOf(node, INCARNATION);
+    return member !== undefined && (publisher === null || publisher === (incarnationIdOf(member) ?? publisher));
+  }
+
+  #sendSoon(key: string, sent: string | null): void {
+    if (this.#unsent.size === 0) this.#host.defer(() => this.#send());
+    if (!this.#unsent.has(key)) this.#unsent.set(key, sent);
+  }
+
+  #send(): void {
+    const unsent = [...this.#unsent];
+    this.#unsent.clear();
+    for (const [key, sent] of unsent) {
+      const value = this.#valueOf(this.#host.node, key);
+      if (value !== sent) this.#host.ask({ type: 'gossip.put', key, value });
+    }
   }
 
   #set(node: string, key: string, value: string | null): void {
@@ -61,6 +133,7 @@ export class GossipedFacts {
       keys.add(key);
       values.set(node, value);
     } else return this.#refuse(node);
+    if (keys.size === 0) this.#noted.delete(node);
     keep(this.#byNode, node, keys);
     keep(this.#byKey, key, values);
     this.changed$.next(key);

@@ -10,8 +10,13 @@ export interface ClusterHost {
   readonly incarnationId: string;
   readonly clock: Clock;
   readonly transport: Transport | undefined;
-  /** Starts an internal actor. `emitted` receives all its emitted events, including those of its first step. */
-  spawn(recipe: ServiceRecipe, input: object, emitted: (event: EventObject) => void): Promise<void>;
+  /** Starts an internal actor. `emitted` receives all its emitted events, including those of its first step. `restarted` is called after each restart. */
+  spawn(
+    recipe: ServiceRecipe,
+    input: object,
+    emitted: (event: EventObject) => void,
+    restarted?: () => void,
+  ): Promise<void>;
   /** Sends from the node's `system` address. */
   send(to: Address, message: Message): void;
   /** Validates a message from another node, and delivers it to a local actor. */

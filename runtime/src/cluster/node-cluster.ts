@@ -45,7 +45,6 @@ export class NodeCluster implements ClusterHandle {
   #refusal: SynodError | undefined;
   #leaving = false;
   #closed = false;
-  #peersAreDue = false;
 
   constructor(options: ClusterOptions, host: ClusterHost) {
     this.#options = options;
@@ -58,8 +57,10 @@ export class NodeCluster implements ClusterHandle {
     this.#departed = new OneTimeEvent(clock);
     this.#facts = new GossipedFacts({
       node,
-      put: (key, value) => this.#askGossip({ type: 'gossip.put', key, value } satisfies GossipRequest),
-      isPresent: (other) => this.#members.has(other),
+      ask: (request) => this.#askGossip(request),
+      peers: () => this.members.map((member) => address(options.membership.gossip.name, member.node)),
+      member: (other) => this.#members.get(other),
+      defer: (callback) => clock.defer(callback),
       note: host.note,
     });
     const facts = this.#facts;
@@ -99,7 +100,8 @@ export class NodeCluster implements ClusterHandle {
     this.#members.describe(published);
     if (published.url !== undefined) transport?.learn?.(node, published.url);
     const about = { node, cluster: this.name, metadata: published };
-    await spawn(membership.gossip, membership.gossip.input(about), (event) => this.#onGossip(event as FactChanged));
+    const onGossip = (event: Message) => this.#onGossip(event as FactChanged);
+    await spawn(membership.gossip, membership.gossip.input(about), onGossip, () => this.#facts.gossipRestarted());
     await spawn(membership.member, membership.member.input(about), (event) => this.#onMember(event as MembershipEvent));
   }
 
@@ -130,7 +132,6 @@ export class NodeCluster implements ClusterHandle {
     const given = this.#departed.wait(timeoutMs, () => errors.leaveTimeoutError(node));
     await given.catch((error: SynodError) => note(error.message, error.code));
     for (const other of this.#members.forgetOthers()) this.#facts.membershipChanged(other);
-    this.#updatePeersSoon();
   }
 
   /** Leaves the cluster, if the node has joined and is still running. */
@@ -237,24 +238,9 @@ export class NodeCluster implements ClusterHandle {
         this.#askGossip({ type: 'gossip.forget', node } satisfies GossipRequest);
       }
     }
-    if (ended !== undefined || events.some(({ type }) => type === 'joined')) {
-      this.#facts.membershipChanged(node);
-      this.#updatePeersSoon();
-    }
+    if (ended !== undefined || events.some(({ type }) => type === 'joined')) this.#facts.membershipChanged(node);
     for (const event of events) this.events$.next(event);
     this.#partitions.update(node, events);
-  }
-
-  /** Updates the gossip peers at most once per turn, because many members can change at once. */
-  #updatePeersSoon(): void {
-    if (this.#peersAreDue) return;
-    this.#peersAreDue = true;
-    this.#host.clock.defer(() => {
-      this.#peersAreDue = false;
-      const { name } = this.#options.membership.gossip;
-      const peers = this.#members.present.map(({ node }) => address(name, node));
-      if (!this.#closed) this.#askGossip({ type: 'gossip.peers', peers } satisfies GossipRequest);
-    });
   }
 
   #metadata(published: Metadata): Metadata {

@@ -9,8 +9,10 @@ function alone() {
   const notes: string[] = [];
   const facts = new GossipedFacts({
     node: 'n1',
-    put: () => undefined,
-    isPresent: () => true,
+    ask: () => undefined,
+    peers: () => [],
+    member: (node) => ({ node, status: 'alive', incarnation: 0, metadata: {} }),
+    defer: () => undefined,
     note: (_, code) => notes.push(code),
   });
   const host = { node: 'n1', self: address('system', 'n1'), facts, isAlive: () => true };

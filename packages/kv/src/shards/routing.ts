@@ -49,12 +49,9 @@ export class ShardRouting {
   static async start({ system, name, intervalMs, members$ }: RoutingParts): Promise<ShardRouting> {
     const actor = await system.spawn(name, replicaProtocol, { input: { intervalMs } });
     const routing = new ShardRouting(actor);
-    let before: readonly string[] = [];
     members$.subscribe(({ voters, learners }) => {
-      const nodes = [...voters, ...learners];
-      for (const node of before) if (!nodes.includes(node)) actor.send({ type: 'gossip.forget', node });
-      actor.send({ type: 'gossip.peers', peers: nodes.map((node) => address(name, node)) });
-      before = nodes;
+      const peers = [...voters, ...learners].map((node) => address(name, node));
+      actor.send({ type: 'gossip.peers', peers, complete: true });
     });
     return routing;
   }
