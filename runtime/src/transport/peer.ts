@@ -18,8 +18,8 @@ import type { OutgoingEnvelope } from './send-queue.ts';
 import type { TransportSettings } from './settings.ts';
 import type { TransportCounters } from './stats.ts';
 
-/** The target size of a frame, capped by `maxFrameBytes`. Larger frames would block the receiver for too long. */
-const TARGET_FRAME_BYTES = 256 * 1024;
+/** The target size of a frame, capped by `maxFrameBytes`. A message arrives only with its whole frame, which takes 66 ms at 1 Mbit/s. */
+const TARGET_FRAME_BYTES = 8 * 1024;
 
 /** The transport's interface for its peers. */
 export interface PeerHost {

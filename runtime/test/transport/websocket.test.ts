@@ -61,15 +61,21 @@ describe('two nodes', () => {
     await connected(n1, n2);
   });
 
-  it('send what was queued in one turn in one frame', async () => {
+  it('send what was queued in one turn in one frame, but keep small messages out of the frame of a large one', async () => {
     const { n1, n2 } = await pair('first');
     n1.transport.send(envelope('n1', 'n2', { type: 'Ready' }));
     await eventually(() => expect(n2.received).toHaveLength(1));
     const before = n1.transport.stats();
-    for (const count of upTo(500)) n1.transport.send(numberedEnvelope('n1', 'n2', count));
-    await eventually(() => expect(receivedNumbers(n2)).toEqual(upTo(500)));
+    for (const count of upTo(50)) n1.transport.send(numberedEnvelope('n1', 'n2', count));
+    await eventually(() => expect(receivedNumbers(n2)).toEqual(upTo(50)));
     const { framesSent, sent } = n1.transport.stats();
-    expect([framesSent - before.framesSent, sent - before.sent]).toEqual([1, 500]);
+    expect([framesSent - before.framesSent, sent - before.sent]).toEqual([1, 50]);
+    for (const length of [1, 10_000]) {
+      const message = { type: 'Text', text: 'x'.repeat(length) };
+      n1.transport.send(envelope('n1', 'n2', message));
+    }
+    await eventually(() => expect(n2.received).toHaveLength(53));
+    expect(n1.transport.stats().framesSent - framesSent).toBe(2);
   });
 
   it('split messages over several frames when needed', async () => {
