@@ -85,6 +85,21 @@ export interface MajorityProgress {
     readonly forMs: number;
     isSteady(now: readonly NodeView[], before: readonly NodeView[]): boolean;
   };
+  /** Faults that the majority must tolerate for any length of time. Additional forks each have one of them, which never heals. */
+  readonly despite?: {
+    readonly faults: readonly {
+      /** Some nodes of the majority have full disks. */
+      readonly fullDisks?: boolean;
+      /** The time that each message takes. */
+      readonly latencyMs?: number;
+      /** The time that each sync of a disk takes. */
+      readonly syncMs?: number;
+    }[];
+    /** A request that must succeed under these faults. Each member that is not stable gets it twice a second. */
+    readonly request: Pick<ExternalRequest, 'from' | 'event'>;
+    /** Whether the members have made progress since `before`, when the fault had lasted for a second. */
+    holds(now: readonly NodeView[], before: readonly NodeView[]): boolean;
+  };
 }
 
 /** A cluster with clients that can run for any length of time. */

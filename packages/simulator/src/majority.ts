@@ -1,11 +1,11 @@
-import { type MajorityProgress, type NodeView, type RandomStream, seedOf, streamOf } from '@synod/protocol';
+import { type MajorityProgress, type NodeView, type RandomStream, seedOf, streamOf, upTo } from '@synod/protocol';
 import { SimCluster, type SimClusterOptions } from './cluster.ts';
 import { PropertyMonitor } from './monitor.ts';
 import type { SimNode } from './node.ts';
 import type { ForkTrigger } from './observer.ts';
 import type { SimulationPlan } from './options.ts';
 import type { LinkCut } from './partition.ts';
-import { micros } from './time.ts';
+import { micros, millis } from './time.ts';
 import { assertionViolation, type Violation } from './violation.ts';
 
 /** While a kind of event is rare, its n-th occurrence triggers a fork with probability `FORKS / √n`. */
@@ -19,6 +19,18 @@ const RARE_SHARE = 0.01;
 
 /** Interval at which a fork is checked for progress, in milliseconds. */
 const CHECK_MS = 50;
+
+/** The share of forks that are repeated with a lasting fault. */
+const LASTING_SHARE = 0.15;
+
+/** Progress under a lasting fault counts only after this time, in which the nodes notice the fault. */
+const NOTICE_MS = 1_000;
+
+/** The interval between requests under a lasting fault. */
+const REQUEST_MS = 500;
+
+type Despite = NonNullable<MajorityProgress['despite']>;
+type LastingFault = Despite['faults'][number] & Omit<Despite, 'faults'>;
 
 type Failure = Omit<Violation, 'atMs'>;
 
@@ -54,13 +66,26 @@ export class MajorityForks {
     focus?: number,
   ): Failure | undefined {
     const seed = seedOf(this.#plan.seed, 'fork', String(cluster.events), String(this.count));
-    const fork = new Fork(this.#plan, this.#progress, cluster, { seed });
-    const outcome = fork.run(focus);
-    if (outcome !== 'no majority') this.count++;
-    if (typeof outcome === 'string') return undefined;
-    if (tracing.recorder) new Fork(this.#plan, this.#progress, cluster, { seed, ...tracing }).run(focus);
-    cluster.now = fork.cluster.now;
-    return outcome;
+    for (const lasting of [undefined, ...this.#drawLastingFaults(seed)]) {
+      const forkWith = (options: SimClusterOptions) => new Fork(this.#plan, this.#progress, cluster, options, lasting);
+      const fork = forkWith({ seed });
+      const outcome = fork.run(focus);
+      if (outcome === 'no majority') break;
+      if (!lasting) this.count++;
+      if (outcome === 'progress') continue;
+      if (tracing.recorder) forkWith({ seed, ...tracing }).run(focus);
+      cluster.now = fork.cluster.now;
+      return outcome;
+    }
+    return undefined;
+  }
+
+  #drawLastingFaults(seed: number): readonly LastingFault[] {
+    const { despite } = this.#progress;
+    const stream = streamOf(seed, 'lasting');
+    return despite?.faults.length && stream.chance(LASTING_SHARE)
+      ? [{ ...despite, ...stream.pick(despite.faults) }]
+      : [];
   }
 }
 
@@ -70,12 +95,20 @@ class Fork {
   readonly #plan: SimulationPlan;
   readonly #progress: MajorityProgress;
   readonly #stream: RandomStream;
+  readonly #lasting: LastingFault | undefined;
   #majority: readonly SimNode[];
   #monitor: PropertyMonitor | undefined;
   #failure: Failure | undefined;
   #operations = 0;
 
-  constructor(plan: SimulationPlan, progress: MajorityProgress, original: SimCluster, options: SimClusterOptions) {
+  constructor(
+    plan: SimulationPlan,
+    progress: MajorityProgress,
+    original: SimCluster,
+    options: SimClusterOptions,
+    lasting: LastingFault | undefined,
+  ) {
+    this.#lasting = lasting;
     this.#plan = plan;
     this.#progress = progress;
     this.#stream = streamOf(options.seed, 'majority');
@@ -88,9 +121,12 @@ class Fork {
         this.#fail(assertionViolation(part, error, plan.describeCause?.(error))),
       fault: () => {},
     };
-    const configuration = { ...plan.configuration, requests: [] };
+    const { latencyMs, syncMs } = lasting ?? {};
+    const configuration = { ...plan.configuration, requests: this.#requestsFrom(millis(original.now)) };
     this.cluster = new SimCluster(configuration, plan.specification.roles, observer, {
       ...plan.conditions,
+      ...(latencyMs && { network: { latency: { minMs: latencyMs, maxMs: latencyMs } } }),
+      ...(syncMs && { disk: { syncMs: [syncMs, syncMs] } }),
       ...options,
     });
     this.cluster.copyFrom(original);
@@ -100,12 +136,13 @@ class Fork {
   run(focus: number | undefined): Failure | 'progress' | 'no majority' {
     const { cluster } = this;
     const { progress: healed } = this.#plan.configuration;
-    const { disturbed } = this.#progress;
+    const lasting = this.#lasting;
+    const disturbed = lasting ? undefined : this.#progress.disturbed;
     if (!this.#progress.isMajority(this.#views(this.#majority))) return 'no majority';
     // Some forks keep all nodes. They are checked against `progress`, the condition for a healed cluster.
-    const keepsAll = healed !== undefined && !healed.whileDeaf && this.#stream.chance(0.2);
+    const keepsAll = !lasting && healed !== undefined && !healed.whileDeaf && this.#stream.chance(0.2);
     if (!keepsAll) this.#reduceMajority(focus);
-    const { about, withinMs, holds } = keepsAll ? healed : this.#progress;
+    const { about, withinMs, holds } = keepsAll ? healed : { ...this.#progress, ...lasting };
     const judged = keepsAll ? cluster.nodes : this.#majority;
     const others = cluster.movable.filter((node) => !this.#majority.includes(node));
     const disturbance = disturbed && others.length > 0 && this.#stream.chance(0.25) ? disturbed : undefined;
@@ -113,6 +150,7 @@ class Fork {
     const views = cluster.actors.map((_, index) => cluster.view(index));
     this.#monitor = new PropertyMonitor(views, this.#plan.configuration.properties, (failure) => this.#fail(failure));
     const end = cluster.now + micros(withinMs);
+    if (lasting) cluster.run(cluster.now + micros(NOTICE_MS));
     let before = this.#views(judged);
     while (!cluster.over && cluster.now < end) {
       cluster.run(cluster.now + micros(disturbance?.forMs ?? CHECK_MS));
@@ -127,6 +165,15 @@ class Fork {
     const message = `${about}: this did not come true within ${withinMs} ms.`;
     const failure = this.#failure ?? { property: about, kind: 'progress', message };
     return { ...failure, message: `${failure.message} ${scene}` };
+  }
+
+  #requestsFrom(startMs: number) {
+    const request = this.#lasting?.request;
+    if (!request) return [];
+    const members = this.#plan.configuration.members.filter(({ stable }) => !stable);
+    return upTo(Math.floor(this.#progress.withinMs / REQUEST_MS)).flatMap((turn) =>
+      members.map(({ address: to }) => ({ ...request, to, atMs: startMs + turn * REQUEST_MS + 1 })),
+    );
   }
 
   /** Shrinks the majority to a minimal one by removing nodes in random order. Never removes `focus`. */
@@ -148,15 +195,23 @@ class Fork {
     const restarted = this.#majority.filter(({ up }) => !up || this.#stream.chance(restartChance));
     const names = (nodes: readonly SimNode[]) => nodes.map(({ name }) => name).join(', ');
     const [cut, cutText] = this.#drawCut(new Set(others.map(({ index }) => index)));
+    const { fullDisks, latencyMs, syncMs } = this.#lasting ?? {};
+    const full = fullDisks
+      ? this.#stream.shuffle(this.#majority).filter((_, at) => at === 0 || this.#stream.chance(0.3))
+      : [];
     const scene = [
       `In a fork at ${Math.round(cluster.now / 1_000)} ms, the majority is ${names(this.#majority)}`,
       ...(restarted.length > 0 ? [`restarted: ${names(restarted)}`] : []),
       ...(others.length > 0 ? [`${isDisturbed ? cutText : 'down'}: ${names(others)}`] : []),
+      ...(fullDisks ? [`with a full disk: ${names(full)}`] : []),
+      ...(latencyMs ? [`each message takes ${latencyMs} ms`] : []),
+      ...(syncMs ? [`each sync takes ${syncMs} ms`] : []),
     ].join('; ');
     cluster.note(this.#majority[0]?.name ?? '', 'FORK', `${scene}. All other faults end.`);
     if (isDisturbed) cluster.network.cut(cut);
     for (const node of [...restarted, ...(isDisturbed ? [] : others)]) node.crash('stopped for a fork');
     for (const node of [...restarted, ...(isDisturbed ? others : [])]) node.restart();
+    for (const node of full) node.fill(1);
     return `${scene}.`;
   }
 
