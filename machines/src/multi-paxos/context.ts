@@ -62,6 +62,8 @@ export interface ReplicaContext extends MultiPaxosDurableState {
   // Fields that are used only while leading.
   /** By slot above `chosenThrough`, the acceptors that accepted this replica's proposal, sorted. */
   readonly acceptedBy: ImmutableMap<number, readonly Address[]>;
+  /** How long the leader has put off repeating the large Accept of a slot; absent until it first does. */
+  readonly putOff?: { readonly slot: number; readonly ms: number };
   /** By slot, the client that waits for the command to be applied. */
   readonly waiting: ImmutableMap<number, Address>;
   /** Requests that wait for a free slot in the window, oldest first. */

@@ -1,6 +1,7 @@
 import { type Address, assert, type Received } from '@synod/protocol';
 import { isQuorum, majority } from '@synod/quorum';
 import { Map as immutableMap } from 'immutable';
+import { sizeOf } from '../_shared/replicated/index.ts';
 import { ballotAbove, isHigherBallot, sameBallot } from '../paxos/ballot.ts';
 import { drawLeaderTimeout, emptyPreparingFields, initialQuorumCheck, type ReplicaContext } from './context.ts';
 import { highestProposalPerSlot, lastSlot, proposalInSlot, proposalsAboveSlot, withProposals } from './log.ts';
@@ -9,6 +10,9 @@ import { act, guard, withLeaderChanged } from './rules.ts';
 
 // The proposer (*Paxos Made Simple* §2.2, §3): phase 1 once for a ballot, phase 2 for each slot. While a replica prepares or leads, `promised`
 // is its own ballot: any higher one makes it step down.
+
+/** Twice the time that a byte takes at 1 Mbit/s. */
+const MS_PER_BYTE = 2 / 125;
 
 export const isMajority = ({ self, peers }: ReplicaContext, members: readonly Address[]): boolean =>
   isQuorum(majority([self, ...peers]), members);
@@ -96,10 +100,15 @@ export const actions = {
   sendAccepts: act((replica) => ({
     send: [...replica.acceptedBy.keySeq().sort()].map((slot) => acceptIn(replica, slot)),
   })),
-  /** Repeats only the Accept of the first unchosen slot. Repeating all would fill a slow link with duplicates. */
+  /** Repeats only the Accept of the first unchosen slot, once it has had time to arrive. More would fill a slow link with duplicates. */
   repeatAccept: act((replica) => {
     const slot = replica.chosenThrough + 1;
-    return replica.acceptedBy.has(slot) ? { send: acceptIn(replica, slot) } : {};
+    const { acceptedBy, putOff, settings } = replica;
+    if (!acceptedBy.has(slot)) return {};
+    const send = acceptIn(replica, slot);
+    const ms = (putOff?.slot === slot ? putOff.ms : 0) + settings.heartbeatIntervalMs;
+    if (ms < sizeOf(send.message) * MS_PER_BYTE) return { change: { putOff: { slot, ms } } };
+    return { send, ...(putOff && { change: { putOff: { slot, ms: 0 } } }) };
   }),
   sendHeartbeat: act(({ promised: ballot, chosenThrough, peers }) => {
     assert(ballot !== null, 'a leader has a ballot');

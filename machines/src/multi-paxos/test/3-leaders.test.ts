@@ -41,6 +41,13 @@ describe('§3 a leader executes only phase 2 for each slot', () => {
     expect(Object.keys(replica.timers)).toEqual(['heartbeatInterval']);
   });
 
+  it('repeats a large Accept only when it has had time to cross a slow link', () => {
+    const replica = leading({ leaderTimeoutMs: [5_000, 10_000] });
+    replica.deliver(client, request('x'.repeat(100_000)));
+    const beats = Array.from({ length: 70 }, () => sent(replica.fire('heartbeatInterval'), 'Accept'));
+    expect(beats.flatMap((accepts, beat) => (accepts.length > 0 ? [beat] : []))).toEqual([32, 65]);
+  });
+
   const table = [
     { size: 1, needed: 0 },
     { size: 2, needed: 1 },
