@@ -1,8 +1,11 @@
 import { type Address, type HostInput, nextRandom, type RandomState, Sequence } from '@synod/protocol';
 import { type Map as ImmutableMap, Map as immutableMap } from 'immutable';
 import { type ReplicatedState, restoreReplicatedState, type StateMachine } from '../_shared/replicated/index.ts';
+import { timeoutsAfter } from './campaigns.ts';
 import { latestConfiguration, otherServersIn } from './configuration.ts';
+import { type RaftEvent, timeOf } from './events.ts';
 import { type DurableExtensionState, type ExtensionState, initialExtensionState } from './extensions/state.ts';
+import { announcedMsOf, type Flow } from './flow.ts';
 import type { Log } from './log.ts';
 import type { FollowerProgress } from './progress.ts';
 import { type RaftSettings, resolveRaftSettings } from './settings.ts';
@@ -51,6 +54,8 @@ interface ImpliedState {
   readonly waiting: ImmutableMap<number, Address>;
   /** Leader only: how it brings each other server up to date (`progress.ts`). */
   readonly progress: FollowerProgress;
+  /** Leader only: the data in flight to each other server (`flow.ts`). */
+  readonly flows: Readonly<Record<Address, Flow>>;
   /** The current election timeout in milliseconds; drawn again for each wait (§5.2). */
   readonly electionTimeoutMs: number;
   readonly random: RandomState;
@@ -95,6 +100,7 @@ export function initialContext(machine: StateMachine, input: RaftInput): RaftCon
     appliesLater: false,
     waiting: immutableMap(),
     progress: {},
+    flows: {},
     electionTimeoutMs: settings.electionTimeoutMs[0],
     settings,
     ...extensions,
@@ -102,8 +108,11 @@ export function initialContext(machine: StateMachine, input: RaftInput): RaftCon
 }
 
 /** Draws an election timeout (§5.2: randomised, so that split votes are rare and quickly resolved). */
-export function drawElectionTimeout({ random, settings }: RaftContext): Partial<RaftContext> {
-  const [shortest, longest] = settings.electionTimeoutMs;
+export function drawElectionTimeout(server: RaftContext, event: RaftEvent): Partial<RaftContext> {
+  const { random, settings, leader, campaigns } = server;
+  const [shortest, longest] = leader ? settings.electionTimeoutMs : timeoutsAfter(campaigns, settings, timeOf(event));
+  const announcedMs = announcedMsOf(event);
   const [value, next] = nextRandom(random);
-  return { random: next, electionTimeoutMs: shortest + Math.round(value * (longest - shortest)), hasty: false };
+  const drawn = shortest + Math.round(value * (longest - shortest));
+  return { random: next, electionTimeoutMs: drawn + announcedMs, hasty: false, announcedMs };
 }

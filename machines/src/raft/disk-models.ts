@@ -9,6 +9,7 @@ import {
   runningServers,
 } from './feature-models.ts';
 import { isSameDisk } from './identity.ts';
+import { TIMING_FIELDS } from './model-clusters.ts';
 import { extensionProperties } from './oracles.ts';
 import { isLeader, serverProperties } from './properties.ts';
 
@@ -75,7 +76,7 @@ export const diskModels: readonly Model[] = [
           (own) => own.actor === actor && actor === FIRST_SERVER && (isLeader(own) || own.context.currentTerm === 0),
         ),
       within: (nodes) => runningServers(nodes).every(({ context }) => context.currentTerm <= FIRST_TERM),
-      ignored: ['random', 'electionTimeoutMs'],
+      ignored: TIMING_FIELDS,
     }),
     expected: [{ nodes: 2, distinct: 895_594, depth: 47 }],
   },
@@ -92,7 +93,7 @@ export const diskModels: readonly Model[] = [
       timerMayFire: ({ actor }, nodes) =>
         actor === FIRST_SERVER &&
         runningServers(nodes).some((own) => own.actor === FIRST_SERVER && own.context.currentTerm === FIRST_TERM),
-      ignored: ['random', 'electionTimeoutMs'],
+      ignored: TIMING_FIELDS,
     }),
     expected: [{ nodes: 2, distinct: 1_039, depth: 20 }],
   },

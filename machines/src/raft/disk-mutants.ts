@@ -2,12 +2,13 @@ import { type Mutant, replacing } from '@synod/protocol';
 import { knownIdentityIn, latestConfiguration } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import { votersAreKnown } from './disk-models.ts';
+import { rememberHeard } from './extensions/full-disks.ts';
 import { featureMutant, LIVENESS_PROPERTIES } from './feature-mutants.ts';
 import { isOutdatedIdentity } from './identity.ts';
 import { isConflict } from './leader.ts';
 import { act, appendEntries, conflictReply, guard, isCurrentTerm, successReply } from './rules.ts';
 
-// Mistakes about replaced and restored disks, and about their identities.
+// Mistakes about full, replaced and restored disks, and about their identities.
 
 const hidden = (server: RaftContext): RaftContext =>
   server.settings.identities ? server : { ...server, identity: null };
@@ -89,6 +90,19 @@ export const diskMutants: readonly Mutant[] = [
         ),
       }),
       violates: ['Old Disks Are Refused'],
+    },
+  ),
+  featureMutant(
+    'counts-on-dead-follower',
+    'A leader without pre-vote takes every server to be up, so it sends no entries to a full follower that the majority needs.',
+    '§2: a majority that can communicate is available',
+    {
+      mutate: replacing({
+        rememberHeard: act('AppendEntriesReply', (server, reply) =>
+          server.settings.preVote ? rememberHeard(server, reply) : {},
+        ),
+      }),
+      violates: LIVENESS_PROPERTIES,
     },
   ),
 ];

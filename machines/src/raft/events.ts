@@ -67,3 +67,6 @@ export type RaftEvent =
   | { readonly type: 'leader.silent' }
   /** The leader checks whether a majority still responds. */
   | { readonly type: 'quorum.due' };
+
+/** The time that the host has added to an event. */
+export const timeOf = (event: RaftEvent): number => ('at' in event ? event.at : 0);

@@ -15,6 +15,7 @@ import { namesOf } from '../_shared/evidence.ts';
 import type { RaftContext } from './context.ts';
 import { isEligibleCandidate } from './extensions/members.ts';
 import { isUpToDate, lastIndex, lastTerm, termAt } from './log.ts';
+import { TIMING_FIELDS } from './model-clusters.ts';
 import { extensionProperties } from './oracles.ts';
 import { isLeader, serverProperties } from './properties.ts';
 import { isMajority } from './rules.ts';
@@ -103,7 +104,7 @@ export const featureConfiguration = (
   network: { order: 'fifo' },
   faults,
   timerMayFire,
-  ignored: ['random', 'electionTimeoutMs'],
+  ignored: TIMING_FIELDS,
 });
 
 /**

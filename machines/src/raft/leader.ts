@@ -2,13 +2,16 @@ import { type Address, assert, type Received } from '@synod/protocol';
 import type { StateMachine } from '../_shared/replicated/index.ts';
 import { latestConfiguration, majorityValue } from './configuration.ts';
 import type { RaftContext } from './context.ts';
-import { acknowledgeOwnWrite, entrySendOptions, ownMatchIndex } from './extensions/parallel-writes.ts';
-import { lacksCompactedEntries, logEntryBytes, nextSnapshotPart } from './extensions/snapshots.ts';
-import { entriesFrom, lastIndex, lastIndexOfTerm, termAt } from './log.ts';
-import type { AppendEntriesReply, Entry } from './messages.ts';
+import { timeOf } from './events.ts';
+import { acknowledgeOwnWrite, ownMatchIndex } from './extensions/parallel-writes.ts';
+import { lacksCompactedEntries, logEntryBytes } from './extensions/snapshots.ts';
+import { afterAcknowledgement, drained, NEW_FLOW } from './flow.ts';
+import { lastIndex, lastIndexOfTerm, termAt } from './log.ts';
+import type { AppendEntriesReply } from './messages.ts';
 import { advanceProgress } from './progress.ts';
 import { isSenderDiskRecognised } from './recognition.ts';
 import { act, guard, isCurrentTerm } from './rules.ts';
+import { isReadyForData, sendAppendEntries } from './sending.ts';
 
 // Figure 2, "Rules for Servers": leaders (§5.3, §5.4).
 
@@ -36,36 +39,16 @@ export const leaderGuards = {
   isConflict: guard('AppendEntriesReply', isConflict),
 };
 
-/**
- * Sends AppendEntries to each of `to`, starting at its nextIndex. nextIndex advances immediately (pipelining, dissertation §10.2.2); after a
- * loss, the next message is rejected and the entries are resent. A follower that is being probed gets no entries, because it would reject them
- * too.
- */
-export function sendAppendEntries(stateMachine: StateMachine, server: RaftContext, to: readonly Address[]) {
-  const { currentTerm: term, log, commitIndex: leaderCommit, settings } = server;
-  const bytes = (entry: Entry) => (entry.kind === 'command' ? stateMachine.bytes(entry.command) : 0);
-  const nextIndex = { ...server.nextIndex };
-  const round = server.round > 0 ? { round: server.round } : {};
-  const leave = entrySendOptions(server);
-  let { installing, progress } = server;
-  const send = to.map((peer) => {
-    const prevLogIndex = (nextIndex[peer] as number) - 1;
-    if (lacksCompactedEntries(log, prevLogIndex)) {
-      const part = nextSnapshotPart(server, peer);
-      if (!installing[peer]) installing = { ...installing, [peer]: part.installation };
-      progress = advanceProgress(progress, peer, 'compacted');
-      return part.send;
-    }
-    const prevLogTerm = termAt(log, prevLogIndex) as number;
-    const entries =
-      progress[peer] === 'probe'
-        ? []
-        : entriesFrom(log, prevLogIndex + 1, settings.maxEntries, settings.maxBytes, bytes);
-    nextIndex[peer] = prevLogIndex + 1 + entries.length;
-    const type = 'AppendEntries' as const;
-    return { to: peer, message: { type, term, prevLogIndex, prevLogTerm, entries, leaderCommit, ...round }, ...leave };
-  });
-  return { change: { nextIndex, ...(progress !== server.progress && { progress, installing }) }, send };
+/** The flows after a success. Once the follower has answered the last message that was sent to it, nothing is in flight. */
+function flowsAfter(server: RaftContext, { from, matchIndex, at }: Received<Success>, agrees: boolean) {
+  const { flows, installing, log } = server;
+  const before = flows[from];
+  if (!before || installing[from]) return flows;
+  const sent = (server.nextIndex[from] as number) - 1;
+  const acknowledged = afterAcknowledgement(before, matchIndex, at, sent < lastIndex(log));
+  const answersBareHeartbeat = matchIndex === 0 && lacksCompactedEntries(log, sent);
+  const after = agrees || answersBareHeartbeat ? drained(acknowledged) : acknowledged;
+  return after === before ? flows : { ...flows, [from]: after };
 }
 
 /**
@@ -77,40 +60,44 @@ function isAboutToAnswer({ nextIndex, matchIndex, commitIndex }: RaftContext, pe
   return (matchIndex[peer] as number) < sent && commitIndex <= sent;
 }
 
+/** Reinitialised after election: nextIndex to leader last log index + 1, matchIndex to 0. §8: a no-op opens the term. */
+const becomeLeader = act((server) => {
+  const { self, peers, log, currentTerm: term } = server;
+  const each = (index: number) => Object.fromEntries(peers.map((peer) => [peer, index]));
+  return {
+    change: {
+      leader: self,
+      nextIndex: each(lastIndex(log) + 1),
+      matchIndex: each(0),
+      written: 0,
+      progress: Object.fromEntries(peers.map((peer) => [peer, 'replicate' as const])),
+      installing: {},
+      flows: {},
+      uncommitted: 0,
+      round: 0,
+      confirmed: {},
+      lease: null,
+      diskRound: 0,
+      log: log.append([{ kind: 'noop', term }]),
+    },
+    emit: { type: 'leaderChanged', leader: self, term },
+  };
+});
+
 export const leaderActions = (stateMachine: StateMachine) => ({
-  /** Reinitialised after election: nextIndex to leader last log index + 1, matchIndex to 0. §8: a no-op opens the term. */
-  becomeLeader: act((server) => {
-    const { self, peers, log, currentTerm: term } = server;
-    const each = (index: number) => Object.fromEntries(peers.map((peer) => [peer, index]));
-    return {
-      change: {
-        leader: self,
-        nextIndex: each(lastIndex(log) + 1),
-        matchIndex: each(0),
-        written: 0,
-        progress: Object.fromEntries(peers.map((peer) => [peer, 'replicate' as const])),
-        installing: {},
-        uncommitted: 0,
-        round: 0,
-        confirmed: {},
-        lease: null,
-        diskRound: 0,
-        log: log.append([{ kind: 'noop', term }]),
-      },
-      emit: { type: 'leaderChanged', leader: self, term },
-    };
-  }),
+  becomeLeader,
   replicate: act((server, event) => {
     const gathers = server.settings.gathersEntries && event.type === 'ClientRequests';
     const to = gathers ? server.peers.filter((peer) => !isAboutToAnswer(server, peer)) : server.peers;
-    const { change, send } = sendAppendEntries(stateMachine, server, to);
+    const { change, send } = sendAppendEntries(stateMachine, server, to, timeOf(event));
     return { change, send: [...send, ...acknowledgeOwnWrite(server)] };
   }),
   /** If last log index ≥ nextIndex for a follower: send AppendEntries starting at nextIndex. */
-  replicateToSender: act(['AppendEntriesReply', 'InstallSnapshotReply'], (server, { from }) => {
-    const isBehind = (server.nextIndex[from] as number) <= lastIndex(server.log);
-    return isBehind && server.progress[from] !== 'probe' ? sendAppendEntries(stateMachine, server, [from]) : {};
-  }),
+  replicateToSender: act(['AppendEntriesReply', 'InstallSnapshotReply'], (server, { from, at }) =>
+    isReadyForData(server, from) && server.progress[from] !== 'probe'
+      ? sendAppendEntries(stateMachine, server, [from], at)
+      : {},
+  ),
   /** If successful: update nextIndex and matchIndex for follower. Answers may overtake each other, so neither goes back. */
   recordMatch: act('AppendEntriesReply', (server, reply) => {
     assert(isSuccess(server, reply), 'matchIndex comes from a success');
@@ -122,6 +109,7 @@ export const leaderActions = (stateMachine: StateMachine) => ({
       change: {
         matchIndex: { ...server.matchIndex, [from]: matchIndex },
         nextIndex: { ...server.nextIndex, [from]: Math.max(nextIndex, matchIndex + 1) },
+        flows: flowsAfter(server, reply, agrees),
         ...(agrees && { progress: advanceProgress(server.progress, from, 'agreed') }),
       },
     };
@@ -142,8 +130,16 @@ export const leaderActions = (stateMachine: StateMachine) => ({
       prevLogIndex === server.matchIndex[from] ? { ...server.matchIndex, [from]: 0 } : server.matchIndex;
     const nextIndex = { ...server.nextIndex, [from]: Math.max(next, (matchIndex[from] as number) + 1) };
     const progress = { ...server.progress, [from]: 'replicate' as const };
-    const { change, send } = sendAppendEntries(stateMachine, { ...server, nextIndex, progress }, [from]);
-    const probing = advanceProgress(change.progress ?? progress, from, 'refused');
+    const flows = server.installing[from]
+      ? server.flows
+      : { ...server.flows, [from]: drained(server.flows[from] ?? NEW_FLOW) };
+    const { change, send } = sendAppendEntries(
+      stateMachine,
+      { ...server, nextIndex, progress, flows },
+      [from],
+      reply.at,
+    );
+    const probing = advanceProgress(change.progress, from, 'refused');
     return { change: { ...change, matchIndex, nextIndex, progress: probing }, send };
   }),
   /** If there exists an N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm: commitIndex = N (§5.3, §5.4). */

@@ -12,6 +12,7 @@ import { parallelWriteExtension } from './extensions/parallel-writes.ts';
 import { preVoteExtension } from './extensions/pre-vote.ts';
 import { readExtension } from './extensions/reads.ts';
 import { retryExtension } from './extensions/retries.ts';
+import { slowLinkExtension } from './extensions/slow-links.ts';
 import { snapshotExtension } from './extensions/snapshots.ts';
 import { transferExtension } from './extensions/transfer.ts';
 import { figure2Machine, figure2Rules } from './figure2.ts';
@@ -38,6 +39,7 @@ const extensionsFor = (stateMachine: StateMachine) => [
   fullDiskExtension(stateMachine),
   batchExtension(stateMachine),
   parallelWriteExtension(),
+  slowLinkExtension(),
 ];
 
 type Leaf = Record<never, never>;

@@ -8,6 +8,12 @@ import type { RaftSettings } from './settings.ts';
 const servers = (nodes: readonly NodeView[]) =>
   nodes.filter(({ role }) => role === 'server' || role === 'figure2') as readonly NodeView<RaftContext>[];
 
+/**
+ * Fields that do not distinguish the states of a model. Most only set the lengths of timers, and the checker may fire any timer at any time. The
+ * logs of models are too small for flow control to hold anything back.
+ */
+export const TIMING_FIELDS = ['random', 'electionTimeoutMs', 'campaigns', 'flows'];
+
 export const modelCluster = (count: number, preVote = false) => {
   const all = upTo(count).map((node) => address('raft', `n${node}`));
   return {
@@ -31,8 +37,7 @@ export const modelCluster = (count: number, preVote = false) => {
       sets: ['peers', 'votesGranted', 'heardFrom'],
     },
     stale: isStaleReply,
-    // Random numbers only set the lengths of timers, and the checker may fire any timer at any time.
-    ignored: ['random', 'electionTimeoutMs'],
+    ignored: TIMING_FIELDS,
   };
 };
 

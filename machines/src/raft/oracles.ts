@@ -17,6 +17,7 @@ import type { RaftMessage } from './messages.ts';
 import { isLeader } from './properties.ts';
 import { identityFieldOf, isSenderDiskRecognised } from './recognition.ts';
 import { isMajority } from './rules.ts';
+import { onlyRepliesCauseCopies } from './traffic-oracle.ts';
 
 // Checks beyond figure 3. They fail at the step that makes a mistake, even if no client would have noticed it in this run.
 
@@ -239,6 +240,7 @@ export const raftOracles: readonly Oracle[] = [
   snapshotsHaveConfiguration,
   leasesEndInTime,
   lostEntriesAreNoticed,
+  onlyRepliesCauseCopies,
 ];
 
 /** A candidate counts its own vote only if it has the disk that its configuration names. */

@@ -2,7 +2,8 @@ import { type Address, assert, type Received, rulesFor } from '@synod/protocol';
 import type * as replicated from '../_shared/replicated/index.ts';
 import { latestConfiguration, majorityValue, otherServersIn, otherVotersIn } from './configuration.ts';
 import { drawElectionTimeout, type RaftContext, type RaftInput } from './context.ts';
-import type { RaftEvent } from './events.ts';
+import { type RaftEvent, timeOf } from './events.ts';
+import { announcedMsOf } from './flow.ts';
 import { configurationsAfter, firstIndexOfTerm, isUpToDate, lastIndex, lastTerm, logMatchesAt, termAt } from './log.ts';
 import type {
   AppendEntries,
@@ -103,8 +104,9 @@ const SILENCE = 'silence';
 /**
  * Dissertation §4.2.3: after a message from the leader, candidates are disregarded for the shortest election timeout.
  */
-const hearLeader = ({ settings }: RaftContext) => {
-  const set = { id: SILENCE, delayMs: settings.electionTimeoutMs[0], event: { type: 'leader.silent' } } as const;
+const hearLeader = ({ settings }: RaftContext, event: RaftEvent) => {
+  const delayMs = settings.electionTimeoutMs[0] + announcedMsOf(event);
+  const set = { id: SILENCE, delayMs, event: { type: 'leader.silent' } } as const;
   return settings.preVote ? { cancel: SILENCE, set } : {};
 };
 
@@ -151,7 +153,7 @@ const BEFORE_ELECTION = { leader: null, hearsLeader: false, isNeeded: false, inc
 
 export const delays = {
   electionTimeout: delay((server) => server.electionTimeoutMs),
-  heartbeatInterval: delay((server, event) => msUntilHeartbeat(server.settings, 'at' in event ? event.at : 0)),
+  heartbeatInterval: delay((server, event) => msUntilHeartbeat(server.settings, timeOf(event))),
 };
 
 export const guards = {
@@ -189,7 +191,7 @@ export const actions = {
   handleAgain: act((_, event) => ({ raise: event })),
 
   // Rules for followers.
-  drawElectionTimeout: act((server) => ({ change: drawElectionTimeout(server) })),
+  drawElectionTimeout: act((server, event) => ({ change: drawElectionTimeout(server, event) })),
   grantVote: act('RequestVote', (server, { from }) => {
     const { currentTerm: term, votedFor } = server;
     assert(votedFor === null || votedFor === from, '§5.2: at most one vote a term');
@@ -200,9 +202,10 @@ export const actions = {
     reply: { type: 'RequestVoteReply', term: server.currentTerm, voteGranted: false, ...identityFieldOf(server) },
     ...notifyOutdatedDisk(server, vote),
   })),
-  followSender: act(['AppendEntries', 'InstallSnapshot'], (server, { from }) => {
+  followSender: act(['AppendEntries', 'InstallSnapshot'], (server, event) => {
+    const { from } = event;
     const { leader, currentTerm: term, settings } = server;
-    const heard = hearLeader(server);
+    const heard = hearLeader(server, event);
     if (leader === from && server.hearsLeader === settings.preVote && !server.isNeeded) return heard;
     const change = { leader: from, hearsLeader: settings.preVote, isNeeded: false };
     return { ...heard, change, emit: leader === from ? [] : { type: 'leaderChanged', leader: from, term } };

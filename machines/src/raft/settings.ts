@@ -42,6 +42,11 @@ export interface RaftSettings {
   readonly maxEntries: number;
   /** Maximum size of the commands in one AppendEntries, in bytes; one entry is always sent. A state machine may cut its snapshots by it too. Default 1 MiB. */
   readonly maxBytes: number;
+  /**
+   * The bandwidth that a leader assumes for a link until it has measured a higher one, in bytes per second. It decides how long servers wait for a
+   * large message. Default 125,000, which is 1 Mbit/s.
+   */
+  readonly minBytesPerSecond?: number;
   /** Maximum number of entries that one step applies. The server handles messages between these steps. Default 4,096. */
   readonly maxApplied?: number;
   /**
@@ -78,6 +83,7 @@ export function resolveRaftSettings(input: Partial<RaftSettings>): RaftSettings 
     writesInParallel: input.writesInParallel ?? false,
     maxEntries: input.maxEntries ?? 256,
     maxBytes: input.maxBytes ?? 1_048_576,
+    ...(input.minBytesPerSecond !== undefined && { minBytesPerSecond: input.minBytesPerSecond }),
     ...(input.maxApplied !== undefined && { maxApplied: input.maxApplied }),
     snapshotBytes: input.snapshotBytes ?? 4_194_304,
     maxUncommittedBytes: input.maxUncommittedBytes ?? 67_108_864,
@@ -92,11 +98,15 @@ export function resolveRaftSettings(input: Partial<RaftSettings>): RaftSettings 
   assert(settings.leases === null || settings.leases.clockDriftBound > 1, 'clockDriftBound is more than 1');
   assert(settings.maxEntries >= 1 && settings.maxSessions >= 1, 'maxEntries and maxSessions are 1 at least');
   assert(maxAppliedOf(settings) >= 1, 'maxApplied is 1 at least');
+  assert(minBytesPerSecondOf(settings) >= 1, 'minBytesPerSecond is 1 at least');
   return settings;
 }
 
 /** The setting `maxApplied`, or its default. The default is not in the context, because recorded traces do not have it. */
 export const maxAppliedOf = ({ maxApplied = 4_096 }: RaftSettings): number => maxApplied;
+
+/** The setting `minBytesPerSecond`, or its default. */
+export const minBytesPerSecondOf = ({ minBytesPerSecond = 125_000 }: RaftSettings): number => minBytesPerSecond;
 
 /** The time from `at` until the next heartbeat. A timer may fire a little early, so an aligned beat that is very near counts as sent. */
 export function msUntilHeartbeat({ heartbeatIntervalMs: ms, alignsHeartbeats }: RaftSettings, at: number): number {

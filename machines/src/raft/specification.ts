@@ -7,6 +7,7 @@ import { diskMutants } from './disk-mutants.ts';
 import { extensionMutants } from './extension-mutants.ts';
 import { featureModels } from './feature-models.ts';
 import { featureMutants } from './feature-mutants.ts';
+import { linkMutants } from './link-mutants.ts';
 import { figure2Model, raftModels } from './model.ts';
 import { raftMutants } from './mutants.ts';
 import { progressMachine } from './progress.ts';
@@ -31,7 +32,7 @@ export const specification = defineSpecification({
   },
   models: [...raftModels, ...featureModels, ...diskModels, figure2Model],
   simulations: [...raftSimulations, swarm],
-  mutants: [...raftMutants, ...extensionMutants, ...featureMutants, ...diskMutants],
+  mutants: [...raftMutants, ...extensionMutants, ...featureMutants, ...diskMutants, ...linkMutants],
   cases: { server: serverCases, figure2: figure2Cases },
   charts: { progress: progressMachine },
 });

@@ -89,13 +89,21 @@ const highest = (members: readonly NodeView[], of: (server: RaftContext) => numb
 /** The description of the liveness goal that is checked in forks of a simulation run. */
 export const MAJORITY_PROGRESS_GOAL = 'a connected majority elects a leader and commits';
 
+const hasCommitted = (now: readonly NodeView[], before: readonly NodeView[]): boolean =>
+  highest(now, ({ commitIndex }) => commitIndex) > highest(before, ({ log }) => lastIndex(log));
+
 const majority: MajorityProgress = {
   about: MAJORITY_PROGRESS_GOAL,
   withinMs: 30_000,
   forksAfter: ['InstallSnapshot', 'TimeoutNow'],
   isMajority: (members) => canElectLeader(new Map(serversIn(members).map(({ actor, context }) => [actor, context]))),
-  holds: (now, before, operations) =>
-    operations > 0 && highest(now, ({ commitIndex }) => commitIndex) > highest(before, ({ log }) => lastIndex(log)),
+  holds: (now, before, operations) => operations > 0 && hasCommitted(now, before),
+  despite: {
+    faults: [{ fullDisks: true }, { fullDisks: true }, { latencyMs: 80 }, { latencyMs: 150 }, { syncMs: 80 }],
+    // Like a removal, a registration is accepted when disks are full.
+    request: { from: 'operator@o1', event: { type: 'RegisterClient' } },
+    holds: hasCommitted,
+  },
 };
 
 /** With `preVote`, servers outside the majority cannot depose its leader (dissertation §9.6). */
@@ -127,12 +135,14 @@ export const swarm: Simulation = {
     const spare = Math.min(nodes - 1, features.includes('member changes') ? stream.pick([0, 1, 1, 2]) : 0);
     const servers = upTo(nodes).map((node) => address('raft', `n${node}`));
     const [replacedDisks = 0, restoredDisks = 0] = upTo(2).map(() => (stream.chance(0.4) ? Math.ceil(seconds) : 0));
+    // Commands are small, so only a low bandwidth leads to notices and full windows.
+    const link = { minBytesPerSecond: streamOf(seed, 'raft', 'link').pick([500, 125_000, 125_000]) };
     const { members, drawn, used } = withRandomSettings(
       streamOf(seed, 'raft', 'settings'),
       CHOICES,
       serversOf(servers, spare),
       {
-        fixed: replacedDisks + restoredDisks > 0 ? { identities: true } : {},
+        fixed: replacedDisks + restoredDisks > 0 ? { ...link, identities: true } : link,
         // All servers need the same `maxSessions`, because it decides which commands are applied.
         shared: { maxSessions: [2, 1_000, 1_000] },
         // Different `maxBytes` make the servers split their snapshots into different parts.

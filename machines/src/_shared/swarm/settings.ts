@@ -6,9 +6,9 @@ type Choices = Readonly<Record<string, readonly unknown[]>>;
 type Settings<C extends Choices> = { readonly [Name in keyof C]?: C[Name][number] };
 
 /** Settings that are exempt from the normal random draw. */
-interface Exceptions<C extends Choices> {
+interface Exceptions {
   /** Values that all members have. */
-  readonly fixed?: Settings<C>;
+  readonly fixed?: Readonly<Record<string, unknown>>;
   /** Further settings that must be the same for all members, and never change. */
   readonly shared?: Choices;
   /** Settings that are always drawn for each member. */
@@ -24,7 +24,7 @@ export function withRandomSettings<C extends Choices>(
   stream: RandomStream,
   choices: C,
   given: readonly Member[],
-  { fixed = {}, shared = {}, individual = {} }: Exceptions<C> = {},
+  { fixed = {}, shared = {}, individual = {} }: Exceptions = {},
 ) {
   const pickEach = (some: Choices) =>
     Object.fromEntries(Object.entries(some).map(([name, values]) => [name, stream.pick(values)]));

@@ -48,7 +48,8 @@ function drawHaste({ random, settings }: RaftContext) {
 const detectorGuards = {
   isItsLeader: guard(
     'detector.suspected',
-    ({ leader, settings }, { node }) => settings.leases === null && leader !== null && nodeOf(leader) === node,
+    ({ leader, settings, announcedMs }, { node }) =>
+      settings.leases === null && announcedMs === 0 && leader !== null && nodeOf(leader) === node,
   ),
   isHasty: guard(({ hasty }) => hasty),
   isHastyAndAsksFirst: guard(({ hasty, settings }) => hasty && settings.preVote),

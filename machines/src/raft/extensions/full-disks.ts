@@ -1,8 +1,11 @@
-import { type Address, nodeOf } from '@synod/protocol';
+import { type Address, nodeOf, type Received } from '@synod/protocol';
 import { entryForRequest, notLeaderReply, type StateMachine } from '../../_shared/replicated/index.ts';
 import type { RaftContext } from '../context.ts';
+import { timeOf } from '../events.ts';
 import type { RaftExtension } from '../extend.ts';
+import { isReceiving } from '../flow.ts';
 import { lastIndex } from '../log.ts';
+import type { AppendEntriesReply } from '../messages.ts';
 import { advanceProgress } from '../progress.ts';
 import { act, guard, isMajority } from '../rules.ts';
 import type { FullDisks } from './state.ts';
@@ -31,9 +34,10 @@ export const fullDiskExtension = (stateMachine: StateMachine) =>
         },
       },
     },
+    append: { states: { leader: { entry: 'presumeAllUp' } } },
     insert: [
+      { action: 'rememberHeard', on: ['AppendEntriesReply'], before: ['recordMatch', 'goBack'] },
       { action: 'noteFollowersDisk', on: ['AppendEntriesReply'], after: ['recordMatch'] },
-      { action: 'rememberHeard', on: ['quorum.due'], before: ['awaitMajority'] },
     ],
   }) as const satisfies RaftExtension;
 
@@ -49,9 +53,8 @@ export function hasSpaceForSnapshot({ size, external }: StateMachine, { disks, r
 
 /** Whether a majority of the servers has responded recently and has disk space. */
 function majorityHasRoom(server: RaftContext): boolean {
-  const { self, heardFrom, disks, settings } = server;
-  const isUp = (each: Address) =>
-    each === self || !settings.preVote || heardFrom.includes(each) || disks?.heard.includes(each) === true;
+  const { self, disks } = server;
+  const isUp = (each: Address) => each === self || !disks || disks.heard.includes(each) || disks.hearing.includes(each);
   return isMajority(server, (each) => isUp(each) && !isFull(server, each));
 }
 
@@ -60,12 +63,27 @@ function noted(
   { disks, peers }: RaftContext,
   server: Address,
   where: string | undefined,
+  at: number,
   room = disks?.room ?? 0,
 ): FullDisks | null {
   if (disks?.full[server] === where && disks?.room === room) return disks;
   const { [server]: _, ...others } = disks?.full ?? {};
   const full = where === undefined ? others : { ...others, [server]: where };
-  return Object.keys(full).length === 0 ? null : { full, room, heard: disks?.heard ?? peers };
+  return Object.keys(full).length === 0 ? null : { heard: peers, hearing: [], since: at, ...disks, full, room };
+}
+
+/** Records that the sender is up. A server counts as down once it has been silent for a whole period. */
+export function rememberHeard(
+  { disks, peers, flows, settings }: RaftContext,
+  { from, at }: Received<AppendEntriesReply>,
+) {
+  if (disks === null) return {};
+  const { hearing, since } = disks;
+  // The clock may have jumped back.
+  if (Math.abs(at - since) < settings.electionTimeoutMs[1])
+    return hearing.includes(from) ? {} : { change: { disks: { ...disks, hearing: [...hearing, from] } } };
+  const heard = peers.filter((peer) => hearing.includes(peer) || isReceiving(flows[peer], settings, at));
+  return { change: { disks: { ...disks, heard, hearing: [from], since: at } } };
 }
 
 const isOverQuota = ({ size }: StateMachine, { settings, replicated }: RaftContext): boolean =>
@@ -89,11 +107,14 @@ const diskActions = {
    * Records that the disk is full. Frees space by dropping the entries that the snapshot covers, which were kept only
    * for lagging followers.
    */
-  noteFullDisk: act('storage.full', (server, { where, room }) => {
+  noteFullDisk: act('storage.full', (server, event) => {
     const { self, log, lastIncludedIndex } = server;
-    return { change: { disks: noted(server, self, where, room), log: log.drop(Math.max(0, lastIncludedIndex - 1)) } };
+    const disks = noted(server, self, event.where, timeOf(event), event.room);
+    return { change: { disks, log: log.drop(Math.max(0, lastIncludedIndex - 1)) } };
   }),
-  noteRoom: act('storage.room', (server) => ({ change: { disks: noted(server, server.self, undefined) } })),
+  noteRoom: act('storage.room', (server, event) => ({
+    change: { disks: noted(server, server.self, undefined, timeOf(event)) },
+  })),
 
   /**
    * Refuses a command for lack of space. If the leader's disk is full but a majority has space, the client is told to
@@ -121,18 +142,19 @@ const diskActions = {
   noteFollowersDisk: act('AppendEntriesReply', (server, reply) => {
     const where = reply.success ? reply.fullDisk : undefined;
     if (where === undefined && server.disks === null) return {};
-    const { from } = reply;
+    const { from, at } = reply;
     const { self, progress, successor, matchIndex, log } = server;
-    const disks = noted(server, from, where);
+    const disks = noted(server, from, where, at);
     const next = { ...server, disks };
     if (!majorityHasRoom(next)) return { change: { disks } };
     if (where !== undefined) return { change: { disks, progress: advanceProgress(progress, from, 'refused') } };
     const isReady = isFull(next, self) && successor === null && matchIndex[from] === lastIndex(log);
-    return { change: { disks }, ...(isReady && { raise: { type: 'leadership.transfer', to: from } as const }) };
+    return { change: { disks }, ...(isReady && { raise: { type: 'leadership.transfer', to: from, at } as const }) };
   }),
 
-  /** Saves which servers replied since the last quorum check. They count as up until the next check. */
-  rememberHeard: act(({ disks, heardFrom }) =>
-    disks === null ? {} : { change: { disks: { ...disks, heard: heardFrom } } },
+  /** A new leader has had no time to hear anybody. */
+  presumeAllUp: act(({ disks, peers }, event) =>
+    disks === null ? {} : { change: { disks: { ...disks, heard: peers, hearing: [], since: timeOf(event) } } },
   ),
+  rememberHeard: act('AppendEntriesReply', rememberHeard),
 };

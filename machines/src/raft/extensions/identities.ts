@@ -1,6 +1,7 @@
 import { knownIdentityIn, latestConfiguration } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
 import type { RaftExtension } from '../extend.ts';
+import { bareHeartbeat } from '../flow.ts';
 import { type DiskIdentity, drawIdentity, isOutdatedIdentity, nextIdentity } from '../identity.ts';
 import { identityFieldOf, isSenderDiskRecognised, notifyOutdatedDisk } from '../recognition.ts';
 import { act, guard, isCurrentTerm, isGrantedVote } from '../rules.ts';
@@ -140,7 +141,7 @@ const identityActions = {
    * disk the server has now.
    */
   askForIdentity: act('InstallSnapshotReply', ({ currentTerm: term, round }) => ({
-    reply: { type: 'AppendEntries', term, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, round },
+    reply: { ...bareHeartbeat(term), round },
   })),
   /** The disk has lost earlier votes or entries, so the server must appear to the others as a new one. */
   takeNewIdentity: act(({ random: before }) => {

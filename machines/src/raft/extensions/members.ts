@@ -9,14 +9,15 @@ import {
   otherServersIn,
 } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
+import { timeOf } from '../events.ts';
 import type { RaftExtension } from '../extend.ts';
 import { type DiskIdentity, isSameDisk } from '../identity.ts';
-import { sendAppendEntries } from '../leader.ts';
 import { configurationsAfter, isUpToDate, lastIndex, termAt } from '../log.ts';
 import type { ChangeMembersReply, Entry } from '../messages.ts';
 import type { ProgressState } from '../progress.ts';
 import { identityFieldOf, isSenderDiskRecognised } from '../recognition.ts';
 import { act, guard } from '../rules.ts';
+import { sendAppendEntries } from '../sending.ts';
 import { unrecordedIdentity } from './identities.ts';
 import { acknowledgeOwnWrite } from './parallel-writes.ts';
 
@@ -165,7 +166,7 @@ export const membershipGuards = (isReady = hasCaughtUp) => ({
 
 export const membershipActions = (stateMachine: StateMachine, isReady = hasCaughtUp) => {
   /** Appends a configuration to the log, and uses it at once (§6). Removed servers get one last AppendEntries. */
-  const enter = (server: RaftContext, next: Configuration) => {
+  const enter = (server: RaftContext, next: Configuration, at: number) => {
     const { self, currentTerm: term, nextIndex, matchIndex, lease, round } = server;
     const before = latestConfiguration(server);
     const entry: Entry = { kind: 'configuration', term, ...next };
@@ -186,6 +187,7 @@ export const membershipActions = (stateMachine: StateMachine, isReady = hasCaugh
       matchIndex: each((peer) => (isKnown(peer) ? (matchIndex[peer] as number) : 0)),
       progress: { ...each((): ProgressState => 'replicate'), ...known(server.progress) },
       installing: known(server.installing),
+      flows: known(server.flows),
       confirmed: known(server.confirmed),
       lease: lease === null || lease === 'givenUp' ? lease : { ...lease, until: known(lease.until) },
       ...(peers.some((peer) => peer in nextIndex && !isKnown(peer)) && { round: round + 1, diskRound: round + 1 }),
@@ -195,8 +197,9 @@ export const membershipActions = (stateMachine: StateMachine, isReady = hasCaugh
       stateMachine,
       { ...server, log, configurations: change.configurations },
       leaving,
+      at,
     );
-    const sent = sendAppendEntries(stateMachine, { ...server, ...change }, peers);
+    const sent = sendAppendEntries(stateMachine, { ...server, ...change }, peers, at);
     return {
       change: { ...change, ...sent.change },
       send: [...farewell.send, ...sent.send, ...acknowledgeOwnWrite({ ...server, log })],
@@ -205,14 +208,15 @@ export const membershipActions = (stateMachine: StateMachine, isReady = hasCaugh
 
   return {
     /** Appends C_new once C_old,new is committed; otherwise a configuration with new identities and promoted learners. */
-    reconfigure: act((server) => {
+    reconfigure: act((server, event) => {
       const present = latestConfiguration(server);
       const { voters, learners } = present;
-      return enter(server, present.oldVoters ? { voters, learners } : jointly(present, revised(server, isReady)));
+      const next = present.oldVoters ? { voters, learners } : jointly(present, revised(server, isReady));
+      return enter(server, next, timeOf(event));
     }),
 
     /** Takes the next step of a change of members. The client repeats its request until the change is complete. */
-    changeMembers: act('ChangeMembers', (server, { add, remove }) => {
+    changeMembers: act('ChangeMembers', (server, { add, remove, at }) => {
       const reply = (status: 'OK' | 'PENDING' | 'INVALID'): ChangeMembersReply => ({
         type: 'ChangeMembersReply',
         status,
@@ -226,7 +230,7 @@ export const membershipActions = (stateMachine: StateMachine, isReady = hasCaugh
         const isDone = isFree && add.every((each) => each in present.voters);
         return { reply: reply(isDone ? 'OK' : 'PENDING') };
       }
-      return { ...(isFree && enter(server, jointly(present, next))), reply: reply('PENDING') };
+      return { ...(isFree && enter(server, jointly(present, next), at)), reply: reply('PENDING') };
     }),
     redirectChange: act('ChangeMembers', ({ leader: leaderHint }) => ({
       reply: { type: 'ChangeMembersReply', status: 'NOT_LEADER', leaderHint },

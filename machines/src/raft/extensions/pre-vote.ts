@@ -1,7 +1,10 @@
 import type { Received } from '@synod/protocol';
+import { timeoutsAfter } from '../campaigns.ts';
 import { latestConfiguration, otherVotersIn } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
+import { timeOf } from '../events.ts';
 import type { RaftExtension } from '../extend.ts';
+import { isReceiving } from '../flow.ts';
 import { isUpToDate, lastIndex, lastTerm } from '../log.ts';
 import type { PreVote } from '../messages.ts';
 import { identityFieldOf, isVoter, mayLead, notifyOutdatedDisk } from '../recognition.ts';
@@ -133,9 +136,15 @@ const preVoteGuards = {
       server.promisedMs === 0 &&
       latestConfiguration(server).index > 0,
   ),
-  /** §6.2: a majority, the leader included, has replied since the last check. */
-  heardMajority: guard((server) =>
-    isMajority(server, (each) => each === server.self || server.heardFrom.includes(each)),
+  /** §6.2: a majority, the leader included, has replied since the last check or is receiving a large message. */
+  heardMajority: guard((server, event) =>
+    isMajority(
+      server,
+      (each) =>
+        each === server.self ||
+        server.heardFrom.includes(each) ||
+        isReceiving(server.flows[each], server.settings, timeOf(event)),
+    ),
   ),
 };
 
@@ -151,14 +160,16 @@ const preVoteActions = {
   hearFollower: act(['AppendEntriesReply', 'InstallSnapshotReply'], ({ heardFrom, settings }, { from }) =>
     !settings.preVote || heardFrom.includes(from) ? {} : { change: { heardFrom: [...heardFrom, from] } },
   ),
-  awaitMajority: act(({ settings, log }) =>
-    settings.preVote
-      ? {
-          change: { heardFrom: [], hearsLeader: true, checkpoint: lastIndex(log) },
-          set: { id: QUORUM, delayMs: settings.electionTimeoutMs[1], event: { type: 'quorum.due' } },
-        }
-      : {},
-  ),
+  /** The first replies of a term take a round trip, as the votes did. Later ones follow each other like the heartbeats. */
+  awaitMajority: act(({ settings, log, campaigns }, event) => {
+    if (!settings.preVote) return {};
+    const [, delayMs] =
+      event.type === 'quorum.due' ? settings.electionTimeoutMs : timeoutsAfter(campaigns, settings, timeOf(event));
+    return {
+      change: { heardFrom: [], hearsLeader: true, checkpoint: lastIndex(log) },
+      set: { id: QUORUM, delayMs, event: { type: 'quorum.due' } },
+    };
+  }),
   /** The server knows no leader any more. */
   abdicate: act((server) => ({ change: { leader: null }, emit: leaderUnknownEvents(server, server.currentTerm) })),
   leaveLeadership: act(({ settings }) =>

@@ -2,13 +2,13 @@ import type { Address } from '@synod/protocol';
 import { applyCommand, type StateMachine } from '../../_shared/replicated/index.ts';
 import { latestConfiguration, majorityValue } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
-import type { RaftEvent } from '../events.ts';
+import { type RaftEvent, timeOf } from '../events.ts';
 import type { RaftExtension } from '../extend.ts';
-import { sendAppendEntries } from '../leader.ts';
 import { firstIndexOfTerm, lastIndex, logMatchesAt, termAt } from '../log.ts';
 import type { RaftMessage } from '../messages.ts';
 import { identityFieldOf, isVoter } from '../recognition.ts';
 import { act, guard, isCurrentTerm, isMajority } from '../rules.ts';
+import { sendAppendEntries } from '../sending.ts';
 import { answerSendOptions } from './parallel-writes.ts';
 import type { PendingRead, ReadQuery } from './state.ts';
 
@@ -132,8 +132,8 @@ function askedIn(question: Question): ReadQuery {
 }
 
 const readActions = (stateMachine: StateMachine) => {
-  const beginRound = (server: RaftContext) => {
-    const { change, send } = sendAppendEntries(stateMachine, { ...server, round: server.round + 1 }, server.peers);
+  const beginRound = (server: RaftContext, at: number) => {
+    const { change, send } = sendAppendEntries(stateMachine, { ...server, round: server.round + 1 }, server.peers, at);
     return { change: { ...change, round: server.round + 1 }, send };
   };
 
@@ -148,7 +148,7 @@ const readActions = (stateMachine: StateMachine) => {
         ],
       };
       if (reads.some((each) => each.round > 0)) return { change };
-      const begun = beginRound(server);
+      const begun = beginRound(server, question.at);
       return { change: { ...begun.change, ...change }, send: begun.send };
     }),
     answerRead: act(read, (server, question) => ({
@@ -161,12 +161,12 @@ const readActions = (stateMachine: StateMachine) => {
     confirmRound: act('AppendEntriesReply', ({ confirmed }, { from, success, round = 0 }) =>
       success && round > (confirmed[from] ?? 0) ? { change: { confirmed: { ...confirmed, [from]: round } } } : {},
     ),
-    answerReads: act((server) => {
+    answerReads: act((server, event) => {
       const ready = isReady(server);
       const reads = server.reads.filter((each) => !ready(each));
       const answers = server.reads.filter(ready).map((each) => answerRead(stateMachine, server, each));
       if (!reads.some(({ round }) => round > server.round)) return { change: { reads }, send: answers };
-      const begun = beginRound(server);
+      const begun = beginRound(server, timeOf(event));
       return { change: { ...begun.change, reads }, send: [...answers, ...begun.send] };
     }),
 

@@ -5,17 +5,19 @@ import {
   restoreReplicatedState,
   type StateMachine,
   saveReplicatedState,
+  sizeOf,
 } from '../../_shared/replicated/index.ts';
 import { type IndexedConfiguration, latestConfiguration, otherServersIn } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
 import type { RaftExtension } from '../extend.ts';
+import { afterAcknowledgement, afterSending, blockingMs, drained, NEW_FLOW, notice } from '../flow.ts';
 import { configurationsForSnapshot, type Log, snapshotPlaceholder, termAt } from '../log.ts';
 import type { Entry, InstallSnapshot, InstallSnapshotReply } from '../messages.ts';
 import { advanceProgress } from '../progress.ts';
 import { identityFieldOf, isSenderDiskRecognised } from '../recognition.ts';
 import { act, guard, isCurrentTerm } from '../rules.ts';
+import type { Snapshot, SnapshotTransfer } from '../snapshot.ts';
 import { hasFullDisk, hasSpaceForSnapshot } from './full-disks.ts';
-import type { Snapshot, SnapshotTransfer } from './state.ts';
 
 // Log compaction (§7): a snapshot of the replicated state replaces the entries that led to it.
 
@@ -58,6 +60,14 @@ export const snapshotExtension = (stateMachine: StateMachine) =>
         description: 'The log has grown: a snapshot takes the place of what is applied (§7)',
       },
     },
+    insert: [
+      {
+        action: 'askAfterParts',
+        on: ['RegisterClient', 'ClientRequest', 'ClientRequests', 'heartbeatInterval'],
+        before: ['replicate'],
+      },
+      { action: 'resendLostPart', on: ['AppendEntriesReply'], after: ['recordMatch'] },
+    ],
   }) as const satisfies RaftExtension;
 
 /** The number of snapshot parts that count as `snapshotBytes` of entries, so that a larger state is saved less often. */
@@ -65,6 +75,9 @@ const PARTS = 16;
 
 /** While external state is busy, the log may grow to this multiple of `snapshotBytes`. */
 const MAX_DELAYED_SNAPSHOTS = 128;
+
+/** For a follower that is catching up, a leader keeps the entries of up to this many snapshots. */
+const MAX_KEPT_SNAPSHOTS = 3;
 
 /** The size of an entry without its command, in bytes. */
 const ENTRY_BYTES = 64;
@@ -76,19 +89,21 @@ export const logEntryBytes = (stateMachine: StateMachine, entry: Entry): number 
 export const lacksCompactedEntries = (log: Log, prevLogIndex: number): boolean =>
   log.start > 0 && prevLogIndex <= log.start;
 
-const newTransfer = ({ log, lastIncludedIndex, configurations, snapshot }: RaftContext): SnapshotTransfer => ({
+const newTransfer = ({ log, lastIncludedIndex, configurations, snapshot, round }: RaftContext): SnapshotTransfer => ({
   lastIncludedIndex,
   lastIncludedTerm: termAt(log, lastIncludedIndex) as number,
   lastConfig: configurations.findLast(({ index }) => index <= lastIncludedIndex) as IndexedConfiguration,
   parts: snapshot,
   offset: 0,
+  round,
 });
 
-/** The next snapshot part for `peer`, or the first part of the current snapshot if no transfer is in progress. */
-export function nextSnapshotPart(server: RaftContext, peer: Address) {
-  const term = server.currentTerm;
-  const installation = server.installing[peer] ?? newTransfer(server);
-  const { parts, offset } = installation;
+/** Sends the part at `offset` to `peer`. A transfer that starts, or starts again, takes the newest snapshot. */
+export function sendSnapshotPart(server: RaftContext, peer: Address, offset: number, at: number) {
+  const { currentTerm: term, round, installing, flows, settings } = server;
+  const installation =
+    offset === 0 ? newTransfer(server) : { ...(installing[peer] as SnapshotTransfer), offset, round };
+  const { parts } = installation;
   const data = parts.at(offset) as ReplicatedStatePart;
   const message: InstallSnapshot = {
     type: 'InstallSnapshot',
@@ -100,8 +115,20 @@ export function nextSnapshotPart(server: RaftContext, peer: Address) {
     data,
     done: offset + 1 === parts.length,
   };
-  return { installation, send: { to: peer, message } };
+  const bytes = sizeOf(data);
+  const flow = afterSending(drained(flows[peer] ?? NEW_FLOW), installation.lastIncludedIndex, bytes, at);
+  const ms = blockingMs(flow, settings, bytes);
+  return {
+    change: { installing: { ...installing, [peer]: installation }, flows: { ...flows, [peer]: flow } },
+    send: (ms > 0 ? [notice(term, ms), message] : [message]).map((each) => ({ to: peer, message: each })),
+  };
 }
+
+/** The flows after a follower has acknowledged a part. */
+const flowsAfterPart = ({ flows }: RaftContext, { from, lastIncludedIndex, at }: Received<InstallSnapshotReply>) => ({
+  ...flows,
+  [from]: drained(afterAcknowledgement(flows[from] ?? NEW_FLOW, lastIncludedIndex, at, true)),
+});
 
 /** Whether a snapshot is worth the cost of writing the whole state. On a full disk, it is due as soon as it fits and frees space. */
 function isSnapshotDue(stateMachine: StateMachine, server: RaftContext): boolean {
@@ -125,17 +152,32 @@ const snapshotGuards = (stateMachine: StateMachine) => ({
   hasInstalled: guard('InstallSnapshotReply', (server, reply) => isInstalling(server, reply) && reply.done),
 });
 
-/** Keeps up to half of `snapshotBytes` of entries, for followers that are slightly behind; more if they would have to copy external state. */
-const keptFrom = (stateMachine: StateMachine, server: RaftContext): number => {
-  const { log, lastApplied, settings } = server;
+/** Where the log starts if it keeps `bytes` of applied entries. */
+function startWithin(stateMachine: StateMachine, { log, lastApplied }: RaftContext, bytes: number): number {
   let start = lastApplied - 1;
-  const keptBytes = settings.snapshotBytes * (stateMachine.external ? 4 : 1 / 2);
-  for (let room = hasFullDisk(server) ? 0 : keptBytes; start > log.start; start--) {
+  for (let room = bytes; start > log.start; start--) {
     room -= logEntryBytes(stateMachine, log.at(start - 1) as Entry);
     if (room < 0) break;
   }
   return start;
-};
+}
+
+/**
+ * Keeps up to half of `snapshotBytes` of entries, for followers that are slightly behind; more if they would have to copy external state. A leader
+ * also keeps what a follower needs that is catching up, which would otherwise get one snapshot after another.
+ */
+function keptFrom(stateMachine: StateMachine, server: RaftContext): number {
+  const { settings, snapshot, peers, flows, installing, matchIndex } = server;
+  if (hasFullDisk(server)) return server.lastApplied - 1;
+  const keptBytes = settings.snapshotBytes * (stateMachine.external ? 4 : 1 / 2);
+  const usual = startWithin(stateMachine, server, keptBytes);
+  const lagging = server.leader === server.self ? peers.filter((peer) => flows[peer]?.isCatchingUp) : [];
+  if (lagging.length === 0) return usual;
+  const extraBytes = MAX_KEPT_SNAPSHOTS * settings.snapshotBytes * Math.max(1, snapshot.length / PARTS);
+  const earliest = startWithin(stateMachine, server, keptBytes + extraBytes);
+  const needed = lagging.map((peer) => (installing[peer]?.lastIncludedIndex ?? matchIndex[peer] ?? 0) - 1);
+  return Math.min(usual, ...needed.filter((start) => start >= earliest));
+}
 
 /** Replaces the applied entries with a snapshot. */
 export function compactLog(stateMachine: StateMachine, server: RaftContext) {
@@ -145,6 +187,9 @@ export function compactLog(stateMachine: StateMachine, server: RaftContext) {
     snapshot: Sequence.from(parts),
     lastIncludedIndex: server.lastApplied,
     log: server.log.drop(keptFrom(stateMachine, server)),
+    flows: Object.fromEntries(
+      Object.entries(server.flows).map(([peer, flow]) => [peer, { ...flow, isCatchingUp: false }]),
+    ),
     sinceSnapshot: 0,
     garbage: 0,
   };
@@ -217,27 +262,37 @@ const snapshotActions = (stateMachine: StateMachine) => ({
     reply: { type: 'InstallSnapshotReply', term, lastIncludedIndex: 0, offset: 0, done: false },
   })),
 
-  /**
-   * Sends the snapshot part that the follower asks for, unless it is already in flight. The next heartbeat resends a
-   * lost part.
-   */
-  sendNextPart: act('InstallSnapshotReply', (server, { from, offset }) => {
-    // A copy of external state fits only a recent snapshot, so the next heartbeat offers the newest one.
+  /** Sends the snapshot part that the follower asks for, unless it is already in flight. */
+  sendNextPart: act('InstallSnapshotReply', (server, reply) => {
+    const { from, offset, at } = reply;
+    // A copy of external state fits only a recent snapshot, so the newest one is offered after the next heartbeat.
     if (stateMachine.external && offset === 0)
       return { change: { installing: { ...server.installing, [from]: newTransfer(server) } } };
     const before = server.installing[from] as SnapshotTransfer;
     if (offset === before.offset || offset >= before.parts.length) return {};
-    const installing = { ...server.installing, [from]: { ...before, offset } };
-    return { change: { installing }, send: nextSnapshotPart({ ...server, installing }, from).send };
+    return sendSnapshotPart({ ...server, flows: flowsAfterPart(server, reply) }, from, offset, at);
+  }),
+  /** Begins a round if a part was sent in the current one, so that replies show which heartbeats followed the part. */
+  askAfterParts: act(({ installing, round }) => {
+    for (const peer in installing)
+      if (installing[peer as Address]?.round === round) return { change: { round: round + 1 } };
+    return {};
+  }),
+  /** The follower has answered a heartbeat that followed the part, so the part or its reply is lost. */
+  resendLostPart: act('AppendEntriesReply', (server, { from, round = 0, at }) => {
+    const transfer = server.installing[from];
+    return transfer && round > transfer.round ? sendSnapshotPart(server, from, transfer.offset, at) : {};
   }),
   /** The follower has installed the snapshot, so replication continues with entries. */
-  finishInstallation: act('InstallSnapshotReply', ({ installing, matchIndex, nextIndex, progress }, reply) => {
+  finishInstallation: act('InstallSnapshotReply', (server, reply) => {
+    const { installing, matchIndex, nextIndex, progress } = server;
     const { from, lastIncludedIndex } = reply;
     const { [from]: _, ...others } = installing;
     const match = Math.max(matchIndex[from] as number, lastIncludedIndex);
     return {
       change: {
         installing: others,
+        flows: flowsAfterPart(server, reply),
         matchIndex: { ...matchIndex, [from]: match },
         nextIndex: { ...nextIndex, [from]: match + 1 },
         progress: advanceProgress(progress, from, 'installed'),

@@ -1,10 +1,12 @@
 import { type Address, peerAddresses, type RandomState, Sequence } from '@synod/protocol';
 import { type Map as ImmutableMap, Map as immutableMap } from 'immutable';
 import type { ClientRequest, ReplicatedStatePart } from '../../_shared/replicated/index.ts';
+import type { Campaign } from '../campaigns.ts';
 import { type IndexedConfiguration, initialConfiguration } from '../configuration.ts';
 import { type DiskIdentity, drawIdentity, drawNonce } from '../identity.ts';
 import type { ReadIndex, ReadRequest } from '../messages.ts';
 import type { RaftSettings } from '../settings.ts';
+import type { Snapshot, SnapshotTransfer } from '../snapshot.ts';
 
 // The fields that each extension adds to the context, and their initial values. They cannot be in the files of the extensions, whose rules import
 // the type of the whole context.
@@ -21,7 +23,8 @@ export interface ExtensionState
     SnapshotState,
     FullDiskState,
     BatchState,
-    ParallelWriteState {}
+    ParallelWriteState,
+    SlowLinkState {}
 
 /** The fields of extensions that survive a crash. */
 export type DurableExtensionState = Pick<
@@ -55,6 +58,7 @@ export const initialExtensionState = (start: Start): ExtensionState & { readonly
   ...fullDisks,
   ...batches,
   ...parallelWrites,
+  ...slowLinks,
 });
 
 // --- retries.ts ------------------------------------------------------------------------------------------------------
@@ -207,23 +211,6 @@ const reads: ReadState = { reads: [], round: 0, confirmed: {} };
 
 // --- snapshots.ts ----------------------------------------------------------------------------------------------------
 
-/** A snapshot, which may still be incomplete. */
-export interface Snapshot {
-  readonly lastIncludedIndex: number;
-  readonly lastIncludedTerm: number;
-  /** The cluster configuration of its last entry. */
-  readonly lastConfig: IndexedConfiguration;
-  readonly parts: Sequence<ReplicatedStatePart>;
-}
-
-/**
- * A snapshot that a leader sends, and how many parts of it have arrived. The transfer completes even if a newer
- * snapshot is taken.
- */
-export interface SnapshotTransfer extends Snapshot {
-  readonly offset: number;
-}
-
 interface SnapshotState {
   /** The snapshot replaces all entries up through this index (§7); 0 without a snapshot. */
   readonly lastIncludedIndex: number;
@@ -256,8 +243,12 @@ export interface FullDisks {
   readonly full: Readonly<Record<Address, string>>;
   /** The free space for a snapshot on the disk of this server, in bytes. */
   readonly room: number;
-  /** Leader only: the servers that had replied when it last checked for a majority. */
+  /** Leader only: the servers that replied in the last period, which lasts an election timeout. */
   readonly heard: readonly Address[];
+  /** Leader only: the servers that have replied in the current period. */
+  readonly hearing: readonly Address[];
+  /** When the current period began. */
+  readonly since: number;
 }
 
 interface FullDiskState {
@@ -295,3 +286,14 @@ interface ParallelWriteState {
 }
 
 const parallelWrites: ParallelWriteState = { written: 0 };
+
+// --- slow-links.ts ---------------------------------------------------------------------------------------------------
+
+interface SlowLinkState {
+  /** Follower only: how long the leader's next message may take, in milliseconds; 0 without a notice. */
+  readonly announcedMs: number;
+  /** The last elections in which this server stood. */
+  readonly campaigns: readonly Campaign[];
+}
+
+const slowLinks: SlowLinkState = { announcedMs: 0, campaigns: [] };

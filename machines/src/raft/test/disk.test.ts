@@ -122,21 +122,22 @@ describe('a follower whose disk is full', () => {
     expect(server.context).toMatchObject({ disks: null, progress: { [n2]: 'replicate' } });
   });
 
-  it('makes the leader reply STORAGE_FULL once the other follower has stopped responding', () => {
-    const elected = follower({ preVote: true });
-    elected.fire('electionTimeout');
-    elected.deliver(n2, preVoteReply(0, 1));
-    elected.deliver(n2, vote(1));
-    const server = serving({}, elected);
-    server.deliver(n2, full(1, 2, '/data/n2'));
-    expect(ask(server, 'a')).toBeUndefined();
-    server.fire('quorum');
-    server.deliver(n2, full(1, 2, '/data/n2'));
-    server.fire('quorum');
-    expect(ask(server, 'b', 2)).toMatchObject({ status: 'STORAGE_FULL', disks: [{ node: 'n2' }] });
-    // The follower gets the entries, because no majority exists without it.
-    expect(only(server.deliver(n2, full(1, 2, '/data/n2')), 'AppendEntries').entries).toHaveLength(1);
-  });
+  it.each([true, false])(
+    'makes the leader reply STORAGE_FULL once the other follower is silent (preVote: %s)',
+    (preVote) => {
+      const elected = follower({ preVote });
+      elected.fire('electionTimeout');
+      elected.deliver(n2, preVoteReply(0, 1));
+      elected.deliver(n2, vote(1));
+      const server = serving({}, elected);
+      server.deliver(n2, full(1, 2, '/data/n2'));
+      expect(ask(server, 'a')).toBeUndefined();
+      server.now = 300;
+      // The follower gets the entries, because no majority exists without it.
+      expect(only(server.deliver(n2, full(1, 2, '/data/n2')), 'AppendEntries').entries).toHaveLength(1);
+      expect(ask(server, 'b', 2)).toMatchObject({ status: 'STORAGE_FULL', disks: [{ node: 'n2' }] });
+    },
+  );
 });
 
 describe('a leader whose own disk is full', () => {

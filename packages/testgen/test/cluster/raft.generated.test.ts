@@ -3,7 +3,7 @@
  *
  *   synod generate raft --cluster --model election --nodes 2 --max-worlds 1000 --out raft.generated.test.ts
  *
- * Covered: 15 of 89 transitions, 10 of 72 messages, 0 of 8 restarts, 1 of 1 sometimes. 4 of 30 traces: the fewest that
+ * Covered: 15 of 93 transitions, 10 of 72 messages, 0 of 8 restarts, 1 of 1 sometimes. 4 of 30 traces: the fewest that
  * do.
  *
  * Explored: election of 2 (176 worlds, all there are); election of 2 with any timer at any time (5000 worlds).
@@ -36,6 +36,8 @@
  * - server raft.follower#TimeoutNow[0]: No TimeoutNow comes to a server in what was explored.
  * - server raft.follower#InstallSnapshot[0]: No InstallSnapshot comes to a server in what was explored.
  * - server raft.follower#RequestVote[0]: Not within the bounds of the search through election of 2.
+ * - server raft.follower#AppendEntries[0]: Not within the bounds of the search through election of 2.
+ * - server raft.follower#RequestVoteReply[0]: Not within the bounds of the search through election of 2.
  * - server raft.follower#xstate.after.electionTimeout.raft.follower[0]: Not within the bounds of the search through
  *   election of 2.
  * - server raft.follower#xstate.after.electionTimeout.raft.follower[1]: Not within the bounds of the search through
@@ -45,15 +47,13 @@
  * - server raft.preCandidate#RequestVote[0]: Not within the bounds of the search through election of 2.
  * - server raft.preCandidate#AppendEntries[0]: Not within the bounds of the search through election of 2.
  * - server raft.preCandidate#InstallSnapshot[0]: No InstallSnapshot comes to a server in what was explored.
+ * - server raft.preCandidate#RequestVoteReply[0]: Not within the bounds of the search through election of 2.
  * - server raft.preCandidate#xstate.after.heartbeatInterval.raft.preCandidate[0]: Not within the bounds of the search
  *   through election of 2.
  * - server raft.preCandidate#always[0]: Not within the bounds of the search through election of 2.
  * - server raft.candidate#InstallSnapshot[0]: No InstallSnapshot comes to a server in what was explored.
  * - server raft.candidate#RequestVoteReply[0]: Not within the bounds of the search through election of 2.
- * - server raft.candidate#RequestVoteReply[1]: Not within the bounds of the search through election of 2.
- * - server raft.candidate#PreVoteReply[0]: No PreVoteReply comes to a server in what was explored.
- * - server raft.candidate#AppendEntries[0]: Not within the bounds of the search through election of 2.
- * - and 34 more, which synod generate --cluster --json lists.
+ * - and 38 more, which synod generate --cluster --json lists.
  *
  * Not covered, messages:
  *
@@ -268,7 +268,7 @@ describe('Raft, election of 2', () => {
     });
   });
 
-  // Covers transitions: server raft#always[0], server raft.follower#AppendEntries[0], server
+  // Covers transitions: server raft#always[0], server raft.follower#AppendEntries[1], server
   // raft.leader#AppendEntriesReply[1].
   // Covers messages: server AppendEntries in raft.follower, server AppendEntriesReply in raft.leader.idle.
   it('n1 becomes candidate, n1 becomes leader.idle, follower on n2 takes AppendEntries, leader.idle on n1 takes AppendEntriesReply', async () => {
@@ -342,7 +342,7 @@ describe('Raft, election of 2', () => {
     });
   });
 
-  // Covers transitions: server raft.follower#AppendEntries[1], server raft.leader#AppendEntriesReply[2], server
+  // Covers transitions: server raft.follower#AppendEntries[2], server raft.leader#AppendEntriesReply[2], server
   // raft.leader.idle#xstate.after.heartbeatInterval.raft.leader.idle[0].
   // Covers messages: server AppendEntriesReply in raft.candidate.
   it('n1 becomes candidate, n1 becomes leader.idle, leader.idle on n1 takes heartbeatInterval, … (5 more), candidate on n1 takes AppendEntriesReply', async () => {
