@@ -94,7 +94,7 @@ export class NodeCluster implements ClusterHandle {
       if (seed === node) continue;
       transport?.learn?.(seed, url);
       // A seed is not a member yet, and may advertise another URL.
-      transport?.release?.(seed);
+      transport?.release?.(seed, url);
     }
     const published = this.#metadata(metadata);
     this.#members.describe(published);

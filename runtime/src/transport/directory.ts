@@ -70,7 +70,7 @@ export class PeerDirectory {
 
   /** Whether the app gave this URL for the node. Other URLs come from other nodes. */
   isConfigured(node: string, url: string): boolean {
-    return url === this.#given(node);
+    return url === this.#learnt.get(node)?.seedUrl || url === this.#given(node);
   }
 
   /** Returns the URL of the current member with this name, if any. */
@@ -90,7 +90,7 @@ export class PeerDirectory {
       const text = `Cannot store the URL of ${node}, because the limit of ${MAX_LEARNT} URLs is reached; restart this node to forget old ones.`;
       throw new SynodError('PEERS_TOO_MANY', text);
     }
-    this.#learnt.set(node, { url, isTaken: true, attempt: 0 });
+    this.#learnt.set(node, { url, isTaken: true, seedUrl: this.#learnt.get(node)?.seedUrl, attempt: 0 });
     return true;
   }
 

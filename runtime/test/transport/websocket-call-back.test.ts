@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { swim } from '@synod/machines/swim';
 import {
+  afterTest,
   eventually,
   numberedEnvelope,
   rawClient,
@@ -9,7 +11,12 @@ import {
   untilReceived,
 } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
-import { createVirtualClock, type WebSocketTransportOptions } from '../../src/index.ts';
+import {
+  createSystem,
+  createVirtualClock,
+  createWebSocketTransport,
+  type WebSocketTransportOptions,
+} from '../../src/index.ts';
 import { encodeHello } from '../../src/transport/codec.ts';
 
 const TOKEN = randomUUID();
@@ -102,6 +109,22 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
   it('dials a node with a token at its configured address', async () => {
     const start = network();
     await deliver(await start('server', { tokens }), await start('visitor', { token: TOKEN }));
+  });
+
+  it.each(['a token', 'an entry in peers'])('forms a cluster with a seed that has %s', async (how) => {
+    const urls = new Map<string, string>();
+    const join = async (node: string, options: Partial<WebSocketTransportOptions>) => {
+      const transport = createWebSocketTransport({ cluster: 'test', ...options });
+      const membership = swim({ seeds: [...urls].map(([seed, url]) => ({ node: seed, url })) });
+      const system = await createSystem({ node, cluster: 'test', transport, membership, log: false });
+      afterTest(() => system.shutdown());
+      urls.set(node, transport.url);
+      return system;
+    };
+    if (how === 'a token') await join('visitor', { token: TOKEN });
+    else await join('seed', { tokens, peers: (node) => urls.get(node) });
+    const { cluster } = await join('server', { tokens });
+    await eventually(() => expect(cluster.members).toHaveLength(2));
   });
 
   it('dials a member with a token at the URL that the member gave', async () => {
