@@ -1,16 +1,13 @@
-import { nodeOf } from '@synod/protocol';
 import { isUp, suspicionOf } from './claims.ts';
 import { memberAddress, type SwimContext } from './context.ts';
 import { drawMembers } from './draws.ts';
 import { processClaims } from './hearing.ts';
+import { CALL } from './limits.ts';
 import type { Update } from './messages.ts';
 import { act } from './rules.ts';
 
 // A call is a ping that the host requests, outside the protocol periods. The papers have no calls. A host uses them to find lost members, and
 // to learn the extent of a partition sooner than one probe in each period can show it.
-
-/** The sequence number of all calls. No probe reaches it. */
-export const CALL = Number.MAX_SAFE_INTEGER;
 
 /** The number of members that pass on an indirect call. */
 const RELAYS = 2;
@@ -37,12 +34,6 @@ export const callActions = {
     );
     return { change: { random }, send: [...pings, ...requests] };
   }),
-  reportCall: act('Ping', (_, { sequence, from, onBehalf }) =>
-    sequence === CALL ? { emit: { type: 'memberHeard', node: onBehalf?.of ?? nodeOf(from), isAnswer: false } } : {},
-  ),
-  reportAnswer: act('Ack', (_, { sequence, node }) =>
-    sequence === CALL ? { emit: { type: 'memberHeard', node, isAnswer: true } } : {},
-  ),
   suspectSilent: act('member.suspect', (context, { nodes, at }) => {
     const held = nodes.map((node) => context.members.get(node)).filter(isUp);
     const suspicions = held.map((update) => suspicionOf(update, context.node));

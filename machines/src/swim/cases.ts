@@ -1,5 +1,5 @@
 import type { Cases } from '@synod/protocol';
-import { CALL } from './calls.ts';
+import { CALL } from './limits.ts';
 
 const n2 = { status: 'alive', node: 'n2', incarnation: 0 } as const;
 const joining = (from: string, url: string) => ({

@@ -34,3 +34,6 @@ export const MAX_NAME_CONFLICTS = 8;
  * one forged number must not exclude a member permanently.
  */
 export const MAX_INCARNATION = 2 ** 32 - 1;
+
+/** The highest sequence number, which marks the messages of a call (calls.ts). No probe reaches it. */
+export const CALL = Number.MAX_SAFE_INTEGER;

@@ -23,7 +23,7 @@ export const swimMachine = setup({
 
   // Handled in every state, because updates are piggybacked on all messages (§4.1).
   on: {
-    Ping: [foreign, { actions: ['learn', 'answerPing', 'reportCall'], description: 'Answer the ping (§3.1)' }],
+    Ping: [foreign, { actions: ['learn', 'answerPing'], description: 'Answer the ping (§3.1)' }],
     PingReq: [
       foreign,
       { actions: ['learn', 'relayPing'], description: 'Ping the target on behalf of the requester (§3.1)' },
@@ -33,7 +33,7 @@ export const swimMachine = setup({
       { guard: 'isForgedAck', actions: 'refuseForged' },
       { guard: 'isRelayed', actions: ['learn', 'passOn'], description: 'Forward the answer to the requester (§3.1)' },
       { guard: 'answersProbe', actions: ['learn', 'countAck'], description: 'The target is alive' },
-      { actions: ['learn', 'reportAnswer'], description: 'The answer to a call, or too late for its period' },
+      { actions: 'learn', description: 'Too late for its period; the updates count all the same' },
     ],
     Nack: [
       foreign,

@@ -9,7 +9,7 @@ import {
 import { isUp, nextIncarnation, refusalEvent, sameMetadata } from './claims.ts';
 import type { SwimContext, SwimInput } from './context.ts';
 import { processClaims, processTimeout } from './hearing.ts';
-import { fitsMetadataLimits, MAX_INCARNATION, MAX_METADATA } from './limits.ts';
+import { CALL, fitsMetadataLimits, MAX_INCARNATION, MAX_METADATA } from './limits.ts';
 import type { Refusal, SwimMessage, SwimTimeout } from './messages.ts';
 import { queueUpdate } from './rumors.ts';
 
@@ -37,6 +37,13 @@ const refuse = (code: Refusal['code'], why: (name: string, context: SwimContext)
     const text = why(nodeOf(from), context);
     return { reply: { type: 'Refusal', code, text }, emit: refusalEvent(code, text) };
   });
+
+/** Tells the host who has called, or who has answered its call. A relay reports nothing. */
+function heardIn(event: Received<SwimMessage>): MembershipEvent[] {
+  const type = 'memberHeard';
+  if (event.type === 'Ping') return [{ type, node: event.onBehalf?.of ?? nodeOf(event.from), isAnswer: false }];
+  return event.type === 'Ack' && !event.onBehalf ? [{ type, node: event.node, isAnswer: true }] : [];
+}
 
 export const guards = {
   isForeign: guard(({ cluster }, event) => 'cluster' in event && event.cluster !== cluster),
@@ -71,7 +78,10 @@ export const actions = {
   /** A refusal counts as an answer from the seed. */
   tellRefusal: act('Refusal', (_, { code, text }) => ({ change: { unanswered: 0 }, emit: refusalEvent(code, text) })),
 
-  learn: act(PIGGYBACK_MESSAGES, (context, { updates, from, at }) => processClaims(context, updates, nodeOf(from), at)),
+  learn: act(PIGGYBACK_MESSAGES, (context, event) => {
+    const outcome = processClaims(context, event.updates, nodeOf(event.from), event.at);
+    return event.sequence === CALL ? { ...outcome, emit: [...outcome.emit, ...heardIn(event)] } : outcome;
+  }),
   learnTable: act(PUSH_PULL_MESSAGES, (context, { members, from, at }) =>
     processClaims(context, members, nodeOf(from), at),
   ),

@@ -12,9 +12,18 @@ export class ProtocolChart {
     this.#text = JSON.stringify(this.chart);
   }
 
-  /** Whether a recorded chart is equivalent to this one. */
+  /** Whether a recorded chart is equivalent to this one, apart from events that only this one knows. */
   is(chart: Chart): boolean {
-    return JSON.stringify(chart) === this.#text || sorted(chart) === sorted(this.chart);
+    const text = JSON.stringify(chart);
+    if (text === this.#text) return true;
+    const withKnownEvents = (state: ChartState): ChartState => ({
+      ...state,
+      transitions: state.transitions.filter(
+        ({ kind, event }) => kind !== 'event' || text.includes(`"event":${JSON.stringify(event)}`),
+      ),
+      states: state.states.map(withKnownEvents),
+    });
+    return sorted(chart) === sorted({ ...this.chart, root: withKnownEvents(this.chart.root) });
   }
 
   allowed(state: StateValue, timers: Iterable<string>): AllowedSteps {

@@ -1,0 +1,17 @@
+import { chartOf, defineProtocol } from '@synod/protocol';
+import { expect, it } from 'vitest';
+import { createMachine } from 'xstate';
+import { ProtocolChart } from '../src/replay/allowed.ts';
+
+const door = (on: Record<string, string>) =>
+  createMachine({ id: 'door', initial: 'shut', states: { shut: { on }, open: { on: { SHUT: 'shut' } } } });
+
+it.each<[change: string, fits: boolean, on: Record<string, string>]>([
+  ['handles a new event', true, { OPEN: 'open', FORCE: 'open' }],
+  ['handles a known event in another state', false, { OPEN: 'open', SHUT: 'open' }],
+  ['has another target', false, { OPEN: 'shut' }],
+  ['lacks an event', false, {}],
+])('a machine that %s fits the recorded chart: %s', (_, fits, on) => {
+  const chart = new ProtocolChart(defineProtocol({ name: 'door', machine: door(on), messages: {} }));
+  expect(chart.is(chartOf(door({ OPEN: 'open' })))).toBe(fits);
+});
