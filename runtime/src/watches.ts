@@ -27,6 +27,9 @@ export const SYSTEM_ACTOR = 'system';
 /** Interval at which a watch of a remote actor is renewed, so that it survives lost messages and restarts of the remote node. */
 export const WATCH_RENEWAL_MS = 5_000;
 
+/** A remote watcher may be dropped after this time without a renewal, because nothing reports the end of a node that is no member. */
+const WATCH_EXPIRY_MS = 600_000;
+
 export interface WatchHost {
   readonly node: string;
   readonly clock: Clock;
@@ -43,8 +46,8 @@ export class ActorWatches {
   readonly #self: Address;
   readonly #subscribers = new Map<Address, Set<Subscriber<Terminated>>>();
   readonly #renewals = new Map<Address, Timer>();
-  /** Remote watchers by actor of this node. */
-  readonly #watchers = new Map<string, Set<Address>>();
+  /** Remote watchers by actor of this node, with the times of their last renewals, oldest first. */
+  readonly #watchers = new Map<string, Map<Address, number>>();
 
   constructor(host: WatchHost) {
     this.#host = host;
@@ -76,7 +79,7 @@ export class ActorWatches {
   /** Must be called when an actor of this node has ended. */
   terminated(actor: string, reason: string): void {
     const terminated: Terminated = { type: 'Terminated', actor: address(actor, this.#host.node), reason };
-    const watchers = this.#watchers.get(actor) ?? [];
+    const watchers = this.#watchers.get(actor)?.keys() ?? [];
     this.#watchers.delete(actor);
     for (const watcher of watchers) this.#host.send(this.#self, watcher, terminated);
     this.#announce(terminated);
@@ -99,7 +102,7 @@ export class ActorWatches {
       if (!this.#host.isAlive(output.actor)) {
         const actor = address(output.actor, this.#host.node);
         this.#host.send(this.#self, from, { type: 'Terminated', actor, reason: 'unknown' } as Terminated);
-      } else this.#watchers.set(output.actor, (this.#watchers.get(output.actor) ?? new Set()).add(from));
+      } else this.#addWatcher(output.actor, from);
     } else if (output.type === 'Unwatch') this.#watchers.get(output.actor)?.delete(from);
     // Only the actor's own node may report that it ended.
     else if (output.type === 'Terminated' && nodeOf(output.actor) === nodeOf(from)) this.#announce(output);
@@ -112,6 +115,17 @@ export class ActorWatches {
     this.#renewals.clear();
     for (const subscribers of this.#subscribers.values()) for (const subscriber of subscribers) subscriber.complete();
     this.#subscribers.clear();
+  }
+
+  #addWatcher(actor: string, watcher: Address): void {
+    const now = this.#host.clock.now();
+    const watchers = this.#watchers.get(actor) ?? new Map<Address, number>();
+    watchers.delete(watcher);
+    this.#watchers.set(actor, watchers.set(watcher, now));
+    for (const [other, renewedAt] of watchers) {
+      if (now - renewedAt < WATCH_EXPIRY_MS) break;
+      watchers.delete(other);
+    }
   }
 
   #isLocal(actor: Address): boolean {

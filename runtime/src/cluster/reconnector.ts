@@ -12,8 +12,8 @@ const MAX_CALLS = 4;
 /** In a larger cluster, members skip rounds, so that about this many call in each. */
 const MAX_CALLERS = 16;
 
-/** How long a dead member is called although no seed is missing, in milliseconds. */
-const RECENT_MS = 600_000;
+/** The number of rounds for which a dead member is called although no seed is missing. */
+const RECENT_ROUNDS = 24;
 
 interface ReconnectorHost {
   readonly node: string;
@@ -98,13 +98,13 @@ export class Reconnector {
   }
 
   #call(): void {
-    const now = this.#host.clock.now();
+    const recently = this.#host.clock.now() - RECENT_ROUNDS * this.#calls.reconnectMs;
     const turn = this.#turn++;
     const missing = this.#seeds.filter((seed) => !this.#joinedAt.has(seed));
     // A seed that restarted unnoticed answers probes, although it knows no member.
     const present = this.#seeds.filter((seed) => this.#joinedAt.has(seed));
     // A side that has all seeds need not search: the other side misses them.
-    const dead = this.#dead.filter(({ diedAt }) => missing.length > 0 || now - diedAt < RECENT_MS);
+    const dead = this.#dead.filter(({ diedAt }) => missing.length > 0 || diedAt > recently);
     const direct = [
       ...inTurn(missing, MAX_CALLS, turn),
       ...inTurn(present, 1, turn),
