@@ -51,7 +51,10 @@ export const isRefutable = ({ incarnation, status }: Update): boolean =>
 
 /** Turns another member's report of a death into a suspicion, because a member that was partitioned considers all others dead. */
 export const suspicionOf = ({ node, incarnation, metadata }: Update, by: string): SuspectUpdate => ({
-  ...{ status: 'suspect', node, incarnation, metadata },
+  status: 'suspect',
+  node,
+  incarnation,
+  metadata,
   by,
 });
 

@@ -59,10 +59,10 @@ class ClaimProcessor {
   get outcome() {
     if (this.#news.size > 0) this.#change({ rumors: queueUpdates(this.#context.rumors, this.#news) });
     return {
-      ...(this.#context !== this.#before && { change: this.#context }),
       emit: this.#emit,
       cancel: this.#cancel,
       set: [...this.#set.values()],
+      ...(this.#context !== this.#before && { change: this.#context }),
     };
   }
 
@@ -173,8 +173,10 @@ class ClaimProcessor {
     this.#emit.push(refusalEvent(code, text));
   }
 
+  /** Copies the context only once, because a message may have many claims. */
   #change(change: Partial<SwimContext>): void {
-    this.#context = { ...this.#context, ...change };
+    if (this.#context === this.#before) this.#context = { ...this.#before };
+    Object.assign(this.#context, change);
   }
 }
 

@@ -19,7 +19,7 @@ export function startProbe(context: SwimContext, now: number) {
   const sequence = context.sequence + 1;
   const probe = { target, sequence, dueAt: now + protocolPeriod(context), acked: false, asked: [], nacks: [] };
   const { send, change: told } = withPiggyback(context, [target], { type: 'Ping', cluster: context.cluster, sequence });
-  return { change: { ...change, ...told, probe, sequence }, send };
+  return { change: { probe, sequence, ...change, ...told }, send };
 }
 
 /** Returns the suspicion to raise when a protocol period ends without an Ack from the probe's target (§3.1, §4.2). */
@@ -65,7 +65,7 @@ export const detectorActions = {
     const { target, sequence } = probe;
     const { drawn, random } = drawMembers(context, settings.indirect, [target]);
     const { change, send } = withPiggyback(context, drawn, { type: 'PingReq', cluster, sequence, target });
-    return { change: { ...change, random, probe: { ...probe, asked: drawn } }, send };
+    return { change: { random, probe: { ...probe, asked: drawn }, ...change }, send };
   }),
   suspectTarget: act((context, { at }) => {
     assert(at !== undefined, 'the host says when a timer ended');
@@ -82,7 +82,10 @@ export const detectorActions = {
   answerPing: act('Ping', (context, { from, sequence, onBehalf }) => {
     const { cluster, node } = context;
     return withPiggyback(context, [nodeOf(from)], {
-      ...{ type: 'Ack', cluster, sequence, node },
+      type: 'Ack',
+      cluster,
+      sequence,
+      node,
       ...(onBehalf && { onBehalf }),
     });
   }),
@@ -100,14 +103,14 @@ export const detectorActions = {
     const id = relayTimer(of, sequence);
     // Early enough to arrive before the asker's period is over; 80 % of the timeout, as in memberlist.
     const delayMs = Math.ceil(settings.pingTimeoutMs * 0.8);
-    return { ...ping, cancel: id, set: { id, delayMs, event: { type: 'relay.elapsed', of, sequence } } };
+    return { cancel: id, set: { id, delayMs, event: { type: 'relay.elapsed', of, sequence } }, ...ping };
   }),
   /** Forwards the target's Ack to the requester. */
   passOn: act('Ack', (context, { node, onBehalf }) => {
     if (!onBehalf) return {};
     const { of, sequence } = onBehalf;
     const ack = withPiggyback(context, [of], { type: 'Ack', cluster: context.cluster, sequence, node });
-    return { ...ack, cancel: relayTimer(of, sequence) };
+    return { cancel: relayTimer(of, sequence), ...ack };
   }),
   /** Lifeguard §IV-A: reports that this member got the request, but no answer from the target. */
   sendNack: act('relay.elapsed', (context, { of, sequence }) =>

@@ -24,8 +24,12 @@ export const retransmitLimit = ({ settings, size }: Pick<SwimContext, 'settings'
  * Selects the updates for a message to `to`, least often sent first, and returns the remaining queue. A member that is suspected or considered
  * gone always gets that claim first, so that it can refute it (Lifeguard §IV-C, buddy system).
  */
-export function piggybackedUpdates(context: SwimContext, to: string): { updates: Update[]; rumors: readonly Rumor[] } {
-  const { rumors, settings, members } = context;
+export function piggybackedUpdates(
+  context: SwimContext,
+  to: string,
+  rumors = context.rumors,
+): { updates: Update[]; rumors: readonly Rumor[] } {
+  const { settings, members } = context;
   const held = members.get(to);
   const hears = held && held.status !== 'alive' && (held.status !== 'suspect' || settings.lifeguard.buddy);
   if (rumors.length === 0) return { updates: hears ? [held] : [], rumors };
@@ -64,9 +68,10 @@ export function withPiggyback(
 ) {
   let { rumors } = context;
   const send = nodes.map((node) => {
-    const ride = piggybackedUpdates({ ...context, rumors }, node);
+    const ride = piggybackedUpdates(context, node, rumors);
     rumors = ride.rumors;
-    return { to: memberAddress(context, node), message: { ...message, updates: ride.updates } };
+    // V8 is slow to add a field to a spread object, and this line runs for every message.
+    return { to: memberAddress(context, node), message: Object.assign({}, message, { updates: ride.updates }) };
   });
   return { change: { rumors }, send };
 }

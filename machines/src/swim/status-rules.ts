@@ -85,7 +85,7 @@ export const actions = {
     if (!isIndependent || suspicion.confirmations.length >= boundsOf(context).k)
       return known === first ? {} : { change: { known }, emit: SPREAD };
     const { change, set } = suspect(context, suspicion.since, [...suspicion.confirmations, by], at);
-    return { change: { ...change, known }, emit: { type: 'spread', by }, set };
+    return { change: { known, ...change }, emit: { type: 'spread', by }, set };
   }),
 
   startRetention: act(({ node, observer }) => ({
