@@ -14,6 +14,9 @@ export const markedNodes = signal<readonly string[]>([]);
 /** The matrix cell under the pointer. A header cell has only `member` or only `observer`. */
 export const hoveredCell = signal<{ readonly observer?: string; readonly member?: string } | undefined>(undefined);
 
+/** The node whose view of the selected member is drawn as a chart. */
+export const chosenObserver = signal<string | undefined>(undefined);
+
 /** The names of the actors that report membership. Each has its own matrix. */
 export const membershipActorNames = stableList(() => observerNames(system.value), Object.is);
 

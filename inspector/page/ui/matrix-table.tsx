@@ -4,6 +4,7 @@ import { faults } from '../state/faults.ts';
 import { findSeenMember, isDisputed, type MembershipMatrix, type MembershipReporter } from '../state/matrix.ts';
 import {
   canMarkNodes,
+  chosenObserver,
   hoveredCell,
   markedNodes,
   memberSummaries,
@@ -138,13 +139,15 @@ function point({ target }: Event): void {
     hoveredCell.value = { ...(observer !== undefined && { observer }), ...(member !== undefined && { member }) };
 }
 
-/** Selects a cell's member. With Ctrl or Shift, toggles it in the multi-selection. */
+/** Selects a cell's member and observer. With Ctrl or Shift, toggles the member in the multi-selection. */
 function pick({ target, ctrlKey, metaKey, shiftKey }: MouseEvent | KeyboardEvent): void {
   const { observer, member } = placeOf(target);
   const node = member ?? observer;
   if (node === undefined) return;
-  if (canMarkNodes.value && (ctrlKey || metaKey || shiftKey)) toggleNodeMark(node);
-  else selectNode(selectedNode.value === node ? undefined : node);
+  if (canMarkNodes.value && (ctrlKey || metaKey || shiftKey)) return toggleNodeMark(node);
+  const isOtherCell = member !== undefined && observer !== undefined && observer !== chosenObserver.value;
+  if (isOtherCell) chosenObserver.value = observer;
+  selectNode(selectedNode.value === node && !isOtherCell ? undefined : node);
 }
 
 function press(event: KeyboardEvent): void {
@@ -170,6 +173,7 @@ function fit(host: HTMLElement | null, columns: number, rows: number): () => voi
     const size = Math.max(MIN_CELL, Math.min(MAX_CELL, across, Math.max(space, 14)));
     host.style.setProperty('--cell', `${size.toFixed(2)}px`);
   };
+  host.style.setProperty('--full-width', `${columns * MAX_CELL + NAMES}px`);
   measure();
   const observer = new ResizeObserver(measure);
   observer.observe(host);

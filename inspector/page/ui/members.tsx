@@ -1,6 +1,7 @@
 import { membershipActorNames, membershipMatrix, selectMatrix, shownMembershipActorName } from '../state/membership.ts';
 import { MembershipLegend } from './legend.tsx';
 import { MatrixTable } from './matrix-table.tsx';
+import { MemberChart } from './member-chart.tsx';
 import { HoveredCellText, MembershipSummary } from './summary.tsx';
 
 /** The Members view: how each node sees every member. */
@@ -23,7 +24,10 @@ export function MembersView() {
         <MembershipLegend />
       </div>
       <HoveredCellText />
-      <MatrixTable matrix={membershipMatrix.value} />
+      <div class="members-body">
+        <MatrixTable matrix={membershipMatrix.value} />
+        <MemberChart />
+      </div>
     </section>
   );
 }

@@ -12,8 +12,10 @@ export async function allCharts(): Promise<ReadonlyMap<string, Chart>> {
     const { specification }: { readonly specification: Specification } = await import(
       url(`machines/src/${folder}/index.ts`).href
     );
-    for (const [role, { machine }] of Object.entries(specification.roles))
+    for (const [role, { machine, memberMachine }] of Object.entries(specification.roles)) {
       charts.set(`${folder} ${role}`, chartOf(machine));
+      if (memberMachine) charts.set(`${folder} ${role} ${memberMachine.id}`, chartOf(memberMachine));
+    }
   }
   for (const file of readdirSync(url('packages/examples/src'))) {
     const exported: Record<string, unknown> = await import(url(`packages/examples/src/${file}`).href);

@@ -67,20 +67,24 @@ export function DetailedChart({ node }: { node: string }) {
 export const ChartOptions = () => (
   <>
     <HeatLegend />
-    <select
-      aria-label="Size"
-      value={chartSize.value}
-      onChange={(event) => {
-        chartSize.value = event.currentTarget.value as ChartSize;
-      }}
-    >
-      {Object.entries(CHART_SIZES).map(([name, words]) => (
-        <option key={name} value={name}>
-          {words}
-        </option>
-      ))}
-    </select>
+    <ChartSizeSelect />
   </>
+);
+
+export const ChartSizeSelect = () => (
+  <select
+    aria-label="Size"
+    value={chartSize.value}
+    onChange={(event) => {
+      chartSize.value = event.currentTarget.value as ChartSize;
+    }}
+  >
+    {Object.entries(CHART_SIZES).map(([name, words]) => (
+      <option key={name} value={name}>
+        {words}
+      </option>
+    ))}
+  </select>
 );
 
 /** Maximum scale for a small chart in a large container. */
@@ -97,12 +101,14 @@ interface InteractiveChartProps {
   readonly actor: TracedActor;
   readonly highlighted: boolean;
   readonly isDetailed?: boolean;
+  /** Whether the trace records the chart's transitions and guards. Default true. */
+  readonly hasSteps?: boolean;
   readonly step?: ChartStep | undefined;
 }
 
 /** An interactive chart: hover over a transition for details, or click a compound state to fold it. */
 export function InteractiveChart(props: InteractiveChartProps) {
-  const { actor, highlighted, step, isDetailed = selectedNode.value !== undefined } = props;
+  const { actor, highlighted, step, hasSteps = true, isDetailed = selectedNode.value !== undefined } = props;
   const pointed = useSignal<TransitionRef | undefined>(undefined);
   const around = useRef<HTMLDivElement>(null);
   const bounds = useElementSize(around);
@@ -159,7 +165,7 @@ export function InteractiveChart(props: InteractiveChartProps) {
           />
         )}
       </div>
-      <TransitionNote actor={actor} transition={pointed.value} />
+      <TransitionNote actor={actor} transition={pointed.value} hasSteps={hasSteps} />
     </>
   );
 }

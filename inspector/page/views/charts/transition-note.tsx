@@ -8,7 +8,9 @@ import { formatDuration } from '../../../src/pure/time-text.ts';
 export function TransitionNote({
   actor,
   transition: ref,
+  hasSteps,
 }: {
+  hasSteps: boolean;
   actor: TracedActor;
   transition: TransitionRef | undefined;
 }) {
@@ -16,8 +18,8 @@ export function TransitionNote({
   if (!found)
     return (
       <p class="transition-note hint" aria-live="polite">
-        Point at a transition, or focus it with Tab, to see the results of its guards. Click the title of a state to
-        fold it.
+        Point at a transition, or focus it with Tab, to see {hasSteps ? 'the results of its guards' : 'its rule'}. Click
+        the title of a state to fold it.
       </p>
     );
   const { state, transition } = found;
@@ -31,10 +33,13 @@ export function TransitionNote({
       <span>
         {state.key} {to === '' ? 'stays' : `→ ${to}`}
       </span>
-      <span class="quiet">{count === 1 ? 'taken once' : count === 0 ? 'not taken yet' : `taken ${count} times`}</span>
+      {hasSteps && (
+        <span class="quiet">{count === 1 ? 'taken once' : count === 0 ? 'not taken yet' : `taken ${count} times`}</span>
+      )}
       {transition.source !== undefined && <SourceLink source={transition.source} />}
       {transition.description !== undefined && <span class="quiet">{transition.description}</span>}
-      {transition.guard !== undefined &&
+      {hasSteps &&
+        transition.guard !== undefined &&
         (asked.length > 0 ? (
           <GuardList outcomes={asked} />
         ) : (

@@ -1,0 +1,36 @@
+import type { Chart, ChartState } from '@synod/protocol';
+import { isRecordObject } from '../../src/pure/lists.ts';
+import { noTimers, noTransitionCounts } from '../../src/pure/system/activity.ts';
+import type { SeenMember } from '../../src/pure/system/members.ts';
+import { isChart } from '../../src/pure/system/read.ts';
+import type { TracedActor } from '../../src/pure/system/state.ts';
+import { findSeenMember } from './matrix.ts';
+
+/** The chart that an actor runs for each member, if its trace has a valid one. */
+export const memberChartOf = ({ chart: { member } }: TracedActor): Chart | undefined =>
+  isChart(member) ? member : undefined;
+
+/** What an observer knows about a member. No event reports a forgotten member, but it is missing from an untruncated `members` in the context. */
+export function knownMember({ members, context }: TracedActor, node: string): SeenMember | undefined {
+  const table = context.members;
+  const isForgotten = isRecordObject(table) && !Object.hasOwn(table, node) && !Object.hasOwn(table, '…');
+  return isForgotten ? undefined : findSeenMember(members, node);
+}
+
+/** The state value that leads to the first matching descendant of `parent`. */
+function stateValueOf(parent: ChartState, matches: (state: ChartState) => boolean): unknown {
+  for (const state of parent.states) {
+    if (matches(state)) return state.key;
+    const inner = stateValueOf(state, matches);
+    if (inner !== undefined) return { [state.key]: inner };
+  }
+  return undefined;
+}
+
+const NO_STEPS = { lastTransitions: [], lastGuards: [], counts: noTransitionCounts, timers: noTimers };
+
+/** Presents an observer's view of a member as an actor, which the components for charts can draw. */
+export function memberAsActor(observer: TracedActor, chart: Chart, seen: SeenMember | undefined): TracedActor {
+  const state = stateValueOf(chart.root, ({ id, key }) => (seen ? key === seen.status : id === chart.root.initial));
+  return { ...observer, ...NO_STEPS, protocol: chart.id, chart, state };
+}
