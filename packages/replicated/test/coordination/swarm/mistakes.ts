@@ -23,19 +23,19 @@ const { elect } = Elections.prototype;
 export const mistakes: readonly Mistake[] = [
   {
     mistake: 'a contender waits for the length of its own lease, and not for that of the holder',
-    firstSeed: 25,
+    firstSeed: 33,
     violates: 'one holder',
     inject: () => vi.spyOn(times, 'leaseMsOf').mockImplementation((_, ownMs) => ownMs),
   },
   {
     mistake: 'a holder counts its lease from the answer instead of the request',
-    firstSeed: 6,
+    firstSeed: 94,
     violates: 'one holder',
     inject: () => vi.spyOn(times, 'leaseEndOf').mockImplementation((parts) => leaseEndOf(parts, parts.clock.now())),
   },
   {
     mistake: 'a holder ignores the drift of clocks',
-    firstSeed: 40,
+    firstSeed: 82,
     violates: 'one holder',
     inject: () => vi.spyOn(times, 'leaseEndOf').mockImplementation(({ leaseMs }, requestedAt) => requestedAt + leaseMs),
   },
@@ -50,7 +50,7 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'a node forgets its own run if the release gets no answer',
-    firstSeed: 69,
+    firstSeed: 115,
     violates: 'no job is skipped',
     inject: () =>
       vi
@@ -59,7 +59,7 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'the time of day does not come from the given clock',
-    firstSeed: 9,
+    firstSeed: 10,
     violates: 'no job is skipped',
     inject: () => vi.spyOn(times, 'wallTimeOf').mockReturnValue(1e12),
   },
