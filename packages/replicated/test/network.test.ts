@@ -25,7 +25,7 @@ async function member(world: SimulatedWorld, name: string) {
 
 /** Waits for a leader, and returns it before its followers. */
 async function byRole<T extends Pick<Coordination, 'status'>>(world: SimulatedWorld, starting: Promise<T>[]) {
-  const nodes = await Promise.all(starting);
+  const nodes: T[] = await Promise.all(starting);
   while (nodes.some((node) => node.status().leader === null)) await world.sleep(500);
   const leads = (node: T) => Number(node.status().role === 'leader');
   return nodes.sort((x, y) => leads(y) - leads(x)) as [T, T, T];
