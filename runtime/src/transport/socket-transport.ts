@@ -10,7 +10,7 @@ import { RateCounter } from './rate.ts';
 import type { TransportSettings } from './settings.ts';
 import type { Socket } from './socket.ts';
 import type { SocketProvider, SocketProviderEvents } from './socket-provider.ts';
-import { createCounters, type TransportCounters, type TransportStats } from './stats.ts';
+import { countRefusal, createCounters, type TransportCounters, type TransportStats } from './stats.ts';
 import type { Transport, TransportEvents } from './transport.ts';
 
 /** The base of all socket transports: manages peers, their connections and the handshake. */
@@ -130,7 +130,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
 
   refused({ code, message }: Pick<SynodError, 'code' | 'message'>, address: string | undefined): void {
     if (this.#stopping) return;
-    this.#count(code);
+    countRefusal(this.counters, code);
     this.note(`A connection${address ? ` from ${address}` : ''} was refused: ${message}`, code);
   }
 
@@ -201,18 +201,14 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     const who = connection.peer ?? connection.dialled;
     if (!wasOpen && code !== RENEWED_CODE) this.counters.refused++;
     if (!byPeer && isFrameFault(code)) {
-      this.#count(code);
+      countRefusal(this.counters, code);
       this.drop('invalid-frame', undefined, `${code}: ${text} It came from ${who ?? 'a stranger'}.`);
     } else if (!wasOpen && !byPeer && connection.dialled === undefined && code !== RENEWED_CODE) {
       this.refused({ code, message: text }, connection.socket.address);
-    } else if (!byPeer && isRefusal(code)) this.#count(code);
+    } else if (!byPeer && isRefusal(code)) countRefusal(this.counters, code);
     if (who !== undefined) this.#peers.get(connection.dialled ?? who)?.ended(connection, ending);
     if (wasOpen) this.changed();
     this.#peers.check();
-  }
-
-  #count(code: string): void {
-    this.counters.refusals[code] = (this.counters.refusals[code] ?? 0) + 1;
   }
 
   #greeted(connection: Connection, hello: Hello): void {

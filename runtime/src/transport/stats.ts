@@ -39,3 +39,7 @@ export const createCounters = (): TransportCounters => ({
   refused: 0,
   refusals: {},
 });
+
+export function countRefusal({ refusals }: TransportCounters, code: string): void {
+  refusals[code] = (refusals[code] ?? 0) + 1;
+}
