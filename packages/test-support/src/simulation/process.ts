@@ -40,11 +40,6 @@ export class VirtualProcess {
     return this.#pausedUntil > this.#time.now();
   }
 
-  /** The end of the latest pause, in true time. */
-  get pausedUntil(): number {
-    return this.#pausedUntil;
-  }
-
   pause(ms: number): void {
     this.#pausedUntil = Math.max(this.#pausedUntil, this.#time.now() + ms);
   }

@@ -58,9 +58,13 @@ export class Stream<T> {
     this.#length = this.#inKernel.at(-1)?.end ?? this.#sent;
   }
 
+  get #maySend(): boolean {
+    return this.#sent < this.#length && !this.#isWaiting && !this.isLost && this.#unread < WINDOW_BYTES;
+  }
+
   #pump(): void {
     this.#fillKernel();
-    while (this.#sent < this.#length && !this.#isWaiting && !this.isLost && this.#unread < WINDOW_BYTES) {
+    while (this.#maySend) {
       if (this.#link.cuts > 0) {
         this.#wait(this.#retransmitMs);
         this.#retransmitMs *= 2;
@@ -97,6 +101,8 @@ export class Stream<T> {
     this.#isWaiting = true;
     this.#time.setTimer(() => {
       this.#isWaiting = false;
+      // A stream that has waited sends one segment even into a full queue, so that no other stream starves it.
+      if (this.#maySend && this.#link.cuts === 0) this.#sendSegment();
       this.#pump();
     }, ms);
   }
