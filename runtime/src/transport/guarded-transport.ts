@@ -146,7 +146,7 @@ export class GuardedTransport extends SocketTransport {
   #callBack(claim: Connection, { node, cluster }: Hello): void {
     const { ticket } = claim.socket;
     const isPeer = cluster === this.settings.cluster && node !== this.self;
-    const url = isPeer ? this.#owners.callBackUrl(node, { hasTokens: ticket !== undefined }) : undefined;
+    const url = isPeer ? this.#owners.callBackUrl(node) : undefined;
     if (url === undefined) return claim.close(noTokenError(node));
     const current = this.connectionTo(node);
     if (current) {

@@ -34,12 +34,9 @@ export class NameOwners {
   }
 
   /** Returns where to call back a client that claims a name without a token, if anywhere. The URL in its hello never counts. */
-  callBackUrl(node: string, caller: { readonly hasTokens: boolean }): string | undefined {
+  callBackUrl(node: string): string | undefined {
     const url = this.#hasToken(node) ? undefined : lookUp(() => this.#directory.urlOf(node));
     if (url === undefined || this.#directory.kept.has(node) || this.#directory.takenAt(node)) return url;
-    // Functions do not say which names are visitors, so a caller that serves no visitors is taken for one.
-    // This rule catches mistakes. Only the address is a proof.
-    if (!this.#policy.names && !caller.hasTokens) return undefined;
     return choosesHost(node, url) ? undefined : url;
   }
 

@@ -56,11 +56,28 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
 
   it('refuses a visitor without a token, although peers knows its address', async () => {
     const start = network();
-    const [server, visitor] = [await start('server', { tokens }), await start('visitor')];
+    const server = await start('server', { tokens });
+    // A function reveals that the name belongs to a token only when that token is shown.
+    if (kind === 'function') {
+      const owner = await start('visitor', { token: TOKEN });
+      await deliver(owner, server);
+      await owner.transport.stop();
+    }
+    const opened = server.noted('CONNECTION_OPEN');
+    const visitor = await start('visitor');
     visitor.transport.send(numberedEnvelope('visitor', 'server', 1));
     await eventually(() => expect(visitor.noted('HANDSHAKE_TOKEN')).toHaveLength(1));
-    expect(server.noted('CONNECTION_OPEN')).toEqual([]);
+    expect(server.noted('CONNECTION_OPEN')).toEqual(opened);
   });
+
+  it.each(['a', 'z'])(
+    'calls back the peer %s, which has no tokens, at the address from the function peers',
+    async (name) => {
+      const start = network();
+      const server = await start('server', { tokens });
+      await deliver(await start(name), server);
+    },
+  );
 
   it('does not call the URL that a client claims', async () => {
     const [server, other] = [await startNode('server', { tokens }), await startNode('n2')];
