@@ -34,7 +34,7 @@ const PARTS = {
   proofs: {
     include: [
       'machines/{test,src/**/test}/**/*.test.ts',
-      'packages/{checker,clocks,experiments,quorum,statechart}/test/**/*.test.ts',
+      'packages/{checker,clocks,experiments,quorum,statechart,test-support}/test/**/*.test.ts',
       'packages/testgen/test/{generate,mutation,search,world}/*.test.ts',
       'packages/validator/test/simulated.test.ts',
     ],

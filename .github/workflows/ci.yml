@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        parts: [proofs, checks test, clusters, start browser, package, units]
+        parts: [proofs, checks simulation test, clusters, start browser, package, units]
     runs-on: ubuntu-latest
     timeout-minutes: 40
     # The tests need Debian's packages, and root for network namespaces and loop devices. `--init` reaps the processes that they kill.

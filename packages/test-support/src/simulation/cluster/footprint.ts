@@ -7,8 +7,8 @@ import { clusterOf } from './workloads/membership.ts';
 // Members and registered names that come and go have recognisable names. These oracles look for them in all frames and
 // in the whole heap, so they need no knowledge of the tables that could keep them.
 
-/** The caches of V8 and of the decoder keep a few recent strings. */
-const CACHED_NAMES = 50;
+/** Immutable caches the hashes of 255 strings, and V8 keeps a few more. */
+const CACHED_NAMES = 300;
 
 function collectGone({ plan, pods }: Deployment, text: string, found: Set<string>): void {
   for (const [name] of text.matchAll(new RegExp(`(pod|name)-${plan.seed}-\\d+-x`, 'g')))

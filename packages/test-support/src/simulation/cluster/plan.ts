@@ -72,12 +72,12 @@ export function drawPlan(seed: number): Plan {
   const isManual = seed % 2 === 1;
   // Raft's heartbeats take most of the CPU time, so only runs without Raft are large or long.
   const hasRaft = random.chance(0.6);
-  const isLong = !hasRaft && random.chance(0.2);
+  const isLong = !hasRaft && random.chance(0.12);
   const periodMs = isManual ? 1_000 : isLong && random.chance(0.4) ? SLOW_PERIOD_MS : random.pick([1_000, 2_000]);
   const hasMembership = !hasRaft || random.chance(0.4);
   const size = random.pick(hasRaft || isLong ? [3, 3, 3, 4, 5] : [2, 3, 3, 5, 5, 8, 12, 20]);
   const nodes = upTo(size).map((number) => `n${number}`);
-  const pods = periodMs === SLOW_PERIOD_MS ? 1_300 : isLong ? 100 : hasMembership ? random.pick([0, 0, 6]) : 0;
+  const pods = periodMs === SLOW_PERIOD_MS ? 1_600 : isLong ? 180 : hasMembership ? random.pick([0, 0, 6]) : 0;
   const addressing = random.pick(
     hasMembership ? (['list', 'function', 'seeds'] as const) : (['list', 'function'] as const),
   );

@@ -27,6 +27,8 @@ const WORKLOADS = {
 /** Memory and traffic are judged after at least this many members have come and gone. */
 const MANY_PODS = 100;
 
+const MAX_PODS_PER_ROUND = 25;
+
 /** Runs the cluster of a plan through its rounds of faults, until the first violation. */
 export async function runPlan(plan: Plan, print?: WorldOptions['print']): Promise<RunResult> {
   const world = new SimulatedWorld({ seed: plan.seed, links: plan.links, print });
@@ -50,6 +52,14 @@ async function runRounds(deployment: Deployment): Promise<void> {
   const check = async (nodes: readonly string[]) => {
     for (const workload of workloads) await workload.check?.(nodes);
   };
+  const podsPerRound = Math.min(MAX_PODS_PER_ROUND, Math.floor(plan.pods / plan.rounds));
+  const replacePods = async (count: number) => {
+    for (let left = count; left > 0; left--) {
+      await deployment.replacePod();
+      await world.sleep(random.between(0, 8 * plan.periodMs));
+    }
+    if (count > 0) await check(plan.nodes);
+  };
   // A split-brain strategy may stop the majority too, so no service is required of it.
   const duringOutage = plan.splitBrain ? () => world.sleep(MEMBERS_PERIODS * plan.periodMs) : check;
 
@@ -59,11 +69,7 @@ async function runRounds(deployment: Deployment): Promise<void> {
   }
   await check(plan.nodes);
   for (let round = 1; round <= plan.rounds; round++) {
-    for (let left = plan.pods / plan.rounds; left > 0; left--) {
-      await deployment.replacePod();
-      await world.sleep(random.between(0, 8 * plan.periodMs));
-    }
-    if (plan.pods > 0) await check(plan.nodes);
+    await replacePods(podsPerRound);
     deployment.phase = plan.nodes.length > 2 && random.chance(0.4) ? 'outage' : 'storm';
     world.note(`round ${round}: ${deployment.phase}`);
     await (deployment.phase === 'outage' ? nemesis.outage(duringOutage) : nemesis.storm());
@@ -71,4 +77,6 @@ async function runRounds(deployment: Deployment): Promise<void> {
     world.note('the faults have ended');
     await check(plan.nodes);
   }
+  // A restart frees what a node has leaked, so most pods come after the last fault.
+  await replacePods(plan.pods - plan.rounds * podsPerRound);
 }
