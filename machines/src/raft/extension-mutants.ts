@@ -12,6 +12,7 @@ import { latestConfiguration, majorityValue } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import { endOfLease } from './extensions/leases.ts';
 import { answerRead } from './extensions/reads.ts';
+import { withoutAppliedCommands } from './extensions/retries.ts';
 import { isUpToDate, lastIndex } from './log.ts';
 import { commitTo, LINEARIZABILITY, SAFETY_PROPERTIES } from './mutants.ts';
 import { act, guard, isCurrentTerm } from './rules.ts';
@@ -214,7 +215,8 @@ export const extensionMutants: readonly Mutant[] = [
           server.log.slice(index - 1, index),
           index,
         );
-        return { change: { ...change, lastApplied: index }, send };
+        const pending = withoutAppliedCommands(server.pending, server.log.slice(index - 1, index));
+        return { change: { ...change, lastApplied: index, pending }, send };
       }),
     }),
     violates: [LINEARIZABILITY],

@@ -194,7 +194,7 @@ export const featureMutants: readonly Mutant[] = [
     'forgets-promise',
     'A server that restarts with a shorter election timeout, or without leases, breaks the promise that it made before.',
     'dissertation §6.4.1',
-    { mutate: forgetting('promisedMs'), violates: READS },
+    { mutate: forgetting('promisedMs'), violates: ['Promises Survive Restarts', ...READS] },
   ),
   featureMutant(
     'names-old-leader',

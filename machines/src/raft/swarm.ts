@@ -18,6 +18,7 @@ import type { RaftContext } from './context.ts';
 import { canElectLeader, mayLoseDisk } from './fault-model.ts';
 import { lastIndex } from './log.ts';
 import { extensionProperties, raftOracles } from './oracles.ts';
+import { promisesSurviveRestarts } from './promise-oracle.ts';
 import { serverProperties } from './properties.ts';
 import type { RaftSettings } from './settings.ts';
 import { progressAfterFaults } from './simulation.ts';
@@ -159,7 +160,7 @@ export const swarm: Simulation = {
       members: [...members, ...simulatedKvClients(servers, clients, client)],
       requests: features.flatMap((name) => drawRequests(seed, name, servers, seconds)).sort((a, b) => a.atMs - b.atMs),
       properties: [...serverProperties, ...extensionProperties],
-      oracles: raftOracles,
+      oracles: replacedDisks + restoredDisks > 0 ? raftOracles : [...raftOracles, promisesSurviveRestarts],
       object: keyValueObject,
       progress: { ...progressAfterFaults, withinMs: 60_000 },
       majority: used.every(({ preVote }) => preVote !== false) ? { ...majority, disturbed } : majority,
