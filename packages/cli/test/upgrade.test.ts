@@ -4,30 +4,32 @@ import { createHttpCluster } from '@synod/test-support/kv/http-cluster';
 import { firstValueFrom, take, toArray } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { MixedCluster, NODES } from './support/mixed-cluster.ts';
-import { hasOldCommit, oldBuild } from './support/old-build.ts';
+import { hasOldCommit, OLD_RELEASES, oldBuild } from './support/old-build.ts';
 
-// In CI, the test fails if the old commit is missing.
-describe.skipIf(!process.env.CI && !hasOldCommit())('a cluster of 9967d19 under load', { tags: 'exhaustive' }, () => {
+// In CI, the tests fail if an old commit is missing.
+const withOldReleases = describe.skipIf(!process.env.CI && !OLD_RELEASES.every(hasOldCommit)).each(OLD_RELEASES);
+
+withOldReleases('a cluster of $version under load', { tags: 'exhaustive' }, (release) => {
   it('upgrades node by node, with leaders and snapshots of both builds', async () => {
-    const cluster = await MixedCluster.found(1);
+    const cluster = await MixedCluster.found(release, 1);
     await cluster.progress();
 
     // Upgrade n3. While it lacks entries, only a node of the old build can lead.
     await cluster.restartBehind('n3', 'new');
-    await cluster.whileLeads('n1', () => cluster.progress());
-    await cluster.whileLeads('n3', () => cluster.restartBehind('n2', 'old'));
+    await cluster.whileLeads('n1');
+    await cluster.whileLeads('n3');
 
-    // Upgrade n2. The replica comparison covers the snapshot that n2 received while it ran the old build.
     await cluster.upgrade('n2');
-    await cluster.whileLeads('n3', () => cluster.progress());
-    await cluster.whileLeads('n1', () => cluster.progress().then(() => cluster.expectEqual('n2')));
+    await cluster.whileLeads('n1', () => cluster.expectEqual('n2'));
 
+    // Only a node of the new build can lead while n1 lacks entries. The last comparison covers the snapshot that n1 gets.
+    await cluster.restartBehind('n1', 'old');
     await cluster.upgrade('n1');
     await cluster.judge();
   });
 
   it('upgrades node by node with shards, whose leaders are spread over both builds', async () => {
-    const cluster = await MixedCluster.found(3);
+    const cluster = await MixedCluster.found(release, 3);
     await cluster.progress();
     for (const node of NODES) {
       await cluster.upgrade(node);
@@ -37,9 +39,9 @@ describe.skipIf(!process.env.CI && !hasOldCommit())('a cluster of 9967d19 under 
   });
 });
 
-describe.skipIf(!process.env.CI && !hasOldCommit())('a client of 9967d19', { tags: 'exhaustive' }, () => {
+withOldReleases('a client of $version', { tags: 'exhaustive' }, (release) => {
   it.each([1, 3])('can write, list, watch, renew and back up against current nodes with %i shards', async (shards) => {
-    const { createKvClient } = await import(join(await oldBuild(), '../../../kv/dist/client/client.js'));
+    const { createKvClient } = await import(join(await oldBuild(release), '../../../kv/dist/client/client.js'));
     const { urls, stop } = await createHttpCluster({ shards });
     onTestFinished(stop);
     const client: KvClient = createKvClient({ endpoints: urls, timeoutMs: 60_000 });

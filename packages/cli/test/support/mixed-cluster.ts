@@ -8,7 +8,7 @@ import { readAllKeys, replicaStatusesOf, waitForAgreement } from '@synod/torture
 import { judgeRun } from '@synod/torture/judge';
 import { firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, vi } from 'vitest';
-import { oldBuild } from './old-build.ts';
+import { type OldRelease, oldBuild } from './old-build.ts';
 
 export type Build = 'old' | 'new';
 export const NODES = ['n1', 'n2', 'n3'];
@@ -16,6 +16,11 @@ export const NODES = ['n1', 'n2', 'n3'];
 /** Matches log lines that show an incompatibility between the two builds' messages or data. */
 const MISUNDERSTOOD =
   /"level":"error"|"code":"(\w*INVALID\w*|MESSAGE_UNKNOWN|FRAME_\w+|HANDSHAKE_VERSION|IDENTITY_REFUSED)"/;
+
+type Operation = OperationRecorder['operations'][number];
+
+const haveWrittenAndRead = (operations: readonly Operation[]): boolean =>
+  ['written', 'value'].every((type) => operations.filter(({ output }) => output?.type === type).length >= 10);
 
 interface Running extends StartedCommand {
   readonly build: Build;
@@ -27,6 +32,7 @@ interface Running extends StartedCommand {
 export class MixedCluster {
   readonly #home: string;
   readonly #mains: Readonly<Record<Build, string>>;
+  readonly #release: OldRelease;
   readonly #shards: number;
   /** The last process of each node. */
   readonly #nodes = new Map<string, Running>();
@@ -38,15 +44,16 @@ export class MixedCluster {
   readonly #written: string[] = [];
   #load: Promise<void> | undefined;
 
-  private constructor(home: string, old: string, shards: number) {
+  private constructor(home: string, release: OldRelease, old: string, shards: number) {
+    this.#release = release;
     this.#home = home;
     this.#mains = { old, new: MAIN };
     this.#shards = shards;
   }
 
   /** Founds a cluster with the old build, and starts the load. */
-  static async found(shards: number): Promise<MixedCluster> {
-    const cluster = new MixedCluster(await emptyDirectory(), await oldBuild(), shards);
+  static async found(release: OldRelease, shards: number): Promise<MixedCluster> {
+    const cluster = new MixedCluster(await emptyDirectory(), release, await oldBuild(release), shards);
     expect(await cluster.#run('old', 'init', 'n1', '--shards', `${shards}`).ended).toMatchObject({ code: 0 });
     const { address } = await cluster.start('n1', 'old');
     const joiners = await Promise.all(['n2', 'n3'].map((node) => cluster.start(node, 'old', '--join', address)));
@@ -83,32 +90,43 @@ export class MixedCluster {
   /** Waits until each node is ready and applies new writes, and the clients have written and read. */
   async progress(): Promise<void> {
     const from = this.#recorder.operations.length;
-    for (const { api } of this.#nodes.values())
-      await vi.waitUntil(async () => (await fetch(`${api}/v1/health`)).ok, WITHIN);
+    await this.#allReady();
     await this.#write(`progress/${from}`);
     const applied = async (node: string) =>
       replicaStatusesOf(await this.#status(node)).map((each) => each?.lastApplied ?? 0);
     const before = await Promise.all(NODES.map(applied));
     const hasAll = (own: number[]) => before.every((other) => other.every((index, at) => index <= (own[at] ?? 0)));
     for (const node of NODES) await vi.waitUntil(() => applied(node).then(hasAll), WITHIN);
-    const done = (type: string) => this.#recorder.operations.slice(from).filter(({ output }) => output?.type === type);
-    await vi.waitUntil(() => done('written').length >= 10 && done('value').length >= 10, WITHIN);
+    await vi.waitUntil(() => haveWrittenAndRead(this.#recorder.operations.slice(from)), WITHIN);
   }
 
-  /** Runs `work` while `node` leads a store of one shard. Repeats it if there was an election meanwhile. */
-  async whileLeads(node: string, work: () => Promise<unknown>): Promise<void> {
-    for (let attempt = 0; attempt < 10; attempt++) {
+  /**
+   * Makes `node` the leader of a store of one shard, until the clients have written and read under it and `work` has run under it. An election
+   * does not undo what was done before it.
+   */
+  async whileLeads(node: string, work?: () => Promise<unknown>): Promise<void> {
+    const { operations } = this.#recorder;
+    const served: Operation[] = [];
+    let undone = work;
+    while (undone || !haveWrittenAndRead(served)) {
       const { leader, term } = await vi.waitUntil(async () => {
         const status = await this.#status(node);
         return status.leader !== null && status;
       }, WITHIN);
-      if (leader !== node) await this.#handOver(leader as string, node);
-      else {
-        await work();
-        if ((await this.#status(node)).term === term) return;
+      if (leader !== node) {
+        await this.#handOver(leader as string, node);
+        continue;
       }
+      const from = operations.length;
+      const answered = () => operations.slice(from).filter(({ output }) => output);
+      await undone?.();
+      await vi.waitUntil(() => answered().length > 0, WITHIN);
+      const latest = answered();
+      if ((await this.#status(node)).term !== term) continue;
+      served.push(...latest);
+      undone = undefined;
     }
-    expect.fail(`${node} did not stay the leader`);
+    await this.progress();
   }
 
   /** Stops a node, and writes until the others have compacted what it lacks. Restarted as `build`, it must get a snapshot in several parts. */
@@ -117,7 +135,17 @@ export class MixedCluster {
     const prefix = `large/${this.#written.length}/`;
     const { revision } = await this.#client.put(`${prefix}0`, '');
     for (let count = 0; count < 32; count++) await this.#write(`${prefix}${1 + (count % 4)}`, 400_000);
-    const { api } = await this.start(node, build);
+    // The others restart, so that neither their send queues nor their histories of changes have what the node has missed.
+    const [first, second] = NODES.filter((each) => each !== node) as [string, string];
+    for (const [other, running] of [
+      [first, second],
+      [second, first],
+    ] as const) {
+      await this.stop(other);
+      await this.start(other, this.#node(other).build, '--join', this.#node(running).address);
+      await this.#write(`${prefix}${other}`);
+    }
+    const { api } = await this.start(node, build, '--join', this.#node(first).address);
     await this.progress();
     // KV_COMPACTED proves that a snapshot was installed: a node that replayed the log could still serve this watch.
     const told = await firstValueFrom(longTimeoutClient([api]).watch({ prefix }, revision)).catch(
@@ -126,15 +154,16 @@ export class MixedCluster {
     expect(isSynodError(told, 'KV_COMPACTED'), `${node} has installed a snapshot`).toBe(true);
   }
 
-  /** Has `node` compare the replicas until it reaches all nodes of the current build. They must be equal in each shard. */
+  /** Has `node` compare the replicas until it reaches all nodes whose build can compare. They must be equal in each shard. */
   async expectEqual(node: string): Promise<void> {
     const admin = createKvAdmin({ endpoints: [this.#node(node).api] });
     const results = await vi.waitUntil(async () => {
       const all = await admin.compareReplicas();
       return all.every(({ notCompared }) => notCompared.every(({ reason }) => reason === 'unsupported')) && all;
     }, WITHIN);
-    const of = (build: Build) => NODES.filter((each) => this.#node(each).build === build);
-    const expected = { groups: [of('new')], notCompared: of('old').map((node) => ({ node })) };
+    const compares = (each: string) => this.#release.comparesReplicas || this.#node(each).build === 'new';
+    const notCompared = NODES.filter((each) => !compares(each)).map((node) => ({ node }));
+    const expected = { groups: [NODES.filter(compares)], notCompared };
     expect(results).toMatchObject(Array(this.#shards).fill(expected));
   }
 
@@ -167,7 +196,12 @@ export class MixedCluster {
       child.kill('SIGCONT');
     }
     await this.start(leader, build);
-    await this.progress();
+    await this.#allReady();
+  }
+
+  async #allReady(): Promise<void> {
+    for (const { api } of this.#nodes.values())
+      await vi.waitUntil(async () => (await fetch(`${api}/v1/health`)).ok, WITHIN);
   }
 
   /** A recorded write of a key that the clients do not overwrite. */
