@@ -22,7 +22,7 @@ export interface Flow {
   readonly later: Flight | null;
   /** Since when `oldest` has had the link to itself. */
   readonly since: number;
-  /** Whether the follower has acknowledged data since the last compaction, and more was waiting for it. */
+  /** Whether the follower has acknowledged data recently, and more was waiting for it. */
   readonly isCatchingUp: boolean;
   /** The end of the period in which the follower has had its heartbeat. */
   readonly quietUntil: number;

@@ -76,7 +76,7 @@ const PARTS = 16;
 /** While external state is busy, the log may grow to this multiple of `snapshotBytes`. */
 const MAX_DELAYED_SNAPSHOTS = 128;
 
-/** For a follower that is catching up, a leader keeps the entries of up to this many snapshots. */
+/** For a follower that is catching up, a leader keeps entries up to this multiple of the state's size or of `snapshotBytes`. */
 const MAX_KEPT_SNAPSHOTS = 3;
 
 /** The size of an entry without its command, in bytes. */
@@ -173,11 +173,22 @@ function keptFrom(stateMachine: StateMachine, server: RaftContext): number {
   const usual = startWithin(stateMachine, server, keptBytes);
   const lagging = server.leader === server.self ? peers.filter((peer) => flows[peer]?.isCatchingUp) : [];
   if (lagging.length === 0) return usual;
-  const extraBytes = MAX_KEPT_SNAPSHOTS * settings.snapshotBytes * Math.max(1, snapshot.length / PARTS);
+  // Parts have about the same size, so one of them gives the size of the state.
+  const partBytes = Math.max(settings.snapshotBytes / PARTS, sizeOf(snapshot.at(Math.max(0, snapshot.length - 2))));
+  const extraBytes = MAX_KEPT_SNAPSHOTS * Math.max(settings.snapshotBytes, snapshot.length * partBytes);
   const earliest = startWithin(stateMachine, server, keptBytes + extraBytes);
   const needed = lagging.map((peer) => (installing[peer]?.lastIncludedIndex ?? matchIndex[peer] ?? 0) - 1);
   return Math.min(usual, ...needed.filter((start) => start >= earliest));
 }
+
+/** A follower must show progress before the next compaction, unless it is receiving a snapshot or a large message. */
+const flowsAfterCompaction = ({ flows, installing, settings }: RaftContext) =>
+  Object.fromEntries(
+    Object.entries(flows).map(([peer, flow]) => {
+      const isBusy = peer in installing || blockingMs(flow, settings, flow.oldest?.bytes ?? 0) > 0;
+      return [peer, { ...flow, isCatchingUp: flow.isCatchingUp && isBusy }];
+    }),
+  );
 
 /** Replaces the applied entries with a snapshot. */
 export function compactLog(stateMachine: StateMachine, server: RaftContext) {
@@ -187,9 +198,7 @@ export function compactLog(stateMachine: StateMachine, server: RaftContext) {
     snapshot: Sequence.from(parts),
     lastIncludedIndex: server.lastApplied,
     log: server.log.drop(keptFrom(stateMachine, server)),
-    flows: Object.fromEntries(
-      Object.entries(server.flows).map(([peer, flow]) => [peer, { ...flow, isCatchingUp: false }]),
-    ),
+    flows: flowsAfterCompaction(server),
     sinceSnapshot: 0,
     garbage: 0,
   };

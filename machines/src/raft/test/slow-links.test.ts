@@ -76,6 +76,16 @@ it('a snapshot part is sent again only if the follower answers a later heartbeat
   expect(partsToN3(answer(2), answer(2))).toEqual([1]);
 });
 
+it('a leader keeps the entries after a snapshot in transit, through several compactions', () => {
+  const server = serving({ snapshotBytes: 1 });
+  write(server, 4, 1_000);
+  server.deliver(n3, refusal(1, 6, 3));
+  server.deliver(n3, installed(1, 6, 1, false));
+  write(server, 3, 1);
+  expect(server.context.lastIncludedIndex).toBe(9);
+  expect(entriesToN3(server.deliver(n3, installed(1, 6, 2, true)))).toHaveLength(3);
+});
+
 describe('a large message', () => {
   it('follows a notice, unless the link is known to be fast', () => {
     const server = serving();
