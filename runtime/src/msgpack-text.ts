@@ -1,4 +1,3 @@
-import { pack } from 'msgpackr/pack';
 import { unpack } from 'msgpackr/unpack';
 import { joined } from '#platform';
 
@@ -9,7 +8,9 @@ const MARK = Uint8Array.of(0xef, 0xbb, 0xbf);
 const SHORT_BYTES = 64;
 
 const SAMPLE = `\ufeff${'x'.repeat(SHORT_BYTES)}`;
-const PACKED_SAMPLE = pack(SAMPLE);
+
+/** The sample is packed by hand, because msgpackr's encoder would add 6 kB to a bundle for browsers. */
+const PACKED_SAMPLE = joined([textHeader(MARK.length + SHORT_BYTES), new TextEncoder().encode(SAMPLE)]);
 
 /** The part of msgpackr's `Packr` that is used. Its own declarations do not compile without `skipLibCheck`. */
 interface Decoder {
@@ -42,14 +43,19 @@ function withSecondMarks(bytes: Uint8Array): Uint8Array {
   for (let at = 0; at < bytes.length; ) {
     const { start, length, isText } = tokenAt(bytes, at);
     if (isText && length > SHORT_BYTES && isMark(bytes, start)) {
-      const header = Uint8Array.of(0xdb, 0, 0, 0, 0);
-      new DataView(header.buffer).setUint32(1, length + MARK.length);
-      parts.push(bytes.subarray(copied, at), header, MARK);
+      parts.push(bytes.subarray(copied, at), textHeader(MARK.length + length), MARK);
       copied = start;
     }
     at = start + length;
   }
   return joined([...parts, bytes.subarray(copied)]);
+}
+
+/** The header of a string of `length` bytes. */
+function textHeader(length: number): Uint8Array {
+  const header = Uint8Array.of(0xdb, 0, 0, 0, 0);
+  new DataView(header.buffer).setUint32(1, length);
+  return header;
 }
 
 /** The bytes that follow the tag of each value of fixed size, and of each array and map before its content. */
