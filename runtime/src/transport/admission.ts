@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { isName, SynodError } from '@synod/protocol';
-import { checkToken } from './settings.ts';
+import { checkToken, isToken } from './settings.ts';
 import { printable } from './text.ts';
 
 /** Maps tokens to node names, as an object or a lookup function. */
@@ -13,8 +13,8 @@ export interface AdmissionPolicy {
   readonly origins: ReadonlySet<string>;
   /** Returns the node name of a token. Undefined if no tokens are configured. */
   readonly nodeOf: ((token: string) => string | undefined | Promise<string | undefined>) | undefined;
-  /** The names that belong to tokens. Undefined unless `tokens` is an object. */
-  readonly names: ReadonlySet<string> | undefined;
+  /** Whether a name belongs to a token now. False unless `tokens` is an object. */
+  readonly hasToken: (node: string) => boolean;
   /** Whether nodes prove themselves with a certificate or a cluster key. */
   readonly hasTrust: boolean;
   /** Whether this node shows a token to the nodes that it dials. */
@@ -36,7 +36,7 @@ export function readAdmission(options: {
   return {
     origins: new Set(allowedOrigins.map(readOrigin)),
     nodeOf: typeof tokens === 'object' ? finder(tokens) : tokens,
-    names: typeof tokens === 'object' ? new Set(Object.values(tokens)) : undefined,
+    hasToken: (node) => typeof tokens === 'object' && Object.values(tokens).includes(node),
     hasTrust: options.trust !== undefined,
     showsToken: options.token !== undefined,
   };
@@ -51,20 +51,30 @@ function readOrigin(text: string): string {
   );
 }
 
-/** Compares fixed-length digests with all known tokens, so that timing reveals nothing. */
+/**
+ * Compares fixed-length digests with all tokens, so that timing reveals nothing. Each call reads the object, because the app may change it.
+ * An invalid entry that was added later admits nobody.
+ */
 function finder(tokens: Readonly<Record<string, string>>): (token: string) => string | undefined {
-  const known = Object.entries(tokens).map(([token, node]) => {
-    if (isName(node)) return { digest: digestOf(checkToken(token)), node };
+  for (const [token, node] of Object.entries(tokens)) {
     // Do not quote the name: if key and value were swapped, it is a token.
     const text =
       'The option tokens has an invalid node name; write { [token]: node }, with names of letters, digits, ".", "-" and "_".';
-    throw new SynodError('NODE_INVALID', text);
-  });
+    if (!isName(node)) throw new SynodError('NODE_INVALID', text);
+    checkToken(token);
+  }
+  const digests = new Map<string, Buffer>();
   return (token) => {
-    const digest = digestOf(token);
-    const [found] = known.filter((each) => timingSafeEqual(each.digest, digest));
-    // The app revokes a token by deleting it from the object.
-    return found && Object.hasOwn(tokens, token) ? found.node : undefined;
+    const shown = digestOf(token);
+    const present = Object.keys(tokens);
+    // Forget deleted tokens once they are the majority.
+    if (digests.size > 2 * present.length) digests.clear();
+    const [found] = present.filter((each) => {
+      if (!digests.has(each)) digests.set(each, digestOf(each));
+      return timingSafeEqual(digests.get(each) as Buffer, shown);
+    });
+    const node = isToken(found) ? tokens[found] : undefined;
+    return typeof node === 'string' && isName(node) ? node : undefined;
   };
 }
 

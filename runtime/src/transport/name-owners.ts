@@ -41,7 +41,7 @@ export class NameOwners {
   }
 
   #hasToken(node: string): boolean {
-    return this.#policy.names?.has(node) || this.#visitors.has(node);
+    return this.#visitors.has(node) || this.#policy.hasToken(node);
   }
 }
 

@@ -121,12 +121,15 @@ export function readSettings(options: ConnectOptions): TransportSettings {
 
 /** @throws SynodError `TOKEN_INVALID`, without the token. */
 export function checkToken(token: string): string {
-  if (typeof token === 'string' && token.length >= MIN_TOKEN && token.length <= MAX_TOKEN_LENGTH) return token;
+  if (isToken(token)) return token;
   const text = `A token has ${MIN_TOKEN} to ${MAX_TOKEN_LENGTH} characters that nobody can guess; make one with crypto.randomUUID().`;
   throw new SynodError('TOKEN_INVALID', text);
 }
 
 const MIN_TOKEN = 16;
+
+export const isToken = (token: unknown): token is string =>
+  typeof token === 'string' && token.length >= MIN_TOKEN && token.length <= MAX_TOKEN_LENGTH;
 
 function tokenFrom(make: () => string): string {
   let token: string;

@@ -118,6 +118,30 @@ describe('a client outside a browser', () => {
   });
 });
 
+describe('a change of the object tokens', () => {
+  it.each([
+    ['another name', TOKEN, 'guest'],
+    ['no name', TOKEN, undefined],
+    ['too few characters', 'short', 'page'],
+  ])('refuses a token with %s', async (_, token, name) => {
+    const tokens = { [TOKEN]: 'page' };
+    const { greet } = await visited({ tokens });
+    Object.assign(tokens, { [token]: name });
+    expect(await (await greet('page', token)).closed).toMatchObject({ reason: 'HANDSHAKE_TOKEN' });
+  });
+
+  it.each([
+    ['renamed', TOKEN],
+    ['new', randomUUID()],
+  ])('admits a %s token', async (_, token) => {
+    const tokens: Record<string, string> = { [TOKEN]: 'page' };
+    const { greet } = await visited({ tokens });
+    tokens[token] = 'visitor';
+    const visitor = await greet('visitor', token);
+    await eventually(() => expect(visitor.frames).toHaveLength(2));
+  });
+});
+
 describe('disconnect', () => {
   it('ends the connection of a visitor, whose deleted token is then refused', async () => {
     const tokens: Record<string, string> = { [TOKEN]: 'page' };

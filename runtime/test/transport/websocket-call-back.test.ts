@@ -157,6 +157,16 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
 describe("a client that claims a peer's name", () => {
   const tokens = TOKENS.object;
 
+  it('is not called back while a change of the object tokens gives the name to a token', async () => {
+    const start = network();
+    const changing: Record<string, string> = {};
+    const [server] = [await start('server', { tokens: changing }), await start('n2')];
+    changing[TOKEN] = 'n2';
+    expect(await claim(server, 'n2')).toBe('HANDSHAKE_TOKEN');
+    delete changing[TOKEN];
+    expect(await claim(server, 'n2')).toBe('HANDSHAKE_DUPLICATE');
+  });
+
   it('gets nothing, while the call-back connects the real peer', async () => {
     const start = network();
     const [server, peer] = [await start('server', { tokens }), await start('n2')];
