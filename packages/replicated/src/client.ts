@@ -3,7 +3,7 @@ import { actorOf } from '@synod/protocol';
 import { type Clock, type System, systemClock } from '@synod/runtime';
 import { createErrors, type FailedDisk, type RequestErrors } from './errors.ts';
 import { LeaderClient, type LeaderClientDeps } from './leader.ts';
-import { changeMembers, type MemberChange } from './members.ts';
+import { changeMembers, type MemberChange, type NewcomerCheck } from './members.ts';
 import { ReadBarrier } from './reads.ts';
 import { CommandSender, checkSession, type RequestDeadline, type Session, unansweredError } from './requests.ts';
 import { type BatchSchedulers, createBatchSchedulers } from './rounds.ts';
@@ -11,7 +11,7 @@ import { type BatchSchedulers, createBatchSchedulers } from './rounds.ts';
 export interface ClientOptions {
   /** The hosting actor system. The replica stops when the system does, but never stops the system. */
   readonly system: System;
-  /** The system's clock, if it was given one. */
+  /** The system's clock, if it was given one. Default: the real clock, even if the system has another. */
   readonly clock?: Clock;
   /** Milliseconds until a request without a `timeoutMs` of its own fails. Default 5,000. */
   readonly timeoutMs?: number;
@@ -119,9 +119,10 @@ export class RaftGroupClient<State, Command, Response> {
     return this.#requests.openSession(timeoutMs, owner);
   }
 
-  changeMembers(change: MemberChange, { timeoutMs = this.#timeoutMs }: RequestOptions = {}): Promise<void> {
+  changeMembers(change: MemberChange, options: RequestOptions & NewcomerCheck = {}): Promise<void> {
+    const { timeoutMs = this.#timeoutMs, check } = options;
     const parts = { errors: this.errors, leader: this.#leader, clock: this.#clock, actor: actorOf(this.#group.self) };
-    return changeMembers(parts, change, timeoutMs);
+    return changeMembers({ ...parts, check }, change, timeoutMs);
   }
 
   /** Refuses further commands. */

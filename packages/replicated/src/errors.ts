@@ -61,6 +61,12 @@ export function createErrors({ prefix, command, nothing, check, remove }: ErrorW
         'Invalid change of members: a node is to be added and removed at once, or no voter would be left; add other nodes first.',
       ),
 
+    membersMalformed: () =>
+      new SynodError(
+        `${prefix}_MEMBERS_INVALID`,
+        "Invalid change of members; pass arrays of node names, as in { add: ['d'], remove: ['a'] }.",
+      ),
+
     membersPending: (timeoutMs: number, cause: unknown) =>
       new SynodError(
         `${prefix}_TIMEOUT`,

@@ -2,8 +2,10 @@ import type { ChangeMembersReply, RaftContext } from '@synod/machines/raft';
 import { type Address, address, isSynodError, nodeOf } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import { BehaviorSubject, type Observable } from 'rxjs';
+import * as v from 'valibot';
 import type { RequestErrors } from './errors.ts';
 import type { LeaderClient } from './leader.ts';
+import type { RequestDeadline } from './requests.ts';
 
 /** The nodes of a cluster, by name and sorted. */
 export interface Members {
@@ -40,6 +42,12 @@ function membersOf({ voters, oldVoters = voters, learners }: Configuration): Mem
   return { voters: voting, learners: names({ ...voters, ...learners }).filter((node) => !voting.includes(node)) };
 }
 
+/** Whether a server has left its cluster. One that joins has either no configuration yet, or a leader that sends it the newer ones. */
+export function isRemoved({ self, leader, configurations }: RaftContext): boolean {
+  const { index, voters, oldVoters, learners } = configurations.at(-1) as Configuration;
+  return leader === null && index > 0 && !(self in { ...voters, ...oldVoters, ...learners });
+}
+
 /** A change of the cluster's membership. */
 export interface MemberChange {
   /** Nodes to add as voters. */
@@ -48,7 +56,12 @@ export interface MemberChange {
   readonly remove?: readonly string[];
 }
 
-interface ChangeParts {
+export interface NewcomerCheck {
+  /** Called for each server to add, before anything changes. It refuses the change by throwing. */
+  readonly check?: ((server: Address, limit: RequestDeadline) => Promise<void>) | undefined;
+}
+
+interface ChangeParts extends NewcomerCheck {
   readonly errors: RequestErrors;
   readonly leader: LeaderClient;
   readonly clock: Clock;
@@ -56,18 +69,25 @@ interface ChangeParts {
   readonly actor: string;
 }
 
-/** Pause before the leader is asked again whether a change is complete, in milliseconds. */
-const PENDING_MS = 100;
+/** Pause before a node is asked again during a change, in milliseconds. */
+export const POLL_MS = 100;
+
+const nodeList = v.optional(v.array(v.string()));
+const changeSchema = v.object({ add: nodeList, remove: nodeList });
 
 /** Repeats a membership request until the change is complete. The request is idempotent, because it describes the desired result. */
 export async function changeMembers(
-  { errors, leader, clock, actor }: ChangeParts,
-  { add = [], remove = [] }: MemberChange,
+  { errors, leader, clock, actor, check }: ChangeParts,
+  change: MemberChange,
   timeoutMs: number,
 ): Promise<void> {
+  if (Array.isArray(change) || !v.is(changeSchema, change)) throw errors.membersMalformed();
+  const { add = [], remove = [] }: MemberChange = change;
+  if (add.some((node) => remove.includes(node))) throw errors.membersInvalid();
   const deadline = clock.now() + timeoutMs;
   const addresses = (nodes: readonly string[]) => nodes.map((node) => address(actor, node));
   const request = { type: 'ChangeMembers', add: addresses(add), remove: addresses(remove) };
+  if (check) await Promise.all(request.add.map((server) => check(server, { deadline, timeoutMs })));
   for (let isBegun = false; ; isBegun = true) {
     const { reply, sent, cause } = await leader.request<ChangeMembersReply>(request, deadline);
     if (reply?.status === 'OK') return;
@@ -76,6 +96,6 @@ export async function changeMembers(
       if (isSynodError(cause, 'SYSTEM_STOPPED')) throw errors.stopped(false, cause);
       throw isBegun || sent > 0 ? errors.membersPending(timeoutMs, cause) : errors.noLeader(timeoutMs, cause);
     }
-    await new Promise<void>((resolve) => clock.setTimer(resolve, PENDING_MS));
+    await new Promise<void>((resolve) => clock.setTimer(resolve, POLL_MS));
   }
 }

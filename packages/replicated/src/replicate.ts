@@ -1,7 +1,9 @@
 import { describeIssues, SynodError } from '@synod/protocol';
-import { checkSerialisable } from '@synod/runtime';
+import { checkSerialisable, systemClock } from '@synod/runtime';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
-import type { MemberChange, Members } from './members.ts';
+import type { RaftActor } from './detector.ts';
+import type { MemberChange, Members, NewcomerCheck } from './members.ts';
+import { checkNewcomer } from './newcomers.ts';
 import {
   type CommandOptions,
   type LeaderState,
@@ -59,7 +61,8 @@ export interface Replicated<State, Command, Answer> {
   /**
    * Adds and removes members. Resolves when the added nodes are voters and the removed ones have left. An added node must be running with
    * `join`. Call this on a node that remains a member.
-   * @throws SynodError `REPLICATED_MEMBERS_INVALID`; after `REPLICATED_TIMEOUT`, repeat the change to wait for its end.
+   * @throws SynodError `REPLICATED_MEMBERS_INVALID`; `REPLICATED_MEMBER_FOREIGN` if a node to add belongs to another cluster. After
+   * `REPLICATED_TIMEOUT`, repeat the change to wait for its end.
    */
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void>;
   /** Transfers leadership if this node leads, then stops the replica. Its data is kept. */
@@ -73,11 +76,18 @@ export interface Replicated<State, Command, Answer> {
 export async function replicate<State, Command, Answer>(
   options: ReplicateOptions<State, Command, Answer>,
 ): Promise<Replicated<State, Command, Answer>> {
+  return (await startReplicated(options)).replicated;
+}
+
+/** Does the work of `replicate`, and returns the Raft actor too. */
+export async function startReplicated<State, Command, Answer>(
+  options: ReplicateOptions<State, Command, Answer>,
+): Promise<{ replicated: Replicated<State, Command, Answer>; actor: RaftActor }> {
   const { stateMachine, name = 'replicated', ...rest } = options;
   const machine = toRaftStateMachine(stateMachine);
   const replica = await startReplica(machine, { ...rest, name });
   rest.system.beforeShutdown(() => replica.handOver());
-  return new ReplicatedStateMachine(options, machine, replica);
+  return { replicated: new ReplicatedStateMachine(options, machine, replica), actor: replica.actor };
 }
 
 class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State, Command, Answer> {
@@ -88,9 +98,10 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
   readonly members$: Observable<Members>;
   readonly #machine: ReturnType<typeof toRaftStateMachine<State, Command, Answer>>;
   readonly #replica: Replica<State, Command, CommandOutcome<Answer>>;
+  readonly #newcomers: NewcomerCheck;
 
   constructor(
-    { system }: ReplicateOptions<State, Command, Answer>,
+    { system, clock = systemClock }: ReplicateOptions<State, Command, Answer>,
     machine: ReturnType<typeof toRaftStateMachine<State, Command, Answer>>,
     replica: Replica<State, Command, CommandOutcome<Answer>>,
   ) {
@@ -100,6 +111,7 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
     this.members$ = members$;
     this.#machine = machine;
     this.#replica = replica;
+    this.#newcomers = { check: (server, limit) => checkNewcomer({ system, clock, replica }, server, limit) };
     this.state$ = actor.snapshots$.pipe(
       map(({ context }) => context.replicated.state as State),
       distinctUntilChanged(),
@@ -147,7 +159,7 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
   }
 
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void> {
-    return this.#replica.changeMembers(change, options);
+    return this.#replica.changeMembers(change, { ...options, ...this.#newcomers });
   }
 
   close(): Promise<void> {

@@ -7,7 +7,7 @@ import { type Replicated, type ReplicateOptions, replicate } from '../src/index.
 type Options<S, C, A> = Omit<ReplicateOptions<S, C, A>, 'system' | 'peers'>;
 
 const NODES = ['a', 'b', 'c'] as const;
-export type Name = (typeof NODES)[number] | 'd';
+export type Name = (typeof NODES)[number] | 'd' | 'e';
 
 /** Three nodes in virtual time, which advances only while the test waits. Any node may be killed and started again. */
 export class ReplicatedTestCluster<S, C, A> extends VirtualTime {
@@ -29,7 +29,7 @@ export class ReplicatedTestCluster<S, C, A> extends VirtualTime {
     return cluster;
   }
 
-  async start(name: Name, options: Partial<Options<S, C, A>> = {}): Promise<Replicated<S, C, A>> {
+  async start(name: Name, options: Partial<ReplicateOptions<S, C, A>> = {}): Promise<Replicated<S, C, A>> {
     const system = await this.#memory.start(name, { seed: name.charCodeAt(0) });
     const peers = options.join ? [] : NODES.filter((peer) => peer !== name);
     const node = await replicate({ system, peers, clock: this.clock, ...this.#options, ...options });

@@ -161,6 +161,24 @@ it('coordinate replaces its members, keeps the locks of those that stay, and mov
     expect((await d.lock('x')).token).toBeGreaterThan(lock.token);
   }));
 
+it.each([
+  ['leader', 0],
+  ['follower', 1],
+] as const)('lock fails on a removed %s, until the node is added again', (_, at) =>
+  runScenario(LAN, async (world) => {
+    const nodes = await members(world);
+    const [goes, stays] = [nodes[at], nodes[2]];
+    await stays.lock('held');
+    const waiting = goes.lock('held').catch((error: unknown) => error);
+    await stays.changeMembers({ remove: [goes.node] });
+    expect(await waiting).toMatchObject({ code: 'COORDINATION_NOT_MEMBER' });
+    await expect(goes.lock('x', { timeoutMs: 1 })).rejects.toMatchObject({ code: 'COORDINATION_NOT_MEMBER' });
+    const early = (await member(world, 'd')).lock('y');
+    await stays.changeMembers({ add: [goes.node, 'd'] });
+    await Promise.all([goes.lock('x'), early]);
+  }),
+);
+
 describe('at 1 Mbit/s, with round trips of 300 ms', () => {
   const stateMachine = { initial: 0, apply: (count: number, _: string) => [count + 1, count + 1] as const };
   const replicas = (world: SimulatedWorld, attemptTimeoutMs = 1_000) =>

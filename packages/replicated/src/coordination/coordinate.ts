@@ -1,8 +1,9 @@
 import type { Protocol } from '@synod/protocol';
 import { type SpawnArguments, type SpawnOptions, systemClock } from '@synod/runtime';
-import { BehaviorSubject } from 'rxjs';
+import { BehaviorSubject, distinctUntilChanged, map, shareReplay } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
-import { type Replicated, type ReplicateOptions, replicate } from '../replicate.ts';
+import { isRemoved } from '../members.ts';
+import { type Replicated, type ReplicateOptions, startReplicated } from '../replicate.ts';
 import { LeaseCoordinator } from './coordinator.ts';
 import type { ElectOptions, LeaderJob } from './elections.ts';
 import { LeaseExpiry } from './expiry.ts';
@@ -38,7 +39,7 @@ export interface Coordination
   elect<T>(name: string, job: LeaderJob<T>, options?: ElectOptions): Promise<T | undefined>;
   /**
    * Acquires a cluster-wide exclusive lock.
-   * @throws SynodError `LOCK_TIMEOUT`, `COORDINATION_NAME_INVALID`, `SYSTEM_STOPPED`; the reason of `signal`.
+   * @throws SynodError `LOCK_TIMEOUT`, `COORDINATION_NOT_MEMBER`, `COORDINATION_NAME_INVALID`, `SYSTEM_STOPPED`; the reason of `signal`.
    */
   lock(name: string, options?: LockOptions): Promise<Lock>;
   /**
@@ -62,9 +63,22 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   const { name = 'coordination', leaseMs = 5_000, clockDriftBound = 1.1, ...rest } = options;
   const { system, clock = systemClock } = rest;
   const { node } = system;
-  const log = await replicate({ ...rest, name, stateMachine: leaseTableMachine });
+  const { replicated: log, actor: raft } = await startReplicated({ ...rest, name, stateMachine: leaseTableMachine });
   const expiry = new LeaseExpiry({ log, clock, leaseMs });
-  const coordinator = new LeaseCoordinator({ log, clock, node, leaseMs, clockDriftBound, seenAt: expiry.seenAt });
+  const isRemoved$ = raft.snapshots$.pipe(
+    map(({ context }) => isRemoved(context)),
+    distinctUntilChanged(),
+    shareReplay({ bufferSize: 1, refCount: true }),
+  );
+  const coordinator = new LeaseCoordinator({
+    log,
+    clock,
+    node,
+    leaseMs,
+    clockDriftBound,
+    seenAt: expiry.seenAt,
+    isRemoved$,
+  });
   const { elections } = coordinator;
   const local$ = new BehaviorSubject<readonly string[]>([]);
   let closing: Promise<void> | undefined;

@@ -1,5 +1,4 @@
 import { assert } from '@synod/protocol';
-import type { Clock } from '@synod/runtime';
 import { LeaseAcquirer } from './acquirer.ts';
 import { Elections, type ElectOptions, type LeaderJob } from './elections.ts';
 import { coordinationStoppedError } from './errors.ts';
@@ -12,7 +11,7 @@ const CLOSE_MS = 2_000;
 
 /** Runs one node's elections and locks on the replicated lease table. */
 export class LeaseCoordinator {
-  readonly #clock: Clock;
+  readonly #parts: CoordinationDeps;
   readonly #acquirer: LeaseAcquirer;
   readonly elections: Elections;
   readonly #stop = new AbortController();
@@ -21,7 +20,7 @@ export class LeaseCoordinator {
   constructor(parts: CoordinationDeps) {
     const { clock, leaseMs, clockDriftBound } = parts;
     assert(leaseMs > 0 && clockDriftBound >= 1, 'leaseMs must be positive, and clockDriftBound at least 1');
-    this.#clock = clock;
+    this.#parts = parts;
     this.#acquirer = new LeaseAcquirer(parts);
     this.elections = new Elections({ acquirer: this.#acquirer, clock, stop: this.#stop.signal });
   }
@@ -32,7 +31,7 @@ export class LeaseCoordinator {
   }
 
   lock(name: string, options?: LockOptions): Promise<Lock> {
-    return acquireLock({ acquirer: this.#acquirer, clock: this.#clock, stop: this.#stop.signal }, name, options);
+    return acquireLock({ ...this.#parts, acquirer: this.#acquirer, stop: this.#stop.signal }, name, options);
   }
 
   /** Cancels waiting calls, aborts jobs and releases all names. */

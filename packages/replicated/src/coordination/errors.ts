@@ -15,9 +15,15 @@ export const lockTimeoutError = (name: string, timeoutMs: number, holder: string
   new SynodError(
     'LOCK_TIMEOUT',
     holder === undefined
-      ? `No answer about the lock "${brief(name)}" within ${timeoutMs} ms; check that a majority of the nodes is running, then try again.`
+      ? `No answer about the lock "${brief(name)}" within ${timeoutMs} ms; check that a majority of the nodes is running and that this node is a member, then try again.`
       : `${holder} still holds the lock "${brief(name)}" after ${timeoutMs} ms; try again, or allow more time with timeoutMs.`,
     { details: { name, timeoutMs, ...(holder !== undefined && { holder }) } },
+  );
+
+export const notMemberError = (node: string) =>
+  new SynodError(
+    'COORDINATION_NOT_MEMBER',
+    `${node} is not a member of the cluster; take the lock on a member, or add ${node} with changeMembers.`,
   );
 
 export const coordinationStoppedError = () =>

@@ -1,9 +1,9 @@
 import { assert } from '@synod/protocol';
-import type { Clock } from '@synod/runtime';
 import type { LeaseAcquirer } from './acquirer.ts';
-import { lockTimeoutError } from './errors.ts';
+import { lockTimeoutError, notMemberError } from './errors.ts';
 import { Lease } from './lease.ts';
 import { checkLeaseName } from './limits.ts';
+import type { CoordinationDeps } from './parts.ts';
 import { anySignal, onAbort } from './waiting.ts';
 
 export interface LockOptions {
@@ -24,9 +24,8 @@ export interface Lock extends AsyncDisposable {
   release(): Promise<void>;
 }
 
-interface LockParts {
+interface LockParts extends Pick<CoordinationDeps, 'clock' | 'node' | 'isRemoved$'> {
   readonly acquirer: LeaseAcquirer;
-  readonly clock: Clock;
   /** Aborted when the node stops. */
   readonly stop: AbortSignal;
 }
@@ -37,13 +36,14 @@ const ANSWER_MS = 5_000;
 /** Waits for a lock. */
 export async function acquireLock(parts: LockParts, name: string, options: LockOptions = {}): Promise<Lock> {
   checkLeaseName(name);
-  const { acquirer, clock, stop } = parts;
+  const { acquirer, clock, stop, node, isRemoved$ } = parts;
   const { timeoutMs = 30_000 } = options;
   const key = `lock/${name}`;
   const late = new AbortController();
   const giveUp = (afterMs: number) => late.abort(lockTimeoutError(name, afterMs, acquirer.holderOf(key)));
   const [waitMs, onHeld] = timeoutMs === 0 ? [ANSWER_MS, () => giveUp(0)] : [timeoutMs];
   const timer = clock.setTimer(() => giveUp(waitMs), waitMs);
+  const removal = isRemoved$?.subscribe((isRemoved) => isRemoved && late.abort(notMemberError(node)));
   const { signal, done } = anySignal([stop, options.signal, late.signal]);
   try {
     const lease = await acquirer.enter({ name: key, since: null, signal, onHeld });
@@ -51,6 +51,7 @@ export async function acquireLock(parts: LockParts, name: string, options: LockO
     return held(lease, name, stop);
   } finally {
     timer.cancel();
+    removal?.unsubscribe();
     done();
   }
 }

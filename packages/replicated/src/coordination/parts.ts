@@ -30,6 +30,8 @@ export interface CoordinationDeps {
   readonly clockDriftBound: number;
   /** When this node first saw a renewal of a lease, if that is known. */
   readonly seenAt?: (lease: LeaseRecord) => number | undefined;
+  /** Emits whether this node was removed from the cluster, then each change. */
+  readonly isRemoved$?: Observable<boolean> | undefined;
 }
 
 /** Time between two tries when there is no leader or no answer, in milliseconds. */

@@ -1,0 +1,85 @@
+import type { ChangeMembersReply, RaftContext, RaftMessage } from '@synod/machines/raft';
+import { type Address, isSynodError, type Message, nodeOf, SynodError } from '@synod/protocol';
+import type { Clock, System } from '@synod/runtime';
+import { POLL_MS } from './members.ts';
+import type { RequestDeadline } from './requests.ts';
+
+// Raft takes two entries with the same index and term for the same entry, so it cannot detect the log of another cluster. A node is therefore
+// asked for its leader before it is added. The questions are Raft messages without an effect, which nodes of earlier releases answer too.
+
+const LAST = Number.MAX_SAFE_INTEGER;
+/** Claims the newest possible log, because a candidate that is behind would make a removed node stand for election. */
+const ASK_IDENTITY = { type: 'PreVote', nextTerm: 0, lastLogIndex: LAST, lastLogTerm: LAST };
+const ASK_LEADER = { type: 'ChangeMembers', add: [], remove: [] };
+
+/** The time until a question is first repeated, in milliseconds. */
+const PATIENCE_MS = 1_000;
+
+interface NewcomerDeps {
+  readonly system: Pick<System, 'ask'>;
+  readonly clock: Clock;
+  readonly replica: { readonly context: RaftContext; catchUp(options: { timeoutMs: number }): Promise<void> };
+}
+
+/** Resolves when `server` may be added. @throws SynodError `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_TIMEOUT`. */
+export async function checkNewcomer(parts: NewcomerDeps, server: Address, limit: RequestDeadline): Promise<void> {
+  const { clock, replica } = parts;
+  const isOurs = (other: Address) => {
+    const { self, leader, peers } = replica.context;
+    return [self, leader, ...peers].includes(other);
+  };
+  if (isOurs(server)) return;
+  const { term, identity } = await ask<Extract<RaftMessage, { type: 'PreVoteReply' }>>(
+    parts,
+    server,
+    ASK_IDENTITY,
+    limit,
+  );
+  if (term === 0 && identity?.joined) return;
+  // In this time, a founder that has just started elects itself, and a former member forgets its last leader.
+  const [, electionMs] = replica.context.settings.electionTimeoutMs;
+  await sleep(clock, Math.min(3 * electionMs, limit.timeoutMs / 2, limit.deadline - clock.now()));
+  const reply = await ask<ChangeMembersReply>(parts, server, ASK_LEADER, limit);
+  const leader = reply.status === 'NOT_LEADER' ? reply.leaderHint : server;
+  if (leader === null || isOurs(leader)) return;
+  // This node may have missed a change of members.
+  await replica.catchUp({ timeoutMs: limit.deadline - clock.now() });
+  if (!isOurs(leader)) throw foreign(nodeOf(server), nodeOf(leader));
+}
+
+async function ask<R extends Message>(
+  { system, clock }: NewcomerDeps,
+  server: Address,
+  question: Message,
+  { deadline, timeoutMs }: RequestDeadline,
+): Promise<R> {
+  let cause: unknown;
+  for (let patienceMs = PATIENCE_MS; ; ) {
+    const leftMs = deadline - clock.now();
+    if (leftMs <= 0) throw unchecked(nodeOf(server), timeoutMs, cause);
+    try {
+      return await system.ask<R>(server, question, { timeoutMs: Math.min(patienceMs, leftMs) });
+    } catch (error) {
+      if (!isSynodError(error) || error.code === 'SYSTEM_STOPPED') throw error;
+      if (!error.definite) patienceMs += PATIENCE_MS;
+      cause = error;
+      await sleep(clock, Math.min(POLL_MS, deadline - clock.now()));
+    }
+  }
+}
+
+const sleep = (clock: Clock, ms: number) => new Promise<void>((resolve) => clock.setTimer(resolve, Math.max(0, ms)));
+
+const foreign = (node: string, leader: string) =>
+  new SynodError(
+    'REPLICATED_MEMBER_FOREIGN',
+    `${node} belongs to another cluster, which ${leader} leads; nothing was changed. Start ${node} with join: true and an empty data directory, then add it.`,
+    { details: { node, leader } },
+  );
+
+const unchecked = (node: string, timeoutMs: number, cause: unknown) =>
+  new SynodError(
+    'REPLICATED_TIMEOUT',
+    `${node} did not answer within ${timeoutMs} ms; nothing was changed. Check that it runs with join: true and that this node can reach it, then try again.`,
+    { cause, details: { node } },
+  );

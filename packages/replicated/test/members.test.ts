@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest';
+import { type Name, ReplicatedTestCluster } from './cluster.ts';
+
+const stateMachine = {
+  initial: [] as string[],
+  apply: (all: string[], one: string): [string[], null] => [[...all, one], null],
+};
+const FOUNDERS = { voters: ['a', 'b', 'c'], learners: [] };
+const REFUSED = { code: 'REPLICATED_MEMBER_FOREIGN', definite: true };
+
+async function start() {
+  const cluster = await ReplicatedTestCluster.start({ stateMachine });
+  const a = cluster.node('a');
+  await cluster.settle(a.execute('ours'));
+  const add = (name: Name) => a.changeMembers({ add: [name] }).catch((error: unknown) => error);
+  const stateOf = (name: Name) => cluster.settle(cluster.node(name).read((all) => all));
+  return { cluster, a, add, stateOf };
+}
+
+describe('changeMembers', () => {
+  it.each(['runs', 'has just restarted', 'starts after the call'])(
+    'refuses a node with a cluster of its own that %s, and both clusters keep their data',
+    async (when) => {
+      const { cluster, a, add, stateOf } = await start();
+      await cluster.settle((await cluster.start('d', { peers: [] })).execute('theirs'));
+      if (when !== 'runs') await cluster.kill('d');
+      if (when === 'has just restarted') await cluster.start('d', { peers: [] });
+      const added = add('d');
+      if (when === 'starts after the call') {
+        await cluster.settle(new Promise<void>((resolve) => cluster.clock.setTimer(resolve, 3_000)));
+        await cluster.start('d', { peers: [] });
+      }
+      expect(await cluster.settle(added)).toMatchObject(REFUSED);
+      expect(a.status().members).toEqual(FOUNDERS);
+      expect([await stateOf('a'), await stateOf('d')]).toEqual([['ours'], ['theirs']]);
+    },
+  );
+
+  it('refuses a node that has joined another cluster', async () => {
+    const { cluster, add } = await start();
+    const d = await cluster.start('d', { peers: [] });
+    await cluster.start('e', { join: true });
+    await cluster.settle(d.changeMembers({ add: ['e'] }));
+    expect(await cluster.settle(add('e'))).toMatchObject(REFUSED);
+  });
+
+  it('adds a node only once it answers', async () => {
+    const { cluster, a, add, stateOf } = await start();
+    expect(await cluster.settle(add('d'))).toMatchObject({ code: 'REPLICATED_TIMEOUT', definite: true });
+    expect(a.status().members).toEqual(FOUNDERS);
+    const added = add('d');
+    await cluster.start('d', { join: true });
+    expect(await cluster.settle(added)).toBeUndefined();
+    expect(await stateOf('d')).toEqual(['ours']);
+  });
+
+  it('adds a node without join that names the members as its peers', async () => {
+    const { cluster, add, stateOf } = await start();
+    await cluster.start('d');
+    expect(await cluster.settle(add('d'))).toBeUndefined();
+    expect(await stateOf('d')).toEqual(['ours']);
+  });
+
+  it.each(['running', 'stopped'])('adds a former leader with its disk, which was removed while %s', async (state) => {
+    const { cluster, stateOf } = await start();
+    const [former, stays] = [cluster.leader as Name, cluster.node(cluster.follower)];
+    if (state === 'stopped') await cluster.kill(former);
+    await cluster.settle(stays.changeMembers({ remove: [former] }));
+    await cluster.settle(stays.execute('later'));
+    if (state === 'stopped') await cluster.start(former);
+    await cluster.settle(stays.changeMembers({ add: [former] }));
+    expect(await stateOf(former)).toEqual(['ours', 'later']);
+  });
+
+  it('refuses a malformed change', async () => {
+    const { cluster, a } = await start();
+    for (const change of [{ add: 'e' }, { remove: 'c' }, { add: [undefined] }, { add: null }, ['e'], 'e', undefined]) {
+      const error = await cluster.settle(a.changeMembers(change as never).catch((error: unknown) => error));
+      expect(error).toMatchObject({ code: 'REPLICATED_MEMBERS_INVALID' });
+    }
+  });
+});
