@@ -123,12 +123,17 @@ export const exchangeActions = {
       change: { members: members.set(node, update), rumors: queueUpdate(rumors, update), size: size - 1, probe: null },
     };
   }),
-  /** Announces the leave to a few members, which spread it. */
+  /** Announces the leave to all members, because any of them may be the only one that stays. A few also get the pending rumors. */
   sayGoodbye: act((context) => {
     const { cluster, sequence, settings } = context;
     const { drawn, random } = drawMembers(context, settings.indirect + 1);
-    const { change, send } = withPiggyback(context, drawn, { type: 'Ping', cluster, sequence });
-    return { change: { ...change, random }, send };
+    const ping = { type: 'Ping', cluster, sequence } as const;
+    const { change, send } = withPiggyback(context, drawn, ping);
+    const message = { ...ping, updates: [ownRecord(context)] };
+    const rest = [...new Set(context.order)]
+      .filter((name) => isUp(context.members.get(name)) && !drawn.includes(name))
+      .map((name) => ({ to: memberAddress(context, name), message }));
+    return { change: { ...change, random }, send: [...send, ...rest] };
   }),
   announceDeparture: act(() => ({ emit: { type: 'memberDeparted' } })),
 };

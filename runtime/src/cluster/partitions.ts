@@ -44,7 +44,7 @@ export class Partitions {
       if (decision === 'down') return host.down('this side of a split must stop');
       for (const node of dead) host.remove(node);
     };
-    const resolverHost = { ...host, members: () => members.all(), decided };
+    const resolverHost = { ...host, members: () => members.all(), self: () => members.self, decided };
     if (calls) this.#rollCall = new RollCallResolver(splitBrain, calls, resolverHost);
     else this.#resolver = new SplitBrainResolver(splitBrain, resolverHost);
     const warning = splitBrainWarning(splitBrain, calls);
@@ -55,7 +55,8 @@ export class Partitions {
   update(node: string, events: readonly MemberEvent[]): void {
     for (const event of events) this.#reconnector?.update(event);
     const member = this.#members.get(node);
-    this.#rollCall?.update(node, member);
+    if (member) this.#rollCall?.update(member);
+    for (const { type } of events) if (type === 'left' || type === 'died') this.#rollCall?.[type](node);
     this.#resolver?.update();
     if (!member || node === this.#host.node || this.#hasMetOthers) return;
     this.#hasMetOthers = true;

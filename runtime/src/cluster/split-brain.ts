@@ -28,6 +28,8 @@ export interface SplitMember {
   readonly isReachable: boolean;
   /** Whether it joined after the partition was noticed. The other side may not know it, so it does not count. */
   readonly isJoining: boolean;
+  /** Whether it joined after an unreachable member last answered. It may replace that member, so it does not make the cluster too large. */
+  readonly isRecent?: boolean;
   readonly role: string | undefined;
   /** Increases with each join. Undefined while unknown; the member then counts as the youngest. */
   readonly age: number | undefined;
@@ -36,7 +38,7 @@ export interface SplitMember {
 /** `stay`: this side keeps running, and unreachable members are dead permanently. `down`: this side stops. */
 export type SplitDecision = 'stay' | 'down';
 
-/** Decides for this side, after the partition has been stable for long enough. `members` includes this node, but no member that has left. */
+/** Decides for this side, after the partition has been stable for long enough. `members` includes this node. */
 export function resolveSplitBrain(options: SplitBrainStrategy, members: readonly SplitMember[]): SplitDecision {
   if (options.strategy === 'down-all') return 'down';
   const counted = members.filter(
@@ -49,8 +51,11 @@ export function resolveSplitBrain(options: SplitBrainStrategy, members: readonly
   switch (options.strategy) {
     case 'keep-majority':
       return stayIf(here === there ? first(counted, byName).isReachable : here > there);
-    case 'static-quorum':
-      return stayIf(counted.length <= 2 * options.quorumSize - 1 && here >= options.quorumSize);
+    case 'static-quorum': {
+      const { quorumSize } = options;
+      const size = counted.filter(({ isRecent }) => !isRecent).length;
+      return stayIf(size < 2 * quorumSize && here >= quorumSize && there < quorumSize);
+    }
     case 'keep-oldest': {
       const isHere = first(counted, byAge).isReachable;
       const isAlone = (isHere ? here : there) === 1 && counted.length > 2;

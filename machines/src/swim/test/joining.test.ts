@@ -97,9 +97,9 @@ describe('a rejected message has no effect', () => {
 });
 
 describe('leaving', () => {
-  it('is announced to a few members, and then the actor stops', () => {
+  it('is announced to all members, and then the actor stops', () => {
     const one = member(6, { indirect: 3 }).ask({ type: 'member.leave' });
-    expect(one.sent).toHaveLength(4);
+    expect(one.sent).toHaveLength(5);
     for (const { message } of one.sent) expect(message).toMatchObject({ updates: [claim('left', 'n1')] });
     expect(one.fire('leaving').told).toEqual([{ type: 'memberDeparted' }]);
     expect(one.isOver).toBe(true);
