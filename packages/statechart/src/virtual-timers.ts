@@ -7,7 +7,7 @@ interface Timer {
 export class VirtualTimers {
   /** The time in milliseconds. While a timer fires, it is that timer's due time. */
   now = 0;
-  /** The timers, sorted by due time. An array suffices: there are few, and most are inserted near the end. */
+  /** The timers, sorted by due time. */
   readonly #timers: Timer[] = [];
 
   /** Number of timers that are set. */
@@ -18,7 +18,7 @@ export class VirtualTimers {
   readonly setTimeout = (fire: () => void, ms: number): Timer => {
     // Like `setTimeout`, a negative delay and NaN count as 0.
     const timer = { due: this.now + Math.max(0, ms || 0), fire };
-    this.#timers.splice(this.#timers.findLastIndex(({ due }) => due <= timer.due) + 1, 0, timer);
+    this.#timers.splice(this.#countUntil(timer.due), 0, timer);
     return timer;
   };
 
@@ -42,5 +42,16 @@ export class VirtualTimers {
     const end = this.now + ms;
     while (this.fireNext(end));
     this.now = end;
+  }
+
+  /** The number of timers that are due by `time`. */
+  #countUntil(time: number): number {
+    let [low, high] = [0, this.#timers.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#timers[middle] as Timer).due <= time) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 }

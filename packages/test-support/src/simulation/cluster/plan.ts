@@ -129,7 +129,10 @@ const variedSettings = (random: RandomStream, periodMs: number): Settings => ({
     idleMs: random.pick([3, 60]) * periodMs,
     forgetMs: random.pick([5_000, 60_000]),
     highWaterBytes: random.pick([16_384, 1_048_576]),
-    backoff: { maxMs: random.pick([1_000, 10_000]) },
+    backoff: {
+      maxMs: random.pick([1_000, 10_000]),
+      ...(periodMs === SLOW_PERIOD_MS && { minMs: periodMs, maxMs: periodMs }),
+    },
   },
   swim: {
     periodMs,

@@ -52,9 +52,8 @@ export function requests(deployment: Deployment): Workload {
       if (plan.splitBrain || random.chance(0.7)) return;
       const [bytes, replyBytes] = random.shuffle([1_500_000, random.pick([0, 500_000])]) as [number, number];
       const timeoutMs = 5_000 + TRANSFER_FACTOR * deployment.transferMs(bytes + replyBytes, [from, to]);
-      await deployment.succeeds(ms + timeoutMs, 'a large message arrives', [from], (each) =>
-        ask(each, to, timeoutMs, [bytes, replyBytes]),
-      );
+      const reply = ask(deployment.running.get(from) as Incarnation, to, ms + timeoutMs, [bytes, replyBytes]);
+      world.check('a large message arrives', await reply.then(() => undefined, String));
     },
   };
 }
