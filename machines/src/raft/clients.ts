@@ -7,10 +7,10 @@ import {
   type StateMachine,
 } from '../_shared/replicated/index.ts';
 import { answerBatches, redirectedBatches } from './extensions/batches.ts';
+import { logEntryBytes } from './extensions/compaction.ts';
 import { answerSendOptions } from './extensions/parallel-writes.ts';
 import { redirectedReads } from './extensions/reads.ts';
 import { pendingCommandKey, withoutAppliedCommands } from './extensions/retries.ts';
-import { logEntryBytes } from './extensions/snapshots.ts';
 import { lastIndex } from './log.ts';
 import type { Entry } from './messages.ts';
 import { act } from './rules.ts';

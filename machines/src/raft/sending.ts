@@ -1,8 +1,9 @@
 import type { Address } from '@synod/protocol';
 import type { StateMachine } from '../_shared/replicated/index.ts';
 import type { RaftContext } from './context.ts';
+import { logEntryBytes } from './extensions/compaction.ts';
 import { entrySendOptions } from './extensions/parallel-writes.ts';
-import { lacksCompactedEntries, logEntryBytes, sendSnapshotPart } from './extensions/snapshots.ts';
+import { lacksCompactedEntries, sendSnapshotPart } from './extensions/snapshots.ts';
 import { afterHeartbeat, afterSending, bareHeartbeat, blockingMs, NEW_FLOW, notice, roomIn } from './flow.ts';
 import { entriesFrom, lastIndex, termAt } from './log.ts';
 import type { Entry, RaftMessage } from './messages.ts';

@@ -4,8 +4,8 @@ import type { RaftExtension } from '../extend.ts';
 import { lastIndex } from '../log.ts';
 import type { Entry } from '../messages.ts';
 import { act, guard } from '../rules.ts';
+import { logEntryBytes } from './compaction.ts';
 import { lacksDiskSpace } from './full-disks.ts';
-import { logEntryBytes } from './snapshots.ts';
 import type { CommandBatch } from './state.ts';
 
 // Batches of client commands (no paper). Each command gets a separate log entry, but the batch takes one message per
