@@ -28,8 +28,13 @@ it('each edit of a mutant matches one place in the source', () => {
     for (const { file, from } of edits) expect(read(file).split(from).length - 1, `${name}: ${from}`).toBe(1);
 });
 
+/** The seeds that pass without a mutant. */
+const passed = new Set<number | undefined>();
+
 it.for(mutants)('the simulation finds the mutant %s', { tags: ['exhaustive'] }, async ([name, { seed, violates }]) => {
   const [violation] = (await simulate('--mutant', name, '--seed', `${seed}`, '--runs', '300')).violations;
   expect(violation?.property).toBe(violates);
+  if (passed.has(violation?.seed)) return;
   expect((await simulate('--seed', `${violation?.seed}`)).violations).toEqual([]);
+  passed.add(violation?.seed);
 });

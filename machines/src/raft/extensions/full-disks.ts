@@ -1,5 +1,5 @@
 import { type Address, nodeOf, type Received } from '@synod/protocol';
-import { entryForRequest, notLeaderReply, type StateMachine } from '../../_shared/replicated/index.ts';
+import { entryForRequest, notLeaderReply, type StateMachine, sizeOf } from '../../_shared/replicated/index.ts';
 import type { RaftContext } from '../context.ts';
 import { timeOf } from '../events.ts';
 import type { RaftExtension } from '../extend.ts';
@@ -50,6 +50,10 @@ export function hasSpaceForSnapshot({ size, external }: StateMachine, { disks, r
   const bytesOf = external?.snapshotSize ?? size;
   return disks === null || bytesOf === undefined || 1.1 * bytesOf(replicated.state) <= disks.room;
 }
+
+/** Whether a snapshot is too large for a full disk. Without `size`, only its saved parts show this. */
+export const exceedsRoom = ({ size, external }: StateMachine, server: RaftContext, parts: Iterable<unknown>): boolean =>
+  !size && !external && hasFullDisk(server) && sizeOf([...parts]) > (server.disks?.room ?? 0);
 
 /** Whether a majority of the servers has responded recently and has disk space. */
 function majorityHasRoom(server: RaftContext): boolean {

@@ -17,6 +17,7 @@ import { identityFieldOf, isSenderDiskRecognised } from '../recognition.ts';
 import { act, guard, isCurrentTerm } from '../rules.ts';
 import type { Snapshot, SnapshotTransfer } from '../snapshot.ts';
 import { compactLog, isSnapshotDue } from './compaction.ts';
+import { exceedsRoom } from './full-disks.ts';
 
 // Log compaction (§7): a snapshot of the replicated state replaces the entries that led to it.
 
@@ -152,10 +153,15 @@ const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snap
 };
 
 const snapshotActions = (stateMachine: StateMachine) => ({
-  takeSnapshot: act((server) => ({
-    change: { ...compactLog(stateMachine, server), configurations: configurationsForSnapshot(server) },
-    ...(stateMachine.external && { emit: { type: 'snapshotTaken', index: server.lastApplied } }),
-  })),
+  takeSnapshot: act((server) => {
+    const compacted = compactLog(stateMachine, server);
+    // The next attempt waits for new garbage, such as removals.
+    if (exceedsRoom(stateMachine, server, compacted.snapshot)) return { change: { garbage: 0 } };
+    return {
+      change: { ...compacted, configurations: configurationsForSnapshot(server) },
+      ...(stateMachine.external && { emit: { type: 'snapshotTaken', index: server.lastApplied } }),
+    };
+  }),
 
   /** InstallSnapshot RPC, receiver (figure 13). The reply names the part that it needs next, so a transfer continues where it was interrupted. */
   installSnapshot: act('InstallSnapshot', (server, event) => {

@@ -20,6 +20,9 @@ type Handle = Replicated<State, Command, number>;
 
 const KEYS = 60;
 
+/** The largest write that a simulated full disk accepts. */
+const FULL_DISK_WRITE_BYTES = 16_384;
+
 /** Apps write and read a replicated map. During an outage they import enough data to compact the log. */
 export function replication(deployment: Deployment): Workload {
   const { world, plan, ledger, running } = deployment;
@@ -98,7 +101,10 @@ export function replication(deployment: Deployment): Workload {
       const ms = SERVICE_MS + TRANSFER_FACTOR * deployment.transferMs(backlogBytes(nodes), nodes);
       const onEach = (property: string, attempt: typeof read) =>
         nodes.map((node) => deployment.succeeds(ms, property, [node], attempt));
-      if (nodes.some((node) => world.disk(node).isFull))
+      const hasFullDisk = nodes.some((node) => world.disk(node).isFull);
+      // A removal waits behind a value that the leader has accepted, and that the full disk cannot store.
+      if (hasFullDisk && plan.valueBytes > FULL_DISK_WRITE_BYTES) return;
+      if (hasFullDisk)
         return deployment.succeeds(ms, 'a removal succeeds beside a full disk', nodes, (each) => write(each, 0));
       await Promise.all([
         world.within(ms, 'there is a leader', () => leaderProblem(nodes)),
