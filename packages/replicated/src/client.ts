@@ -3,7 +3,7 @@ import { actorOf } from '@synod/protocol';
 import { type Clock, type System, systemClock } from '@synod/runtime';
 import { createErrors, type FailedDisk, type RequestErrors } from './errors.ts';
 import { LeaderClient, type LeaderClientDeps } from './leader.ts';
-import { changeMembers, type MemberChange, type NewcomerCheck } from './members.ts';
+import { type ChangeCheck, changeMembers, type MemberChange } from './members.ts';
 import { ReadBarrier } from './reads.ts';
 import { CommandSender, checkSession, type RequestDeadline, type Session, unansweredError } from './requests.ts';
 import { type BatchSchedulers, createBatchSchedulers } from './rounds.ts';
@@ -119,7 +119,7 @@ export class RaftGroupClient<State, Command, Response> {
     return this.#requests.openSession(timeoutMs, owner);
   }
 
-  changeMembers(change: MemberChange, options: RequestOptions & NewcomerCheck = {}): Promise<void> {
+  changeMembers(change: MemberChange, options: RequestOptions & ChangeCheck = {}): Promise<void> {
     const { timeoutMs = this.#timeoutMs, check } = options;
     const parts = { errors: this.errors, leader: this.#leader, clock: this.#clock, actor: actorOf(this.#group.self) };
     return changeMembers({ ...parts, check }, change, timeoutMs);

@@ -56,12 +56,17 @@ export interface MemberChange {
   readonly remove?: readonly string[];
 }
 
-export interface NewcomerCheck {
-  /** Called for each server to add, before anything changes. It refuses the change by throwing. */
-  readonly check?: ((server: Address, limit: RequestDeadline) => Promise<void>) | undefined;
+export interface ServerChange {
+  readonly add: readonly Address[];
+  readonly remove: readonly Address[];
 }
 
-interface ChangeParts extends NewcomerCheck {
+export interface ChangeCheck {
+  /** Called before anything changes. It refuses the change by throwing. */
+  readonly check?: ((change: ServerChange, limit: RequestDeadline) => Promise<void>) | undefined;
+}
+
+interface ChangeParts extends ChangeCheck {
   readonly errors: RequestErrors;
   readonly leader: LeaderClient;
   readonly clock: Clock;
@@ -82,12 +87,13 @@ export async function changeMembers(
   timeoutMs: number,
 ): Promise<void> {
   if (Array.isArray(change) || !v.is(changeSchema, change)) throw errors.membersMalformed();
+  if (Object.keys(change).length > 0 && !('add' in change || 'remove' in change)) throw errors.membersMalformed();
   const { add = [], remove = [] }: MemberChange = change;
   if (add.some((node) => remove.includes(node))) throw errors.membersInvalid();
   const deadline = clock.now() + timeoutMs;
   const addresses = (nodes: readonly string[]) => nodes.map((node) => address(actor, node));
   const request = { type: 'ChangeMembers', add: addresses(add), remove: addresses(remove) };
-  if (check) await Promise.all(request.add.map((server) => check(server, { deadline, timeoutMs })));
+  if (check) await check(request, { deadline, timeoutMs });
   for (let isBegun = false; ; isBegun = true) {
     const { reply, sent, cause } = await leader.request<ChangeMembersReply>(request, deadline);
     if (reply?.status === 'OK') return;

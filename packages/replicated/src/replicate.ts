@@ -1,9 +1,9 @@
 import { describeIssues, SynodError } from '@synod/protocol';
 import { checkSerialisable, systemClock } from '@synod/runtime';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
+import { checkChange } from './change-checks.ts';
 import type { RaftActor } from './detector.ts';
-import type { MemberChange, Members, NewcomerCheck } from './members.ts';
-import { checkNewcomer } from './newcomers.ts';
+import type { ChangeCheck, MemberChange, Members } from './members.ts';
 import {
   type CommandOptions,
   type LeaderState,
@@ -60,7 +60,7 @@ export interface Replicated<State, Command, Answer> {
   openSession(options?: RequestOptions): Promise<number>;
   /**
    * Adds and removes members. Resolves when the added nodes are voters and the removed ones have left. An added node must be running with
-   * `join`. Call this on a node that remains a member.
+   * `join`. A removal begins only once a majority of the resulting voters has answered. Call this on a node that remains a member.
    * @throws SynodError `REPLICATED_MEMBERS_INVALID`; `REPLICATED_MEMBER_FOREIGN` if a node to add belongs to another cluster. After
    * `REPLICATED_TIMEOUT`, repeat the change to wait for its end.
    */
@@ -98,7 +98,7 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
   readonly members$: Observable<Members>;
   readonly #machine: ReturnType<typeof toRaftStateMachine<State, Command, Answer>>;
   readonly #replica: Replica<State, Command, CommandOutcome<Answer>>;
-  readonly #newcomers: NewcomerCheck;
+  readonly #changeCheck: ChangeCheck;
 
   constructor(
     { system, clock = systemClock }: ReplicateOptions<State, Command, Answer>,
@@ -111,7 +111,7 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
     this.members$ = members$;
     this.#machine = machine;
     this.#replica = replica;
-    this.#newcomers = { check: (server, limit) => checkNewcomer({ system, clock, replica }, server, limit) };
+    this.#changeCheck = { check: (change, limit) => checkChange({ system, clock, replica }, change, limit) };
     this.state$ = actor.snapshots$.pipe(
       map(({ context }) => context.replicated.state as State),
       distinctUntilChanged(),
@@ -159,7 +159,7 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
   }
 
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void> {
-    return this.#replica.changeMembers(change, { ...options, ...this.#newcomers });
+    return this.#replica.changeMembers(change, { ...options, ...this.#changeCheck });
   }
 
   close(): Promise<void> {

@@ -72,9 +72,32 @@ describe('changeMembers', () => {
     expect(await stateOf(former)).toEqual(['ours', 'later']);
   });
 
+  it('removes a running member only if a majority of the resulting voters answers', async () => {
+    const { cluster } = await start();
+    const [leader, dead] = [cluster.node(cluster.leader as Name), cluster.follower];
+    const remove = FOUNDERS.voters.filter((name) => name !== leader.node && name !== dead);
+    await cluster.kill(dead);
+    const error = await cluster.settle(leader.changeMembers({ remove }).catch((error: unknown) => error));
+    expect(error).toMatchObject({ code: 'REPLICATED_TIMEOUT', definite: true, details: { nodes: [dead] } });
+    await cluster.settle(leader.execute('later'));
+    expect(leader.status().members).toEqual(FOUNDERS);
+    await cluster.start('d', { join: true });
+    await cluster.settle(leader.changeMembers({ add: ['d'], remove }));
+    expect(leader.status().members.voters).toEqual([leader.node, dead, 'd'].sort());
+  });
+
   it('refuses a malformed change', async () => {
     const { cluster, a } = await start();
-    for (const change of [{ add: 'e' }, { remove: 'c' }, { add: [undefined] }, { add: null }, ['e'], 'e', undefined]) {
+    for (const change of [
+      { add: 'e' },
+      { remove: 'c' },
+      { add: [undefined] },
+      { add: null },
+      { delete: ['a'] },
+      ['e'],
+      'e',
+      undefined,
+    ]) {
       const error = await cluster.settle(a.changeMembers(change as never).catch((error: unknown) => error));
       expect(error).toMatchObject({ code: 'REPLICATED_MEMBERS_INVALID' });
     }

@@ -8,6 +8,7 @@ import { NameOwners } from './name-owners.ts';
 import type { TransportSettings } from './settings.ts';
 import type { SocketProvider } from './socket-provider.ts';
 import { SocketTransport } from './socket-transport.ts';
+import { TokenLookups } from './token-lookups.ts';
 
 /*
  * A node with `tokens` but without `trust` cannot tell another node from a client that left out its token. It never
@@ -29,6 +30,7 @@ type GuardedSettings = TransportSettings & { readonly admission: AdmissionPolicy
 export class GuardedTransport extends SocketTransport {
   readonly #policy: AdmissionPolicy;
   readonly #owners: NameOwners;
+  readonly #lookups: TokenLookups;
   readonly #callsBack: boolean;
   /** The tickets of this node's attempts to connect, by the dialled name. */
   readonly #tickets = new Map<string, { readonly connection: Connection; readonly secret: string }>();
@@ -44,6 +46,7 @@ export class GuardedTransport extends SocketTransport {
     super(settings, provider);
     this.#policy = settings.admission;
     this.#owners = new NameOwners(settings.admission, settings.directory);
+    this.#lookups = new TokenLookups(settings);
     this.#callsBack = this.#policy.nodeOf !== undefined && !this.#policy.hasTrust;
   }
 
@@ -71,7 +74,8 @@ export class GuardedTransport extends SocketTransport {
     if (proof?.name !== undefined && proof.name !== node)
       return connection.close(certificateNameError(proof.name, node));
     // A node needs no token, but if it presents one, the token must match its name.
-    if (nodeOf && token !== undefined) return void this.#checkToken(connection, hello, token);
+    if (nodeOf && token !== undefined)
+      return this.#lookups.add(connection, () => this.#checkToken(connection, hello, token));
     if (origin !== undefined || (hasTrust && !proof)) return connection.close(noTokenError(node));
     // `identifyNode` gets an answer, but no connection.
     if (this.#callsBack && hello.cluster !== this.settings.clusterName) return this.#callBack(connection, hello);
@@ -88,6 +92,7 @@ export class GuardedTransport extends SocketTransport {
     const { dialled = '' } = connection;
     if (this.#tickets.get(dialled)?.connection === connection) this.#tickets.delete(dialled);
     this.#waiting.delete(connection);
+    this.#lookups.closed(connection);
     super.closed(connection, ending);
     const wasReached = ending.wasOpen || ending.code === 'HANDSHAKE_DUPLICATE';
     this.#refuseWaiting(connection, wasReached ? surplusConnectionError : (node) => callBackError(node, ending.code));
@@ -121,12 +126,19 @@ export class GuardedTransport extends SocketTransport {
   }
 
   async #checkToken(connection: Connection, hello: Hello, token: string): Promise<void> {
+    // No newer connection replaces this one during its lookup.
+    this.handshaking.delete(connection);
     const name = await this.#nameOf(token);
     if (connection.phase !== 'checking') return;
     if (name !== hello.node) return connection.close(noTokenError(hello.node));
+    this.#admitVisitor(connection, hello);
+    if (['checking', 'waiting'].includes(connection.phase)) this.limitHandshakes(connection);
+  }
+
+  #admitVisitor(connection: Connection, hello: Hello): void {
     if (this.#callsBack) this.#owners.showedToken(hello);
     this.#visitors.add(connection);
-    const current = this.connectionTo(name);
+    const current = this.connectionTo(hello.node);
     if (!current || !this.#visitors.has(current)) return super.hello(connection, hello);
     // If the first connection answers, this is a second tab. If not, the visitor has lost that connection.
     this.#waiting.set(connection, current);

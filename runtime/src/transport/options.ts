@@ -38,7 +38,7 @@ export interface WebSocketTransportOptions extends ConnectOptions {
   readonly maxOpeningConnections?: number;
   /** Encryption without `trust`. `server` enables TLS for the listener; `client` is used for `wss://` URLs. Both are passed to `node:tls` unchanged. */
   readonly tls?: { readonly server?: ServerOptions; readonly client?: TlsClientOptions };
-  /** Maximum number of incoming connections in the handshake. A further one replaces the oldest. Default 64. */
+  /** Maximum number of incoming connections in the handshake. A further one replaces the oldest. As many again may be in a call of `tokens`, and are not replaced. Default 64. */
   readonly maxPendingHandshakes?: number;
   /**
    * The origins of the web pages that may connect, such as `https://shop.example`. Each page needs a token. Default:

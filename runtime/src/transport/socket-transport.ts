@@ -21,7 +21,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   /** All connections with an open socket. */
   protected readonly connections = new Set<Connection>();
   /** Incoming connections and call-backs that are not yet established, oldest first. */
-  readonly #handshaking = new Set<Connection>();
+  protected readonly handshaking = new Set<Connection>();
   readonly #provider: SocketProvider;
   readonly #messages: RateCounter;
   #self: string | undefined;
@@ -196,7 +196,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   }
 
   closed(connection: Connection, ending: ConnectionEnd): void {
-    this.#handshaking.delete(connection);
+    this.handshaking.delete(connection);
     const { code, text, byPeer, wasOpen } = ending;
     const who = connection.peer ?? connection.dialled;
     if (!wasOpen && code !== RENEWED_CODE) this.counters.refused++;
@@ -253,9 +253,9 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
 
   /** Counts a connection toward `maxPendingHandshakes` until it is established. */
   protected limitHandshakes(connection: Connection): void {
-    this.#handshaking.add(connection);
-    const [oldest] = this.#handshaking;
-    if (this.#handshaking.size <= this.settings.maxPendingHandshakes || !oldest) return;
+    this.handshaking.add(connection);
+    const [oldest] = this.handshaking;
+    if (this.handshaking.size <= this.settings.maxPendingHandshakes || !oldest) return;
     const text =
       'Too many incoming connections are waiting for a handshake, so the oldest was closed; raise maxPendingHandshakes if they are legitimate.';
     oldest.close(new SynodError('HANDSHAKE_BUSY', text));
@@ -281,7 +281,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   }
 
   #adopt(connection: Connection, node: string): void {
-    this.#handshaking.delete(connection);
+    this.handshaking.delete(connection);
     this.#peers.remember(node).adopt(connection);
     this.changed();
   }

@@ -14,6 +14,7 @@ import { WebSocket } from 'ws';
 import { encodeHello, encodeWelcome } from '../../src/transport/codec.ts';
 import type { WebSocketTransportOptions } from '../../src/transport/options.ts';
 import { createWebSocketTransport } from '../../src/transport/websocket.ts';
+import { createVirtualClock } from '../../src/virtual-clock.ts';
 
 const ORIGIN = 'https://shop.example';
 const TOKEN = randomUUID();
@@ -39,6 +40,50 @@ const codeOf = (options: Partial<WebSocketTransportOptions>) => {
   }
   return undefined;
 };
+
+describe('a slow function tokens', () => {
+  /** Starts a node whose only lookup is in progress. */
+  async function busy() {
+    const clock = createVirtualClock();
+    const calls: ((name: string) => void)[] = [];
+    const tokens = () => new Promise<string>((resolve) => calls.push(resolve));
+    const { greet } = await visited({ clock, tokens, maxPendingHandshakes: 1 });
+    const first = await greet('page1', TOKEN);
+    await eventually(() => expect(calls).toHaveLength(1));
+    return { clock, calls, greet, first };
+  }
+
+  it('finishes its lookup, while further visitors wait or are replaced', async () => {
+    const { calls, greet, first } = await busy();
+    const [second, third] = [await greet('page2', TOKEN), await greet('page3', TOKEN)];
+    expect(await second.closed).toMatchObject({ reason: 'HANDSHAKE_BUSY' });
+    expect(calls).toHaveLength(1);
+    calls[0]?.('page1');
+    await eventually(() => expect(calls).toHaveLength(2));
+    calls[1]?.('page3');
+    for (const page of [first, third]) await eventually(() => expect(page.frames).toHaveLength(2));
+  });
+
+  it('is called again after handshakeMs if it hangs', async () => {
+    const { clock, calls, greet } = await busy();
+    await clock.advance(5_000);
+    await greet('page2', TOKEN);
+    await eventually(() => expect(calls).toHaveLength(2));
+  });
+
+  it('does not keep a node out', async () => {
+    let calls = 0;
+    const peers: Record<string, string> = {};
+    const tokens = () => new Promise<string>(() => calls++);
+    const options = { tokens, maxPendingHandshakes: 2, clock: createVirtualClock() };
+    const { node, greet } = await visited({ ...options, peers: (name) => peers[name] });
+    for (let i = 0; i < 6; i++) await greet(`page${i}`, TOKEN);
+    await eventually(() => expect(calls).toBe(2));
+    const other = await startNode('n2', { peers: () => node.transport.url });
+    peers.n2 = other.transport.url;
+    await untilReceived(other, node, { type: 'Hello' });
+  });
+});
 
 describe('a web page', () => {
   it('from an allowed origin can send as the node that its token maps to', async () => {

@@ -32,7 +32,7 @@ export interface Singleton<TMachine extends AnyStateMachine = AnyStateMachine> {
    * @throws SynodError as `ask` of a system; `ACTOR_UNKNOWN` if no node runs the actor in this time.
    */
   ask<TReply extends Message = Message>(message: EventOf<TMachine>, options?: AskOptions): Promise<TReply>;
-  /** Stops the actor on this node and withdraws the node as a host. The actor ends if no other node offers to run it. */
+  /** Stops the actor on this node and withdraws the node as a host. The actor ends if no other node offers to run it. This handle no longer follows it. */
   stop(): Promise<void>;
 }
 

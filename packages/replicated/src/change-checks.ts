@@ -1,7 +1,7 @@
 import type { ChangeMembersReply, RaftContext, RaftMessage } from '@synod/machines/raft';
 import { type Address, isSynodError, type Message, nodeOf, SynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
-import { POLL_MS } from './members.ts';
+import { POLL_MS, type ServerChange } from './members.ts';
 import type { RequestDeadline } from './requests.ts';
 
 // Raft takes two entries with the same index and term for the same entry, so it cannot detect the log of another cluster. A node is therefore
@@ -15,14 +15,43 @@ const ASK_LEADER = { type: 'ChangeMembers', add: [], remove: [] };
 /** The time until a question is first repeated, in milliseconds. */
 const PATIENCE_MS = 1_000;
 
-interface NewcomerDeps {
+interface CheckDeps {
   readonly system: Pick<System, 'ask'>;
   readonly clock: Clock;
   readonly replica: { readonly context: RaftContext; catchUp(options: { timeoutMs: number }): Promise<void> };
 }
 
-/** Resolves when `server` may be added. @throws SynodError `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_TIMEOUT`. */
-export async function checkNewcomer(parts: NewcomerDeps, server: Address, limit: RequestDeadline): Promise<void> {
+/** Resolves when the change may begin. @throws SynodError `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_TIMEOUT`. */
+export async function checkChange(parts: CheckDeps, change: ServerChange, limit: RequestDeadline): Promise<void> {
+  await Promise.all(change.add.map((server) => checkNewcomer(parts, server, limit)));
+  await checkRemaining(parts, change, limit);
+}
+
+/** Waits for a majority of the voters after a removal. Without it, the cluster could neither finish nor undo the change. */
+async function checkRemaining(parts: CheckDeps, { add, remove }: ServerChange, limit: RequestDeadline): Promise<void> {
+  const before = Object.keys(parts.replica.context.configurations.at(-1)?.voters ?? {}) as Address[];
+  const after = [...new Set([...before, ...add])].filter((server) => !remove.includes(server));
+  // The leader refuses a change that leaves no voter.
+  if (after.length === 0 || !remove.some((server) => before.includes(server))) return;
+  const silent = new Set(after);
+  const hasMajority = () => 2 * silent.size < after.length;
+  await new Promise<void>((resolve, reject) => {
+    for (const server of after)
+      ask(parts, server, ASK_IDENTITY, limit, hasMajority).then(
+        () => {
+          silent.delete(server);
+          if (hasMajority()) resolve();
+        },
+        (error: unknown) =>
+          reject(
+            isSynodError(error, 'REPLICATED_TIMEOUT') ? noMajority([...silent].map(nodeOf), limit.timeoutMs) : error,
+          ),
+      );
+  });
+}
+
+/** Resolves when `server` may be added. */
+async function checkNewcomer(parts: CheckDeps, server: Address, limit: RequestDeadline): Promise<void> {
   const { clock, replica } = parts;
   const isOurs = (other: Address) => {
     const { self, leader, peers } = replica.context;
@@ -48,15 +77,16 @@ export async function checkNewcomer(parts: NewcomerDeps, server: Address, limit:
 }
 
 async function ask<R extends Message>(
-  { system, clock }: NewcomerDeps,
+  { system, clock }: CheckDeps,
   server: Address,
   question: Message,
   { deadline, timeoutMs }: RequestDeadline,
+  isNeedless = () => false,
 ): Promise<R> {
   let cause: unknown;
   for (let patienceMs = PATIENCE_MS; ; ) {
     const leftMs = deadline - clock.now();
-    if (leftMs <= 0) throw unchecked(nodeOf(server), timeoutMs, cause);
+    if (leftMs <= 0 || isNeedless()) throw unchecked(nodeOf(server), timeoutMs, cause);
     try {
       return await system.ask<R>(server, question, { timeoutMs: Math.min(patienceMs, leftMs) });
     } catch (error) {
@@ -75,6 +105,13 @@ const foreign = (node: string, leader: string) =>
     'REPLICATED_MEMBER_FOREIGN',
     `${node} belongs to another cluster, which ${leader} leads; nothing was changed. Start ${node} with join: true and an empty data directory, then add it.`,
     { details: { node, leader } },
+  );
+
+const noMajority = (nodes: readonly string[], timeoutMs: number) =>
+  new SynodError(
+    'REPLICATED_TIMEOUT',
+    `${nodes.join(', ')} did not answer within ${timeoutMs} ms, so the remaining voters would have no majority; nothing was changed. Start or remove the silent nodes first.`,
+    { details: { nodes } },
   );
 
 const unchecked = (node: string, timeoutMs: number, cause: unknown) =>
