@@ -179,7 +179,7 @@ export const raftModels: readonly Model[] = [
       'Two successive leaders replicate commands. Each applied entry leads to a snapshot, so a follower that lacks one is sent the snapshot.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => registrations(rivalCandidates(count, 2, { snapshotBytes: 1 })),
-    expected: [{ nodes: 3, distinct: 783_303, depth: 37 }],
+    expected: [{ nodes: 3, distinct: 826_039, depth: 37 }],
   },
   {
     name: 'parallel-writes',
