@@ -81,15 +81,19 @@ describe('synod validate', () => {
       if (lines.length < ALTERED) lines.push(asReadFromFile(each, true));
     }
     expect(judgeAsFile(lines, protocol, header.about).valid).toBe(true);
+    // An app may send anything, so a changed request that no actor received still makes a valid trace.
+    const received = new Set(lines.flatMap((line) => (line.type === 'receive' ? [line.id] : [])));
+    const isLostRequest = (line?: RecordedLine) =>
+      line?.type === 'send' && /^(ask-|system@)/.test(line.from) && !received.has(line.id);
     const kinds = alterations(transitionRefsIn(lines)).filter((kind) => kind.sites(lines).length > 0);
     const accepted: string[] = [];
     for (let seed = 1; seed <= 100; seed++) {
       const draw = seededDraw(seed);
       const kind = kinds[(seed * 7) % kinds.length] as (typeof kinds)[number];
-      const sites = kind.sites(lines);
+      const sites = kind.sites(lines).filter((site) => !isLostRequest(lines[site]));
       const at = sites[Math.floor(draw() * sites.length)] as number;
       const { misfit } = judgeAsFile(renumberRecords(kind.make(lines, at, draw)), protocol, header.about);
-      if (!misfit) accepted.push(`${kind.name}, record ${at}`);
+      if (!misfit) accepted.push(`${kind.name}, record ${at}: ${JSON.stringify(lines[at])}`);
     }
     expect(accepted).toEqual([]);
   });
