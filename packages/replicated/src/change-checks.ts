@@ -15,16 +15,27 @@ const ASK_LEADER = { type: 'ChangeMembers', add: [], remove: [] };
 /** The time until a question is first repeated, in milliseconds. */
 const PATIENCE_MS = 1_000;
 
-interface CheckDeps {
+export interface CheckDeps {
   readonly system: Pick<System, 'ask'>;
   readonly clock: Clock;
   readonly replica: { readonly context: RaftContext; catchUp(options: { timeoutMs: number }): Promise<void> };
 }
 
-/** Resolves when the change may begin. @throws SynodError `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_TIMEOUT`. */
-export async function checkChange(parts: CheckDeps, change: ServerChange, limit: RequestDeadline): Promise<void> {
+/**
+ * Resolves when the change may begin. `earlier` are the unfinished changes of this node, which may take effect first.
+ * @throws SynodError `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_TIMEOUT`.
+ */
+export async function checkChange(
+  parts: CheckDeps,
+  change: ServerChange,
+  earlier: readonly ServerChange[],
+  limit: RequestDeadline,
+): Promise<void> {
   await Promise.all(change.add.map((server) => checkNewcomer(parts, server, limit)));
   await checkRemaining(parts, change, limit);
+  const leaving = earlier.flatMap(({ remove }) => remove);
+  if (change.remove.length > 0 && leaving.length > 0)
+    await checkRemaining(parts, { ...change, remove: [...leaving, ...change.remove] }, limit);
 }
 
 /** Waits for a majority of the voters after a removal. Without it, the cluster could neither finish nor undo the change. */

@@ -1,9 +1,9 @@
 import { describeIssues, SynodError } from '@synod/protocol';
 import { checkSerialisable, systemClock } from '@synod/runtime';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
-import { checkChange } from './change-checks.ts';
+import { type CheckDeps, checkChange } from './change-checks.ts';
 import type { RaftActor } from './detector.ts';
-import type { ChangeCheck, MemberChange, Members } from './members.ts';
+import type { ChangeCheck, MemberChange, Members, ServerChange } from './members.ts';
 import {
   type CommandOptions,
   type LeaderState,
@@ -98,7 +98,8 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
   readonly members$: Observable<Members>;
   readonly #machine: ReturnType<typeof toRaftStateMachine<State, Command, Answer>>;
   readonly #replica: Replica<State, Command, CommandOutcome<Answer>>;
-  readonly #changeCheck: ChangeCheck;
+  readonly #checkDeps: CheckDeps;
+  readonly #openChanges = new Map<ChangeCheck, ServerChange>();
 
   constructor(
     { system, clock = systemClock }: ReplicateOptions<State, Command, Answer>,
@@ -111,7 +112,7 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
     this.members$ = members$;
     this.#machine = machine;
     this.#replica = replica;
-    this.#changeCheck = { check: (change, limit) => checkChange({ system, clock, replica }, change, limit) };
+    this.#checkDeps = { system, clock, replica };
     this.state$ = actor.snapshots$.pipe(
       map(({ context }) => context.replicated.state as State),
       distinctUntilChanged(),
@@ -159,7 +160,14 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
   }
 
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void> {
-    return this.#replica.changeMembers(change, { ...options, ...this.#changeCheck });
+    const call: ChangeCheck = {
+      check: (servers, limit) => {
+        const earlier = [...this.#openChanges.values()];
+        this.#openChanges.set(call, servers);
+        return checkChange(this.#checkDeps, servers, earlier, limit);
+      },
+    };
+    return this.#replica.changeMembers(change, { ...options, ...call }).finally(() => this.#openChanges.delete(call));
   }
 
   close(): Promise<void> {

@@ -86,6 +86,18 @@ describe('changeMembers', () => {
     expect(leader.status().members.voters).toEqual([leader.node, dead, 'd'].sort());
   });
 
+  it('refuses the last of concurrent removals that would together leave no majority', async () => {
+    const { cluster } = await start();
+    const [leader, dead] = [cluster.node(cluster.leader as Name), cluster.follower];
+    await cluster.start('d', { join: true });
+    await cluster.settle(leader.changeMembers({ add: ['d'] }));
+    await cluster.kill(dead);
+    const running = leader.status().members.voters.filter((name) => name !== leader.node && name !== dead);
+    const calls = running.map((name) => leader.changeMembers({ remove: [name] }).catch((error: unknown) => error));
+    expect(await cluster.settle(Promise.all(calls))).toMatchObject([undefined, { definite: true }]);
+    await cluster.settle(leader.execute('later'));
+  });
+
   it('refuses a malformed change', async () => {
     const { cluster, a } = await start();
     for (const change of [
