@@ -9,7 +9,7 @@ import { entriesFrom, lastIndex, termAt } from './log.ts';
 import type { Entry, RaftMessage } from './messages.ts';
 import { advanceProgress } from './progress.ts';
 
-// What a leader sends to a follower: entries, the beginning of a snapshot, or a heartbeat.
+// A leader's messages to a follower: entries, the beginning of a snapshot, or a heartbeat.
 
 /** A follower that is more rounds of reads behind than this gets no message for each further round. */
 const MAX_OPEN_ROUNDS = 8;

@@ -7,7 +7,7 @@ import { suspicionBounds, suspicionTimeout } from './suspicion.ts';
 
 // The guards and actions of the chart in status.ts.
 
-/** What an observer knows about the member `node`. */
+/** An observer's record of the member `node`. */
 export interface StatusContext {
   readonly node: string;
   /** The update that the observer has accepted last. */

@@ -101,7 +101,7 @@ export interface ServiceRecipe {
   input(node: { readonly node: string; readonly cluster: string; readonly metadata: Metadata }): object;
 }
 
-/** What a host must know to call nodes through a membership machine. Times are in milliseconds. */
+/** The settings with which a host calls nodes through a membership machine. Times are in milliseconds. */
 export interface MembershipCalls {
   readonly seeds: readonly string[];
   /** The interval at which the machine probes a member and passes on news. */

@@ -2,7 +2,7 @@ import type { MemberView } from '@synod/protocol';
 import { splitMemberOf } from './resolver.ts';
 import type { SplitMember } from './split-brain.ts';
 
-// What a node knows of each member's answers, and for which side of a split the member therefore counts. Times are numbers of rounds.
+// Records each member's answers, which decide for which side of a split it counts. Times are numbers of rounds.
 
 export const NEVER = Number.POSITIVE_INFINITY;
 
