@@ -43,3 +43,10 @@ export function checkEntitiesName(name: unknown): void {
       'use 1 to 48 letters, digits, "-" or "_"',
     );
 }
+
+/** Ends the id of each instance since 0.4.0. The id carries it, because a custom store may drop unknown fields of a member. */
+export const RELEASE_MARK = '.2';
+
+/** Whether no member runs 0.3.0, so that formats which it cannot read may be written. */
+export const isUpgraded = (members: readonly { readonly id: string }[]): boolean =>
+  members.every(({ id }) => id.includes('.'));

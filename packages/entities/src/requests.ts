@@ -25,6 +25,8 @@ const operation = v.object({
   key: v.exactOptional(text),
   /** The name and id of the entity whose outbox holds the event. */
   sender: v.exactOptional(v.tuple([text, text])),
+  /** The version of the receiver's machine on the instance that stored the message. */
+  version: v.exactOptional(count),
   /** The last revision that a `poll` has seen. */
   after: v.exactOptional(count),
   /** The caller's span, if it is sampled. */

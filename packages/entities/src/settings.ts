@@ -2,7 +2,7 @@ import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/hosting';
 import { checkVersions } from '@synod/statechart/host';
 import { entityInvalidError } from './errors.ts';
-import { checkEntitiesName } from './ids.ts';
+import { checkEntitiesName, RELEASE_MARK } from './ids.ts';
 import type { EntitiesOptions } from './types.ts';
 
 const YEAR_MS = 31_536_000_000;
@@ -62,5 +62,6 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     ]),
   ) as Record<NumericOption, number>;
   const { clock, warn } = host;
-  return { ...numbers, system, name, machine, version, migrate, url, clock, warn, instance: randomKey().slice(0, 16) };
+  const instance = randomKey().slice(0, 16) + RELEASE_MARK;
+  return { ...numbers, system, name, machine, version, migrate, url, clock, warn, instance };
 }

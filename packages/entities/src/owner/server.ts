@@ -82,6 +82,11 @@ export class EntityServer implements ShardServer {
     return activation !== undefined;
   }
 
+  /** Call it when the store may have lost writes. */
+  revalidate(): void {
+    this.#waker.rescan('now');
+  }
+
   acquire(shard: number, token: number): void {
     if ((this.#tokens.get(shard) ?? token) !== token) this.lose([shard]);
     this.#tokens.set(shard, token);
