@@ -42,7 +42,7 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
   };
   return {
     shards,
-    ...rowQueries((query) => serially(() => table.read(query))),
+    ...rowQueries(system, (query) => serially(() => table.read(query))),
     updateOwnership: (update) =>
       serially(() => {
         ownership = updateOwnership(ownership, update);

@@ -8,6 +8,7 @@ import {
   startReplica,
   startRequestHandler,
 } from '@synod/replicated/replica';
+import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/hosting';
 import * as v from 'valibot';
 import type { EntityStore, EntityTable } from '../store.ts';
@@ -44,6 +45,7 @@ const LAYERS_PER_SNAPSHOT = 4;
 const CHUNK_MS = 5_000;
 
 interface OpenGroup {
+  readonly system: System;
   readonly replica: TableReplica;
   readonly tables: RowTables;
   readonly writer: RowWriter;
@@ -81,7 +83,7 @@ export function replicatedStore({ peers, join = false, raft }: ReplicatedStoreOp
         names.delete(replica);
         await Promise.all([writer.close(), handler.stop(), replica.close()]);
       };
-      return { ...tableOn({ replica, tables, writer }, name, shards), close };
+      return { ...tableOn({ system, replica, tables, writer }, name, shards), close };
     },
     async changeMembers(change, options) {
       assert(names.size > 0, 'pass the store to entities() before changing its members');
@@ -91,7 +93,11 @@ export function replicatedStore({ peers, join = false, raft }: ReplicatedStoreOp
   };
 }
 
-function tableOn({ replica, tables, writer }: OpenGroup, name: string, shards: number): Omit<EntityTable, 'close'> {
+function tableOn(
+  { system, replica, tables, writer }: OpenGroup,
+  name: string,
+  shards: number,
+): Omit<EntityTable, 'close'> {
   const layerBytes = replica.context.settings.snapshotBytes / LAYERS_PER_SNAPSHOT;
   let isStarting = true;
   /** The shard count is checked on every call, because `open` returns before a majority has confirmed it. */
@@ -112,7 +118,7 @@ function tableOn({ replica, tables, writer }: OpenGroup, name: string, shards: n
   };
   return {
     shards,
-    ...rowQueries(async (query) => {
+    ...rowQueries(system, async (query) => {
       await replica.catchUp();
       checkShards(replica.state.ownership?.shards.length);
       const { rows } = replica.state;

@@ -7,7 +7,8 @@
  */
 
 import type { OwnershipTable } from '@synod/machines/shard-ownership';
-import type { StorageTable, TableChange, TableReader } from '@synod/runtime';
+import type { StorageTable, System, TableChange, TableReader } from '@synod/runtime';
+import { internalsOf } from '@synod/runtime/hosting';
 import type { DueQuery, DueRow, EntityRow, EntitySummary, EntityTable, EntityWrite, SummaryQuery } from '../store.ts';
 
 type Columns = Omit<EntityRow, 'data'>;
@@ -103,7 +104,7 @@ function listPrefix({ state, status }: SummaryQuery): string {
   return status === undefined ? 'r' : statusPrefix(status);
 }
 
-async function listRows(read: StorageTable['read'], query: SummaryQuery): Promise<EntitySummary[]> {
+async function listRows(system: System, read: StorageTable['read'], query: SummaryQuery): Promise<EntitySummary[]> {
   const { state, after, limit } = query;
   const prefix = listPrefix(query);
   const rows: EntitySummary[] = [];
@@ -121,14 +122,14 @@ async function listRows(read: StorageTable['read'], query: SummaryQuery): Promis
   let next = await read((reader) => scan(reader, after === undefined ? prefix : successor(prefix + after), limit));
   while (next !== undefined) {
     const from = next;
-    await new Promise((resolve) => setImmediate(resolve));
+    await new Promise<void>((resolve) => internalsOf(system).host.later(resolve));
     next = await read((reader) => scan(reader, from, SCAN_KEYS));
   }
   return rows;
 }
 
 /** The queries of a table, given a linearizable `read`. */
-export const rowQueries = (read: StorageTable['read']): Pick<EntityTable, 'load' | 'due' | 'list'> => ({
+export const rowQueries = (system: System, read: StorageTable['read']): Pick<EntityTable, 'load' | 'due' | 'list'> => ({
   load: (ids) =>
     read((reader) =>
       ids.flatMap((id) => {
@@ -138,5 +139,5 @@ export const rowQueries = (read: StorageTable['read']): Pick<EntityTable, 'load'
       }),
     ),
   due: (query) => read((reader) => dueRows(reader, query)),
-  list: (query) => listRows(read, query),
+  list: (query) => listRows(system, read, query),
 });
