@@ -3,11 +3,12 @@
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { describeError, SynodError } from '@synod/protocol';
 
@@ -21,6 +22,10 @@ export interface PostgresServer {
   crash(): Promise<void>;
   /** Stops the server if it runs, then starts it with the same port and data. */
   restart(): Promise<void>;
+  /** Starts a copy with the same settings as this server's synchronous standby. Commits then wait while the standby is down. */
+  startStandby(): Promise<PostgresServer>;
+  /** Makes a running standby a primary. It does nothing on a primary. */
+  promote(): Promise<void>;
   /** Ends the server, and deletes its data. */
   close(): Promise<void>;
 }
@@ -32,14 +37,23 @@ export interface PostgresServerOptions {
   readonly parent?: string;
 }
 
+/** A standby reconnects quickly, and finds the log that it has missed. */
+const REPLICATION = { wal_retrieve_retry_interval: '100ms', wal_keep_size: '64MB' };
+
+/** The time limit for a new standby to catch up, in milliseconds. */
+const CATCH_UP_MS = 60_000;
+
 const DEBIAN = '/usr/lib/postgresql';
 
 /** The folder of PostgreSQL's server programs, or undefined if they are not installed. */
 export function findPostgres(): string | undefined {
   const versions = existsSync(DEBIAN) ? readdirSync(DEBIAN).sort((a, b) => Number(b) - Number(a)) : [];
-  return [...(process.env.PATH ?? '').split(delimiter), ...versions.map((each) => join(DEBIAN, each, 'bin'))].find(
-    (folder) => existsSync(join(folder, 'initdb')) && existsSync(join(folder, 'postgres')),
-  );
+  const found = [
+    ...(process.env.PATH ?? '').split(delimiter),
+    ...versions.map((each) => join(DEBIAN, each, 'bin')),
+  ].find((folder) => existsSync(join(folder, 'initdb')) && existsSync(join(folder, 'postgres')));
+  // The PATH may have links to only some of the programs.
+  return found && dirname(realpathSync(join(found, 'initdb')));
 }
 
 /** PostgreSQL does not run as root, so root starts it as `nobody`. */
@@ -79,11 +93,24 @@ const notStarted = (cause: unknown) =>
  * Creates a database and serves it on a free loopback port, until `close` or the exit of this process.
  * @throws SynodError `POSTGRES_NOT_STARTED`
  */
-export async function startPostgresServer(options: PostgresServerOptions = {}): Promise<PostgresServer> {
+export const startPostgresServer = (options: PostgresServerOptions = {}): Promise<PostgresServer> =>
+  startServer(options, randomBytes(16).toString('hex'));
+
+/** With `primaryPort`, the server is a standby. */
+async function startServer(
+  options: PostgresServerOptions,
+  password: string,
+  primaryPort?: number,
+): Promise<PostgresServer> {
   const programs = findPostgres();
   if (programs === undefined) throw notStarted('initdb was not found');
-  const [user, password] = [unprivilegedUser(), randomBytes(16).toString('hex')];
+  const user = unprivilegedUser();
   const cwd = mkdtempSync(join(options.parent ?? tmpdir(), 'synod-postgres-'));
+  // The user's own PG* variables could name another server.
+  const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('PG'));
+  const env = { ...Object.fromEntries(inherited), PGHOST: '127.0.0.1', PGUSER: 'postgres', PGPASSWORD: password };
+  const run = async (program: string, ...args: string[]) =>
+    (await promisify(execFile)(join(programs, program), args, { cwd, env, ...user })).stdout.trim();
   let child: ChildProcess | undefined;
   const end = async (signal: NodeJS.Signals) => {
     if (child?.kill(signal)) await once(child, 'close');
@@ -102,20 +129,51 @@ export async function startPostgresServer(options: PostgresServerOptions = {}): 
     writeFileSync(join(cwd, 'password'), password);
     if (user) for (const path of [cwd, join(cwd, 'password')]) chownSync(path, user.uid, user.gid);
     const init = '-D data -U postgres -E UTF8 --locale=C --auth=scram-sha-256 --pwfile=password --no-sync';
-    await promisify(execFile)(join(programs, 'initdb'), init.split(' '), { cwd, ...user });
+    const copy = `-D data -p ${primaryPort} --write-recovery-conf --checkpoint=fast --no-manifest --no-sync`;
+    await (primaryPort ? run('pg_basebackup', ...copy.split(' ')) : run('initdb', ...init.split(' ')));
     const port = await freeLoopbackPort();
-    const settings = { ...options.settings, port, listen_addresses: '127.0.0.1', unix_socket_directories: '' };
+    const settings = {
+      ...REPLICATION,
+      ...options.settings,
+      port,
+      listen_addresses: '127.0.0.1',
+      unix_socket_directories: '',
+    };
     const args = ['-D', 'data', ...Object.entries(settings).map(([name, value]) => `--${name}=${value}`)];
     const restart = async () => {
       await end('SIGINT');
-      child = spawn(join(programs, 'postgres'), args, { cwd, ...user, stdio: ['ignore', 'ignore', 'pipe'] });
-      await untilLogged(child, 'ready to accept connections');
+      child = spawn(join(programs, 'postgres'), args, { cwd, env, ...user, stdio: ['ignore', 'ignore', 'pipe'] });
+      await untilLogged(child, 'ready to accept');
     };
     await restart();
     const url = `postgres://postgres:${password}@127.0.0.1:${port}/postgres`;
-    return { url, port, stop: () => end('SIGINT'), crash: () => end('SIGQUIT'), restart, close };
+    const sql = (text: string) => run('psql', '-XAt', '-p', String(port), '-c', text);
+    return {
+      ...{ url, port, stop: () => end('SIGINT'), crash: () => end('SIGQUIT'), restart, close },
+      startStandby: async () => makeSynchronous(await startServer(options, password, port), sql),
+      promote: async () => void (await sql('SELECT pg_promote() WHERE pg_is_in_recovery()')),
+    };
   } catch (error) {
     await close();
+    throw notStarted(error);
+  }
+}
+
+async function makeSynchronous(
+  standby: PostgresServer,
+  onPrimary: (sql: string) => Promise<string>,
+): Promise<PostgresServer> {
+  const deadline = performance.now() + CATCH_UP_MS;
+  try {
+    await onPrimary("ALTER SYSTEM SET synchronous_standby_names = '*'");
+    await onPrimary('SELECT pg_reload_conf()');
+    while (!(await onPrimary("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'"))) {
+      if (performance.now() > deadline) throw new Error('the standby has not caught up');
+      await setTimeout(100);
+    }
+    return standby;
+  } catch (error) {
+    await standby.close();
     throw notStarted(error);
   }
 }
