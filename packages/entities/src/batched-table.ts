@@ -1,57 +1,22 @@
 import { isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
+import { internalsOf } from '@synod/runtime/hosting';
+import { Batcher, isFullError } from './batcher.ts';
 import { storeUnavailableError } from './errors.ts';
+import type { EntitySettings } from './settings.ts';
 import { type EntityRow, type EntityTable, type EntityWrite, MAX_ROW_BYTES } from './store.ts';
 
-/** How long a call to the store may take, in milliseconds. */
-const CALL_MS = 5_000;
+/** The shortest time limit of a call to a store that names none, in milliseconds. */
+const MIN_CALL_MS = 5_000;
 
-/**
- * Maximum number of timed-out calls that are still running. At the limit, new calls fail at once instead of queueing.
- */
+/** After this many timeouts without any answer, a lane makes one call at a time. Its other calls fail at once instead of queueing. */
 const MAX_HANGING = 32;
 
-/** Maximum number of rows per load or commit, and of concurrent calls of each kind. */
+/** Maximum number of rows in a load or commit. */
 const MAX_ROWS = 512;
-const PARALLEL_CALLS = 2;
 
-/** A call costs as much CPU time as several rows, so fewer rows than this wait for the running call. */
-const MIN_PARALLEL_ROWS = 24;
-
-/** Collects the items of one turn of the event loop, and those that arrive while earlier batches run. */
-class BatchQueue<T> {
-  readonly #waiting = new Set<T>();
-  readonly #clock: Clock;
-  readonly #run: (waiting: Set<T>) => Promise<void>;
-  #running = 0;
-  #isScheduled = false;
-
-  /** `run` removes the items that it takes, and never rejects. */
-  constructor(clock: Clock, run: (waiting: Set<T>) => Promise<void>) {
-    this.#clock = clock;
-    this.#run = run;
-  }
-
-  add(item: T): void {
-    this.#waiting.add(item);
-    this.#schedule();
-  }
-
-  #schedule(): void {
-    const minRows = this.#running > 0 ? MIN_PARALLEL_ROWS : 1;
-    if (this.#isScheduled || this.#running >= PARALLEL_CALLS || this.#waiting.size < minRows) return;
-    this.#isScheduled = true;
-    this.#clock.defer(async () => {
-      this.#isScheduled = false;
-      this.#running++;
-      const done = this.#run(this.#waiting);
-      this.#schedule();
-      await done;
-      this.#running--;
-      this.#schedule();
-    });
-  }
-}
+/** The number of rows in a load while their sizes are unknown. */
+const FIRST_LOAD_ROWS = 16;
 
 interface PendingLoad {
   readonly id: string;
@@ -64,25 +29,63 @@ export interface PendingWrite {
   readonly id: string;
   /** Builds the write when the commit begins, so that it includes the latest steps. Undefined cancels the write. */
   take(): EntityWrite | undefined;
-  /** Called with whether the write's conditions held. */
+  /** Called with whether the write's conditions held. If not, it has never taken effect. */
   committed(isStored: boolean): void;
-  /** Called if the outcome is unknown. */
+  /** Called if the outcome is unknown, or if the store is full (see `isFullError`). */
   failed(error: unknown): void;
+}
+
+interface TakenWrite {
+  readonly id: string;
+  readonly bytes: number;
+  readonly write: EntityWrite;
+  readonly pending: PendingWrite;
+  /** The error of a call that may have stored the write. */
+  doubt: unknown;
+}
+
+function takeWrites(waiting: Set<PendingWrite>): TakenWrite[] {
+  const taken = new Map<string, TakenWrite>();
+  let total = 0;
+  for (const pending of waiting) {
+    if (taken.size === MAX_ROWS || total >= MAX_ROW_BYTES) break;
+    const write = !taken.has(pending.id) && waiting.delete(pending) && pending.take();
+    if (!write) continue;
+    const bytes = write.data?.length ?? 0;
+    taken.set(write.id, { id: write.id, bytes, write, pending, doubt: undefined });
+    total += write.id.length + bytes;
+  }
+  return [...taken.values()];
 }
 
 /** Joins the loads and writes of all entities into few calls to the store, and limits the time of each call. */
 export class BatchedTable {
   readonly #table: EntityTable;
   readonly #clock: Clock;
-  readonly #loads: BatchQueue<PendingLoad>;
-  readonly #writes: BatchQueue<PendingWrite>;
-  #hanging = 0;
+  readonly #callMs: number;
+  readonly #loads: Batcher<PendingLoad, PendingLoad>;
+  readonly #writes: Batcher<PendingWrite, TakenWrite>;
+  /** For each lane, the calls that have timed out since its last answer, and the earliest time of its next call at the limit. */
+  readonly #hanging = new Map<string, { count: number; nextAt: number }>();
+  #loadRows = FIRST_LOAD_ROWS;
 
-  constructor(table: EntityTable, clock: Clock) {
+  constructor(table: EntityTable, settings: Pick<EntitySettings, 'system' | 'timeoutMs' | 'leaseMs'>) {
+    const { host } = internalsOf(settings.system);
     this.#table = table;
-    this.#clock = clock;
-    this.#loads = new BatchQueue(clock, (waiting) => this.#load(waiting));
-    this.#writes = new BatchQueue(clock, (waiting) => this.#commit(waiting));
+    this.#clock = host.clock;
+    // A request keeps some of its time for another try.
+    this.#callMs =
+      table.timeoutMs ?? Math.max(MIN_CALL_MS, Math.min(settings.leaseMs, settings.timeoutMs - 2 * MIN_CALL_MS));
+    this.#loads = new Batcher(host, {
+      take: (waiting) => this.#takeLoads(waiting),
+      send: (loads, lane) => this.#load(loads, `load ${lane}`),
+      fail: ({ reject }, error) => reject(error),
+    });
+    this.#writes = new Batcher(host, {
+      take: takeWrites,
+      send: (writes, lane) => this.#commit(writes, `commit ${lane}`),
+      fail: ({ pending, doubt }, error) => pending.failed(doubt ?? error),
+    });
   }
 
   load(id: string): Promise<EntityRow | undefined> {
@@ -93,55 +96,71 @@ export class BatchedTable {
     this.#writes.add(write);
   }
 
-  /** @throws SynodError `ENTITY_STORE_UNAVAILABLE`. */
-  call<T>(work: (table: EntityTable) => Promise<T>): Promise<T> {
+  /**
+   * Calls that hang affect only their own `lane`.
+   * @throws SynodError `ENTITY_STORE_UNAVAILABLE`.
+   */
+  call<T>(work: (table: EntityTable) => Promise<T>, lane = 'query'): Promise<T> {
     return new Promise((resolve, reject) => {
       const fail = (cause: unknown) =>
         reject(isSynodError(cause, 'ENTITY_SHARDS_MISMATCH') ? cause : storeUnavailableError(cause));
-      if (this.#hanging >= MAX_HANGING) return fail(`${MAX_HANGING} calls have no answer.`);
-      const ended = work(this.#table)
-        .then(resolve, fail)
-        .then(() => timer.cancel());
+      const hanging = this.#hanging.get(lane);
+      if (hanging && hanging.count >= MAX_HANGING) {
+        if (this.#clock.now() < hanging.nextAt) return fail(`${MAX_HANGING} calls have no answer.`);
+        hanging.nextAt = this.#clock.now() + this.#callMs;
+      }
       const timer = this.#clock.setTimer(() => {
-        this.#hanging++;
-        void ended.then(() => this.#hanging--);
-        fail(`no answer within ${CALL_MS} ms.`);
-      }, CALL_MS);
+        const { count = 0, nextAt = 0 } = this.#hanging.get(lane) ?? {};
+        this.#hanging.set(lane, { count: count + 1, nextAt });
+        fail(`no answer within ${this.#callMs} ms.`);
+      }, this.#callMs);
+      const run = async () => {
+        try {
+          resolve(await work(this.#table));
+        } catch (error) {
+          fail(error);
+        }
+        timer.cancel();
+        this.#hanging.delete(lane);
+      };
+      void run();
     });
   }
 
-  async #load(waiting: Set<PendingLoad>): Promise<void> {
+  #takeLoads(waiting: Set<PendingLoad>): PendingLoad[] {
     const loads: PendingLoad[] = [];
-    for (const load of waiting) if (waiting.delete(load) && loads.push(load) === MAX_ROWS) break;
-    try {
-      const rows = await this.call((table) => table.load([...new Set(loads.map(({ id }) => id))]));
-      const byId = new Map(rows.map((row) => [row.id, row]));
-      for (const { id, resolve } of loads) resolve(byId.get(id));
-    } catch (error) {
-      // The waiting loads would fail in the same way, only later.
-      for (const { reject } of [...loads, ...waiting]) reject(error);
-      waiting.clear();
-    }
+    for (const load of waiting) if (waiting.delete(load) && loads.push(load) >= this.#loadRows) break;
+    return loads;
   }
 
-  async #commit(waiting: Set<PendingWrite>): Promise<void> {
-    const taken = new Map<string, PendingWrite>();
-    const writes: EntityWrite[] = [];
-    let bytes = 0;
-    for (const pending of waiting) {
-      if (writes.length === MAX_ROWS || bytes >= MAX_ROW_BYTES) break;
-      const write = !taken.has(pending.id) && waiting.delete(pending) && pending.take();
-      if (!write) continue;
-      taken.set(write.id, pending);
-      writes.push(write);
-      bytes += write.id.length + (write.data?.length ?? 0);
-    }
-    if (writes.length === 0) return;
+  async #load(loads: readonly PendingLoad[], lane: string): Promise<void> {
+    const ids = [...new Set(loads.map(({ id }) => id))];
+    const postponed = new Set<string>();
+    const rows = await this.call((table) => table.load(ids, (id) => postponed.add(id)), lane).catch((error) => {
+      // Larger batches keep the calls of an outage few. If the size was the cause, the split loads correct it.
+      if (ids.length > 1) this.#loadRows = Math.min(MAX_ROWS, 2 * this.#loadRows);
+      throw error;
+    });
+    // Only the store knows the sizes, so the next rows are assumed to be like these.
+    const bytes = rows.reduce((sum, { data }) => sum + (data?.length ?? 0), 1);
+    const fitting = ((ids.length - postponed.size) * MAX_ROW_BYTES) / bytes;
+    this.#loadRows = Math.min(MAX_ROWS, fitting, Math.max(this.#loadRows, 4 * loads.length));
+    const byId = new Map(rows.map((row) => [row.id, row]));
+    for (const load of loads)
+      if (postponed.has(load.id)) this.#loads.add(load);
+      else load.resolve(byId.get(load.id));
+  }
+
+  async #commit(taken: readonly TakenWrite[], lane: string): Promise<void> {
+    let refused: Set<string>;
     try {
-      const refused = new Set(await this.call((table) => table.commit(writes)));
-      for (const [id, pending] of taken) pending.committed(!refused.has(id));
+      refused = new Set(await this.call((table) => table.commit(taken.map(({ write }) => write)), lane));
     } catch (error) {
-      for (const pending of taken.values()) pending.failed(error);
+      if (!isFullError(error)) for (const each of taken) each.doubt = error;
+      throw error;
     }
+    for (const { id, pending, doubt } of taken)
+      if (doubt && refused.has(id)) pending.failed(doubt);
+      else pending.committed(!refused.has(id));
   }
 }

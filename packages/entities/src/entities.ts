@@ -56,8 +56,8 @@ async function startInstance(
   opened: EntityTable,
   peers: Map<string, EntityPeer>,
 ): Promise<Entities> {
-  const { system, name, clock, instance } = settings;
-  const table = new BatchedTable(opened, clock);
+  const { system, name, instance } = settings;
+  const table = new BatchedTable(opened, settings);
   const emitted$ = new Subject<{ id: string; event: EventObject }>();
   const owner: OwnerContext = { ...settings, table, peers, emit: (id, event) => emitted$.next({ id, event }) };
   const server = new EntityServer(owner);
@@ -68,7 +68,8 @@ async function startInstance(
     for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
   };
   const abort = (error: unknown) => stop().then(() => Promise.reject(error));
-  const update: EntityTable['updateOwnership'] = (change) => table.call((store) => store.updateOwnership(change));
+  const update: EntityTable['updateOwnership'] = (change) =>
+    table.call((store) => store.updateOwnership(change), 'lease');
   const ownership = await startOwnership({ ...settings, id: instance, server, update }).catch(abort);
   cleanUps.push(() => ownership.close());
   const router = new EntityRouter(settings, server, ownership);

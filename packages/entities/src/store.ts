@@ -57,10 +57,12 @@ export interface SummaryQuery {
 export interface EntityTable {
   /** The number of shards with which the table was created. */
   readonly shards: number;
+  /** Milliseconds after which a call counts as failed. Default: 5,000, or more if the app has raised `leaseMs` and `timeoutMs`. */
+  readonly timeoutMs?: number;
   /** Applies `updateOwnership`. Once it has changed a token, all commits under the old token are visible, and no more succeed. */
   updateOwnership(update: OwnershipUpdate): Promise<OwnershipTable>;
-  /** Returns the rows that exist, in any order. */
-  load(ids: readonly string[]): Promise<readonly EntityRow[]>;
+  /** Returns the rows that exist, in any order. To keep a result small, it may pass all but one of the ids to `postpone` instead. */
+  load(ids: readonly string[], postpone?: (id: string) => void): Promise<readonly EntityRow[]>;
   /** Stores writes of distinct ids durably, and returns the ids of those whose conditions did not hold. At most 512 writes and 2 MiB. */
   commit(writes: readonly EntityWrite[]): Promise<readonly string[]>;
   /** Pages are in the order of `wakeAt`. Only the last one has fewer rows than `limit`. */
@@ -75,5 +77,11 @@ export interface EntityStore {
   /** Whether only one process can open it. Its lease then never expires. */
   readonly isExclusive?: boolean;
   /** Opens the table `name`, or creates it with `shards` shards. */
-  open(options: { readonly system: System; readonly name: string; readonly shards: number }): Promise<EntityTable>;
+  open(options: {
+    readonly system: System;
+    readonly name: string;
+    readonly shards: number;
+    /** The store calls it when it may have lost commits, as after a failover. The instance then checks what it has cached. */
+    readonly onReset?: () => void;
+  }): Promise<EntityTable>;
 }

@@ -77,7 +77,7 @@ function observedStoreCall(
   { counts, histograms, spans }: Recorders,
 ): BatchedTable['call'] {
   const call = table.call.bind(table);
-  return (work) => {
+  return (work, lane) => {
     let ended: ((outcome: string) => void) | undefined;
     let fenced: readonly string[] = [];
     const measure = <T>(operation: string, run: () => T, rowIds: readonly string[] = []): T => {
@@ -95,7 +95,7 @@ function observedStoreCall(
       updateOwnership: (update) => measure('updateOwnership', () => store.updateOwnership(update)),
       due: (query) => measure('due', () => store.due(query)),
       list: (query) => measure('list', () => store.list(query)),
-      load: (ids) => measure('load', () => store.load(ids), ids),
+      load: (ids, postpone) => measure('load', () => store.load(ids, postpone), ids),
       async commit(writes) {
         const ids = writes.map(({ id }) => id);
         const bytes = writes.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
@@ -106,7 +106,7 @@ function observedStoreCall(
         return fenced;
       },
     });
-    const result = call((store) => work(measured(store)));
+    const result = call((store) => work(measured(store)), lane);
     result.then(
       () => ended?.('ok'),
       () => ended?.('error'),

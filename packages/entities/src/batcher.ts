@@ -1,0 +1,191 @@
+import { isSynodError } from '@synod/protocol';
+import type { Clock } from '@synod/runtime';
+
+/** A call that has run this many milliseconds may hang, so the next one does not wait for it. */
+const SLOW_MS = 500;
+
+/** A call costs as much CPU time as several rows, so fewer rows than this wait for the running batch. */
+const MIN_PARALLEL_ROWS = 24;
+
+/** Rows are tried alone this often without any success. After that the store seems down, and one is tried each `TRY_MS`. */
+const MAX_TRIES = 16;
+const TRY_MS = 500;
+
+/** A row that has failed alone is a suspect: it joins no batch until it has succeeded this often. */
+const SUCCESSES_TO_REJOIN = 3;
+const MAX_SUSPECTS = 4_096;
+
+export interface BatchScheduler {
+  readonly clock: Clock;
+  later(turn: () => void): void;
+}
+
+/** The loads or the writes of a table. A request becomes a `Row` when its first call begins. */
+export interface BatchWork<Request, Row> {
+  /** Removes the requests of one call from `waiting`. */
+  take(waiting: Set<Request>): Row[];
+  /** Makes one call. Answers the rows only if it succeeds. */
+  send(rows: readonly Row[], lane: string): Promise<void>;
+  fail(row: Row, error: unknown): void;
+}
+
+/** Whether the store has refused a call for lack of space, without any effect. */
+export function isFullError(error: unknown): boolean {
+  const { cause } = error as Error;
+  return isSynodError(cause) && cause.code.endsWith('_FULL') && cause.definite;
+}
+
+/** Limits concurrent calls to `parallel`, or to `max` with the slow ones. */
+class CallSlots {
+  /** The number of running calls that are not slow yet. */
+  recent = 0;
+  #all = 0;
+  readonly #clock: Clock;
+  readonly #limits: { readonly parallel: number; readonly max: number };
+  readonly #onFree: () => void;
+
+  constructor(clock: Clock, limits: { parallel: number; max: number }, onFree: () => void) {
+    this.#clock = clock;
+    this.#limits = limits;
+    this.#onFree = onFree;
+  }
+
+  get isFree(): boolean {
+    return this.recent < this.#limits.parallel && this.#all < this.#limits.max;
+  }
+
+  async hold(call: Promise<void>): Promise<void> {
+    let isSlow = false;
+    this.recent++;
+    this.#all++;
+    const timer = this.#clock.setTimer(() => {
+      isSlow = true;
+      this.recent--;
+      this.#onFree();
+    }, SLOW_MS);
+    await call;
+    timer.cancel();
+    if (!isSlow) this.recent--;
+    this.#all--;
+    this.#onFree();
+  }
+}
+
+interface SingleCall {
+  /** Never rejects. */
+  send(): Promise<void>;
+  giveUp(): void;
+}
+
+/** Runs calls of one row each. Gives them up while nothing succeeds, so that an outage causes few calls. */
+class SingleCalls {
+  readonly #waiting = new Set<SingleCall>();
+  readonly #clock: Clock;
+  readonly #slots: CallSlots;
+  /** A token bucket: one try is available for each `TRY_MS` since this time. */
+  #emptyAt = Number.NEGATIVE_INFINITY;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#slots = new CallSlots(clock, { parallel: 4, max: 32 }, () => this.#run());
+  }
+
+  add(call: SingleCall): void {
+    this.#waiting.add(call);
+    this.#run();
+  }
+
+  storeAnswered(): void {
+    this.#emptyAt = Number.NEGATIVE_INFINITY;
+  }
+
+  #run(): void {
+    const now = this.#clock.now();
+    for (const call of this.#waiting) {
+      if (!this.#slots.isFree) return;
+      const emptyAt = Math.max(this.#emptyAt, now - MAX_TRIES * TRY_MS) + TRY_MS;
+      this.#waiting.delete(call);
+      if (emptyAt > now) call.giveUp();
+      else {
+        this.#emptyAt = emptyAt;
+        void this.#slots.hold(call.send());
+      }
+    }
+  }
+}
+
+/**
+ * Joins the requests of one turn of the event loop, and those that arrive while earlier batches run. The rows of a
+ * batch that fails are tried alone, beside later batches. Halving it would cost a timeout for each level if a row hangs.
+ */
+export class Batcher<Request, Row extends { readonly id: string; readonly bytes?: number }> {
+  readonly #waiting = new Set<Request>();
+  readonly #suspects = new Map<string, { readonly error: unknown; successes: number }>();
+  readonly #scheduler: BatchScheduler;
+  readonly #work: BatchWork<Request, Row>;
+  readonly #slots: CallSlots;
+  /** Suspects have their own lane, so that they do not delay the rows of a failed batch. */
+  readonly #lanes: Record<'split' | 'suspect', SingleCalls>;
+  #isScheduled = false;
+
+  constructor(scheduler: BatchScheduler, work: BatchWork<Request, Row>) {
+    const { clock } = scheduler;
+    this.#scheduler = scheduler;
+    this.#work = work;
+    this.#slots = new CallSlots(clock, { parallel: 2, max: 6 }, () => this.#schedule());
+    this.#lanes = { split: new SingleCalls(clock), suspect: new SingleCalls(clock) };
+  }
+
+  add(request: Request): void {
+    this.#waiting.add(request);
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    const minRows = this.#slots.recent > 0 ? MIN_PARALLEL_ROWS : 1;
+    if (this.#isScheduled || !this.#slots.isFree || this.#waiting.size < minRows) return;
+    this.#isScheduled = true;
+    this.#scheduler.later(() => {
+      const batch: Row[] = [];
+      for (const row of this.#work.take(this.#waiting)) {
+        const suspect = this.#suspects.get(row.id);
+        if (suspect) this.#sendAlone(row, 'suspect', suspect.error);
+        else batch.push(row);
+      }
+      if (batch.length > 0) void this.#slots.hold(this.#send(batch, 'batch'));
+      this.#isScheduled = false;
+      this.#schedule();
+    });
+  }
+
+  #sendAlone(row: Row, lane: 'split' | 'suspect', error: unknown): void {
+    this.#lanes[lane].add({ send: () => this.#send([row], lane), giveUp: () => this.#work.fail(row, error) });
+  }
+
+  async #send(rows: Row[], lane: string): Promise<void> {
+    const first = rows[0] as Row;
+    try {
+      await this.#work.send(rows, lane);
+      this.#storeAnswered();
+      const suspect = this.#suspects.get(first.id);
+      if (suspect && ++suspect.successes === SUCCESSES_TO_REJOIN) this.#suspects.delete(first.id);
+    } catch (error) {
+      if (isFullError(error)) this.#storeAnswered();
+      else if (rows.length === 1) this.#suspect(first.id, error);
+      if (rows.length === 1) return this.#work.fail(first, error);
+      // Deletions and small rows are the most likely to succeed.
+      for (const row of rows.toSorted((a, b) => (a.bytes ?? 0) - (b.bytes ?? 0))) this.#sendAlone(row, 'split', error);
+    }
+  }
+
+  #storeAnswered(): void {
+    this.#lanes.split.storeAnswered();
+    this.#lanes.suspect.storeAnswered();
+  }
+
+  #suspect(id: string, error: unknown): void {
+    this.#suspects.delete(id);
+    this.#suspects.set(id, { error, successes: 0 });
+    if (this.#suspects.size > MAX_SUSPECTS) this.#suspects.delete(this.#suspects.keys().next().value as string);
+  }
+}
