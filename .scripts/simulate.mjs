@@ -1,4 +1,4 @@
-// `npm run simulate`: bundles the simulation of clusters with the sources that it runs, and starts it.
+// `npm run simulate`: bundles the simulations with the sources that they run, and starts one.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,7 +6,8 @@ import { parseArgs } from 'node:util';
 import { bootstrap } from './bootstrap.mjs';
 import { root, run } from './run.mjs';
 
-const SOURCES = join(root, 'packages/test-support/src/simulation/cluster');
+const SOURCES = join(root, 'packages/test-support/src/simulation');
+const SIMULATIONS = ['cluster', 'entities'];
 // The runtime's own dependencies resolve from this folder.
 const CACHE = join(root, 'runtime/node_modules/.cache');
 
@@ -16,8 +17,8 @@ function refuse(text) {
 }
 
 /** Returns the text of each file that the mutant changes. */
-async function mutatedFiles(name) {
-  const mutants = JSON.parse(await readFile(join(SOURCES, 'mutants.json'), 'utf8'));
+async function mutatedFiles(simulation, name) {
+  const mutants = JSON.parse(await readFile(join(SOURCES, simulation, 'mutants.json'), 'utf8'));
   if (!Object.hasOwn(mutants, name))
     refuse(`Unknown mutant "${name}"; use one of: ${Object.keys(mutants).join(', ')}.`);
   const files = new Map();
@@ -30,8 +31,13 @@ async function mutatedFiles(name) {
   return files;
 }
 
-const { mutant } = parseArgs({ options: { mutant: { type: 'string' } }, strict: false }).values;
-const files = mutant === undefined ? new Map() : await mutatedFiles(mutant);
+const options = Object.fromEntries(
+  ['seed', 'runs', 'minutes', 'plan', 'mutant'].map((name) => [name, { type: 'string' }]),
+);
+const { values, positionals } = parseArgs({ options, strict: false });
+const simulation = positionals.join(' ') || 'cluster';
+if (!SIMULATIONS.includes(simulation)) refuse(`Unknown simulation "${simulation}"; use ${SIMULATIONS.join(' or ')}.`);
+const files = values.mutant === undefined ? new Map() : await mutatedFiles(simulation, values.mutant);
 if (!existsSync(join(root, 'node_modules/rolldown'))) await bootstrap({ site: false });
 const { build } = await import('rolldown');
 await mkdir(CACHE, { recursive: true });

@@ -12,6 +12,8 @@ export class VirtualProcess {
   isDead = false;
   /** Returns how late a new timer fires, in milliseconds. */
   lateness: (() => number) | undefined;
+  /** The difference between this process's time of day and the virtual time, in milliseconds. */
+  wallOffsetMs = 0;
   readonly #time: Clock;
   /** The callbacks that became due during a pause, oldest first. */
   readonly #backlog: (() => void)[] = [];
@@ -22,6 +24,7 @@ export class VirtualProcess {
     const skewed = createSkewedClock(time);
     this.clock = {
       ...skewed,
+      wall: () => time.now() + this.wallOffsetMs,
       defer: (callback) => skewed.defer(() => this.run(callback)),
       setTimer: (callback, delayMs) => {
         let isCancelled = false;

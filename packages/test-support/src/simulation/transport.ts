@@ -1,3 +1,4 @@
+import type { TransportEvents } from '@synod/runtime';
 import { GuardedTransport } from '../../../../runtime/src/transport/guarded-transport.ts';
 import { readOptions, type WebSocketTransportOptions } from '../../../../runtime/src/transport/options.ts';
 import type { Endpoint } from './network.ts';
@@ -5,6 +6,8 @@ import type { Endpoint } from './network.ts';
 /** The WebSocket transport with simulated sockets. Only `ws`, HTTP and TLS are left out. */
 export class SimulatedTransport extends GuardedTransport {
   readonly url: string;
+  /** Called for each envelope that arrives, with a function that delivers it again. */
+  duplicate: ((deliver: () => void) => void) | undefined;
 
   constructor(endpoint: Endpoint, options: WebSocketTransportOptions) {
     super(readOptions(options), {
@@ -17,5 +20,15 @@ export class SimulatedTransport extends GuardedTransport {
       },
     });
     this.url = endpoint.url;
+  }
+
+  override start(node: string, events: TransportEvents): Promise<void> {
+    return super.start(node, {
+      ...events,
+      receive: (envelope) => {
+        this.duplicate?.(() => events.receive(envelope));
+        events.receive(envelope);
+      },
+    });
   }
 }

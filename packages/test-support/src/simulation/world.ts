@@ -19,6 +19,15 @@ export interface Violation {
   readonly atMs: number;
 }
 
+export interface RunResult {
+  readonly violation: Violation | undefined;
+  readonly counts: Readonly<Record<string, number>>;
+  readonly virtualMs: number;
+}
+
+export const STOPS = ['graceful stop', 'crash', 'power failure'] as const;
+export type Stop = (typeof STOPS)[number];
+
 /** One run of a node, from its start to its stop or crash. */
 export interface Incarnation {
   /** The name of the machine. It is also the node's name, unless the options give another. */
@@ -31,6 +40,8 @@ export interface Incarnation {
 /** The options that an app gives to `createSystem`, and in `wire` those that it gives to `createWebSocketTransport`. */
 export interface NodeOptions extends Partial<Omit<ClusterSystemOptions, 'transport' | 'storage' | 'clock' | 'seed'>> {
   readonly wire?: Partial<WebSocketTransportOptions>;
+  /** Whether the system gets its transport. Default true. */
+  readonly hasTransport?: boolean;
 }
 
 export interface WorldOptions {
@@ -58,6 +69,10 @@ export class SimulatedWorld {
     this.#seeds = this.random('nodes');
   }
 
+  get result(): RunResult {
+    return { violation: this.violation, counts: this.counts, virtualMs: this.time.now() };
+  }
+
   /** Returns a stream of random numbers that is independent of those for other purposes. */
   random(purpose: string): RandomStream {
     return streamOf(this.#options.seed, purpose);
@@ -70,7 +85,7 @@ export class SimulatedWorld {
   }
 
   /** Starts a process with the node's disk and address. */
-  async start(node: string, { wire, log, ...options }: NodeOptions = {}): Promise<Incarnation> {
+  async start(node: string, { wire, log, hasTransport = true, ...options }: NodeOptions = {}): Promise<Incarnation> {
     const process = new VirtualProcess(this.time);
     const { clock } = process;
     const seed = this.#seeds.integer(1, 2 ** 31);
@@ -85,8 +100,27 @@ export class SimulatedWorld {
       if (log) log(entry);
     };
     const storage = this.disk(node).mount(process);
-    const system = await createSystem({ node, ...options, transport, storage, clock, seed, log: report });
+    const system = await createSystem({
+      node,
+      ...options,
+      ...(hasTransport && { transport }),
+      storage,
+      clock,
+      seed,
+      log: report,
+    });
     return { node, process, system, transport };
+  }
+
+  /** Ends a process. A graceful stop may take `graceMs`, after which the process is killed. */
+  async stop(incarnation: Incarnation, how: Stop, graceMs: number): Promise<void> {
+    this.count(how);
+    this.note(`${how} of ${incarnation.node}`);
+    if (how === 'graceful stop') {
+      const stopped = incarnation.process.sleep(0).then(() => incarnation.system.shutdown());
+      await Promise.race([stopped, this.sleep(graceMs)]);
+    }
+    this.kill(incarnation, { hasPower: how !== 'power failure' });
   }
 
   /** Ends a process at once. Without power, its peers get no notice that their connections have ended. */

@@ -3,7 +3,7 @@ import type { RandomStream } from '@synod/protocol';
 import type { LogEntry } from '@synod/runtime';
 import { RequestLedger } from '../ledger.ts';
 import { bytesPerMs } from '../link.ts';
-import type { Incarnation, NodeOptions, SimulatedWorld } from '../world.ts';
+import { type Incarnation, type NodeOptions, type SimulatedWorld, STOPS, type Stop } from '../world.ts';
 import type { Plan } from './plan.ts';
 
 /** A part of the simulated app, with the oracles for what it sees. */
@@ -15,9 +15,6 @@ export interface Workload {
   /** Checks that the service works on `nodes`. They are a majority, and reach each other. */
   check?(nodes: readonly string[]): Promise<void>;
 }
-
-export const STOPS = ['graceful stop', 'crash', 'power failure'] as const;
-type Stop = (typeof STOPS)[number];
 
 /** The errors that a node may log or stop with, because faults cause them. */
 const EXPECTED: ReadonlySet<unknown> = new Set(['CLUSTER_DOWNED', 'STORAGE_FULL']);
@@ -78,13 +75,7 @@ export class Deployment {
     const incarnation = this.running.get(node);
     if (!incarnation) return false;
     this.running.delete(node);
-    world.count(how);
-    world.note(`${how} of ${node}`);
-    if (how === 'graceful stop') {
-      const stopped = incarnation.process.sleep(0).then(() => incarnation.system.shutdown());
-      await Promise.race([stopped, world.sleep(GRACE_PERIODS * plan.periodMs)]);
-    }
-    world.kill(incarnation, { hasPower: how !== 'power failure' });
+    await world.stop(incarnation, how, GRACE_PERIODS * plan.periodMs);
     return true;
   }
 

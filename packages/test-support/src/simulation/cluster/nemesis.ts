@@ -1,9 +1,8 @@
 import type { RandomStream } from '@synod/protocol';
-import { type Deployment, STOPS } from './deployment.ts';
+import { injectNodeFault, type Repair } from '../faults.ts';
+import { STOPS } from '../world.ts';
+import type { Deployment } from './deployment.ts';
 import { drawLinks, type Fault } from './plan.ts';
-
-/** Ends a fault. */
-type Repair = () => unknown;
 
 /** Injects random faults into a deployment. */
 export class Nemesis {
@@ -45,7 +44,6 @@ export class Nemesis {
   #inject(fault: Fault, node: string, forMs: number): Repair | undefined {
     const [{ world, plan, running }, random] = [this.#deployment, this.#random];
     const { network } = world;
-    const [process, disk] = [running.get(node)?.process, world.disk(node)];
     const other = random.pick(plan.nodes.filter((each) => each !== node));
     world.count(fault);
     world.note(`fault: ${fault} (${node}, ${other}) for ${Math.round(forMs)} ms`);
@@ -58,37 +56,12 @@ export class Nemesis {
         return this.#restart(this.#deployment.nodes);
       case 'partition':
         return this.#partition(plan.nodes.filter((each) => each === node || (each !== other && random.chance(0.3))));
-      case 'cut link': {
-        const isTwoWay = random.chance(0.7);
-        return network.cut(
-          (from, to) => (from === node && to === other) || (isTwoWay && from === other && to === node),
-        );
-      }
-      case 'half-open connections':
-        return this.#halfOpen(node);
       case 'slow link':
         if (network.qualities.has(node)) return;
         network.qualities.set(node, drawLinks(random));
         return () => network.qualities.delete(node);
-      case 'pause':
-        return void process?.pause(forMs);
-      case 'late timers': {
-        if (!process) return;
-        const longestMs = random.pick([20, 100, 400]);
-        process.lateness = () => random.between(0, longestMs);
-        return () => {
-          process.lateness = undefined;
-        };
-      }
-      case 'clock drift':
-        process?.clock.skew({ rate: random.between(1, 1.1) });
-        return () => process?.clock.skew({ rate: 1 });
-      case 'full disk':
-        disk.setFull(true);
-        return () => disk.setFull(false);
-      case 'hung disk':
-        disk.setHung(true);
-        return () => disk.setHung(false);
+      default:
+        return injectNodeFault(world, random, fault, { node, other, process: running.get(node)?.process, forMs });
     }
   }
 
@@ -116,17 +89,5 @@ export class Nemesis {
     const { world } = this.#deployment;
     world.note(`cut off: ${side.join(', ')}`);
     return world.network.cut((from, to) => side.includes(from) !== side.includes(to));
-  }
-
-  /** Silences the open connections of a node, in one direction or in both. Sometimes only the node learns of it. */
-  #halfOpen(node: string): undefined {
-    const { network } = this.#deployment.world;
-    for (const socket of network.socketsOf(node)) {
-      socket.mute();
-      const kind = this.#random.pick(['one direction', 'both directions', 'reset']);
-      if (kind === 'reset') socket.fail('read ECONNRESET');
-      if (kind !== 'both directions') continue;
-      for (const far of network.socketsOf(socket.address)) if (far.address === node) far.mute();
-    }
   }
 }

@@ -1,4 +1,4 @@
-import { SimulatedWorld, type Violation, type WorldOptions } from '../world.ts';
+import { type RunResult, SimulatedWorld, type WorldOptions } from '../world.ts';
 import { MEMBERS_PERIODS } from './bounds.ts';
 import { Deployment } from './deployment.ts';
 import { checkMemory, checkTraffic } from './footprint.ts';
@@ -10,12 +10,6 @@ import { registry } from './workloads/registry.ts';
 import { replication } from './workloads/replication.ts';
 import { requests } from './workloads/requests.ts';
 import { visitors } from './workloads/visitors.ts';
-
-export interface RunResult {
-  readonly violation: Violation | undefined;
-  readonly counts: Readonly<Record<string, number>>;
-  readonly virtualMs: number;
-}
 
 const WORKLOADS = {
   membership: [membership, registry],
@@ -42,7 +36,7 @@ export async function runPlan(plan: Plan, print?: WorldOptions['print']): Promis
     const process = deployment.running.get(node)?.process;
     if (process) process.isDead = true;
   }
-  return { violation: world.violation, counts: world.counts, virtualMs: world.time.now() };
+  return world.result;
 }
 
 async function runRounds(deployment: Deployment): Promise<void> {

@@ -2,12 +2,17 @@
 import { randomInt } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { drawPlan, type Plan } from './plan.ts';
-import { type RunResult, runPlan } from './run.ts';
+import type { RunResult, WorldOptions } from './world.ts';
 
-const HELP = `Usage: npm run simulate -- [options]
+interface Simulation {
+  drawPlan(seed: number): object;
+  runPlan(plan: object, print: WorldOptions['print']): Promise<RunResult>;
+}
+
+const HELP = `Usage: npm run simulate -- [cluster | entities] [options]
 
 Runs real systems under random faults in virtual time. Ends with status 1 if a property is violated.
+The default simulation is cluster.
 
   --seed N       the first seed (default: random)
   --runs N       the number of seeds (default: 1 with --seed)
@@ -19,12 +24,17 @@ Runs real systems under random faults in virtual time. Ends with status 1 if a p
   --json         prints the result as JSON`;
 
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
-const { values } = parseArgs({
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
   options: {
     ...{ seed: text, runs: text, minutes: text, plan: text, mutant: text },
     ...{ 'keep-going': flag, verbose: flag, json: flag, help: flag },
   },
 });
+const { drawPlan, runPlan }: Simulation =
+  positionals[0] === 'entities'
+    ? { ...(await import('./entities/plan.ts')), ...(await import('./entities/run.ts')) }
+    : { ...(await import('./cluster/plan.ts')), ...(await import('./cluster/run.ts')) };
 const print = (line: string) => void process.stdout.write(`${line}\n`);
 const progress = (line: string) => void process.stderr.write(`${line}\n`);
 
@@ -35,7 +45,7 @@ function numberOf(name: 'seed' | 'runs' | 'minutes', fallback: number): number {
   return process.exit(2);
 }
 
-async function runOne(plan: Plan): Promise<RunResult> {
+async function runOne(plan: object): Promise<RunResult> {
   let uncaught: RunResult['violation'];
   const record = (error: Error) => {
     uncaught ??= { property: 'no unexpected error', message: error.stack ?? String(error), atMs: 0 };
@@ -56,7 +66,7 @@ async function main(): Promise<void> {
   const firstSeed = numberOf('seed', randomInt(1, 1e9));
   const maxRuns = numberOf('runs', values.seed && !values.minutes ? 1 : Number.POSITIVE_INFINITY);
   const end = Date.now() + 60_000 * numberOf('minutes', Number.isFinite(maxRuns) ? Number.POSITIVE_INFINITY : 2);
-  const changes = JSON.parse(values.plan ?? '{}') as Partial<Plan>;
+  const changes = JSON.parse(values.plan ?? '{}') as object;
   const flags = `${values.plan ? ` --plan '${values.plan}'` : ''}${values.mutant ? ` --mutant ${values.mutant}` : ''}`;
   const counts: Record<string, number> = {};
   const violations: object[] = [];
@@ -71,7 +81,7 @@ async function main(): Promise<void> {
     if (violation) {
       violations.push({ seed, ...violation });
       progress(`Seed ${seed} violates "${violation.property}" at ${violation.atMs / 1_000} s: ${violation.message}`);
-      progress(`  Repeat with: npm run simulate -- --seed ${seed}${flags} --verbose`);
+      progress(`  Repeat with: npm run simulate -- ${[...positionals, '--seed', seed].join(' ')}${flags} --verbose`);
       process.exitCode = 1;
       if (!values['keep-going']) break;
     }

@@ -1,0 +1,220 @@
+import type { Entity, EntityListQuery, EntitySnapshot, ListedEntity } from '@synod/entities';
+import { type Fleet, type Instance, READER } from './fleet.ts';
+import { eventOf, type Journal, type JournalInput, type Task } from './machine.ts';
+import { isTransient, type Knowledge, type Write } from './oracle.ts';
+
+export interface Outcome<T = EntitySnapshot> {
+  readonly value?: T | undefined;
+  readonly error?: { readonly code: string; readonly message: string; readonly definite: boolean };
+}
+
+/** Makes a request at an instance. A request with a key may be made again. */
+export type Attempt<T = EntitySnapshot> = (instance: Instance) => Promise<Outcome<T>>;
+
+/** The time within which a request must succeed once nothing is in its way, in milliseconds. */
+export const ANSWER_MS = 60_000;
+
+const PROCESS_ENDED = { code: 'SYSTEM_STOPPED', message: 'the process has ended', definite: false };
+
+/** The errors that any request may get during faults. */
+const TEMPORARY = [
+  'ENTITY_TIMEOUT',
+  'ENTITY_BUSY',
+  'ENTITY_STORE_UNAVAILABLE',
+  'STORAGE_FULL',
+  'SYSTEM_STOPPED',
+  'ACTOR_CRASHED',
+];
+
+/** Makes requests through the public API, and has each answer judged. */
+export class Callers {
+  readonly fleet: Fleet;
+  /** Whether the current drill gives an entity a reason to be parked. */
+  mayBeParked = (_id: string): boolean => false;
+  #names = 0;
+
+  constructor(fleet: Fleet) {
+    this.fleet = fleet;
+  }
+
+  /** Returns a new name for a note, a key or an entity. */
+  name(prefix = 'n'): string {
+    return `${prefix}${++this.#names}`;
+  }
+
+  /** Runs `work` in a process. The end of the process is an error that is not definite. */
+  call<T>({ process, onEnd }: Instance, work: () => Promise<T | undefined>): Promise<Outcome<T>> {
+    return new Promise((resolve) => {
+      const end = (outcome?: Outcome<T>) => {
+        onEnd.delete(end);
+        resolve(outcome && !process.isDead ? outcome : { error: PROCESS_ENDED });
+      };
+      onEnd.add(end);
+      if (process.isDead) end();
+      process.run(() =>
+        work().then(
+          (value) => end({ value }),
+          (error) => end({ error }),
+        ),
+      );
+    });
+  }
+
+  /** Repeats `attempt` on `nodes` until it succeeds. If that takes longer than `ms`, it violates `property`. */
+  async succeeds<T>(
+    property: string,
+    attempt: Attempt<T>,
+    nodes?: readonly string[],
+    ms = ANSWER_MS,
+  ): Promise<T | undefined> {
+    const { world } = this.fleet;
+    let problem = 'there is no answer';
+    const timer = world.time.setTimer(() => world.fail(property, `after ${ms / 1_000} s, ${problem}`), ms);
+    for (;;) {
+      const instance = await this.fleet.pick(nodes);
+      const { value, error } = await attempt(instance);
+      if (!error) {
+        timer.cancel();
+        world.count(property);
+        return value;
+      }
+      problem = `${instance.node} gets ${error.code}: ${error.message}`;
+      await world.sleep(1_000);
+    }
+  }
+
+  read(id: string): Attempt {
+    return (instance) => this.#request(instance, id, 'read', (entity) => entity.getSnapshot());
+  }
+
+  resume(id: string): Attempt {
+    return (instance) => this.#request(instance, id, 'resume', (entity) => entity.resume());
+  }
+
+  getOrCreate(id: string, input?: Partial<JournalInput>): Attempt {
+    return (instance) =>
+      this.#request(instance, id, 'getOrCreate', (entity) =>
+        entity.getOrCreate({ ...input, id, life: this.name('life') }),
+      );
+  }
+
+  create(id: string, key?: string): Attempt {
+    const [life, write] = [this.name('life'), { open: 0 }];
+    this.fleet.app.oracle.expectLife(life, write);
+    return (instance) => this.#request(instance, id, life, (entity) => entity.create({ id, life }, { key }), write);
+  }
+
+  delete(id: string, key?: string): Attempt<void> {
+    const { oracle } = this.fleet.app;
+    const [before, write] = [oracle.begin(id), { open: 0 }];
+    oracle.expectDelete(id, write);
+    return async (instance) => {
+      const outcome = await this.#call(instance, id, 'delete', (entity) => entity.delete({ key }), write);
+      if (!outcome.error) oracle.deleted(before, write);
+      return outcome;
+    };
+  }
+
+  send(id: string, task: Task = { note: this.name() }, hasKey = true): Attempt {
+    const { world, app } = this.fleet;
+    const { note } = task;
+    const write: Write = { open: 0 };
+    let calls = 0;
+    app.oracle.expectTask(id, task, write);
+    return async (instance) => {
+      const isFirst = ++calls === 1;
+      write.order = isFirst ? { caller: instance, at: app.oracle.begin(id).at } : undefined;
+      const send = (entity: Entity) => entity.send(eventOf(task, instance.version), hasKey ? { key: note } : {});
+      const outcome = await this.#request(instance, id, note, send, write);
+      const notes = (outcome.value?.context as Journal | undefined)?.notes;
+      if (notes && (isFirst || !isTransient(id)))
+        world.check('an acknowledged event has taken effect', !notes.includes(note) && `${id} lacks ${note}`);
+      if (notes && isFirst)
+        world.check(
+          'send returns the snapshot after its own event',
+          notes.at(-1) !== note && `${note} of ${id} got that of ${notes.at(-1)}`,
+        );
+      return outcome;
+    };
+  }
+
+  async list(query: EntityListQuery = {}, ms = ANSWER_MS): Promise<ListedEntity[]> {
+    const readAll = async ({ kinds }: Instance) => {
+      const listed: ListedEntity[] = [];
+      for (const kind of kinds.values()) for await (const each of kind.list(query)) listed.push(each);
+      return listed;
+    };
+    const attempt = (instance: Instance) => this.call(instance, () => readAll(instance));
+    return (await this.succeeds('a list succeeds', attempt, this.fleet.nodes, ms)) ?? [];
+  }
+
+  /** Judges a snapshot that an instance got. */
+  judge({ node, version }: Instance, before: Knowledge, snapshot: EntitySnapshot | undefined): void {
+    const { world, app } = this.fleet;
+    const { id } = before;
+    const journal = snapshot?.context as Journal | undefined;
+    // A read of the store may see a step whose action is about to throw.
+    if (node === READER) app.oracle.checkFresh(before, journal);
+    else app.oracle.answered(before, journal);
+    if (snapshot?.status === 'parked') this.#checkParked(id, snapshot.error);
+    else if (journal && version > 1)
+      world.check(
+        'a new version sees migrated entities',
+        journal.version !== version && `${node} sees ${id} in version ${journal.version}`,
+      );
+  }
+
+  async #request(
+    instance: Instance,
+    id: string,
+    what: string,
+    work: (entity: Entity) => Promise<EntitySnapshot | undefined>,
+    write?: Write,
+  ): Promise<Outcome> {
+    const before = this.fleet.app.oracle.begin(id);
+    const outcome = await this.#call<EntitySnapshot>(instance, id, what, work, write);
+    if (!outcome.error || outcome.error.code === 'ENTITY_NOT_FOUND') this.judge(instance, before, outcome.value);
+    return outcome;
+  }
+
+  async #call<T>(
+    instance: Instance,
+    id: string,
+    what: string,
+    work: (entity: Entity) => Promise<T | undefined>,
+    write: Write = { open: 0 },
+  ): Promise<Outcome<T>> {
+    const { world, plan, app } = this.fleet;
+    const label = `${what} of ${id} at ${instance.node}`;
+    write.open++;
+    const outcome = await this.call(instance, () => {
+      world.note(`${label} begins`);
+      const limitMs = (plan.options.timeoutMs ?? 15_000) + 1_000;
+      const timer = instance.process.clock.setTimer(
+        () => world.fail('a request ends within its timeout', label),
+        limitMs,
+      );
+      return work(this.fleet.entity(instance, id)).finally(timer.cancel);
+    });
+    const { code = 'ok', message = '', definite } = outcome.error ?? {};
+    const text = `${label}: ${definite ? 'definite ' : ''}${code} ${message}`;
+    world.note(text);
+    world.count(`answer: ${code}`);
+    if (!outcome.error) return outcome;
+    const hasThrown = code === 'EVENT_REFUSED' && app.oracle.thrown.has(what);
+    if (definite || hasThrown) write.open--;
+    const hasReason =
+      TEMPORARY.includes(code) ||
+      hasThrown ||
+      (code === 'EVENT_REFUSED' && message.includes('its reason was lost')) ||
+      code === 'ENTITY_NOT_FOUND' ||
+      (['ENTITY_EXISTS', 'ENTITY_DONE'].includes(code) && isTransient(id));
+    if (code === 'ENTITY_PARKED' || code === 'ENTITY_UNREADABLE') this.#checkParked(id, message);
+    else world.check('an error has a reason', !hasReason && text);
+    return outcome;
+  }
+
+  #checkParked(id: string, reason: string | undefined): void {
+    this.fleet.world.check('no innocent entity is parked', !this.mayBeParked(id) && `${id}: ${reason}`);
+  }
+}

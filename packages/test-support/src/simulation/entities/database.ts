@@ -1,0 +1,103 @@
+import type { DueRow, EntityRow, EntityStore, EntityTable, EntityWrite } from '@synod/entities';
+import { emptyOwnershipTable, type OwnershipTable, updateOwnership } from '@synod/machines/shard-ownership';
+import type { VirtualProcess } from '../process.ts';
+import type { SimulatedWorld } from '../world.ts';
+
+/** The time for which a commit waits for a locked row, in milliseconds. */
+const LOCK_TIMEOUT_MS = 4_000;
+
+interface Contents {
+  ownership: OwnershipTable;
+  rows: Map<string, EntityRow>;
+}
+
+const byId = (a: { id: string }, b: { id: string }) => Number(a.id > b.id) - Number(a.id < b.id);
+const byTime = (a: DueRow, b: DueRow) => a.wakeAt - b.wakeAt || byId(a, b);
+
+/** A database that all instances share. It implements the contract of `EntityStore` in memory. */
+export class SimulatedDatabase {
+  /** The ids of the rows that another session has locked. */
+  readonly locked = new Set<string>();
+  readonly #world: SimulatedWorld;
+  readonly #tables = new Map<string, Contents>();
+  readonly #resetListeners: (() => void)[] = [];
+
+  constructor(world: SimulatedWorld) {
+    this.#world = world;
+  }
+
+  storeFor(process: VirtualProcess): EntityStore {
+    return {
+      open: async ({ name, shards, onReset }) => {
+        const contents = this.#tables.get(name) ?? { ownership: emptyOwnershipTable(shards), rows: new Map() };
+        this.#tables.set(name, contents);
+        this.#resetListeners.push(() => process.run(() => onReset?.()));
+        return this.#tableOf(contents);
+      },
+    };
+  }
+
+  /** Makes the data of a row unreadable. */
+  damage(id: string): void {
+    for (const { rows } of this.#tables.values()) {
+      const row = rows.get(id);
+      if (row) rows.set(id, { ...row, data: row.data.slice(0, 20) });
+    }
+  }
+
+  /** Takes a backup, and returns the function that restores it. */
+  backUp(): () => void {
+    const copies = [...this.#tables.values()].map((table) => [table, { ...table, rows: new Map(table.rows) }] as const);
+    return () => {
+      for (const [table, copy] of copies) Object.assign(table, copy);
+      for (const listener of this.#resetListeners) listener();
+    };
+  }
+
+  #tableOf(contents: Contents): EntityTable {
+    const store = ({ token, data, ...row }: EntityWrite): boolean => {
+      const { ownership, rows } = contents;
+      if (ownership.shards[row.shard]?.token !== token || (rows.get(row.id)?.revision ?? 0) !== row.revision - 1)
+        return false;
+      if (data) rows.set(row.id, { ...row, data: new Uint8Array(data) });
+      else rows.delete(row.id);
+      return true;
+    };
+    return {
+      shards: contents.ownership.shards.length,
+      async updateOwnership(update) {
+        contents.ownership = updateOwnership(contents.ownership, update);
+        return contents.ownership;
+      },
+      load: async (ids) => ids.flatMap((id) => contents.rows.get(id) ?? []),
+      commit: async (writes) => {
+        const bytes = writes.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
+        const isValid =
+          bytes <= 2 ** 21 && writes.length <= 512 && new Set(writes.map(({ id }) => id)).size === writes.length;
+        this.#world.check(
+          'a commit keeps the limits of the contract',
+          !isValid && `it has ${writes.length} rows and ${bytes} bytes`,
+        );
+        const isBlocked = () => writes.some(({ id }) => this.locked.has(id));
+        if (isBlocked()) await this.#world.sleep(LOCK_TIMEOUT_MS);
+        if (isBlocked()) throw new Error('simulated lock timeout');
+        return writes.filter((write) => !store(write)).map(({ id }) => id);
+      },
+      due: async ({ shards, from, until, after, limit }) =>
+        [...contents.rows.values()]
+          .filter(({ shard, wakeAt }) => wakeAt !== null && wakeAt >= from && wakeAt <= until && shards.includes(shard))
+          .map(({ id, shard, revision, wakeAt }) => ({ id, shard, revision, wakeAt: wakeAt as number }))
+          .filter((row) => !after || byTime(row, after) > 0)
+          .sort(byTime)
+          .slice(0, limit),
+      list: async ({ state, status, after = '', limit }) =>
+        [...contents.rows.values()]
+          .filter((row) => row.id > after && row.status && row.status === (status ?? row.status))
+          .filter((row) => state === undefined || row.states.includes(state))
+          .sort(byId)
+          .slice(0, limit)
+          .map((row) => ({ id: row.id, status: row.status, states: row.states })),
+      close: async () => {},
+    };
+  }
+}

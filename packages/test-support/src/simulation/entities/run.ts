@@ -1,0 +1,108 @@
+import { type RunResult, SimulatedWorld, type WorldOptions } from '../world.ts';
+import { ANSWER_MS, Callers } from './callers.ts';
+import { checkService, ROUNDS, type Stage } from './drills.ts';
+import { Fleet, READER, SCRIPT } from './fleet.ts';
+import { EntityNemesis } from './nemesis.ts';
+import type { EntityPlan } from './plan.ts';
+import { LASTING, TRAFFIC_IDS, Traffic } from './traffic.ts';
+
+/** The time within which timers, promises and messages take effect after the faults have ended, in milliseconds. */
+const WORK_MS = 120_000;
+
+/** The longest time of a round, in milliseconds. */
+const ROUND_MS = 1_200_000;
+
+/** Runs the app of a plan through its rounds, until the first violation. */
+export async function runPlan(plan: EntityPlan, print?: WorldOptions['print']): Promise<RunResult> {
+  const world = new SimulatedWorld({ seed: plan.seed, links: plan.links, print });
+  const fleet = new Fleet(world, plan);
+  const callers = new Callers(fleet);
+  const [traffic, nemesis] = [new Traffic(callers), new EntityNemesis(fleet)];
+  const restoreCrypto = seedCrypto(world);
+  try {
+    await world.run(() => runRounds({ world, fleet, callers, traffic, nemesis, random: world.random('rounds') }));
+  } finally {
+    restoreCrypto();
+    for (const { process } of fleet.instances.values()) process.isDead = true;
+  }
+  if (!world.counts['a request takes effect once']) world.fail('a run checks something', 'no event took effect');
+  return world.result;
+}
+
+/** The ids of instances come from `crypto`, and their order affects a run. Returns the function that undoes the change. */
+function seedCrypto(world: SimulatedWorld): () => void {
+  const random = world.random('crypto');
+  const { getRandomValues } = crypto;
+  const seeded = (bytes: Uint8Array) =>
+    Object.assign(
+      bytes,
+      bytes.map(() => random.integer(0, 255)),
+    );
+  Object.assign(crypto, { getRandomValues: seeded });
+  return () => Object.assign(crypto, { getRandomValues });
+}
+
+async function runRounds(stage: Stage): Promise<void> {
+  const { world, fleet, callers } = stage;
+  const { store, features, rounds } = fleet.plan;
+  for (const each of [`the store "${store}"`, ...features]) world.count(`seed with ${each}`);
+  fleet.start();
+  await Promise.all(LASTING.map((id) => callers.succeeds('an entity is created', callers.getOrCreate(id))));
+  for (const round of rounds) {
+    const timer = world.time.setTimer(() => world.fail('a round ends', `"${round}" does not`), ROUND_MS);
+    for (const node of fleet.nodes) await fleet.pick([node]);
+    world.note(`round: ${round}`);
+    world.count(`round: ${round}`);
+    await ROUNDS[round](stage);
+    world.note('the faults have ended');
+    await checkRecovery(stage);
+    callers.mayBeParked = () => false;
+    timer.cancel();
+  }
+}
+
+async function checkRecovery(stage: Stage): Promise<void> {
+  const { world, fleet, callers, traffic } = stage;
+  await checkWork(stage);
+  await checkService(
+    stage,
+    'entities answer after the faults',
+    fleet.nodes.filter((node) => node !== READER),
+  );
+  await checkWork(stage);
+  await traffic.watchers.finish();
+  const statuses = (node: string) =>
+    [...(fleet.instances.get(node)?.kinds.values() ?? [])].map((kind) => kind.status());
+  await world.within(ANSWER_MS, 'no request stays pending', () => {
+    const busy = fleet.nodes.find((node) => statuses(node).some(({ pending }) => pending > 0));
+    return busy && `${busy} has some`;
+  });
+  for (const { shards, active } of [SCRIPT, READER].flatMap(statuses))
+    world.check('a script hosts nothing', shards + active > 0 && `it has ${shards} shards and ${active} entities`);
+  const readAll = () =>
+    Promise.all(TRAFFIC_IDS.map((id) => callers.succeeds('a read succeeds', callers.read(id), fleet.nodes)));
+  const [before, listed, after] = [await readAll(), await callers.list(), await readAll()];
+  for (const [at, id] of TRAFFIC_IDS.entries()) {
+    const status = listed.find((each) => each.id === id)?.status;
+    if (before[at]?.revision === after[at]?.revision)
+      world.check(
+        'a list agrees with reads',
+        status !== after[at]?.status && `${id} is ${after[at]?.status}, and listed as ${status}`,
+      );
+  }
+  fleet.app.oracle.checkHistory();
+}
+
+/** Waits for the steps that follow from stored ones. A read would wake an entity, so it comes after the step. */
+async function checkWork({ world, fleet, callers }: Stage): Promise<void> {
+  const { oracle } = fleet.app;
+  const property = 'timers, promises and messages take effect';
+  for (const end = world.time.now() + 2 * WORK_MS; ; await world.sleep(500)) {
+    await world.within(WORK_MS, property, () => oracle.missing('computedAt')[0]?.text);
+    const missing = oracle.missing('place');
+    if (!missing[0]) return;
+    if (world.time.now() > end) world.fail(property, missing[0].text);
+    const ids = new Set(missing.map(({ id }) => id));
+    await Promise.all([...ids].map((id) => callers.succeeds('a read succeeds', callers.read(id))));
+  }
+}

@@ -1,0 +1,71 @@
+import type { EntityStore } from '@synod/entities';
+import type { RandomStream } from '@synod/protocol';
+import type { Repair } from '../faults.ts';
+import type { Incarnation, SimulatedWorld } from '../world.ts';
+
+const METHODS = ['updateOwnership', 'load', 'commit', 'due', 'list'] as const;
+type Method = (typeof METHODS)[number];
+
+/** `lost`: the call takes effect, and then fails. `late`: it fails, and takes effect later. `hanging`: it fails after 20 s. */
+export type CallFault = 'slow' | 'refused' | 'lost' | 'late' | 'hanging';
+
+type Rule = (node: string, method: Method) => CallFault | false;
+
+/** Carries the calls of all instances to their stores, with the faults that the contract of a store allows. */
+export class StoreCalls {
+  readonly #world: SimulatedWorld;
+  readonly #random: RandomStream;
+  readonly #roundTripMs: number;
+  readonly #rules = new Set<Rule>();
+
+  /** `roundTripMs` is 0 for a store that runs in the instance's process. */
+  constructor(world: SimulatedWorld, roundTripMs: number) {
+    this.#world = world;
+    this.#random = world.random('store calls');
+    this.#roundTripMs = roundTripMs;
+  }
+
+  inject(rule: Rule): Repair {
+    this.#rules.add(rule);
+    return () => this.#rules.delete(rule);
+  }
+
+  wrap(store: EntityStore, caller: Incarnation): EntityStore {
+    return {
+      ...store,
+      open: async (options) => {
+        const table = await store.open(options);
+        const methods = METHODS.map((method) => [
+          method,
+          (...args: unknown[]) => this.#call(caller, method, () => Reflect.apply(table[method], table, args)),
+        ]);
+        return { ...table, ...Object.fromEntries(methods) };
+      },
+    };
+  }
+
+  async #call({ node, process }: Incarnation, method: Method, perform: () => Promise<unknown>): Promise<unknown> {
+    const [world, random] = [this.#world, this.#random];
+    if (process.isDead) return new Promise(() => {});
+    const fault = [...this.#rules].map((rule) => rule(node, method)).find(Boolean);
+    if (!fault && this.#roundTripMs === 0) return perform();
+    if (fault) world.count(`${fault} call of the store`);
+    if (fault && method === 'commit') world.note(`${fault} commit of ${node}`);
+    // A call that is on its way to a database outlasts its process.
+    const carrier = this.#roundTripMs > 0 ? world : process;
+    const longestMs = fault === 'slow' ? random.pick([50, 500, 3_000]) : this.#roundTripMs;
+    try {
+      await carrier.sleep(fault === 'hanging' ? 20_000 : random.between(0, longestMs));
+      if (!fault || fault === 'slow') return await perform();
+      if (fault === 'lost') await perform();
+      if (fault === 'late')
+        carrier
+          .sleep(random.between(0, random.pick([100, 1_000, 8_000])))
+          .then(perform)
+          .catch(() => {});
+      throw new Error(`simulated ${fault} call`);
+    } finally {
+      await process.sleep(random.between(0, longestMs));
+    }
+  }
+}
