@@ -13,6 +13,8 @@ export interface SystemInternals {
   readonly host: CellHost;
   readonly cells: CellRegistry;
   readonly transport: Transport | undefined;
+  /** The option `rules`, as a function. */
+  readonly allows: MessageRouter['allows'];
 }
 
 interface HostParts

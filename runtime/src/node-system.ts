@@ -111,7 +111,7 @@ export class NodeSystem implements System {
     const takesSnapshots = options.snapshots !== undefined;
     const own = { clock, storage, seed, incarnation, takesSnapshots, post: this.post };
     this.#host = createHost({ ...parts, ...own, ...lifecycle });
-    this.internals = { host: this.#host, cells, transport };
+    this.internals = { host: this.#host, cells, transport, allows: this.post.allows };
   }
 
   async spawn<TMachine extends AnyStateMachine>(

@@ -49,11 +49,11 @@ export class MessageRouter {
   readonly #parts: RouterParts;
   /** The actor names of recent local addresses, so that an address is not split and hashed for each message. */
   readonly #names = new Map<Address, string>();
-  readonly #allows: ReturnType<typeof readRules> | undefined;
+  readonly allows: ReturnType<typeof readRules> | undefined;
 
   constructor(parts: RouterParts) {
     this.#parts = parts;
-    this.#allows = parts.rules && readRules(parts.rules);
+    this.allows = parts.rules && readRules(parts.rules);
   }
 
   /** The callbacks for the transport. */
@@ -104,7 +104,7 @@ export class MessageRouter {
   #receive(envelope: Envelope): void {
     const { tracer, control, asks, reporter } = this.#parts;
     const { id, from, to, message } = envelope;
-    const refusal = this.#allows && refuseByRules(this.#allows, asks, envelope);
+    const refusal = this.allows && refuseByRules(this.allows, asks, envelope);
     if (refusal) {
       this.forbidden++;
       reporter.refused(refusal.code, refusal.message);

@@ -1,6 +1,7 @@
 import { type Address, type HostInput, nodeOf, type Received, rulesFor } from '@synod/protocol';
 import { invalidSettingError } from '../_shared/store/settings.ts';
 import type { DrainedMessage, ShardCommand, ShardGrant, TableMessage, UpdateMessage } from './messages.ts';
+import type { VersionDemand } from './placement.ts';
 import type { OwnershipMember, OwnershipTable, OwnershipUpdate } from './table.ts';
 
 /** A shard that the table assigns to this instance. A `stopped` shard is never served again under the same token. */
@@ -8,8 +9,19 @@ export interface HeldShard extends ShardGrant {
   readonly phase: 'serving' | 'draining' | 'stopped';
 }
 
+/** What the embedder has found out about this instance. */
+export interface OwnerHealth {
+  /** False if it cannot serve anybody else, for example because it cannot read the store. */
+  readonly isFit: boolean;
+  /**
+   * By the id of a member: whether that member can reach this instance. `oneWay`: its messages arrive, but it does
+   * not answer. `ignored`: its view does not count.
+   */
+  readonly contacts: Readonly<Record<string, 'open' | 'oneWay' | 'cut' | 'ignored'>>;
+}
+
 /** `members` and `shards` are those of the last answer of the store. */
-export interface OwnerContext extends OwnershipTable {
+export interface OwnerContext extends OwnershipTable, OwnerHealth {
   readonly store: Address | null;
   readonly server: Address | null;
   readonly heartbeatMs: number;
@@ -18,8 +30,11 @@ export interface OwnerContext extends OwnershipTable {
   readonly incarnation: number;
   /** This instance, with the heartbeat of its last update. */
   readonly member: OwnershipMember;
-  /** The result of `wantedOwners` for the table. */
+  /** The result of `wantedOwners` for the table and the demands. */
   readonly wanted: readonly (string | null)[];
+  readonly demands: readonly VersionDemand[];
+  /** For each shard on which the store has gone back in time: the highest token that may have been served. */
+  readonly spent: Readonly<Record<number, number>>;
   /** In the order of the shards. */
   readonly held: readonly HeldShard[];
   /** For each other member: how long its heartbeat has been unchanged while the store was answering. */
@@ -30,6 +45,7 @@ export interface OwnerContext extends OwnershipTable {
   readonly answeredAt: number;
   /** Whether the embedder has asked for a read since the last update was sent. */
   readonly wantsRefresh: boolean;
+  readonly wantsToLeave: boolean;
 }
 
 export interface OwnerInput
@@ -43,6 +59,8 @@ export interface OwnerInput
   readonly heartbeatMs?: number;
   /** The time before the first update to `store`. Default 0. */
   readonly joinAfterMs?: number;
+  /** Whether it takes no shards from others before `owner.health` says that they reach it. Default false. */
+  readonly needsContact?: boolean;
 }
 
 export type OwnerEvent =
@@ -58,16 +76,22 @@ export type OwnerEvent =
             | 'lease.ended'
             | 'lease.renewed';
         }
+      | ({ readonly type: 'owner.health' } & OwnerHealth)
+      | { readonly type: 'owner.demand'; readonly demands: readonly VersionDemand[] }
       | { readonly type: 'update.failed'; readonly heartbeat: number }
       | { readonly type: 'member.silent'; readonly id: string; readonly heartbeat: number }
     ));
 
-export const { types, guard, act } = rulesFor<{
+export const { types, guard, act, delay } = rulesFor<{
   context: OwnerContext;
   event: OwnerEvent;
   input: OwnerInput;
   message: UpdateMessage | ShardCommand;
-  emitted: UpdateMessage | ShardCommand | ({ readonly type: 'owner.table' } & OwnershipTable);
+  emitted:
+    | UpdateMessage
+    | ShardCommand
+    | ({ readonly type: 'owner.table' } & OwnershipTable)
+    | { readonly type: 'owner.rewound' };
 }>();
 
 export function initialContext(input: OwnerInput): OwnerContext {
@@ -78,8 +102,9 @@ export function initialContext(input: OwnerInput): OwnerContext {
     if (!(Number.isFinite(given) && given > 0)) throw invalidSettingError(self, name, given, 'a number above 0');
   return {
     ...{ store, server, heartbeatMs, joinAfterMs, incarnation },
-    member: { id, node, url, version, leaseMs, heartbeat: 0, isLeaving: false },
+    member: { id, node, url, version, leaseMs, heartbeat: 0, isLeaving: input.needsContact ?? false },
     ...{ members: [], shards: [], wanted: [], held: [], silentMs: {}, evict: [] },
-    ...{ sentAt: 0, answeredAt: 0, wantsRefresh: false },
+    ...{ sentAt: 0, answeredAt: 0, wantsRefresh: false, wantsToLeave: false },
+    ...{ demands: [], spent: {}, isFit: true, contacts: {} },
   };
 }

@@ -1,6 +1,7 @@
 import { nodeOf } from '@synod/protocol';
 import { act, guard, type HeldShard, type OwnerContext } from './context.ts';
 import type { ShardCommand, ShardGrant } from './messages.ts';
+import { placeWithDemands } from './placement.ts';
 import type { OwnershipUpdate } from './table.ts';
 
 // The rules that acquire, drain and lose shards.
@@ -25,13 +26,29 @@ export const runningShards = (held: readonly HeldShard[]) => held.filter(({ phas
 export const surplusShards = ({ held, wanted, member }: OwnerContext) =>
   held.filter(({ shard, phase }) => phase === 'serving' && wanted[shard] !== member.id);
 
-/** Claims free shards, and assigns stopped ones to their wanted owner. That may be this instance, which thereby gets a new token. */
-export function dueAssignments({ member, members, shards, wanted, held }: OwnerContext): OwnershipUpdate['assign'] {
+/**
+ * Claims free shards, and assigns stopped and spent ones to their wanted owner. That may be this instance, which
+ * thereby gets a new token. A demanded shard of another member is assigned without a drain.
+ */
+export function dueAssignments({
+  member,
+  members,
+  shards,
+  wanted,
+  held,
+  demands,
+  spent,
+}: OwnerContext): OwnershipUpdate['assign'] {
   const versions = new Map<string | null, number>(members.map(({ id, version }) => [id, version]));
   const stopped = new Set(held.filter(({ phase }) => phase === 'stopped').map(({ shard }) => shard));
+  const demanded = new Set(demands.map(({ shard }) => shard));
   return shards.flatMap(({ owner: current, token }, shard) => {
     const owner = wanted[shard] ?? null;
-    const isDue = stopped.has(shard) || (owner === member.id && !versions.has(current));
+    const isDue =
+      stopped.has(shard) ||
+      shard in spent ||
+      (demanded.has(shard) && current !== member.id) ||
+      (owner === member.id && !versions.has(current));
     return isDue ? [{ shard, owner, token, version: versions.get(owner) ?? 0 }] : [];
   });
 }
@@ -40,24 +57,24 @@ export const isListedAsLeaving = ({ member, members }: OwnerContext): boolean =>
   members.some(({ id, isLeaving }) => id === member.id && isLeaving);
 
 export const handOverGuards = {
-  wantsToLeave: guard(({ member }) => member.isLeaving),
+  wantsToLeave: guard(({ wantsToLeave }) => wantsToLeave),
   isHandedOver: guard((owner) => owner.held.length === 0 && isListedAsLeaving(owner)),
   isFromServer: guard('Drained', ({ member }, { from }) => nodeOf(from) === member.node),
 };
 
 export const handOverActions = {
   loseReassigned: act((owner) => {
-    const isCurrent = ({ shard, token }: ShardGrant) => owner.shards[shard]?.token === token;
+    const isCurrent = ({ shard, token }: ShardGrant) => owner.shards[shard]?.token === token && !(shard in owner.spent);
     const gone = owner.held.filter((each) => !isCurrent(each));
     if (gone.length === 0) return {};
     return { change: { held: owner.held.filter(isCurrent) }, ...sendShardCommand(owner, 'Lose', runningShards(gone)) };
   }),
   // A new shard that another member should own is passed on without being served.
   acquireAssigned: act((owner) => {
-    const { member, shards, wanted, held } = owner;
+    const { member, shards, wanted, held, spent } = owner;
     const known = new Set(held.map(({ shard }) => shard));
     const added = shards.flatMap(({ owner: id, token }, shard): HeldShard[] =>
-      id === member.id && !known.has(shard)
+      id === member.id && !known.has(shard) && !(shard in spent)
         ? [{ shard, token, phase: wanted[shard] === id ? 'serving' : 'stopped' }]
         : [],
     );
@@ -69,6 +86,9 @@ export const handOverActions = {
     const surplus = surplusShards(owner);
     return { ...changeShardPhase(owner, surplus, 'draining'), ...sendShardCommand(owner, 'Drain', surplus) };
   }),
+  noteDemands: act('owner.demand', (owner, { demands }) => ({
+    change: placeWithDemands(owner, [...owner.demands, ...demands]),
+  })),
   noteDrained: act('Drained', (owner, { grants }) => changeShardPhase(owner, grants, 'stopped')),
   // Stops all running shards. Serving them again requires a new fencing token, because commits still in flight could
   // otherwise take effect after the next wake-up scan.
@@ -76,5 +96,5 @@ export const handOverActions = {
     const running = runningShards(owner.held);
     return { ...changeShardPhase(owner, running, 'stopped'), ...sendShardCommand(owner, 'Lose', running) };
   }),
-  noteLeaving: act(({ member }) => ({ change: { member: { ...member, isLeaving: true } } })),
+  noteLeaving: act(({ member }) => ({ change: { wantsToLeave: true, member: { ...member, isLeaving: true } } })),
 };

@@ -4,12 +4,14 @@ import { initialContext, types } from './context.ts';
 import { handOverActions, handOverGuards } from './hand-over.ts';
 import { leaseActions, leaseGuards } from './lease.ts';
 import { drained, table } from './messages.ts';
+import { standingActions, standingDelays, standingGuards } from './standing.ts';
 import { instanceStory } from './story.ts';
 
 const machine = setup({
   types,
-  guards: { ...leaseGuards, ...handOverGuards },
-  actions: { ...leaseActions, ...handOverActions },
+  guards: { ...leaseGuards, ...handOverGuards, ...standingGuards },
+  actions: { ...leaseActions, ...handOverActions, ...standingActions },
+  delays: standingDelays,
 }).createMachine({
   id: 'owner',
   context: ({ input }) => initialContext(input),
@@ -20,6 +22,8 @@ const machine = setup({
       on: {
         Drained: { guard: 'isFromServer', actions: 'noteDrained' },
         'member.silent': { actions: 'evictSilent' },
+        'owner.demand': { actions: ['noteDemands', 'drainSurplus'] },
+        'owner.health': { actions: 'noteHealth' },
         'owner.leave': { actions: 'noteLeaving' },
         'owner.close': { target: 'closed', actions: ['loseAll', 'evictSelf'] },
       },
@@ -40,6 +44,29 @@ const machine = setup({
             lapsed: { description: 'It serves nothing until the store answers', on: { 'lease.renewed': 'held' } },
           },
         },
+        standing: {
+          initial: 'applying',
+          states: {
+            applying: {
+              always: [
+                { guard: 'needsNoContact', target: 'active' },
+                { guard: 'mayTakePart', target: 'active', actions: ['takePart', 'evictPredecessors'] },
+              ],
+            },
+            active: {
+              always: [
+                { guard: 'isUnfitBesideOthers', target: 'aside' },
+                { guard: 'isCutOff', target: 'cutOff' },
+              ],
+            },
+            cutOff: { always: { guard: 'isInContact', target: 'active' }, after: { patience: 'aside' } },
+            aside: {
+              description: 'It hands its shards over, and stays a member',
+              entry: 'standAside',
+              always: { guard: 'mayTakePart', target: 'active', actions: 'takePart' },
+            },
+          },
+        },
         update: {
           initial: 'starting',
           states: {
@@ -54,6 +81,7 @@ const machine = setup({
                   actions: [
                     'renewLease',
                     'watchMembers',
+                    'noteRewind',
                     'noteTable',
                     'loseReassigned',
                     'acquireAssigned',

@@ -1,7 +1,7 @@
 import { address } from '@synod/protocol';
 import { act, guard, type OwnerContext } from './context.ts';
 import { dueAssignments, isListedAsLeaving } from './hand-over.ts';
-import { areSameMembers, haveSameTokens, wantedOwners } from './placement.ts';
+import { areSameMembers, haveSameTokens, placeWithDemands } from './placement.ts';
 import type { OwnershipMember, OwnershipUpdate } from './table.ts';
 
 // The rules for updates, the lease and evictions.
@@ -26,6 +26,9 @@ function toStore({ store }: OwnerContext, update: OwnershipUpdate) {
 const hasHeartbeat = (members: OwnershipUpdate['evict'], { id, heartbeat }: OwnershipUpdate['evict'][number]) =>
   members.some((each) => each.id === id && each.heartbeat === heartbeat);
 
+/** Heartbeats are due at multiples of their interval, so that a store can join those of one process. One that is nearly due is skipped. */
+const nextHeartbeatAt = ({ sentAt, heartbeatMs }: OwnerContext) => Math.floor(sentAt / heartbeatMs + 1.1) * heartbeatMs;
+
 const silenceTimers = ({ silentMs }: OwnerContext) => Object.keys(silentMs).map((id) => `silent.${id}`);
 
 export const leaseGuards = {
@@ -40,16 +43,17 @@ export const leaseGuards = {
   isLastUpdate: guard('update.failed', ({ member }, { heartbeat }) => heartbeat === member.heartbeat),
   hasChanges: guard(
     (owner) =>
-      owner.evict.length > 0 ||
-      (owner.member.isLeaving && !isListedAsLeaving(owner)) ||
-      dueAssignments(owner).length > 0,
+      owner.evict.length > 0 || owner.member.isLeaving !== isListedAsLeaving(owner) || dueAssignments(owner).length > 0,
   ),
 };
 
 export const leaseActions = {
   scheduleFirst: act(({ store, joinAfterMs }) => (store ? timer('update.due', joinAfterMs) : {})),
-  scheduleNext: act(({ sentAt, heartbeatMs, wantsRefresh }, { at }) =>
-    timer('update.due', sentAt - at + (wantsRefresh ? Math.min(REFRESH_MS, heartbeatMs) : heartbeatMs)),
+  scheduleNext: act((owner, { at }) =>
+    timer(
+      'update.due',
+      Math.min(nextHeartbeatAt(owner), owner.wantsRefresh ? owner.sentAt + REFRESH_MS : Infinity) - at,
+    ),
   ),
   scheduleRetry: act(({ heartbeatMs }) => timer('update.due', Math.min(RETRY_MS, heartbeatMs))),
   noteRefresh: act(() => ({ change: { wantsRefresh: true } })),
@@ -90,15 +94,35 @@ export const leaseActions = {
       set: timers.filter(({ delayMs }) => delayMs <= owner.heartbeatMs),
     };
   }),
+  // An assignment raises a token by one, so a spent shard is assigned again and again until its token is new.
+  noteRewind: act('Table', (owner, { members, shards = owner.shards }) => {
+    if (shards === owner.shards) return {};
+    const spent: Record<number, number> = {};
+    let isRewound = false;
+    for (const [shard, { token, owner: id }] of shards.entries()) {
+      const known = owner.shards[shard];
+      const wentBack = known && (token < known.token || (token === known.token && id !== known.owner));
+      const highest = owner.spent[shard] ?? (wentBack ? known.token : -1);
+      if (token <= highest) spent[shard] = highest;
+      if (wentBack) isRewound = true;
+    }
+    if (!isRewound) return { change: { spent } };
+    // Members that have come back with the old table would hold their shards for a whole lease.
+    const returned = members.filter(({ id }) => !owner.members.some((each) => each.id === id));
+    const evict = returned.map(({ id, heartbeat }) => ({ id, heartbeat }));
+    return { change: { spent, evict }, emit: { type: 'owner.rewound' } };
+  }),
   noteTable: act('Table', (owner, { members, shards = owner.shards }) => {
     if (haveSameTokens(shards, owner.shards) && areSameMembers(members, owner.members)) return { change: { members } };
     const table = { members, shards };
-    return { change: { ...table, wanted: wantedOwners(table) }, emit: { type: 'owner.table', ...table } };
+    return { change: { ...table, ...placeWithDemands(table, owner.demands) }, emit: { type: 'owner.table', ...table } };
   }),
   evictSilent: act('member.silent', ({ evict }, { id, heartbeat }) => ({
     change: { evict: [...evict.filter((each) => each.id !== id), { id, heartbeat }] },
   })),
-  evictPredecessors: act(({ member, members }) => {
+  // An instance that stands aside evicts nobody: the shards would go to the others first.
+  evictPredecessors: act(({ member, members, wantsToLeave }) => {
+    if (member.isLeaving && !wantsToLeave) return {};
     const earlier = members.filter(({ id, node }) => node === member.node && id !== member.id);
     return { change: { evict: earlier.map(({ id, heartbeat }) => ({ id, heartbeat })) } };
   }),

@@ -60,6 +60,8 @@ function takeWrites(waiting: Set<PendingWrite>): TakenWrite[] {
 
 /** Joins the loads and writes of all entities into few calls to the store, and limits the time of each call. */
 export class BatchedTable {
+  /** The number of calls that have failed or timed out. */
+  failures = 0;
   readonly #table: EntityTable;
   readonly #clock: Clock;
   readonly #callMs: number;
@@ -102,8 +104,10 @@ export class BatchedTable {
    */
   call<T>(work: (table: EntityTable) => Promise<T>, lane = 'query'): Promise<T> {
     return new Promise((resolve, reject) => {
-      const fail = (cause: unknown) =>
+      const fail = (cause: unknown) => {
+        this.failures++;
         reject(isSynodError(cause, 'ENTITY_SHARDS_MISMATCH') ? cause : storeUnavailableError(cause));
+      };
       const hanging = this.#hanging.get(lane);
       if (hanging && hanging.count >= MAX_HANGING) {
         if (this.#clock.now() < hanging.nextAt) return fail(`${MAX_HANGING} calls have no answer.`);

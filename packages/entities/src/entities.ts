@@ -5,14 +5,14 @@ import type { AnyStateMachine, EventObject } from 'xstate';
 import { BatchedTable } from './batched-table.ts';
 import { EntityCalls } from './client/calls.ts';
 import { EntityHandle } from './client/handle.ts';
-import { EntityRouter } from './client/router.ts';
 import { entityInvalidError, storeUnavailableError } from './errors.ts';
 import { checkEntityId, idOfRow, rowIdOf } from './ids.ts';
 import { exposeEntitiesToInspector } from './observe/inspection.ts';
 import { partsOfEntities } from './observe/parts.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
 import { EntityServer } from './owner/server.ts';
-import { startOwnership } from './ownership.ts';
+import { startClientRole, startHostRole } from './roles.ts';
+import { withoutClients } from './routing/members.ts';
 import { type EntitySettings, readEntitySettings } from './settings.ts';
 import type { EntityStatus, EntityStore, EntityTable } from './store.ts';
 import { localStore } from './stores/local.ts';
@@ -68,23 +68,20 @@ async function startInstance(
     for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
   };
   const abort = (error: unknown) => stop().then(() => Promise.reject(error));
-  const update: EntityTable['updateOwnership'] = (change) =>
-    table.call((store) => store.updateOwnership(change), 'lease');
-  const ownership = await startOwnership({ ...settings, id: instance, server, update }).catch(abort);
+  const startRole = settings.isHost ? startHostRole : startClientRole;
+  const { ownership, sender, listen } = await startRole(settings, table, server).catch(abort);
   cleanUps.push(() => ownership.close());
-  const router = new EntityRouter(settings, server, ownership);
-  const calls = new EntityCalls(settings, (batch, ticket) => router.send(batch, ticket));
+  const calls = new EntityCalls(settings, (batch, ticket) => sender.send(batch, ticket));
   const status = () => ({
     shards: server.shards.length,
     active: server.active,
     pending: calls.size,
-    ownership: ownership.table$.value,
+    ownership: withoutClients(ownership.table$.value),
   });
   cleanUps.push(exposeEntitiesToInspector(settings, opened, status));
-  const listener = await router.listen().catch(abort);
+  cleanUps.push(await listen().catch(abort));
   peers.set(name, { table, request: (id, operation) => calls.request(id, operation) });
   cleanUps.push(
-    listener.stop,
     () => peers.delete(name),
     () => calls.close(),
   );

@@ -47,6 +47,16 @@ export function checkEntitiesName(name: unknown): void {
 /** Ends the id of each instance since 0.4.0. The id carries it, because a custom store may drop unknown fields of a member. */
 export const RELEASE_MARK = '.2';
 
+const NO_TRANSPORT_MARK = '-';
+
+/** An id begins with the time of the start, because the ownership protocol prefers the lowest id if two instances lose contact. */
+export function instanceIdOf(startedAt: number, random: string, hasTransport: boolean): string {
+  const time = Math.max(0, Math.floor(startedAt)).toString(36).padStart(9, '0');
+  return time + random.slice(0, 12) + (hasTransport ? '' : NO_TRANSPORT_MARK) + RELEASE_MARK;
+}
+
+export const hasNoTransport = (instance: string): boolean => instance.includes(`${NO_TRANSPORT_MARK}.`);
+
 /** Whether no member runs 0.3.0, so that formats which it cannot read may be written. */
 export const isUpgraded = (members: readonly { readonly id: string }[]): boolean =>
   members.every(({ id }) => id.includes('.'));

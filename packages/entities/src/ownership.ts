@@ -5,10 +5,17 @@ import {
   type OwnershipMember,
   type OwnershipTable,
   type OwnershipUpdate,
+  type VersionDemand,
 } from '@synod/machines/shard-ownership';
 import type { Actor, System } from '@synod/runtime';
+import { internalsOf } from '@synod/runtime/hosting';
 import { BehaviorSubject, filter, firstValueFrom, takeUntil } from 'rxjs';
 import type { EmittedFrom } from 'xstate';
+import type { HostHealth } from './health.ts';
+import { newestStayingVersion } from './routing/members.ts';
+
+/** A lone instance needs this many updates to join, take part, and claim its shards. */
+const START_UPDATES = 3;
 
 /** The part of an instance that runs the entities of its shards. */
 export interface ShardServer {
@@ -18,6 +25,8 @@ export interface ShardServer {
   drain(shards: readonly number[]): Promise<void>;
   /** Stops the entities of these shards at once. */
   lose(shards: readonly number[]): void;
+  /** Checks what it has cached, because the store may have lost writes. */
+  revalidate?(): void;
 }
 
 export interface OwnershipOptions extends Pick<OwnershipMember, 'id' | 'url' | 'version' | 'leaseMs'> {
@@ -26,6 +35,8 @@ export interface OwnershipOptions extends Pick<OwnershipMember, 'id' | 'url' | '
   readonly name: string;
   readonly shards: number;
   readonly server: ShardServer;
+  /** Without it, the instance always takes its share. */
+  readonly health?: HostHealth;
   /** Calls the store. It settles within a few seconds. */
   readonly update: (update: OwnershipUpdate) => Promise<OwnershipTable>;
 }
@@ -34,10 +45,12 @@ export interface OwnershipOptions extends Pick<OwnershipMember, 'id' | 'url' | '
 export interface Ownership {
   /** The latest ownership table. It emits after `ShardServer` has been told which shards it gains or loses. */
   readonly table$: BehaviorSubject<OwnershipTable>;
-  /** The error of the last table update. Set only if that update failed and this instance has no lease. */
+  /** The error of the store, if this instance has no lease because of it, or if no instance serves because of it. */
   readonly failure: unknown;
   /** Schedules a read of the table, after a request found a wrong or missing owner. Many calls share one read. */
   refresh(): void;
+  /** Moves a shard to a member with a version, if one runs. Another member's shard is taken from it without a hand-over. */
+  demand(demand: VersionDemand): void;
   /** Hands all shards over, and resolves when that is done or the lease has ended. The table is still read afterwards. */
   handOver(): Promise<void>;
   /** Removes this instance from the table if the store answers, and stops. */
@@ -55,6 +68,10 @@ class OwnerDriver implements Ownership {
   readonly #actor: Actor<OwnerMachine>;
   readonly #options: OwnershipOptions;
   readonly #updates = new Set<Promise<void>>();
+  /** The demands of this turn of the event loop, by shard. */
+  readonly #demands = new Map<number, VersionDemand>();
+  /** The last health that the actor was told, as JSON. */
+  #health = '';
   #error: unknown;
   #isRefreshing = false;
   #isStopped = false;
@@ -66,23 +83,39 @@ class OwnerDriver implements Ownership {
     this.table$ = new BehaviorSubject(emptyOwnershipTable(options.shards));
     actor.emitted$.subscribe((event) => this.#execute(event));
     actor.subscribe({ complete: () => this.#stopped() });
+    const { health } = options;
+    health?.changed$.subscribe(() => this.#noteHealth(health));
     // The streams of a killed system do not complete.
     void options.system.closed.then(() => this.#stopped());
   }
 
   get failure(): unknown {
-    return this.#actor.getSnapshot().matches({ open: { lease: 'held' } }) ? undefined : this.#error;
+    if (this.#error && !this.#actor.getSnapshot().matches({ open: { lease: 'held' } })) return this.#error;
+    const error = this.#options.health?.storeError;
+    return error && newestStayingVersion(this.table$.value) === 0 ? error : undefined;
   }
 
   async start(): Promise<void> {
     await this.#actor.dispatch({ type: 'owner.refresh' });
-    await Promise.all(this.#updates);
+    for (let count = 0; count < START_UPDATES && !this.#error; count++) await Promise.all(this.#updates);
   }
 
   refresh(): void {
     if (this.#isRefreshing) return;
     this.#isRefreshing = true;
     void this.#dispatch({ type: 'owner.refresh' });
+  }
+
+  demand(demand: VersionDemand): void {
+    const isOpen = ({ shard, version }: VersionDemand) => shard === demand.shard && version >= demand.version;
+    if (this.#actor.getSnapshot().context.demands.some(isOpen)) return;
+    if (demand.version > newestStayingVersion(this.table$.value)) return;
+    if (this.#demands.size === 0)
+      internalsOf(this.#options.system).host.later(() => {
+        void this.#dispatch({ type: 'owner.demand', demands: [...this.#demands.values()] });
+        this.#demands.clear();
+      });
+    this.#demands.set(demand.shard, demand);
   }
 
   async handOver(): Promise<void> {
@@ -112,8 +145,14 @@ class OwnerDriver implements Ownership {
     if (!this.#isStopped) await this.#actor.dispatch(event).catch(() => {});
   }
 
+  #noteHealth({ current }: HostHealth): void {
+    const text = JSON.stringify(current);
+    if (text !== this.#health) void this.#dispatch({ type: 'owner.health', ...current });
+    this.#health = text;
+  }
+
   #execute(event: EmittedFrom<OwnerMachine>): void {
-    const { server } = this.#options;
+    const { server, system, name } = this.#options;
     if (event.type === 'Update') {
       this.#isRefreshing = false;
       const { member, evict, assign } = event;
@@ -126,6 +165,10 @@ class OwnerDriver implements Ownership {
       void server.drain(grants.map(({ shard }) => shard)).then(() => this.#dispatch({ type: 'Drained', grants }));
     } else if (event.type === 'Lose') {
       server.lose(event.grants.map(({ shard }) => shard));
+    } else if (event.type === 'owner.rewound') {
+      const text = `The store of the entities "${name}" has gone back in time, and may have lost acknowledged steps; repeat recent requests with their keys.`;
+      internalsOf(system).host.warn('ENTITY_STORE_REWOUND', text);
+      server.revalidate?.();
     }
   }
 
@@ -135,7 +178,10 @@ class OwnerDriver implements Ownership {
     if (this.#closing) await Promise.all(this.#updates);
     try {
       const { members, shards } = await this.#options.update(update);
+      if (this.#error) this.#options.server.revalidate?.();
       this.#error = undefined;
+      if (!this.#closing && heartbeat === this.#actor.getSnapshot().context.member.heartbeat)
+        this.#options.health?.follow(members);
       // Unchanged shards are omitted to keep the trace small.
       const isSame = haveSameTokens(shards, this.#actor.getSnapshot().context.shards);
       await this.#dispatch({ type: 'Table', id, heartbeat, members, ...(!isSame && { shards }) });
@@ -147,7 +193,10 @@ class OwnerDriver implements Ownership {
   }
 
   #publish(): void {
-    const { members, shards } = this.#actor.getSnapshot().context;
+    const snapshot = this.#actor.getSnapshot();
+    const { members, shards, member, wantsToLeave } = snapshot.context;
+    if (!wantsToLeave && !snapshot.matches({ open: { standing: 'cutOff' } }))
+      this.#options.health?.report(member.isLeaving);
     if (members.length > 0 && members !== this.table$.value.members) this.table$.next({ members, shards });
   }
 
@@ -159,11 +208,11 @@ class OwnerDriver implements Ownership {
   }
 }
 
-/** Starts the actor `NAME.owner`. Resolves after the first update has succeeded or failed. */
+/** Starts the actor `NAME.owner`. Resolves once it has claimed the free shards, or an update has failed. */
 export async function startOwnership(options: OwnershipOptions): Promise<Ownership> {
-  const { system, name, id, url, version, leaseMs } = options;
+  const { system, name, id, url, version, leaseMs, health } = options;
   const actor = await system.spawn(`${name}.owner`, diskless, {
-    input: { id, url, version, leaseMs },
+    input: { id, url, version, leaseMs, needsContact: health !== undefined },
     // After a restart under the same id, the actor would use its tokens a second time.
     supervision: { onFailure: 'escalate' },
   });

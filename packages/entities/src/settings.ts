@@ -1,8 +1,8 @@
 import { type Clock, randomKey } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/hosting';
+import { internalsOf, wallTime } from '@synod/runtime/hosting';
 import { checkVersions } from '@synod/statechart/host';
 import { entityInvalidError } from './errors.ts';
-import { checkEntitiesName, RELEASE_MARK } from './ids.ts';
+import { checkEntitiesName, instanceIdOf } from './ids.ts';
 import type { EntitiesOptions } from './types.ts';
 
 const YEAR_MS = 31_536_000_000;
@@ -25,6 +25,7 @@ export interface EntitySettings
   extends Pick<EntitiesOptions, 'system' | 'name' | 'machine' | 'migrate'>,
     Readonly<Record<NumericOption, number>> {
   readonly version: number;
+  readonly isHost: boolean;
   readonly url: string | null;
   /** The id of this instance, which is new at each start. */
   readonly instance: string;
@@ -40,16 +41,17 @@ export function checkNumericOption(option: NumericOption, value: number): number
 
 /** @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`. */
 export function readEntitySettings(options: EntitiesOptions): EntitySettings {
-  const { system, name, machine, version = 1, migrate, peers, store } = options;
+  const { system, name, machine, version = 1, migrate, peers, store, host: isHost = true } = options;
   const { host, transport } = internalsOf(system);
   checkEntitiesName(name);
   checkVersions(options);
   if (typeof machine?.resolveState !== 'function')
     throw entityInvalidError('option machine', 'use the result of createMachine');
+  if (typeof isHost !== 'boolean') throw entityInvalidError('option host', 'use true or false');
   if (peers && store) throw entityInvalidError('options', 'give either peers or store');
   if (peers?.length && !transport)
     throw entityInvalidError('option peers', 'give the system a transport that reaches them');
-  const { url = peers || system.cluster ? null : (transport?.url ?? null) } = options;
+  const { url = !isHost || peers || system.cluster ? null : (transport?.url ?? null) } = options;
   if (store && url !== null && (!URL.canParse(url) || !/^wss?:\/\/(?!(0\.0\.0\.0|\[::\]):)/.test(url)))
     throw entityInvalidError(
       `address ${url}`,
@@ -62,6 +64,6 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     ]),
   ) as Record<NumericOption, number>;
   const { clock, warn } = host;
-  const instance = randomKey().slice(0, 16) + RELEASE_MARK;
-  return { ...numbers, system, name, machine, version, migrate, url, clock, warn, instance };
+  const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
+  return { ...numbers, system, name, machine, version, migrate, isHost, url, clock, warn, instance };
 }

@@ -13,6 +13,8 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly peers?: readonly string[] | undefined;
   /** Default: the system's own storage, or the replicated store if there are `peers`. */
   readonly store?: EntityStore | undefined;
+  /** False: a client for scripts, which runs no entities. It reads the store, and needs a transport only to write. Default true. */
+  readonly host?: boolean | undefined;
   /** The version of the machine, as for `spawn`. Default 1. */
   readonly version?: number | undefined;
   /** For each earlier version, how to get to the next one. An entity is migrated when it is loaded. */

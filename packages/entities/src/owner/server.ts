@@ -46,6 +46,10 @@ export class EntityServer implements ShardServer {
     return this.#active.size;
   }
 
+  tokenOf(shard: number): number | undefined {
+    return this.#tokens.get(shard);
+  }
+
   serves(shard: number): boolean {
     return this.#tokens.has(shard);
   }

@@ -1,0 +1,86 @@
+import type { OwnershipUpdate } from '@synod/machines/shard-ownership';
+import { internalsOf } from '@synod/runtime/hosting';
+import { Subscription } from 'rxjs';
+import type { BatchedTable } from './batched-table.ts';
+import { ClientSender } from './client/client-sender.ts';
+import { OwnerDirectory } from './client/directory.ts';
+import { EntityRouter } from './client/router.ts';
+import { HostHealth } from './health.ts';
+import type { EntityServer } from './owner/server.ts';
+import { type Ownership, startOwnership } from './ownership.ts';
+import { EntityListener } from './routing/listener.ts';
+import type { EntitySettings } from './settings.ts';
+
+/** How long a starting host waits to be reached by the others, in milliseconds. It keeps trying afterwards. */
+const ADMISSION_MS = 200;
+
+/** The parts in which a host and a client differ. */
+export interface InstanceRole {
+  readonly ownership: Ownership;
+  readonly sender: Pick<EntityRouter, 'send'>;
+  /** Starts to answer other instances. Returns the function that ends this. */
+  listen(): Promise<() => unknown>;
+}
+
+/** Only an exclusive store has an endless lease. */
+const isShared = ({ leaseMs }: EntitySettings) => leaseMs < Number.MAX_SAFE_INTEGER;
+
+const updaterOf = (table: BatchedTable) => (update: OwnershipUpdate) =>
+  table.call((store) => store.updateOwnership(update), 'lease');
+
+export async function startHostRole(
+  settings: EntitySettings,
+  table: BatchedTable,
+  server: EntityServer,
+): Promise<InstanceRole> {
+  const health = new HostHealth(settings, table);
+  const ownership = await startOwnership({
+    ...settings,
+    id: settings.instance,
+    server,
+    update: updaterOf(table),
+    ...(isShared(settings) && { health }),
+  });
+  return {
+    ownership,
+    sender: new EntityRouter(settings, server, ownership),
+    async listen() {
+      const { contacts } = health;
+      const listener = await new EntityListener(settings, server, ownership).listen(contacts);
+      ownership.table$.subscribe(() => contacts.probe());
+      await admission(settings, ownership);
+      // A host keeps its process alive, also if it sends no heartbeats.
+      const keepAlive = settings.clock.setTimer(() => {}, Infinity);
+      return () => {
+        keepAlive.cancel();
+        return listener.stop();
+      };
+    },
+  };
+}
+
+/** Waits until the host can take over, because a deployment may stop its predecessor next. */
+async function admission({ instance, clock }: EntitySettings, { table$ }: Ownership): Promise<void> {
+  const waiting = new Subscription();
+  await new Promise<void>((resolve) => {
+    const timer = clock.setTimer(resolve, ADMISSION_MS);
+    waiting.add(() => timer.cancel());
+    waiting.add(
+      table$.subscribe(({ members }) => members.some(({ id, isLeaving }) => id === instance && isLeaving) || resolve()),
+    );
+  });
+  waiting.unsubscribe();
+}
+
+/** The `server` of a client stays closed. */
+export async function startClientRole(
+  settings: EntitySettings,
+  table: BatchedTable,
+  server: EntityServer,
+): Promise<InstanceRole> {
+  server.close();
+  const ownership = new OwnerDirectory(settings, updaterOf(table));
+  const reachesHosts = isShared(settings) && internalsOf(settings.system).transport;
+  const router = reachesHosts ? new EntityRouter(settings, server, ownership) : undefined;
+  return { ownership, sender: new ClientSender(settings, table, router), listen: async () => () => {} };
+}

@@ -1,0 +1,179 @@
+import type { OwnershipMember, ShardOwner } from '@synod/machines/shard-ownership';
+import { describeError, isSynodError } from '@synod/protocol';
+import { internalsOf } from '@synod/runtime/hosting';
+import { RequestDelivery } from '@synod/runtime/wire';
+import { isUpgraded } from '../ids.ts';
+import { type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
+import type { EntitySettings } from '../settings.ts';
+import { askInstance } from './members.ts';
+import { ANSWER_MS, BUNDLE_BYTES, type BundleAnswer, type EntityBundle, MAX_BUNDLE_BATCHES } from './questions.ts';
+import { notHandled, resultForAll } from './results.ts';
+
+/** The approximate size of a request without its event and input, in bytes. */
+const REQUEST_BYTES = 256;
+
+/** One try of a batch. */
+export interface BatchTry {
+  readonly batch: EntityBatch;
+  readonly shard: number;
+  readonly token: number;
+  readonly delivery: RequestDelivery;
+  settle(results: EntityResult[]): void;
+}
+
+type BundleContent = Pick<EntityBundle, 'batches' | 'tokens' | 'continues'>;
+
+const EMPTY: BundleContent = { batches: [], tokens: [] };
+
+const isPoll = ({ batch }: BatchTry) => batch.requests[0]?.operation.type === 'poll';
+
+const bytesOf = ({ batch }: BatchTry) =>
+  batch.requests.reduce(
+    (sum, { operation: { event, input } }) => sum + REQUEST_BYTES + (event?.length ?? 0) + (input?.length ?? 0),
+    batch.id.length,
+  );
+
+/** Other refusals, such as that of a full mailbox, may concern only the second copy of a duplicated message. */
+const hasNotArrived = (error: unknown): boolean =>
+  isSynodError(error) &&
+  error.definite &&
+  ['ASK_TIMEOUT', 'MESSAGE_UNDELIVERED', 'ACTOR_FORBIDDEN'].includes(error.code);
+
+/** Carries batches to one other instance, directly or through a third. */
+export class OwnerLink {
+  readonly owner: OwnershipMember;
+  /** Whether the owner understands bundles. */
+  readonly isUpgraded: boolean;
+  readonly #settings: EntitySettings;
+  readonly #nextNumber: () => number;
+  readonly #relays: () => readonly string[];
+  readonly #waiting: BatchTry[] = [];
+  readonly #sent = new Set<BatchTry>();
+  /** The numbers of the unanswered bundles, in ascending order. */
+  readonly #open = new Set<number>();
+  /** The node to which bundles go. */
+  #route: string;
+  #searchedAt = -Infinity;
+
+  /** The numbers outlast the link, because an evicted owner may return. `relays` returns the nodes to try if the owner does not answer. */
+  constructor(
+    settings: EntitySettings,
+    owner: OwnershipMember,
+    nextNumber: () => number,
+    relays: () => readonly string[],
+  ) {
+    this.owner = owner;
+    this.isUpgraded = isUpgraded([owner]);
+    this.#settings = settings;
+    this.#nextNumber = nextNumber;
+    this.#relays = relays;
+    this.#route = owner.node;
+  }
+
+  send(attempt: BatchTry): void {
+    if (this.#waiting.push(attempt) === 1) internalsOf(this.#settings.system).host.later(() => this.#flush());
+  }
+
+  /** Gives up on the tries whose shards have another token now. */
+  abandonMoved(shards: readonly ShardOwner[]): void {
+    for (const attempt of this.#sent) {
+      if (shards[attempt.shard]?.token === attempt.token) continue;
+      attempt.delivery.withdraw();
+      this.#fail(attempt, 'it has lost the shard.', false);
+    }
+  }
+
+  #flush(): void {
+    const requests: BatchTry[] = [];
+    const polls: BatchTry[] = [];
+    for (const attempt of this.#waiting.splice(0)) {
+      if (attempt.delivery.isWithdrawn) attempt.settle(notHandled(attempt.batch, 'its batch was withdrawn.'));
+      else (isPoll(attempt) ? polls : requests).push(attempt);
+    }
+    this.#sendInBundles(requests, ANSWER_MS);
+    this.#sendInBundles(polls, ANSWER_MS + LONG_POLL_MS);
+    if (this.#route !== this.owner.node) this.#searchRoute();
+  }
+
+  #sendInBundles(tries: readonly BatchTry[], timeoutMs: number): void {
+    const limit = this.isUpgraded ? MAX_BUNDLE_BATCHES : 1;
+    for (let start = 0, end = 0; start < tries.length; start = end) {
+      for (let bytes = 0; end < tries.length && end - start < limit; end++) {
+        bytes += bytesOf(tries[end] as BatchTry);
+        if (bytes > BUNDLE_BYTES && end > start) break;
+      }
+      void this.#exchange(tries.slice(start, end), timeoutMs);
+    }
+  }
+
+  /** An answer has the results that are ready, so a slow entity delays no other. Further questions fetch the rest. */
+  async #exchange(tries: readonly BatchTry[], timeoutMs: number): Promise<void> {
+    const { clock } = this.#settings;
+    const [deadline, delivery] = [clock.now() + timeoutMs, new RequestDelivery()];
+    // A withdrawn batch takes its unsent bundle with it. The other batches are then tried again.
+    const queue = { withdrawn: () => delivery.withdraw() };
+    for (const attempt of tries) {
+      attempt.delivery.held(queue);
+      this.#sent.add(attempt);
+    }
+    const bundle = this.#begin({ batches: tries.map(({ batch }) => batch), tokens: tries.map(({ token }) => token) });
+    let answer: BundleAnswer | undefined;
+    try {
+      const question = this.isUpgraded ? bundle : bundle.batches[0];
+      const first = await askInstance(this.#settings, this.#route, question, timeoutMs, delivery);
+      answer = (this.isUpgraded ? first : [[0, first]]) as BundleAnswer;
+      for (;;) {
+        for (const [index, results] of answer) this.#settle(tries[index] as BatchTry, unpackResults(results));
+        if (!tries.some((attempt) => this.#sent.has(attempt))) break;
+        answer = await this.#ask(this.#route, { ...EMPTY, continues: bundle.number }, deadline - clock.now());
+      }
+    } catch (error) {
+      for (const attempt of tries) this.#fail(attempt, describeError(error), !answer && hasNotArrived(error));
+      // A relay must not get around the owner's rules.
+      if (this.isUpgraded && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.#searchRoute();
+    }
+    this.#open.delete(bundle.number);
+  }
+
+  #begin(content: BundleContent): EntityBundle {
+    const number = this.#nextNumber();
+    const [floor = number] = this.#open.add(number);
+    const { instance: caller, version } = this.#settings;
+    return { caller, version, owner: this.owner.id, number, floor, ...content };
+  }
+
+  #ask(node: string, content: BundleContent, timeoutMs: number): Promise<BundleAnswer> {
+    const bundle = this.#begin(content);
+    const answer = askInstance(this.#settings, node, bundle, Math.max(0, timeoutMs)) as Promise<BundleAnswer>;
+    return answer.finally(() => this.#open.delete(bundle.number));
+  }
+
+  #settle(attempt: BatchTry, results: EntityResult[]): void {
+    if (this.#sent.delete(attempt)) attempt.settle(results);
+  }
+
+  #fail(attempt: BatchTry, why: string, definite: boolean): void {
+    const retry = `its owner ${this.owner.node} did not answer: ${why}`;
+    this.#settle(attempt, resultForAll(attempt.batch, { retry, definite }));
+  }
+
+  /** Sends an empty bundle along each route, and takes one that answers. The direct route has priority. */
+  #searchRoute(): void {
+    const { clock, name, warn } = this.#settings;
+    const { node } = this.owner;
+    if (clock.now() < this.#searchedAt + ANSWER_MS) return;
+    this.#searchedAt = clock.now();
+    let isFound = false;
+    const test = async (route: string) => {
+      await this.#ask(route, EMPTY, ANSWER_MS);
+      if (route === node || !isFound) this.#route = route;
+      isFound = true;
+    };
+    void Promise.allSettled([node, ...this.#relays()].map(test)).then(() => {
+      if (!isFound) this.#route = node;
+      if (this.#route === node) return;
+      const text = `${node} does not answer, so requests to its entities "${name}" go through another instance`;
+      warn('ENTITY_UNREACHABLE', `${text}; check its option url and the network.`);
+    });
+  }
+}

@@ -1,0 +1,145 @@
+import type { OwnershipMember } from '@synod/machines/shard-ownership';
+import { describeError, nodeOf, SynodError } from '@synod/protocol';
+import { startRequestHandler } from '@synod/replicated/request-handler';
+import { internalsOf } from '@synod/runtime/hosting';
+import { isUpgraded, rowIdOf, shardOfRow } from '../ids.ts';
+import { MAX_REQUEST_AGE_MS } from '../owner/receipts.ts';
+import type { EntityServer } from '../owner/server.ts';
+import type { Ownership } from '../ownership.ts';
+import { type EntityBatch, type EntityResult, LONG_POLL_MS, packResults } from '../requests.ts';
+import type { EntitySettings } from '../settings.ts';
+import type { HostContacts } from './contacts.ts';
+import { askInstance, isHostMember, requestActorOf } from './members.ts';
+import { ANSWER_MS, type EntityBundle, entityQuestionSchema } from './questions.ts';
+import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from './results.ts';
+import { BundleResults, CallerTries } from './tries.ts';
+
+/** The most bundles of unknown callers that are remembered between two sweeps. */
+const MAX_UNKNOWN = 2_000;
+
+/** The time between two sweeps for callers that are gone, in milliseconds. */
+const SWEEP_MS = 60_000;
+
+/** A refusal that does not say whether a copy of the question was handled. */
+const refusal = (text: string) => new SynodError('ENTITY_UNREACHABLE', text);
+
+/**
+ * Accepts the batches of other instances. Only those that the ownership table lists may call, and not every node that
+ * the transport admits, such as a web page.
+ */
+export class EntityListener {
+  readonly #settings: EntitySettings;
+  readonly #server: EntityServer;
+  readonly #ownership: Ownership;
+  /** By the caller's node and id. */
+  readonly #callers = new Map<string, CallerTries>();
+  #members = new Map<string, OwnershipMember>();
+  #unknown = 0;
+  #sweptAt = 0;
+
+  constructor(settings: EntitySettings, server: EntityServer, ownership: Ownership) {
+    this.#settings = settings;
+    this.#server = server;
+    this.#ownership = ownership;
+    ownership.table$.subscribe(({ members }) => {
+      this.#members = new Map(members.map((member) => [member.id, member]));
+      this.#sweep();
+    });
+  }
+
+  listen(contacts: HostContacts): Promise<{ stop(): Promise<void> }> {
+    const { system } = this.#settings;
+    return startRequestHandler(system, requestActorOf(this.#settings), entityQuestionSchema, (question, from) => {
+      if ('batches' in question) return this.#answerBundle(question, nodeOf(from));
+      return 'probe' in question ? contacts.answer(question, nodeOf(from)) : this.#answerBatch(question, nodeOf(from));
+    });
+  }
+
+  /** A single batch from a later release than 0.3.0 was meant for a predecessor of this instance. */
+  async #answerBatch(batch: EntityBatch, node: string): Promise<Uint8Array> {
+    const caller = this.#members.get(batch.caller);
+    const isMisdirected = isUpgraded([{ id: batch.caller }]);
+    if (caller?.node === node && !isMisdirected) return this.#pack(await this.#handle(batch, caller.version));
+    return this.#pack(resultForAll(batch, { retry: this.#unknownCaller, definite: !isMisdirected }));
+  }
+
+  #answerBundle(bundle: EntityBundle, sender: string): Promise<unknown> {
+    const { system, instance, clock } = this.#settings;
+    const { caller, batches, tokens, version, continues, origin = sender } = bundle;
+    if (origin !== sender && ![...this.#members.values()].some(({ node }) => node === sender))
+      throw refusal(this.#unknownCaller);
+    const [key, member] = [`${origin} ${caller}`, this.#members.get(caller)];
+    const tries = this.#callers.get(key) ?? new CallerTries();
+    if (member?.node === origin) tries.isClient = !isHostMember(member);
+    const isKnown = tries.isClient || member?.node === origin;
+    if (!isKnown) this.#ownership.refresh();
+    if (!isKnown && (bundle.owner !== instance || ++this.#unknown > MAX_UNKNOWN)) throw refusal(this.#unknownCaller);
+    this.#callers.set(key, tries);
+    tries.usedAt = clock.now();
+    if (bundle.owner !== instance) return this.#relay(bundle, sender);
+    // An answer to a copy could overtake the true one.
+    if (!tries.admit(bundle)) return new Promise(() => {});
+    if (continues !== undefined)
+      return tries.seen.get(continues)?.take() ?? Promise.reject(refusal('The results are gone.'));
+    if (!isKnown || batches.length === 0)
+      return Promise.resolve(
+        batches.map((batch, index) => [index, packResults(notHandled(batch, this.#unknownCaller))]),
+      );
+    const results = new BundleResults(batches.length, internalsOf(system).host.later);
+    tries.seen.set(bundle.number, results);
+    const failed = (error: unknown) => system.failed(requestActorOf(this.#settings), error);
+    for (const [index, batch] of batches.entries())
+      this.#handle(batch, version, tokens[index] ?? 0)
+        .then((handled) => results.add(index, this.#pack(handled)))
+        .catch(failed);
+    return results.take();
+  }
+
+  async #relay(bundle: EntityBundle, origin: string): Promise<unknown> {
+    const { node } = this.#settings.system;
+    const owner = this.#members.get(bundle.owner);
+    if (!owner || owner.node === node || bundle.origin) throw refusal(`Another instance runs on ${node}.`);
+    const mayWait = bundle.continues !== undefined || bundle.batches[0]?.requests[0]?.operation.type === 'poll';
+    try {
+      return await askInstance(
+        this.#settings,
+        owner.node,
+        { ...bundle, origin },
+        ANSWER_MS + (mayWait ? LONG_POLL_MS : 0),
+      );
+    } catch (error) {
+      throw refusal(describeError(error));
+    }
+  }
+
+  /** A batch of 0.3.0 names no token. */
+  #handle(batch: EntityBatch, callerVersion: number, sentFor?: number): Promise<EntityResult[]> {
+    const { system, shards, version: own } = this.#settings;
+    const shard = shardOfRow(rowIdOf(batch.id), shards);
+    const token = this.#server.tokenOf(shard);
+    if (token === undefined || token !== (sentFor ?? token))
+      return Promise.resolve(notHandled(batch, `${system.node} does not serve its shard.`));
+    const version = versionNeededFor(batch, callerVersion);
+    if (version <= own) return this.#server.handle(batch);
+    this.#ownership.demand({ shard, token, version });
+    return Promise.resolve(awaitingVersion(batch, version));
+  }
+
+  get #unknownCaller(): string {
+    return `${this.#settings.system.node} does not know this instance.`;
+  }
+
+  #pack(results: EntityResult[]): Uint8Array {
+    if (results.some(needsRetry)) this.#ownership.refresh();
+    return packResults(results);
+  }
+
+  /** Forgets a caller once an entity would refuse its last request as too old. */
+  #sweep(): void {
+    const now = this.#settings.clock.now();
+    if (now < this.#sweptAt + SWEEP_MS) return;
+    this.#sweptAt = now;
+    this.#unknown = 0;
+    for (const [key, { usedAt }] of this.#callers) if (usedAt < now - MAX_REQUEST_AGE_MS) this.#callers.delete(key);
+  }
+}

@@ -1,0 +1,30 @@
+import type { OwnershipMember, OwnershipTable } from '@synod/machines/shard-ownership';
+import { address } from '@synod/protocol';
+import { askRequestHandler } from '@synod/replicated/request-handler';
+import type { RequestDelivery } from '@synod/runtime/wire';
+import type { EntitySettings } from '../settings.ts';
+
+/** The version with which a client is listed. No machine has it. */
+export const CLIENT_VERSION = 0;
+
+export const isHostMember = ({ version }: OwnershipMember): boolean => version !== CLIENT_VERSION;
+
+export const withoutClients = ({ members, shards }: OwnershipTable): OwnershipTable => ({
+  members: members.filter(isHostMember),
+  shards,
+});
+
+/** The highest version among the members that take shards, or 0. */
+export const newestStayingVersion = ({ members }: OwnershipTable): number =>
+  members.reduce((newest, { version, isLeaving }) => (isLeaving ? newest : Math.max(newest, version)), 0);
+
+export const requestActorOf = ({ name }: EntitySettings): string => `${name}.requests`;
+
+export const askInstance = (
+  settings: EntitySettings,
+  node: string,
+  question: unknown,
+  timeoutMs: number,
+  delivery?: RequestDelivery,
+): Promise<unknown> =>
+  askRequestHandler(settings.system, address(requestActorOf(settings), node), question, timeoutMs, delivery);

@@ -1,0 +1,46 @@
+import * as v from 'valibot';
+import { entityBatchSchema } from '../requests.ts';
+
+// The questions that the actor `NAME.requests` answers.
+
+/** How long an owner may take before a batch is sent again, in milliseconds. */
+export const ANSWER_MS = 2_000;
+
+/** The most batches in a bundle. */
+export const MAX_BUNDLE_BATCHES = 64;
+
+/** A bundle or an answer is larger than this many bytes only if it holds a single batch. */
+export const BUNDLE_BYTES = 65_536;
+
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const text = v.pipe(v.string(), v.maxLength(1_024));
+
+/** The batches that a caller has for one owner in a turn of the event loop. Each try of a batch is in a new bundle. */
+const bundleSchema = v.object({
+  /** The ids of the two instances. */
+  caller: text,
+  owner: text,
+  /** The version of the caller's machine. */
+  version: count,
+  /** Numbers the caller's bundles. The caller no longer waits for those below `floor`. */
+  number: count,
+  floor: count,
+  batches: v.pipe(v.array(entityBatchSchema), v.maxLength(MAX_BUNDLE_BATCHES)),
+  /** For each batch, the fencing token under which it may be handled. */
+  tokens: v.array(count),
+  /** Asks for more results of the bundle with this number. */
+  continues: v.exactOptional(count),
+  /** The caller's node, if another member has relayed the bundle. */
+  origin: v.exactOptional(text),
+});
+export type EntityBundle = v.InferOutput<typeof bundleSchema>;
+
+/** The packed results of the batches that have finished, each with its index in the bundle. */
+export type BundleAnswer = [index: number, results: Uint8Array][];
+
+/** The receiver of a `call` sends an `echo` to the caller, and then answers whether that has arrived. */
+const probeSchema = v.object({ probe: v.picklist(['call', 'echo']), caller: text, receiver: text });
+export type ContactProbe = v.InferOutput<typeof probeSchema>;
+
+/** Instances of 0.3.0 send and understand only single batches. */
+export const entityQuestionSchema = v.union([bundleSchema, probeSchema, entityBatchSchema]);
