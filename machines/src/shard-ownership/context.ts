@@ -46,6 +46,8 @@ export interface OwnerContext extends OwnershipTable, OwnerHealth {
   /** Whether the embedder has asked for a read since the last update was sent. */
   readonly wantsRefresh: boolean;
   readonly wantsToLeave: boolean;
+  /** Whether it has begun to take part since its last update. The table cannot tell, because a store may list it as leaving. */
+  readonly isReturning: boolean;
 }
 
 export interface OwnerInput
@@ -104,7 +106,7 @@ export function initialContext(input: OwnerInput): OwnerContext {
     ...{ store, server, heartbeatMs, joinAfterMs, incarnation },
     member: { id, node, url, version, leaseMs, heartbeat: 0, isLeaving: input.needsContact ?? false },
     ...{ members: [], shards: [], wanted: [], held: [], silentMs: {}, evict: [] },
-    ...{ sentAt: 0, answeredAt: 0, wantsRefresh: false, wantsToLeave: false },
+    ...{ sentAt: 0, answeredAt: 0, wantsRefresh: false, wantsToLeave: false, isReturning: false },
     ...{ demands: [], spent: {}, isFit: true, contacts: {} },
   };
 }

@@ -43,7 +43,9 @@ export const leaseGuards = {
   isLastUpdate: guard('update.failed', ({ member }, { heartbeat }) => heartbeat === member.heartbeat),
   hasChanges: guard(
     (owner) =>
-      owner.evict.length > 0 || owner.member.isLeaving !== isListedAsLeaving(owner) || dueAssignments(owner).length > 0,
+      owner.evict.length > 0 ||
+      (owner.member.isLeaving ? !isListedAsLeaving(owner) : owner.isReturning) ||
+      dueAssignments(owner).length > 0,
   ),
 };
 
@@ -60,7 +62,7 @@ export const leaseActions = {
   sendUpdate: act((owner, { at }) => {
     const member = { ...owner.member, heartbeat: owner.member.heartbeat + 1 };
     return {
-      change: { member, sentAt: at, wantsRefresh: false },
+      change: { member, sentAt: at, wantsRefresh: false, isReturning: false },
       ...toStore(owner, { member, evict: owner.evict, assign: dueAssignments(owner) }),
       cancel: 'update.due',
       // Time out after half the lease, because slower replies could not renew it in time.

@@ -50,5 +50,5 @@ export const standingDelays = {
 export const standingActions = {
   noteHealth: act('owner.health', (_, { isFit, contacts }) => ({ change: { isFit, contacts } })),
   standAside: act(({ member }) => ({ change: { member: { ...member, isLeaving: true } } })),
-  takePart: act(({ member }) => ({ change: { member: { ...member, isLeaving: false } } })),
+  takePart: act(({ member }) => ({ change: { isReturning: true, member: { ...member, isLeaving: false } } })),
 };
