@@ -55,6 +55,8 @@ export class NodeSystem implements System {
   readonly #watches: ActorWatches;
   readonly #remote: RemoteSnapshots;
   readonly #cells = new CellRegistry((name) => this.post.resume(name));
+  /** The host of persisted machines, which reach the storage through `StoredActors`. */
+  readonly #persistHost: CellHost;
   readonly #host: CellHost;
   readonly #embedder: Address;
   readonly #incarnationId: string;
@@ -111,6 +113,7 @@ export class NodeSystem implements System {
     const takesSnapshots = options.snapshots !== undefined;
     const own = { clock, storage, seed, incarnation, takesSnapshots, post: this.post };
     this.#host = createHost({ ...parts, ...own, ...lifecycle });
+    this.#persistHost = { ...this.#host, storage: this.storage as unknown as Storage };
     this.internals = { host: this.#host, cells, transport, allows: this.post.allows };
   }
 
@@ -271,7 +274,8 @@ export class NodeSystem implements System {
     if (this.#stopping) throw systemStoppedError();
     if (!isActorName(name) || isAskName(name) || name === SYSTEM_ACTOR) throw nameInvalidError('an actor', name);
     if (this.#cells.has(name)) throw nameTakenError(name, this.node);
-    return this.#cells.start(name, createCell(this.#host, address(name, this.node), logic, options), emitted);
+    const host = options.persist ? this.#persistHost : this.#host;
+    return this.#cells.start(name, createCell(host, address(name, this.node), logic, options), emitted);
   }
 
   #release(): void {

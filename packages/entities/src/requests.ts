@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import type { ValueTraits } from '@synod/statechart/host';
 import * as v from 'valibot';
 import type { StateValue } from 'xstate';
 import { isEntityId } from './ids.ts';
@@ -49,6 +50,8 @@ export interface StoredSnapshot {
   readonly value: StateValue;
   readonly context: unknown;
   readonly output: unknown;
+  /** The traits of `{ context, output }`, such as shared references. */
+  readonly traits?: ValueTraits | undefined;
   readonly status: EntityStatus;
   readonly error: string | undefined;
   readonly revision: number;

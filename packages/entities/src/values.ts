@@ -1,6 +1,6 @@
 import type { Message } from '@synod/protocol';
 import { unpackText } from '@synod/runtime';
-import { StorageDecoder, StorageEncoder } from '@synod/statechart/host';
+import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/host';
 import { Packr } from 'msgpackr';
 import { entityInvalidError, entityTooLargeError } from './errors.ts';
 
@@ -21,7 +21,28 @@ export function packTransient(value: unknown): Uint8Array {
 
 export const unpackBytes = (bytes: Uint8Array): unknown => unpackText(packr, bytes);
 
-export const decodeStored = (value: unknown): unknown => new StorageDecoder().value(value, []);
+export const decodeStored = (value: unknown, traits?: ValueTraits): unknown =>
+  new StorageDecoder().value(value, [], traits);
+
+/**
+ * The traits of an argument precede it in a MessagePack extension: a tag, four bytes of length, a type and the content.
+ * To msgpackr this type only labels the next value, so 0.3.0 reads the argument and skips the traits.
+ */
+const [EXTENSION_TAG, LABEL_TYPE, HEADER_BYTES] = [0xc9, 0x69, 6];
+
+/** Leaves out traits that do not fit. */
+function withTraits(bytes: Uint8Array, traits: ValueTraits): Uint8Array {
+  const content = packBytes(traits);
+  const all = new Uint8Array(HEADER_BYTES + content.length + bytes.length);
+  all.set([EXTENSION_TAG, 0, 0, 0, 0, LABEL_TYPE]);
+  new DataView(all.buffer).setUint32(1, content.length);
+  all.set(content, HEADER_BYTES);
+  all.set(bytes, HEADER_BYTES + content.length);
+  return all.length > MAX_VALUE_BYTES ? bytes : all;
+}
+
+/** The size to which the errors in an argument are cut if it is too large. */
+const CUT_ERROR_BYTES = 16_000;
 
 /** Encodes an event or an input. It may hold whatever a stored context may. @throws SynodError `NOT_SERIALISABLE`, `ENTITY_TOO_LARGE`. */
 export function packArgument(name: string, what: 'event' | 'input', value: unknown): Uint8Array {
@@ -31,9 +52,21 @@ export function packArgument(name: string, what: 'event' | 'input', value: unkno
       'event',
       `send an object such as { type: 'PAY' }, whose type does not begin with "xstate."`,
     );
-  const bytes = packBytes(new StorageEncoder(name, () => undefined).value(value, what));
+  let bytes = packEncoded(new StorageEncoder(name, () => undefined), what, value);
+  if (bytes.length > MAX_VALUE_BYTES)
+    bytes = packEncoded(new StorageEncoder(name, () => undefined, { errorBytes: CUT_ERROR_BYTES }), what, value);
   if (bytes.length > MAX_VALUE_BYTES) throw entityTooLargeError(`The ${what}`, bytes.length, MAX_VALUE_BYTES);
   return bytes;
 }
 
-export const unpackArgument = (bytes: Uint8Array): unknown => decodeStored(unpackBytes(bytes));
+function packEncoded(encoder: StorageEncoder, what: string, value: unknown): Uint8Array {
+  const encoded = encoder.value(value, what);
+  const traits = encoder.traitsOf(encoded);
+  return traits ? withTraits(packBytes(encoded), traits) : packBytes(encoded);
+}
+
+export function unpackArgument(bytes: Uint8Array): unknown {
+  if (bytes[0] !== EXTENSION_TAG || bytes[HEADER_BYTES - 1] !== LABEL_TYPE) return decodeStored(unpackBytes(bytes));
+  const end = HEADER_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
+  return decodeStored(unpackBytes(bytes.subarray(end)), unpackBytes(bytes.subarray(HEADER_BYTES, end)) as ValueTraits);
+}

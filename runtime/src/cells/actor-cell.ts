@@ -2,6 +2,7 @@ import {
   type Address,
   actorOf,
   type DurableState,
+  describeError,
   type Message,
   type MessageValidation,
   senderOf,
@@ -73,6 +74,11 @@ export class ActorCell extends HostingCell implements ActorHost {
 
   inspect(event: InspectionEvent): void {
     this.trace?.inspect(event);
+  }
+
+  effectFailed(error: unknown): void {
+    const text = `An async action, a cleanup or a listener of ${this.address} failed: ${describeError(error)}`;
+    this.host.warn('EFFECT_FAILED', text, error);
   }
 
   protected begin(seed: number, state: DurableState | undefined): Promise<void> | undefined {

@@ -15,6 +15,7 @@ import type { ArrivedMessage } from '../mailbox.ts';
 import { actorCrashedError } from '../system-errors.ts';
 import { ActorTrace } from './actor-trace.ts';
 import { bareProtocol, normaliseAppEffect } from './machine-cell.ts';
+import { SavePolicy } from './save-policy.ts';
 import type { CellOptions } from './types.ts';
 
 /** The durable field that holds a persisted machine. */
@@ -34,6 +35,8 @@ export interface StepCause {
 /** A stored step whose effects have just run. */
 interface Stored {
   readonly step: StepTransaction;
+  /** Whether the step was written. `hasChanged` cannot tell, because an effect that fails changes its actor. */
+  readonly isWritten: boolean;
   readonly release: (isKept?: boolean) => void;
 }
 
@@ -54,10 +57,18 @@ export abstract class HostingCell extends Cell {
   /** The step whose effects wait for the disk. */
   #waiting: StepTransaction | undefined;
   #isStopping = false;
+  readonly #policy: SavePolicy;
+  #isAudited = true;
 
   constructor(host: CellHost, address: Address, machine: AnyStateMachine, options: CellOptions) {
     super(host, address, bareProtocol(machine), options.persist === true, options);
     this.options = options;
+    this.#policy = SavePolicy.of(host, machine);
+  }
+
+  /** Whether the actor is about to start or restart from its stored state. */
+  get isStarting(): boolean {
+    return this.phase === 'starting' || this.phase === 'backingOff';
   }
 
   present(): Iterable<TraceEvent> {
@@ -92,6 +103,7 @@ export abstract class HostingCell extends Cell {
 
   protected release(): void {
     const { live } = this;
+    if (live && !this.#isAudited) this.#policy.audit(this.host, () => this.save());
     this.#waiting?.keep();
     this.live = this.#waiting = undefined;
     this.isHeld = false;
@@ -101,7 +113,13 @@ export abstract class HostingCell extends Cell {
 
   /** @throws SynodError `NOT_SERIALISABLE`. */
   protected save(step = this.#waiting): ActorRecord {
-    return saveActor(actorOf(this.address), this.live as HostedActor, this.options.version, step?.stopped);
+    return saveActor(
+      actorOf(this.address),
+      this.live as HostedActor,
+      this.options.version,
+      step?.stopped,
+      this.#policy.options,
+    );
   }
 
   /** Returns the changes to store for a step. If it throws, the step is undone. */
@@ -110,7 +128,7 @@ export abstract class HostingCell extends Cell {
     _: StepCause,
     _followsEffects: boolean,
   ): readonly DurableChange[] | undefined {
-    return this.isDurable && step.hasChanged ? actorFieldChanges(this.save(step)) : undefined;
+    return step.hasChanged ? actorFieldChanges(this.save(step)) : undefined;
   }
 
   /** Takes a step, and commits or undoes it. If `take` runs the effects of a stored step, `before` is that step. */
@@ -120,7 +138,9 @@ export abstract class HostingCell extends Cell {
     const step = take();
     let changes: readonly DurableChange[] | undefined;
     try {
-      if (this.live === live && !step.failure) changes = this.changesOf(step, cause, before !== undefined);
+      if (this.live === live && !step.failure && this.isDurable)
+        changes = this.#policy.fit(this.host, () => this.changesOf(step, cause, before !== undefined));
+      if (changes) this.#isAudited = this.#policy.hasAudited;
     } catch (error) {
       step.failure = { error };
     }
@@ -148,8 +168,8 @@ export abstract class HostingCell extends Cell {
     if (step.effects.length > 0 || (spawn && changes)) {
       const stored = (release: Stored['release']) =>
         this.live === live
-          ? this.run(() => live.runEffects(step), cause, { step, release })
-          : this.#interrupted(step, cause, { step, release });
+          ? this.run(() => live.runEffects(step), cause, { step, isWritten: !!changes, release })
+          : this.#interrupted(step, cause, { step, isWritten: !!changes, release });
       return this.conclude({ outputs, changes, isActive: true, stored, lost });
     }
     const { snapshot } = live;
@@ -189,8 +209,8 @@ export abstract class HostingCell extends Cell {
     this.trace?.observer.abandon(live.root as never);
     this.#waiting = undefined;
     const isRefusable = !before || undone !== undefined;
-    if (cause.start && isRefusable) return this.#undoStart(step, cause, undone);
-    const isStored = undone?.hasChanged;
+    if (cause.start && isRefusable) return this.#undoStart(step, cause, before);
+    const isStored = undone && before?.isWritten;
     const restart = undone ? live.undo(step, undone) : live.undo(step);
     try {
       if (isStored) this.conclude({ outputs: [], changes: actorFieldChanges(this.save()), isActive: true });
@@ -214,12 +234,12 @@ export abstract class HostingCell extends Cell {
   }
 
   /** Handles a failed first step, and restores the previous content of the storage. */
-  #undoStart(step: StepTransaction, { start, spawn }: StepCause, stored: StepTransaction | undefined): void {
+  #undoStart(step: StepTransaction, { start, spawn }: StepCause, stored: Stored | undefined): void {
     const error = step.failure?.error;
     const [{ storage }, name] = [this.host, actorOf(this.address)];
-    for (const each of [step, stored]) each?.keep();
+    for (const each of [step, stored?.step]) each?.keep();
     if (!spawn) return this.fail(error);
-    const isWritten = stored?.hasChanged;
+    const isWritten = stored?.isWritten;
     this.kill();
     const reverted =
       isWritten && (start?.record ? storage.write(name, actorFieldChanges(start.record)) : storage.erase(name));

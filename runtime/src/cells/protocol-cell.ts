@@ -83,7 +83,11 @@ export class ProtocolCell extends Cell {
       return this.begin(seed, recorded.context);
     }
     const { tracer } = this.host;
-    const { snapshot, timers } = new StorageDecoder().value(toStoredActor(recorded, 0), []) as StoredActor;
+    const { snapshot, timers } = new StorageDecoder().value(
+      toStoredActor(recorded, 0),
+      [],
+      recorded.traits,
+    ) as StoredActor;
     const restored = machine.restoreSnapshot(snapshot, {} as never) as AnyMachineSnapshot;
     this.phase = 'running';
     tracer.tick();
@@ -107,7 +111,8 @@ export class ProtocolCell extends Cell {
       snapshot: encoder.value(machine.getPersistedSnapshot(snapshot), ''),
       timers,
     };
-    return recordActor(stored as ActorRecord, this.host.clock.now());
+    const traits = encoder.traitsOf(stored);
+    return recordActor({ ...stored, ...(traits && { traits }) } as ActorRecord, this.host.clock.now());
   }
 
   protected release(): void {

@@ -17,6 +17,8 @@ export interface RecordedActor {
   readonly context: any;
   readonly timers: readonly RecordedTimer[];
   readonly unnamed: number;
+  /** Which values are shared. Remove this field if you edit the context. */
+  readonly traits?: ActorRecord['traits'];
 }
 
 /** Converts a stored actor for a system snapshot. `now` is the current time on its timers' clock. */
@@ -27,9 +29,9 @@ export function recordActor({ snapshot, timers, ...rest }: ActorRecord, now: num
 
 /** The inverse of `recordActor`. */
 export function toStoredActor(
-  { version, machineVersion, unnamed, timers, ...snapshot }: RecordedActor,
+  { version, machineVersion, unnamed, timers, traits, ...snapshot }: RecordedActor,
   now: number,
 ): ActorRecord {
   const due = timers.map(({ leftMs, ...timer }) => ({ ...timer, dueAt: now + leftMs }));
-  return { version, machineVersion, unnamed, snapshot, timers: due } as unknown as ActorRecord;
+  return { version, machineVersion, unnamed, snapshot, timers: due, traits } as unknown as ActorRecord;
 }

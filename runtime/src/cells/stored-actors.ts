@@ -1,10 +1,10 @@
-import { isObject, SynodError } from '@synod/protocol';
+import { isObject, isSynodError, SynodError } from '@synod/protocol';
 import type { ActorRecord } from '@synod/statechart/host';
 import type { Subscription } from 'rxjs';
 import type { AnyMachineSnapshot, StateValue } from 'xstate';
 import type { Cell } from '../cell.ts';
 import type { Storage } from '../storage/storage.ts';
-import { ACTOR_FIELD, HostingCell } from './hosting-cell.ts';
+import { ACTOR_FIELD, actorFieldChanges, HostingCell } from './hosting-cell.ts';
 
 /** A machine that was stored with `persist`. */
 export interface StoredMachine {
@@ -16,13 +16,15 @@ export interface StoredMachine {
 }
 
 /**
- * The app's access to a node's storage. Erasing a persisted machine also stops it; otherwise its next step would
- * store it again.
+ * The access of the app and its persisted machines to a node's storage. Erasing a persisted machine also stops it;
+ * otherwise its next step would store it again.
  */
 export class StoredActors {
   readonly #storage: Storage;
   readonly #cells: ReadonlyMap<string, Cell>;
   readonly #subscription: Subscription | undefined;
+  /** The actors with a failed write or erasure that may still take effect. */
+  readonly #inDoubt = new Set<string>();
 
   constructor(storage: Storage, cells: ReadonlyMap<string, Cell>) {
     this.#storage = storage;
@@ -30,12 +32,22 @@ export class StoredActors {
     this.#subscription = storage.erasing$?.subscribe((name) => void this.#stop(name));
   }
 
-  readonly recover: Storage['recover'] = (name) => this.#storage.recover(name);
+  /** Writes take effect in order. So once a machine in doubt is written again, the failed write cannot replace it. */
+  readonly recover: Storage['recover'] = async (name) => {
+    const state = await this.#storage.recover(name);
+    const record = state?.[ACTOR_FIELD];
+    const cell = this.#cells.get(name);
+    if (this.#inDoubt.has(name) && cell instanceof HostingCell && cell.isStarting) {
+      if (record) await this.write(name, actorFieldChanges(record));
+      this.#inDoubt.delete(name);
+    }
+    return state;
+  };
 
-  readonly write: Storage['write'] = (name, changes) => this.#storage.write(name, changes);
+  readonly write: Storage['write'] = (name, changes) => this.#watch(name, this.#storage.write(name, changes));
 
   readonly erase: Storage['erase'] = async (name) => {
-    await Promise.all([this.#stop(name), this.#storage.erase(name)]);
+    await Promise.all([this.#stop(name), this.#watch(name, this.#storage.erase(name))]);
   };
 
   /** @throws SynodError `STORAGE_UNAVAILABLE` if the storage has no `scan`. */
@@ -54,6 +66,12 @@ export class StoredActors {
 
   close(): void {
     this.#subscription?.unsubscribe();
+  }
+
+  #watch(name: string, written: Promise<void>): Promise<void> {
+    // A full disk has refused the write, and would refuse the repeat too.
+    written.catch((error: unknown) => isSynodError(error, 'STORAGE_FULL') || this.#inDoubt.add(name));
+    return written;
   }
 
   #stop(name: string): Promise<void> | undefined {

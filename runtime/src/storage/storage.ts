@@ -48,7 +48,7 @@ export interface Storage {
   /**
    * Writes the changes of one step atomically. Values are plain data, Maps, Sets, Dates and bytes. Resolves when the
    * changes would survive a power failure. Writes become durable in the order of the calls; several may share one
-   * commit.
+   * commit. A write that fails may still take effect, but never after a later write or erasure.
    * @throws SynodError `STORAGE_FULL`, `STORAGE_FAILED`, or `NOT_SERIALISABLE` for text with half a surrogate pair. The
    * actor must then stop, because its state is no longer durable. The storage rejects its further writes until it
    * recovers.

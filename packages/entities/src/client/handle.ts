@@ -29,9 +29,10 @@ class SnapshotCopy implements StoredSnapshot {
   constructor(machine: AnyStateMachine, stored: StoredSnapshot) {
     this.#machine = machine;
     this.value = decodeStored(stored.value) as StateValue;
-    this.context = decodeStored(stored.context);
+    const copy = decodeStored({ context: stored.context, output: stored.output }, stored.traits) as StoredSnapshot;
+    this.context = copy.context;
     this.status = stored.status;
-    this.output = decodeStored(stored.output);
+    this.output = copy.output;
     this.error = stored.error;
     this.revision = stored.revision;
   }

@@ -1,4 +1,4 @@
-import { type ActorRecord, leafPathsOf } from '@synod/statechart/host';
+import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/host';
 import { entityUnreadableError } from '../errors.ts';
 import type { StoredSnapshot } from '../requests.ts';
 import type { EntityRow, EntityStatus } from '../store.ts';
@@ -89,7 +89,8 @@ export function storedSnapshotOf(state: EntityState): StoredSnapshot | null {
   if (!state.actor) return null;
   const { value, context, output } = state.actor.snapshot as ActorRecord['snapshot'] & { output: unknown };
   const status = entityStatusOf(state) as EntityStatus;
-  return { value, context, output, status, error: state.error ?? undefined, revision: state.revision };
+  const traits = traitsByKey(state.actor.traits)?.get('snapshot');
+  return { value, context, output, traits, status, error: state.error ?? undefined, revision: state.revision };
 }
 
 export function wakeTimeOf(state: EntityState): number | null {

@@ -1,6 +1,7 @@
 import { defineHidden } from '../sender.ts';
+import { StorageDecoder } from './decoder.ts';
+import { StorageEncoder } from './encoder.ts';
 import type { RestoreResult } from './restore.ts';
-import { StorageDecoder, StorageEncoder } from './storable.ts';
 import type { StepTransaction } from './transaction.ts';
 
 /** @deprecated Use `RestoreResult`. */

@@ -3,6 +3,7 @@ import { nameUnnamed } from '../actor.ts';
 import { assert } from '../assert.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
+import type { ActorHost } from './actor-host.ts';
 import { type Interceptor, interceptActor, interceptSystem, isInterceptedBy, restartLogic } from './interception.ts';
 import {
   hasEffects,
@@ -12,24 +13,10 @@ import {
   STOPPED,
   startDeferredActor,
 } from './internals.ts';
+import { thrownObjects } from './salvage.ts';
 import type { ActorTree } from './save.ts';
-import { type ActorDelivery, type HostedTimer, type TimerHost, UndoableScheduler } from './scheduler.ts';
+import { type ActorDelivery, type HostedTimer, UndoableScheduler } from './scheduler.ts';
 import { type DeferredEffect, StepTransaction } from './transaction.ts';
-
-export interface ActorHost extends TimerHost {
-  /** Whether effects wait for `runEffects`. Otherwise they run during their step, as under `createActor`. */
-  readonly defersEffects: boolean;
-  /** Whether restored children skip the `onSnapshot` event that XState sends when they start. */
-  readonly restoresSilently?: boolean;
-  /**
-   * Requests a step for an event from a promise, a callback or a sender that is not part of the machine. The host
-   * calls `step` when it is ready.
-   */
-  request(step: () => StepTransaction, event: EventObject): void;
-  /** Receives the arguments of XState's `log`. */
-  log(args: readonly unknown[]): void;
-  inspect(event: InspectionEvent): void;
-}
 
 /** The input or snapshot to start from. `unnamed` counts the children spawned without an id so far. */
 export type HostedStart = { readonly input: unknown } | { readonly snapshot: object; readonly unnamed: number };
@@ -201,6 +188,11 @@ export class HostedActor implements Interceptor, ActorTree {
   /** The error of a child goes to its parent. The root actor does not end, so that the step can be undone. */
   onError(actor: InternalActor, error: unknown): void {
     if (actor._parent) {
+      if (typeof error === 'object' && error) thrownObjects.add(error);
+      if (this.#isMuted) this.#host.effectFailed?.(error);
+      // XState throws the error globally for each subscriber that has no handler for it.
+      if (this.#host.defersEffects)
+        for (const observer of actor.observers) if (!Object(observer).error) actor.observers.delete(observer);
       this.living.delete(actor);
       return originalMethodsOf(actor)._error.call(actor, error);
     }
@@ -217,6 +209,17 @@ export class HostedActor implements Interceptor, ActorTree {
 
   onAction(actor: InternalActor, run: () => void): void {
     this.#effect({ actor, kind: 'action', run });
+  }
+
+  onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void {
+    if (!isFatal || !this.living.has(actor)) return this.#host.effectFailed?.(error);
+    this.#request(actor, { type: 'xstate.error' }, () => this.living.has(actor) && this.#crash(actor, error));
+  }
+
+  #crash(actor: InternalActor, error: unknown): void {
+    this.#step?.touch(actor);
+    actor._snapshot = { ...actor._snapshot, status: 'error', error, output: undefined };
+    actor._error(error);
   }
 
   /** Requests a step from the host. The step is skipped if `source` has stopped by then. */
@@ -259,8 +262,7 @@ export class HostedActor implements Interceptor, ActorTree {
       // The parent of an actor that has ended cannot handle its error any more.
       if (kind !== 'action' || actor._processingStatus !== RUNNING) throw error;
       step.crashed.push(actor);
-      actor._snapshot = { ...actor._snapshot, status: 'error', error, output: undefined };
-      actor._error(error);
+      this.#crash(actor, error);
     }
   }
 

@@ -2,9 +2,12 @@
 
 export { isMadeOfRules } from '../live/needs-actor.ts';
 export { defineHidden } from '../sender.ts';
+export type { ActorHost } from './actor-host.ts';
+export { StorageDecoder } from './decoder.ts';
 export * from './deprecated.ts';
+export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
-export { type ActorHost, HostedActor } from './hosted-actor.ts';
+export { HostedActor } from './hosted-actor.ts';
 export { DELIVER, hasEffects } from './internals.ts';
 export { checkVersions, leafPathsOf, type Migration, type Versions } from './migration.ts';
 export { pureEngineFor } from './pure-engine.ts';
@@ -12,5 +15,5 @@ export type { ActorRecord } from './record.ts';
 export { type RestoreResult, restoreActor } from './restore.ts';
 export { type ActorTree, saveActor } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
-export { StorageDecoder, StorageEncoder } from './storable.ts';
+export { traitsByKey, type ValueTraits } from './traits.ts';
 export type { StepTransaction } from './transaction.ts';

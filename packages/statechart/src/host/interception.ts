@@ -1,4 +1,5 @@
 import type { AnyActorScope, EventObject, InspectionEvent, Snapshot } from 'xstate';
+import { catchRejection, containedLogic } from './contained-logic.ts';
 import type { InternalActor, SystemInternals } from './internals.ts';
 import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
 
@@ -15,6 +16,8 @@ export interface Interceptor {
   onEmit(actor: InternalActor, event: EventObject, emit: AnyActorScope['emit']): void;
   /** Receives a custom action to run later. */
   onAction(actor: InternalActor, run: () => void): void;
+  /** Receives an error of an effect that XState does not see. With `isFatal`, the actor cannot go on. */
+  onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void;
 }
 
 const INTERCEPTOR = Symbol('interceptor');
@@ -75,6 +78,8 @@ const ACTOR_METHODS = {
   },
 };
 
+const onStrayError: Interceptor['onStrayError'] = (actor, ...rest) => of(actor).onStrayError(actor, ...rest);
+
 /** Call this while XState constructs the actor. */
 export function interceptActor(actor: InternalActor, defersActions: boolean): void {
   Object.assign(actor, ACTOR_METHODS);
@@ -82,6 +87,7 @@ export function interceptActor(actor: InternalActor, defersActions: boolean): vo
   const { emit, actionExecutor } = scope;
   scope.emit = (event) => of(actor).onEmit(actor, event, emit);
   if (!defersActions) return;
+  actor.logic = containedLogic(actor.logic, onStrayError);
   scope.actionExecutor = (action) => {
     const { exec, type, info, params } = action;
     if (!exec || type.startsWith('xstate.')) return actionExecutor(action);
@@ -90,7 +96,7 @@ export function interceptActor(actor: InternalActor, defersActions: boolean): vo
       exec: () =>
         of(actor).onAction(
           actor,
-          asOfNow(actor, () => exec(info, params)),
+          asOfNow(actor, () => catchRejection(exec(info, params), (error) => onStrayError(actor, error, false))),
         ),
     });
   };

@@ -18,7 +18,7 @@ export interface SystemInternals {
 }
 
 export interface InternalActor extends Omit<AnyActorRef, 'system' | '_parent'> {
-  readonly logic: AnyActorLogic;
+  logic: AnyActorLogic;
   readonly options: { readonly systemId?: string; readonly syncSnapshot?: boolean; snapshot?: unknown };
   readonly mailbox: { readonly _active: boolean; start(): void; clear(): void };
   readonly _parent: InternalActor | undefined;

@@ -1,5 +1,6 @@
 import type { AnyStateMachine, EventObject, StateValue } from 'xstate';
 import { SynodError } from '../errors.ts';
+import type { ValueTraits } from './traits.ts';
 
 // The storage format of an actor: XState's persisted snapshot, plus timers and the data that migrations need.
 
@@ -20,6 +21,8 @@ export interface ActorRecord {
   readonly timers: readonly TimerRecord[];
   /** How many children without an id were spawned so far. */
   readonly unnamed: number;
+  /** The traits of this record, such as its shared references. Releases up to 0.3.0 ignore them. */
+  readonly traits?: ValueTraits;
 }
 
 /** The snapshot of a machine. Other actors have no `children`. */

@@ -3,6 +3,8 @@ import { ActorStandIn } from '../actor.ts';
 import { describeError } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
 import { spawnChild } from '../xstate.ts';
+import type { ActorHost } from './actor-host.ts';
+import { resolveLinks, StorageDecoder } from './decoder.ts';
 import { type ActiveInvoke, migrateChildren } from './fit-children.ts';
 import {
   migrateContext,
@@ -12,7 +14,7 @@ import {
   stateLabelOf,
 } from './fit-states.ts';
 import { type DelayedTransition, type MigratedTimer, migrateTimers } from './fit-timers.ts';
-import { type ActorHost, HostedActor } from './hosted-actor.ts';
+import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { migrationsFrom, type Versions } from './migration.ts';
 import {
@@ -25,7 +27,8 @@ import {
   type TimerRecord,
 } from './record.ts';
 import type { HostedTimer } from './scheduler.ts';
-import { type ActorLink, resolveLinks, StorageDecoder } from './storable.ts';
+import type { ActorLink } from './storable.ts';
+import { traitsByKey, type ValueTraits } from './traits.ts';
 import type { StepTransaction } from './transaction.ts';
 
 export interface RestoreResult {
@@ -83,6 +86,9 @@ class Restoration implements RestoreResult {
   readonly #stored = new Map<string, TimerRecord[]>();
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
   readonly #timers: (HostedTimer & { order: number })[] = [];
+  /** For each child machine, a function that decodes a context which shares nothing with other actors. */
+  readonly #ownContexts = new Map<string, () => unknown>();
+  readonly #ended = new Map<ActorLink, EndedActor>();
   readonly #isMigrated: boolean;
   readonly #now: number;
 
@@ -93,12 +99,15 @@ class Restoration implements RestoreResult {
     if (from > to) throw new Error(`it was stored by version ${from} of the machine, and this is version ${to}`);
     this.#isMigrated = from < to;
     this.#now = host.wallTime();
+    const traits = traitsByKey(record.traits);
+    const timerTraits = traitsByKey(traits?.get('timers'));
     record.timers.forEach((timer, order) => {
       const own = this.#stored.get(keyOf(timer.source)) ?? [];
-      own.push(Object.assign({ order }, timer));
+      const event = this.#decoder.value(timer.event, timer.source, traitsByKey(timerTraits?.get(order))?.get('event'));
+      own.push(Object.assign({ order }, timer, { event }));
       this.#stored.set(keyOf(timer.source), own);
     });
-    const snapshot = this.#decode(record.snapshot, []);
+    const snapshot = this.#decode(record.snapshot, [], traits?.get('snapshot'));
     const isOld = record.machineVersion === undefined;
     const plan = this.#fit(
       { machine, snapshot, migrations: migrationsFrom(from, versions), isOld, isMigrated: from < to },
@@ -131,17 +140,26 @@ class Restoration implements RestoreResult {
     );
   }
 
-  #decode(stored: SnapshotRecord, path: ActorIdPath): SnapshotRecord {
-    if (!stored.children) return this.#decoder.value(stored, path) as SnapshotRecord;
-    const snapshot = this.#decoder.value({ ...stored, children: {} }, path) as SnapshotRecord;
-    for (const [id, child] of Object.entries(stored.children))
-      snapshot.children[id] = { ...child, snapshot: this.#decode(child.snapshot, [...path, id]) };
+  #decode(stored: SnapshotRecord, path: ActorIdPath, traits: ValueTraits | undefined): SnapshotRecord {
+    if (!stored.children) return this.#decoder.value(stored, path, traits) as SnapshotRecord;
+    const snapshot = this.#decoder.value({ ...stored, children: {} }, path, traits) as SnapshotRecord;
+    const parts = traitsByKey(traits);
+    const children = traitsByKey(parts?.get('children'));
+    if (parts && path.length > 0)
+      this.#ownContexts.set(keyOf(path), () => new StorageDecoder().value(stored.context, path, parts.get('context')));
+    for (const [id, child] of Object.entries(stored.children)) {
+      const inner = traitsByKey(children?.get(id))?.get('snapshot');
+      snapshot.children[id] = { ...child, snapshot: this.#decode(child.snapshot, [...path, id], inner) };
+    }
     return snapshot;
   }
 
   /** Migrates a stored snapshot and its children's snapshots in place, so that XState can restore them. */
   #fit(fitting: SnapshotToRestore, path: ActorIdPath): RestorePlan {
     const { snapshot } = fitting;
+    // A migration may change its context in place. An object of several actors would then be migrated once for each.
+    const ownContext = fitting.migrations.some(({ context }) => context) && this.#ownContexts.get(keyOf(path));
+    if (ownContext) snapshot.context = ownContext() as SnapshotRecord['context'];
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
     for (const field of migrateContext(fitting)) this.added.push(`the context field "${field}"`);
@@ -184,11 +202,14 @@ class Restoration implements RestoreResult {
       fields[field] = resolveLinks(fields[field], (link) => this.#resolve(link));
   }
 
-  #resolve({ path, status }: ActorLink): unknown {
+  #resolve(link: ActorLink): unknown {
+    const { path, status } = link;
     const running = status ? undefined : this.#actors.get(keyOf(path))?.actor;
     if (running) return running;
     const parent = this.#resolve({ path: path.slice(0, -1), status: undefined });
-    return new EndedActor(path.at(-1) as string, status ?? 'stopped', parent);
+    const ended = this.#ended.get(link) ?? new EndedActor(path.at(-1) as string, status ?? 'stopped', parent);
+    this.#ended.set(link, ended);
+    return ended;
   }
 
   /** Adds the timers of an actor, and the invokes that the record lacks. */
@@ -197,8 +218,7 @@ class Restoration implements RestoreResult {
       const target = this.#actors.get(keyOf(timer.target))?.actor;
       if (!target) continue;
       const { id, replaced: isReplaced = false, order } = timer as TimerRecord & { order: number };
-      const decoded = this.#decoder.value(timer.event, timer.source);
-      const event = resolveLinks(decoded, (link) => this.#resolve(link)) as EventObject;
+      const event = resolveLinks(timer.event, (link) => this.#resolve(link)) as EventObject;
       const delayMs = delay ? lengthOf(source, delay) : timer.delayMs;
       const startedAt = Number.isFinite(timer.dueAt) ? timer.dueAt - timer.delayMs : this.#now;
       const dueAt = delay ? startedAt + delayMs : timer.dueAt;

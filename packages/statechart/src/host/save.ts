@@ -1,9 +1,10 @@
 import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { SynodError } from '../errors.ts';
+import { type EncoderOptions, StorageEncoder } from './encoder.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { type ActorIdPath, type ActorRecord, type ChildRecord, RECORD_VERSION, type SnapshotRecord } from './record.ts';
 import type { HostedTimer } from './scheduler.ts';
-import { ActorLink, StorageEncoder } from './storable.ts';
+import { ActorLink } from './storable.ts';
 
 /** A machine with its children and timers at one moment. */
 export interface ActorTree {
@@ -23,7 +24,8 @@ export const saveActor = (
   tree: ActorTree,
   version = 1,
   stopping: readonly InternalActor[] = [],
-): ActorRecord => new Saving(name, tree, stopping).record(version);
+  options?: EncoderOptions,
+): ActorRecord => new Saving(name, tree, stopping, options).record(version);
 
 interface SaveLocation {
   readonly path: ActorIdPath;
@@ -36,9 +38,9 @@ class Saving {
   readonly #places = new Map<InternalActor, SaveLocation>();
   readonly #encoder: StorageEncoder;
 
-  constructor(name: string, tree: ActorTree, stopping: readonly InternalActor[]) {
+  constructor(name: string, tree: ActorTree, stopping: readonly InternalActor[], options?: EncoderOptions) {
     this.#tree = tree;
-    this.#encoder = new StorageEncoder(name, (actor) => this.#linkTo(actor));
+    this.#encoder = new StorageEncoder(name, (actor) => this.#linkTo(actor), options);
     this.#add(tree.root, []);
     // Add the running children that the snapshot omits. If `spawnChild` repeats an id or gives none, XState lists
     // only the last child.
@@ -63,7 +65,9 @@ class Saving {
       const route = from ? { source: from.path, target: to.path, id } : { source: [], target: to.path, id: undefined };
       return { ...route, event: copy, delayMs, dueAt, ...(isReplaced && { replaced: true as const }) };
     });
-    return { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
+    const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
+    const traits = this.#encoder.traitsOf(record);
+    return traits ? { ...record, traits } : record;
   }
 
   #add(actor: InternalActor, path: ActorIdPath): void {
@@ -95,7 +99,7 @@ class Saving {
     const [persisted, place] = [actor.logic.getPersistedSnapshot(snapshot), prefix.slice(0, -1)];
     if (snapshot.status === 'active') return this.#encoder.value(persisted, place) as SnapshotRecord;
     // The parent has already consumed the result, so drop it if it cannot be stored (an SDK's object, for example).
-    return (this.#encoder.ifStorable(persisted) ?? { status: snapshot.status }) as SnapshotRecord;
+    return (this.#encoder.ifStorable(persisted, 0, place) ?? { status: snapshot.status }) as SnapshotRecord;
   }
 
   #machine(snapshot: AnyMachineSnapshot, place: SaveLocation, prefix: string): SnapshotRecord {

@@ -1,0 +1,21 @@
+import type { EventObject, InspectionEvent } from 'xstate';
+import type { TimerHost } from './scheduler.ts';
+import type { StepTransaction } from './transaction.ts';
+
+/** What a `HostedActor` needs from the code that runs it. */
+export interface ActorHost extends TimerHost {
+  /** Whether effects wait for `runEffects`. Otherwise they run during their step, as under `createActor`. */
+  readonly defersEffects: boolean;
+  /** Whether restored children skip the `onSnapshot` event that XState sends when they start. */
+  readonly restoresSilently?: boolean;
+  /**
+   * Requests a step for an event from a promise, a callback or a sender that is not part of the machine. The host
+   * calls `step` when it is ready.
+   */
+  request(step: () => StepTransaction, event: EventObject): void;
+  /** Receives the arguments of XState's `log`. */
+  log(args: readonly unknown[]): void;
+  inspect(event: InspectionEvent): void;
+  /** Receives an error that no machine can handle any more, such as that of a cleanup or an async action. */
+  effectFailed?(error: unknown): void;
+}

@@ -1,0 +1,64 @@
+import type { AnyActorLogic } from 'xstate';
+import { fromCallback, fromPromise } from '../xstate.ts';
+import type { InternalActor } from './internals.ts';
+
+// XState does not see the errors of async callbacks and of abort listeners, so they would end the process.
+
+/** With `isFatal`, the actor cannot go on. */
+type OnError = (actor: InternalActor, error: unknown, isFatal: boolean) => void;
+
+/** Calls `report` if `result` is a promise that rejects. */
+export function catchRejection(result: unknown, report: (error: unknown) => void): void {
+  if (result instanceof Promise) result.catch(report);
+}
+
+const contained = new WeakMap<AnyActorLogic, AnyActorLogic>();
+
+/** Returns logic that passes those errors to `onError`, which must be the same in each call. Custom logic stays as it is. */
+export function containedLogic(logic: AnyActorLogic, onError: OnError): AnyActorLogic {
+  if (typeof logic.config !== 'function') return logic;
+  const known = contained.get(logic);
+  if (known) return known;
+  const create = logic.config as (args: object) => never;
+  const callback = fromCallback((args) => {
+    const report = (isFatal: boolean) => (error: unknown) => onError(args.self as never, error, isFatal);
+    const receive: typeof args.receive = (listener) =>
+      args.receive((event) => catchRejection(listener(event), report(true)));
+    const cleanup: unknown = create({ ...args, receive });
+    catchRejection(cleanup, report(true));
+    return typeof cleanup === 'function' ? () => catchRejection(cleanup(), report(false)) : undefined;
+  });
+  const promise = fromPromise((args) => {
+    guardListeners(args.signal, (error) => onError(args.self as never, error, false));
+    return create(args);
+  });
+  const sourceOf = ({ start, transition }: AnyActorLogic) => `${start}${transition}`;
+  const same = [callback, promise].find((each) => sourceOf(each) === sourceOf(logic));
+  const result = same ? ({ ...logic, start: same.start, transition: same.transition } as AnyActorLogic) : logic;
+  contained.set(logic, result);
+  return result;
+}
+
+type Listener = ((event: unknown) => unknown) | { handleEvent(event: unknown): unknown };
+
+type Target = Record<
+  'addEventListener' | 'removeEventListener',
+  (type: string, listener: never, options: never) => void
+>;
+
+function guardListeners(signal: Target, report: (error: unknown) => void): void {
+  const guards = new WeakMap<Listener, Listener>();
+  const guardOf = (listener: Listener) => {
+    const guard = (event: unknown) => {
+      const call = async () =>
+        typeof listener === 'function' ? listener.call(signal, event) : listener.handleEvent(event);
+      call().catch(report);
+    };
+    if (!guards.has(listener)) guards.set(listener, guard);
+    return guards.get(listener);
+  };
+  for (const name of ['addEventListener', 'removeEventListener'] as const) {
+    const method = signal[name];
+    signal[name] = (type, listener, options) => method.call(signal, type, listener && guardOf(listener), options);
+  }
+}

@@ -1,0 +1,108 @@
+import type { EventObject } from 'xstate';
+import type { Address } from '../message.ts';
+import { defineHidden, withSender } from '../sender.ts';
+import type { ActorIdPath } from './record.ts';
+import {
+  ACTOR,
+  ActorLink,
+  BUFFER,
+  CHILD,
+  ERROR,
+  errorClassOf,
+  type Fields,
+  isActor,
+  NodeBuffer,
+  SENDER,
+  type StoredError,
+} from './storable.ts';
+import { addItems, itemsOf, traitsByKey, type ValueTraits } from './traits.ts';
+
+type PartTraits = ReturnType<typeof traitsByKey>;
+
+/**
+ * Decodes stored values into copies, because in-memory storage returns its own objects. Values that one decoder returns
+ * share their objects as the originals did, so use it for one record only.
+ */
+export class StorageDecoder {
+  /** Whether a copy contains an `ActorLink`. */
+  hasLinks = false;
+  #shared: Map<number, unknown> | undefined;
+
+  /** `owner` is the path of the actor that holds the value. */
+  value(value: unknown, owner: ActorIdPath, traits?: ValueTraits): unknown {
+    if (typeof value !== 'object' || value === null) return traits && value === 0 ? -0 : value;
+    if (!traits) return this.#object(value, owner, undefined);
+    const mark = typeof traits === 'number' ? traits : (traits[0] as number);
+    this.#shared ??= new Map();
+    const copy = this.#shared.get(mark) ?? this.#object(value, owner, traitsByKey(traits));
+    if (mark > 1) this.#shared.set(mark, copy);
+    return mark % 2 ? Object.setPrototypeOf(copy, null) : copy;
+  }
+
+  #object(value: object, owner: ActorIdPath, parts: PartTraits): unknown {
+    if (Array.isArray(value)) return this.#items(value, owner, parts);
+    if (value.constructor !== Object) {
+      if (value instanceof Set) return new Set(this.#items(itemsOf(value), owner, parts));
+      if (value instanceof Map) return addItems(new Map(), this.#items(itemsOf(value), owner, parts));
+      if (value instanceof Date) return new Date(value);
+      if (value instanceof Uint8Array) return new Uint8Array(value);
+    }
+    const fields: Fields = {};
+    let isMarked = false;
+    for (const key in value) {
+      // Each marker has `$` in this position.
+      if (key.length > 6 && key[6] === '$') isMarked = true;
+      fields[key] = this.value((value as Fields)[key], owner, parts?.get(key));
+    }
+    return isMarked ? this.#marked(fields, owner) : fields;
+  }
+
+  #items(items: readonly unknown[], owner: ActorIdPath, parts: PartTraits): unknown[] {
+    const copy = new Array(items.length);
+    for (let at = 0; at < items.length; at++) {
+      const traits = parts?.get(at);
+      if (!traits || items[at] !== undefined) copy[at] = this.value(items[at], owner, traits);
+    }
+    return copy;
+  }
+
+  #marked(fields: Fields, owner: ActorIdPath): unknown {
+    if (ERROR in fields) return errorOf(fields as unknown as StoredError);
+    if (BUFFER in fields) return NodeBuffer?.from(fields[BUFFER]) ?? fields[BUFFER];
+    if (SENDER in fields) {
+      const { [SENDER]: stamp, ...event } = fields;
+      return withSender(event as unknown as EventObject, ...(stamp as [Address, number, boolean]));
+    }
+    if (!(ACTOR in fields || CHILD in fields)) return fields;
+    this.hasLinks = true;
+    return new ActorLink((fields[ACTOR] ?? [...owner, fields.id]) as ActorIdPath, fields.status as string | undefined);
+  }
+}
+
+function errorOf({ [ERROR]: fields, hidden, listed, ...cause }: StoredError): Error {
+  const { name, message, stack } = fields;
+  const error = Object.assign(Reflect.construct(Error, [], errorClassOf(name)), fields);
+  for (const [key, value] of Object.entries({ name, message, stack, ...cause, ...hidden }))
+    if (listed?.includes(key)) Object.defineProperty(error, key, { enumerable: true });
+    else defineHidden(error, key, value);
+  return error;
+}
+
+/** Replaces each `ActorLink` in a decoded value, in place. */
+export function resolveLinks(value: unknown, actorOf: (link: ActorLink) => unknown): unknown {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array || isActor(value)) return value;
+  if (value instanceof ActorLink) return actorOf(value);
+  if (value instanceof Set || value instanceof Map) {
+    const items = itemsOf(value);
+    const resolved = items.map((item) => resolveLinks(item, actorOf));
+    if (resolved.every((item, at) => Object.is(item, items[at]))) return value;
+    value.clear();
+    return addItems(value, resolved);
+  }
+  for (const key of value instanceof Error ? Object.getOwnPropertyNames(value) : Object.keys(value)) {
+    const item = (value as Fields)[key];
+    const resolved = resolveLinks(item, actorOf);
+    if (!Object.is(resolved, item)) (value as Fields)[key] = resolved;
+  }
+  return value;
+}
