@@ -38,7 +38,7 @@ describe('the judge of tortured entities', () => {
       problems: [],
       covered: {
         ...{ acknowledged: 2, keyless: 1, retried: 1, definiteErrors: 1, unknownOutcomes: 3 },
-        ...{ messages: 3, timers: 1, dormantTimers: 1, promises: 1, migrations: 1 },
+        ...{ messages: 3, timers: 1, dormantTimers: 1, promises: 1, migrations: 1, ownSnapshots: 0, laterSnapshots: 0 },
       },
     });
   });
@@ -46,6 +46,7 @@ describe('the judge of tortured entities', () => {
   it.each<[string, (history: ReturnType<typeof correctHistory>) => unknown]>([
     ['acknowledged, but is lost', ({ payments }) => payments[3].attempts.push('ok')],
     ['only a later attempt took effect', ({ a }) => a.entries.splice(2, 1, entry('accepted', 2, { attempt: 1 }))],
+    ['without its own step', ({ payments }) => Object.assign(payments[1], { snapshot: 'earlier' })],
     ['applied 2 times', ({ a }) => a.entries.push(entry('accepted', 1))],
     ['despite a definite error', ({ payments }) => payments[0].attempts.splice(0, 1, 'failed')],
     ['message arrived 0 times', ({ b }) => b.entries.pop()],
@@ -100,6 +101,27 @@ describe('the judge of tortured entities', () => {
     expect(journal.entries.map(({ id }) => id)).toEqual([1, 2, 3]);
     expect(journal.add(context(1, 1, 2), 3)).toBe('has 2 steps, after 3 were acknowledged');
     expect(journal.add(context(3, 1, 2, 9, 4), 3)).toBe('has two different histories of its first 4 steps');
+  });
+
+  it("tells the snapshot of a payment's step from earlier and later ones", () => {
+    const { a, payments } = correctHistory();
+    const after = (steps: number) => ({
+      ...a,
+      timers: 0,
+      queue: [],
+      offset: 0,
+      hash: 0,
+      entries: a.entries.slice(0, steps),
+    });
+    const journal = new AccountJournal();
+    journal.add(after(6), 0);
+    expect(journal.compareWithStep(after(2), payments[0])).toBe('own');
+    expect(payments.map((each) => journal.compareWithStep(after(3), each))).toEqual([
+      'later',
+      'own',
+      'earlier',
+      'earlier',
+    ]);
   });
 });
 

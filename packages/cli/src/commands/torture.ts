@@ -46,7 +46,7 @@ ${listed(DATABASE_FAULTS)}
 
 Examples:
   synod torture entities --minutes 20
-  synod torture entities --store postgres --faults kill,deploy,db-crash`;
+  synod torture entities --store postgres --faults kill,deploy,db-failover`;
 
 export function addTortureCommand(program: Command): void {
   const torture = program

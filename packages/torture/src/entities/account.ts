@@ -8,6 +8,8 @@ export interface PayEvent {
   readonly type: 'PAY';
   readonly payment: Payment;
   readonly attempt: number;
+  /** Whether a custom action throws, so that the stored step must be undone. */
+  readonly throws: boolean;
   /** The account may drop this many entries from the start of its journal. */
   readonly collected: number;
 }
@@ -32,6 +34,9 @@ const accountSetup = (version: number, now: () => number) =>
           hash: hashWithEntry(context.hash, entry),
         };
       }),
+      notify: ({ event }) => {
+        if (event.type === 'PAY' && event.throws) throw new Error('planned failure');
+      },
       schedule: enqueueActions(({ context, event: { payment }, enqueue }) => {
         if (payment.mode === 'now') enqueue.raise({ type: 'SEND', payment });
         else if (payment.mode === 'promise') enqueue.assign({ queue: [...context.queue, payment] });
@@ -49,7 +54,7 @@ export const accountMachine = (version: number, now: () => number) =>
     id: 'account',
     context: { balance: OPENING_BALANCE, version, offset: 0, entries: [], hash: 0, timers: 0, queue: [] },
     on: {
-      PAY: { actions: [{ type: 'record', params: 'accepted' }, 'schedule'] },
+      PAY: { actions: [{ type: 'record', params: 'accepted' }, 'schedule', 'notify'] },
       DUE: {
         actions: [
           assign({ timers: ({ context }) => context.timers - 1 }),

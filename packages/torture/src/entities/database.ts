@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 import { type PostgresServer, startPostgresServer } from '@synod/cluster/postgres';
 import { SynodError } from '@synod/protocol';
 
@@ -18,11 +19,11 @@ export type DatabaseCut = 'reset' | 'stall';
 /** A loopback proxy between one instance and the database. */
 class DatabaseProxy {
   readonly server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
-  readonly #port: number;
+  readonly #port: () => number;
   readonly #sockets = new Set<Socket>();
   #cut: DatabaseCut | undefined;
 
-  constructor(databasePort: number) {
+  constructor(databasePort: () => number) {
     this.#port = databasePort;
   }
 
@@ -37,7 +38,7 @@ class DatabaseProxy {
 
   #accept(client: Socket): void {
     if (this.#cut === 'reset') return void client.destroy();
-    const database = connect({ host: '127.0.0.1', port: this.#port, noDelay: true });
+    const database = connect({ host: '127.0.0.1', port: this.#port(), noDelay: true });
     this.#forward(client, database);
     this.#forward(database, client);
     this.setCut(this.#cut);
@@ -53,28 +54,44 @@ class DatabaseProxy {
   }
 }
 
-/** A temporary PostgreSQL server, with a proxy for each instance. */
+/** A temporary PostgreSQL server, with a proxy for each instance. Its crashes, restarts and failovers run one at a time. */
 export class FaultyDatabase {
-  readonly #server: PostgresServer;
+  failovers = 0;
   readonly #proxies: ReadonlyMap<string, DatabaseProxy>;
+  readonly #needsStandby: boolean;
+  #primary: PostgresServer;
+  #standby: PostgresServer | undefined;
+  /** The port to which the proxies connect. It changes only after a promotion, because a standby's reads may be stale. */
+  #port: number;
   #last: Promise<void> = Promise.resolve();
-  isCrashed = false;
+  #isCrashed = false;
+  #isStandbyCut = false;
 
-  private constructor(server: PostgresServer, slots: readonly string[]) {
-    this.#server = server;
-    this.#proxies = new Map(slots.map((slot) => [slot, new DatabaseProxy(server.port)]));
+  private constructor(primary: PostgresServer, slots: readonly string[], needsStandby: boolean) {
+    this.#primary = primary;
+    this.#port = primary.port;
+    this.#needsStandby = needsStandby;
+    this.#proxies = new Map(slots.map((slot) => [slot, new DatabaseProxy(() => this.#port)]));
   }
 
   /** @throws SynodError `POSTGRES_DRIVER_MISSING`, `POSTGRES_NOT_STARTED`. */
-  static async start(slots: readonly string[]): Promise<FaultyDatabase> {
+  static async start(slots: readonly string[], needsStandby: boolean): Promise<FaultyDatabase> {
     await loadPg();
-    const database = new FaultyDatabase(await startPostgresServer(), slots);
-    for (const { server } of database.#proxies.values()) await once(server.listen(0, '127.0.0.1'), 'listening');
-    return database;
+    // A standby inherits the setting, so after its promotion commits wait for the next standby.
+    const primary = await startPostgresServer({ settings: { synchronous_standby_names: needsStandby ? '*' : '' } });
+    const database = new FaultyDatabase(primary, slots, needsStandby);
+    try {
+      if (needsStandby) database.#standby = await primary.startStandby();
+      for (const { server } of database.#proxies.values()) await once(server.listen(0, '127.0.0.1'), 'listening');
+      return database;
+    } catch (error) {
+      await database.close();
+      throw error;
+    }
   }
 
   urlFor(slot: string): string {
-    const url = new URL(this.#server.url);
+    const url = new URL(this.#primary.url);
     url.port = String(((this.#proxies.get(slot) as DatabaseProxy).server.address() as AddressInfo).port);
     return url.href;
   }
@@ -84,11 +101,49 @@ export class FaultyDatabase {
     for (const [slot, proxy] of this.#proxies) proxy.setCut(slots.includes(slot) ? cut : undefined);
   }
 
-  /** Crashes or restarts the server, after the previous action has ended. */
-  run(action: 'crash' | 'restart'): Promise<void> {
-    this.isCrashed = action === 'crash';
-    this.#last = this.#last.catch(() => {}).then(() => this.#server[action]());
-    return this.#last;
+  crash(): Promise<void> {
+    return this.#enqueue(async () => {
+      this.#isCrashed = true;
+      await this.#primary.crash();
+    });
+  }
+
+  /** Restarts the primary if it has crashed. */
+  recover(): Promise<void> {
+    return this.#enqueue(async () => {
+      if (this.#isCrashed) await this.#startPrimary();
+    });
+  }
+
+  /** Stops the standby, so that it misses all further commits. No failover begins within `leastMs`. */
+  cutStandby(leastMs: number): Promise<void> {
+    return this.#enqueue(async () => {
+      this.#isStandbyCut = true;
+      await this.#standby?.crash();
+      await setTimeout(leastMs);
+    });
+  }
+
+  /** If the standby is cut off: destroys the primary, promotes the standby, and starts a new standby. */
+  failOver(): Promise<void> {
+    return this.#enqueue(async () => {
+      if (!this.#isStandbyCut || !this.#standby) return;
+      await this.#primary.close();
+      this.#primary = this.#standby;
+      this.#standby = undefined;
+      this.#isStandbyCut = false;
+      // Ctrl-C also ends PostgreSQL's programs, so the first try may fail.
+      await this.#startPrimary().catch(() => this.#startPrimary());
+      this.failovers++;
+    });
+  }
+
+  /** Restarts both servers. */
+  restart(): Promise<void> {
+    return this.#enqueue(async () => {
+      await this.#standby?.restart();
+      await this.#startPrimary();
+    });
   }
 
   async close(): Promise<void> {
@@ -97,6 +152,20 @@ export class FaultyDatabase {
       proxy.server.close();
     }
     await this.#last.catch(() => {});
-    await this.#server.close();
+    await Promise.all([this.#primary.close(), this.#standby?.close()]);
+  }
+
+  async #startPrimary(): Promise<void> {
+    await this.#primary.restart();
+    this.#isCrashed = false;
+    if (!this.#needsStandby || this.#standby) return;
+    await this.#primary.promote();
+    this.#port = this.#primary.port;
+    this.#standby = await this.#primary.startStandby();
+  }
+
+  #enqueue(action: () => Promise<void>): Promise<void> {
+    this.#last = this.#last.catch(() => {}).then(action);
+    return this.#last;
   }
 }

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { BASIC_FAULTS, type FaultKind } from '../faults.ts';
 import type { InstanceFleet } from './fleet.ts';
-import { ACCOUNT_OPTIONS } from './messages.ts';
+import { ACCOUNT_OPTIONS, STATEMENT_TIMEOUT_MS } from './messages.ts';
 
 type FleetFaults = Readonly<Record<string, FaultKind<InstanceFleet>>>;
 
@@ -56,8 +56,16 @@ export const DATABASE_FAULTS: FleetFaults = {
     about: 'stops the database without a checkpoint, and restarts it',
     draw: () => ({
       what: 'crash the database',
-      begin: async (to) => to.database?.run('crash'),
-      end: async (to) => to.database?.run('restart'),
+      begin: async (to) => to.database?.crash(),
+      end: async (to) => to.database?.recover(),
+    }),
+  },
+  'db-failover': {
+    about: 'cuts the synchronous standby off beyond statement_timeout, kills the primary, and promotes the standby',
+    draw: () => ({
+      what: 'cut the standby off before a failover',
+      begin: async (to) => to.database?.cutStandby(2 * STATEMENT_TIMEOUT_MS),
+      end: async (to) => to.database?.failOver(),
     }),
   },
 };

@@ -89,7 +89,8 @@ export class InstanceFleet implements BasicFaultTarget {
     await this.heal();
     await this.resume();
     this.database?.cut([]);
-    if (this.database?.isCrashed) await this.database.run('restart');
+    await this.database?.failOver();
+    await this.database?.recover();
     await this.restart();
   }
 

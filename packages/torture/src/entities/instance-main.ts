@@ -14,6 +14,7 @@ import {
   type InstanceConfig,
   type InstanceRequest,
   type InstanceResponse,
+  STATEMENT_TIMEOUT_MS,
   type ToInstance,
 } from './messages.ts';
 
@@ -25,6 +26,9 @@ const transport = createFaultyTransport(
 const send = (message: FromInstance) => process.send?.(message, () => {});
 let accounts: Entities | undefined;
 let stop = (): unknown => process.exit(0);
+
+const createPool = async (connectionString: string) =>
+  new (await loadPg()).Pool({ connectionString, max: 4, statement_timeout: STATEMENT_TIMEOUT_MS });
 
 async function start({ node, version, store }: InstanceConfig): Promise<void> {
   const log = (text: string) => process.stderr.write(`${new Date().toISOString()} ${node} ${text}\n`);
@@ -46,7 +50,7 @@ async function start({ node, version, store }: InstanceConfig): Promise<void> {
     ...('peers' in store
       ? // Small snapshots make restarted nodes copy the leader's rows.
         { store: replicatedStore({ peers: store.peers, raft: { snapshotBytes: 131_072 } }) }
-      : { store: postgresStore(new (await loadPg()).Pool({ connectionString: store.databaseUrl, max: 4 })) }),
+      : { store: postgresStore(await createPool(store.databaseUrl)) }),
   };
   while (!accounts) {
     try {

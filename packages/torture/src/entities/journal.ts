@@ -64,4 +64,12 @@ export class AccountJournal {
     }
     return this.#hashes[length] === hash ? undefined : `has two different histories of its first ${length} steps`;
   }
+
+  /** Compares a snapshot that was added with the step that accepted a payment. */
+  compareWithStep({ offset, entries }: AccountContext, { id, mode }: Payment): 'own' | 'later' | 'earlier' {
+    const start = this.entries.findLastIndex((entry) => entry.id === id && entry.kind === 'accepted');
+    // An immediate payment is sent in the same step.
+    const further = offset + entries.length - start - (mode === 'now' ? 2 : 1);
+    return start < 0 || further < 0 ? 'earlier' : further > 0 ? 'later' : 'own';
+  }
 }

@@ -8,6 +8,8 @@ export interface RecordedPayment extends Payment {
   readonly isDormant: boolean;
   /** The outcome of each attempt. `failed` is a definite error. */
   readonly attempts: ('ok' | 'failed' | 'unknown')[];
+  /** If the first attempt succeeded: whether its snapshot was that of its own step. */
+  snapshot?: 'own' | 'later' | 'earlier';
 }
 
 export interface FinalAccount {
@@ -29,7 +31,7 @@ export interface EntityHistory {
 
 const nothingCovered = () => ({
   ...{ acknowledged: 0, keyless: 0, retried: 0, definiteErrors: 0, unknownOutcomes: 0 },
-  ...{ messages: 0, timers: 0, dormantTimers: 0, promises: 0, migrations: 0 },
+  ...{ messages: 0, timers: 0, dormantTimers: 0, promises: 0, migrations: 0, ownSnapshots: 0, laterSnapshots: 0 },
 });
 
 export type EntityCoverage = ReturnType<typeof nothingCovered>;
@@ -75,9 +77,10 @@ export function judgeEntities(history: EntityHistory): { problems: string[]; cov
   return { problems: [...problems, ...orderProblems(accounts)], covered };
 }
 
-function requestProblem({ attempts }: RecordedPayment, { accepted }: PaymentSteps): string | undefined {
+function requestProblem({ attempts, snapshot }: RecordedPayment, { accepted }: PaymentSteps): string | undefined {
   if (accepted.length > 1) return `it was applied ${accepted.length} times`;
   if (!accepted[0]) return attempts.includes('ok') ? 'it was acknowledged, but is lost' : undefined;
+  if (snapshot === 'earlier') return 'it got a snapshot without its own step';
   const { attempt } = accepted[0];
   if (attempts.slice(0, attempt).includes('ok')) return 'it was acknowledged, but only a later attempt took effect';
   return attempts[attempt] === 'failed' ? 'it took effect despite a definite error' : undefined;
@@ -112,7 +115,7 @@ function* orderProblems(accounts: readonly FinalAccount[]): Generator<string> {
 
 function count(
   covered: EntityCoverage,
-  { attempts, hasKey, mode, isDormant }: RecordedPayment,
+  { attempts, hasKey, mode, isDormant, snapshot }: RecordedPayment,
   { sent, received }: PaymentSteps,
 ): void {
   if (attempts.includes('ok')) {
@@ -120,6 +123,8 @@ function count(
     if (!hasKey) covered.keyless++;
     if (attempts.length > 1) covered.retried++;
   }
+  if (snapshot === 'own') covered.ownSnapshots++;
+  if (snapshot === 'later') covered.laterSnapshots++;
   covered.definiteErrors += attempts.filter((outcome) => outcome === 'failed').length;
   covered.unknownOutcomes += attempts.filter((outcome) => outcome === 'unknown').length;
   covered.messages += received.length;

@@ -17,6 +17,8 @@ export interface EntityTortureReport {
   readonly largestBytes: number;
   readonly version: number;
   readonly starts: number;
+  /** The number of PostgreSQL standbys that were promoted. */
+  readonly failovers: number;
   readonly store: string;
   readonly seed: number;
   readonly data: string | null;
@@ -46,6 +48,7 @@ export function describeEntityTorture(report: EntityTortureReport): string {
     '',
     `payments    ${count('acknowledged')} acknowledged: ${count('keyless')} without a key, ${count('retried')} sent more than once`,
     `attempts    ${count('definiteErrors')} with a definite error, ${count('unknownOutcomes')} with an unknown outcome`,
+    `snapshots   ${count('ownSnapshots')} of the payment's own step, ${count('laterSnapshots')} of a later step`,
     `errors      ${listCounts(report.errors)}`,
     `messages    ${count('messages')}`,
     `timers      ${count('timers')}, including ${count('dormantTimers')} of dormant accounts`,
@@ -53,6 +56,7 @@ export function describeEntityTorture(report: EntityTortureReport): string {
     `migrations  ${count('migrations')}, up to version ${report.version}`,
     `accounts    ${formatCount(report.accounts)}; the largest context had ${formatCount(report.largestBytes)} bytes`,
     `faults      ${listCounts(report.faults)}`,
+    ...(report.store === 'postgres' ? [`failovers   ${formatCount(report.failovers)} to a synchronous standby`] : []),
     `processes   ${formatCount(report.starts)}`,
     ...(data ? [`data        ${data}`] : []),
     ...(problems.length > 0 ? [`repeat      ${report.repeat}`] : []),

@@ -49,6 +49,9 @@ export async function runEntityTorture(options: EntityTortureOptions, output: Ou
   });
   const { covered, problems: violations } = judgeEntities(history);
   const problems = [...run.problems, ...violations];
+  // After a fault, an instance may repeat a request, and a repeated request gets the current snapshot.
+  if (records.length === 0 && covered.laterSnapshots > 0)
+    problems.push(`${covered.laterSnapshots} payments got the snapshot of a later step, without any fault`);
   const faults: Record<string, number> = {};
   for (const record of records) if (record.type === 'fault') faults[record.kind] = (faults[record.kind] ?? 0) + 1;
   const missing = missingCoverage(covered, history.version > 1);
@@ -103,16 +106,17 @@ class EntityTortureRun {
   }
 
   async #withInstances(signal: AbortSignal) {
-    const { store, slots, directory, seed } = this.#options;
+    const { store, slots, plan, directory, seed } = this.#options;
     const problem = (text: string) => {
       if (!this.problems.has(text)) this.#print(`problem: ${text}`);
       this.problems.add(text);
     };
-    const database = store === 'postgres' ? await FaultyDatabase.start(slots) : undefined;
+    const needsStandby = plan.some(({ kind }) => kind === 'db-failover');
+    const database = store === 'postgres' ? await FaultyDatabase.start(slots, needsStandby) : undefined;
     const fleet = new InstanceFleet({ slots, directory, database, problem });
     this.#fleet = fleet;
     // Ctrl-C also stops the database, which the final reads need.
-    const restartDatabase = () => void database?.run('restart').catch(() => {});
+    const restartDatabase = () => void database?.restart().catch(() => {});
     signal.addEventListener('abort', restartDatabase);
     try {
       const workload = new PaymentWorkload(fleet, seed, problem);
@@ -122,7 +126,15 @@ class EntityTortureRun {
       const isComplete = !signal.aborted;
       const history = (isOpen && (await workload.finish())) || NO_HISTORY;
       const { errors, largestBytes } = workload;
-      return { history, records, isComplete, errors, largestBytes, starts: fleet.starts };
+      return {
+        history,
+        records,
+        isComplete,
+        errors,
+        largestBytes,
+        starts: fleet.starts,
+        failovers: database?.failovers ?? 0,
+      };
     } finally {
       signal.removeEventListener('abort', restartDatabase);
       this.#status.stop();

@@ -36,6 +36,8 @@ const DELAYS_MS = {
   timer: [50, 5_000],
   dormant: [4_000, 6_000],
 } as const;
+/** An action throws on the first attempt of one in so many payments. The number is prime, so that it hits each form. */
+const THROW_EVERY = 11;
 const MAX_ATTEMPTS = 4;
 const MAX_IN_FLIGHT = 500;
 /** How long instances without faults get to finish their work, in milliseconds. */
@@ -63,8 +65,8 @@ export class PaymentWorkload {
   readonly #draw: SeededRandom;
   readonly #routes: SeededRandom;
   readonly #journals = new Map<string, AccountJournal>();
-  /** Only the first contradiction of an account is reported, because all its later snapshots repeat it. */
-  readonly #contradicted = new Set<string>();
+  /** The accounts and error codes with a reported problem, which later responses would repeat. */
+  readonly #reported = new Set<string>();
 
   constructor(fleet: InstanceFleet, seed: number, problem: (text: string) => void) {
     this.#fleet = fleet;
@@ -162,11 +164,16 @@ export class PaymentWorkload {
     const account = payment.from;
     if (isDormant && (await this.#request({ type: 'open', account })).error) return;
     const attempts: RecordedPayment['attempts'] = [];
-    this.payments.push({ ...payment, at: Date.now(), hasKey, isDormant, attempts });
+    const recorded: RecordedPayment = { ...payment, at: Date.now(), hasKey, isDormant, attempts };
+    this.payments.push(recorded);
     const key = hasKey ? `payment-${payment.id}` : undefined;
     for (let instance = this.#pick(); instance; instance = this.#pick(instance)) {
-      const event = { type: 'PAY', payment, attempt: attempts.length, collected: this.#collected(account) } as const;
-      const { error } = await this.#request({ type: 'pay', account, event, key }, instance);
+      const attempt = attempts.length;
+      const throws = attempt === 0 && payment.id % THROW_EVERY === 0;
+      const event = { type: 'PAY', payment, attempt, throws, collected: this.#collected(account) } as const;
+      const { error, context } = await this.#request({ type: 'pay', account, event, key }, instance);
+      const journal = this.#journals.get(account);
+      if (attempt === 0 && context && journal) recorded.snapshot = journal.compareWithStep(context, payment);
       attempts.push(error ? (error.definite ? 'failed' : 'unknown') : 'ok');
       const repeats = error !== undefined || (!isDormant && this.#routes.between(0, 1) < 0.2);
       if (!hasKey || !repeats || attempts.length === MAX_ATTEMPTS) break;
@@ -204,18 +211,21 @@ export class PaymentWorkload {
     const { error, context } = response;
     if (error) {
       this.errors[error.code] = (this.errors[error.code] ?? 0) + 1;
-      if (!EXPECTED_ERRORS.includes(error.code) && this.errors[error.code] === 1)
-        this.#problem(`a request failed with ${error.code}: ${error.message}`);
+      const isPlanned = error.code === 'EVENT_REFUSED' && request.type === 'pay' && request.event.throws;
+      if (!isPlanned && !EXPECTED_ERRORS.includes(error.code))
+        this.#reportOnce(error.code, `a request failed with ${error.code}: ${error.message}`);
     }
     if (!context) return response;
     this.largestBytes = Math.max(this.largestBytes, JSON.stringify(context).length);
     const journal = this.#journals.get(account) ?? new AccountJournal();
     this.#journals.set(account, journal);
     const problem = journal.add(context, collected);
-    if (problem && !this.#contradicted.has(account)) {
-      this.#contradicted.add(account);
-      this.#problem(`${account} ${problem}`);
-    }
+    if (problem) this.#reportOnce(account, `${account} ${problem}`);
     return response;
+  }
+
+  #reportOnce(subject: string, problem: string): void {
+    if (!this.#reported.has(subject)) this.#problem(problem);
+    this.#reported.add(subject);
   }
 }
