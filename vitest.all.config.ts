@@ -16,6 +16,7 @@ const PARTS = {
       'packages/cli/test/{member,members,mutex,node,power-cut,repair,secure,upgrade,validate,worker}.test.ts',
       'packages/docs/test/{clusters,entities,snippets}.test.ts',
       'packages/entities/test/**/*postgres*.test.ts',
+      'packages/entities/test/upgrade/*.test.ts',
       'packages/kv/test/{,api/}{http*,client,manual}.test.ts',
       'packages/{nats,ntp,torture}/test/*.test.ts',
       'runtime/test/transport/{admission,contract,limits,trust}.test.ts',

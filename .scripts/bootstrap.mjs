@@ -96,7 +96,7 @@ export async function whenPackageIsStale(work) {
 }
 
 /** Runs `work` while holding this checkout's lock file `name`. */
-async function withLock(name, work) {
+export async function withLock(name, work) {
   const lock = join(STAMPS, name);
   while (!(await writeFile(lock, `${process.pid}`, { flag: 'wx' }).then(() => true, falseIfExists))) {
     const pid = Number(await readFile(lock, 'utf8').catch(() => 0));

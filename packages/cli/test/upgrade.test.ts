@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { type KvClient, readKvBackup } from '@synod/kv';
 import { createHttpCluster } from '@synod/test-support/kv/http-cluster';
+import { hasOldCommit, OLD_RELEASES, oldBuild } from '@synod/test-support/old-build';
 import { firstValueFrom, take, toArray } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { MixedCluster, NODES } from './support/mixed-cluster.ts';
-import { hasOldCommit, OLD_RELEASES, oldBuild } from './support/old-build.ts';
 
 // In CI, the tests fail if an old commit is missing.
 const withOldReleases = describe.skipIf(!process.env.CI && !OLD_RELEASES.every(hasOldCommit)).each(OLD_RELEASES);

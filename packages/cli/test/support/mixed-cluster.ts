@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { createKvAdmin, type KvStatus } from '@synod/kv';
 import { isSynodError } from '@synod/protocol';
 import { emptyDirectory, MAIN, type StartedCommand, startCommand, WITHIN } from '@synod/test-support/command/synod';
+import { type OldRelease, oldBuild } from '@synod/test-support/old-build';
 import { KeyPool, longTimeoutClient, OperationRecorder, runClients } from '@synod/torture/clients';
 import { readAllKeys, replicaStatusesOf, waitForAgreement } from '@synod/torture/healed';
 import { judgeRun } from '@synod/torture/judge';
 import { firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, vi } from 'vitest';
-import { type OldRelease, oldBuild } from './old-build.ts';
 
 export type Build = 'old' | 'new';
 export const NODES = ['n1', 'n2', 'n3'];

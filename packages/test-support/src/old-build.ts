@@ -1,8 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { GIT, ROOT, runInCleanShell } from '@synod/test-support/command/packed';
+import { GIT, ROOT, runInCleanShell } from './command/packed.ts';
 
 /** The releases whose nodes must run beside the current ones. */
 export const OLD_RELEASES = [
@@ -16,18 +14,12 @@ export const hasOldCommit = ({ commit }: OldRelease): boolean =>
   spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT, env: { ...process.env, ...GIT } }).status ===
   0;
 
+const builds = new Map<string, Promise<string>>();
+
 /** Builds a release with its own dependencies, unless an earlier run has. Returns the path of its command. */
 export async function oldBuild({ commit }: OldRelease): Promise<string> {
-  const folder = join(ROOT, '.synod/builds', commit);
-  const archive = join(folder, 'source.tar');
-  // The archive is removed last, so it is still there after an interrupted run.
-  if (!existsSync(join(folder, 'package.json')) || existsSync(archive)) {
-    await mkdir(folder, { recursive: true });
-    await runInCleanShell(ROOT, 'git', 'archive', '--output', archive, commit);
-    await runInCleanShell(folder, 'tar', '-xf', archive);
-    await rm(archive);
-  }
-  // Run for its side effect: the script installs and builds if necessary.
-  await runInCleanShell(folder, process.execPath, '.scripts/synod.mjs', '--version');
-  return join(folder, 'packages/cli/dist/main.js');
+  if (!builds.has(commit))
+    builds.set(commit, runInCleanShell(ROOT, process.execPath, '.scripts/build-commit.mjs', commit));
+  await builds.get(commit);
+  return join(ROOT, '.synod/builds', commit, 'packages/cli/dist/main.js');
 }

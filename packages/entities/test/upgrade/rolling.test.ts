@@ -1,0 +1,200 @@
+import { setTimeout } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { shardOfRow } from '../../src/ids.ts';
+import type { Entities } from '../../src/index.ts';
+import { numberedIds } from '../stores/support.ts';
+import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts';
+import { createDeployment, type Instance, NODES, SHARDS, SHARED_STORES } from './deployment.ts';
+
+const IDS = numberedIds(6, 'journal-');
+const BURST = 180;
+const RETRIED = ['ENTITY_TIMEOUT', 'ENTITY_BUSY', 'ENTITY_STORE_UNAVAILABLE', 'SYSTEM_STOPPED'];
+const upTo = (count: number) => Array.from({ length: count }, (_, at) => at);
+
+/** Two references to one object. */
+type Pair = readonly [{ n: number }, { n: number }];
+
+function pairOf(n: number): Pair {
+  const shared = { n };
+  return [shared, shared];
+}
+
+/** `STEP` also sends its pair to another journal. `BURST` spreads many messages over the entities of a name. */
+function journalMachine({ xstate: { assign, enqueueActions, setup }, sendToEntity }: Build) {
+  return setup({
+    types: {
+      context: {} as { steps: number[]; received: Record<string, number[]>; pair: Pair; wasShared: boolean },
+      events: {} as
+        | { type: 'STEP'; pair: Pair; to: string }
+        | { type: 'BURST'; name: string; topic: string }
+        | { type: 'RECEIVE'; pair: Pair; topic: string },
+    },
+  }).createMachine({
+    context: { steps: [], received: {}, pair: pairOf(0), wasShared: false },
+    on: {
+      STEP: {
+        actions: [
+          assign(({ context: { steps, pair }, event }) => ({
+            steps: [...steps, event.pair[1].n],
+            pair: pairOf(pair[1].n + 1),
+            wasShared: pair[0] === pair[1],
+          })),
+          sendToEntity(
+            'journal',
+            ({ event }) => event.to,
+            ({ event }) => ({ type: 'RECEIVE', pair: pairOf(event.pair[0].n), topic: 'steps' }),
+          ),
+        ],
+      },
+      BURST: {
+        actions: enqueueActions(({ event: { name, topic }, enqueue }) => {
+          for (const n of upTo(BURST / IDS.length))
+            for (const id of IDS)
+              enqueue(
+                sendToEntity(
+                  name,
+                  id,
+                  { type: 'RECEIVE', pair: pairOf(n), topic, padding: 'x'.repeat(200) },
+                  { input: null },
+                ),
+              );
+        }),
+      },
+      RECEIVE: {
+        actions: assign(({ context: { received }, event: { topic, pair } }) => ({
+          received: { ...received, [topic]: [...(received[topic] ?? []), pair[1].n] },
+        })),
+      },
+    },
+  });
+}
+
+type Journals = Entities<ReturnType<typeof journalMachine>>;
+
+/** Three instances, and a client for each journal that sends numbered steps through all of them in turn. */
+class LoadedApp {
+  readonly instances = new Map<string, Instance & { journals: Journals }>();
+  /** The number of acknowledged steps of each journal. */
+  readonly counts = IDS.map(() => 0);
+  readonly #start: (node: string, build: Build) => Promise<Instance>;
+  #clients: Promise<unknown> = Promise.resolve();
+  #isLoaded = true;
+
+  constructor(start: (node: string, build: Build) => Promise<Instance>) {
+    this.#start = start;
+  }
+
+  journals(turn = 0): Journals {
+    return [...this.instances.values()][turn % this.instances.size]?.journals ?? expect.fail('no instance');
+  }
+
+  async begin(build: Build): Promise<void> {
+    await Promise.all(NODES.map((node) => this.#open(node, build)));
+    await this.#shared();
+    await Promise.all(IDS.map((id) => this.journals().get(id).create()));
+    this.#clients = Promise.all(IDS.map((id, at) => this.#runClient(id, at)));
+    const ended = this.#clients.catch(() => {});
+    onTestFinished(async () => {
+      this.#isLoaded = false;
+      await ended;
+    });
+    await this.#progress();
+  }
+
+  async end(): Promise<void> {
+    this.#isLoaded = false;
+    await this.#clients;
+  }
+
+  async replace(node: string, build: Build): Promise<void> {
+    const stopped = this.instances.get(node)?.system.shutdown();
+    this.instances.delete(node);
+    await stopped;
+    await this.#open(node, build);
+    await this.#shared();
+    await this.#progress();
+  }
+
+  /** Starts a burst in an entity that `node` owns. */
+  async burst(node: string, name: string, topic: string): Promise<void> {
+    const { members, shards } = this.instances.get(node)?.journals.status().ownership ?? expect.fail(node);
+    const member = members.find((each) => each.node === node);
+    const id = numberedIds(2_000, topic).find((each) => shards[shardOfRow(each, SHARDS)]?.owner === member?.id);
+    const sender = this.journals().get(id as string);
+    await sender.create();
+    await sender.send({ type: 'BURST', name, topic });
+  }
+
+  async #open(node: string, build: Build): Promise<void> {
+    const instance = await this.#start(node, build);
+    const journals = await instance.open('journal', journalMachine(build), { leaseMs: 3_000 });
+    this.instances.set(node, { ...instance, journals });
+  }
+
+  async #shared(): Promise<void> {
+    await expect.poll(() => NODES.map((_, at) => this.journals(at).status().shards)).not.toContain(0);
+  }
+
+  /** Waits until each journal has taken a step through each instance. */
+  async #progress(): Promise<void> {
+    const before = [...this.counts];
+    const least = () => Math.min(...this.counts.map((count, at) => count - (before[at] as number)));
+    await Promise.race([this.#clients, expect.poll(least).toBeGreaterThan(NODES.length)]);
+  }
+
+  async #runClient(id: string, at: number): Promise<void> {
+    const to = IDS.at(at - 1) as string;
+    for (let turn = 0, n = 0, isOpen = false; this.#isLoaded || (isOpen && turn % 100 > 0); await setTimeout(200)) {
+      const send = () =>
+        this.journals(turn++)
+          .get(id)
+          .send({ type: 'STEP', pair: pairOf(n), to }, { key: `${n}` });
+      try {
+        isOpen = true;
+        expect((await send()).context).toMatchObject({ steps: upTo(n + 1), pair: pairOf(n + 1) });
+        // The next instance repeats some keys.
+        if (n % 5 === 0) await send();
+        this.counts[at] = ++n;
+        isOpen = false;
+      } catch (error) {
+        if (!RETRIED.includes((error as { code: string }).code)) throw error;
+      }
+    }
+  }
+}
+
+const receivedBy = async (journals: Journals, id: string) => (await journals.get(id).getSnapshot())?.context.received;
+
+describe.skipIf(lacksOldBuild)('instances of 0.3.0 under load', { tags: 'exhaustive' }, () => {
+  it.for(SHARED_STORES)('upgrade and roll back one at a time, on the %s store', async (kind) => {
+    const old = await loadOldBuild();
+    const { start } = await createDeployment(kind, old);
+    const app = new LoadedApp(start);
+    const burst = upTo(BURST / IDS.length);
+    await app.begin(old);
+
+    // No instance has opened the archive, so the new build stores these messages. After the rollback, 0.3.0 must read all that it wrote.
+    await app.replace('a', NEW_BUILD);
+    await app.burst('a', 'archive', 'rollback');
+    await app.replace('a', old);
+    const archives = await Promise.all(
+      [...app.instances.values()].map(({ open }) => open('archive', journalMachine(old))),
+    );
+    for (const id of IDS) await expect.poll(() => receivedBy(archives[0] as Journals, id)).toEqual({ rollback: burst });
+
+    await app.burst('a', 'journal', 'old');
+    await app.replace('a', NEW_BUILD);
+    await app.replace('b', NEW_BUILD);
+    await app.burst('b', 'journal', 'mixed');
+    await app.replace('c', NEW_BUILD);
+    await app.burst('c', 'journal', 'new');
+    await app.replace('c', NEW_BUILD);
+    await app.end();
+
+    for (const [at, id] of IDS.entries()) {
+      const steps = upTo(app.counts[(at + 1) % IDS.length] as number);
+      await expect.poll(() => receivedBy(app.journals(), id)).toEqual({ steps, old: burst, mixed: burst, new: burst });
+      expect((await app.journals().get(id).getSnapshot())?.context.steps).toEqual(upTo(app.counts[at] as number));
+    }
+  });
+});

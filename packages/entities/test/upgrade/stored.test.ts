@@ -1,0 +1,173 @@
+import { describe, expect, it } from 'vitest';
+import type { AnyEventObject } from 'xstate';
+import { numberedIds } from '../stores/support.ts';
+import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts';
+import { createDeployment, type Instance, listedIds, NODES, SHARED_STORES } from './deployment.ts';
+
+const HOUR_MS = 3_600_000;
+const ODD_ID = 'ann@example.com/\0\x01é';
+/** Most of these keys get rows of their own, and the last ones stay in the entity's row. */
+const KEYS = numberedIds(40, 'key-');
+const VALUES = [
+  ...[new Date(5), new Map([[1, new Set(['a'])]]), 2n ** 70n, new Uint8Array([1, 2]), undefined, Number.NaN],
+  ...[{ nested: [null, 1.5] }, 'x'.repeat(100_000)],
+];
+
+/** Its promise resolves only in the new build. Without `hasDraft`, an order in that state is parked. */
+function orderMachine(build: Build, hasDraft = true) {
+  const { assign, createMachine, fromPromise, sendParent, sendTo, setup } = build.xstate;
+  const counter = createMachine({
+    context: { count: 0 },
+    on: { COUNT: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+    after: { [HOUR_MS]: { actions: sendParent(({ context }) => ({ type: 'ADD', item: context.count })) } },
+  });
+  return setup({
+    types: { context: {} as { items: unknown[]; child?: unknown }, events: {} as AnyEventObject },
+    actors: {
+      counter,
+      charge: fromPromise<unknown, unknown>(async ({ input }) => (build === NEW_BUILD ? input : new Promise(() => {}))),
+      decline: fromPromise(() =>
+        Promise.reject(Object.assign(new TypeError('declined', { cause: new Error('limit') }), { code: 402 })),
+      ),
+    },
+    actions: {
+      add: assign({
+        items: ({ context, event }) => [...context.items, event.item ?? event.output ?? event.error ?? 'due'],
+      }),
+    },
+  }).createMachine({
+    context: { items: [] },
+    initial: 'open',
+    on: {
+      ADD: { actions: 'add' },
+      MAIL: {
+        actions: build.sendToEntity(
+          'mail',
+          ({ event }) => event.to,
+          ({ event }) => ({ type: 'ADD', item: event.item }),
+          { input: null },
+        ),
+      },
+    },
+    states: {
+      open: {
+        on: {
+          WAIT: 'waiting',
+          PAY: 'paying',
+          FAIL: 'failing',
+          NEST: 'nesting',
+          SHIP: 'shipped',
+          ...(hasDraft && { DRAFT: 'draft' }),
+        },
+      },
+      waiting: { after: { [HOUR_MS]: { target: 'settled', actions: 'add' } } },
+      paying: {
+        invoke: {
+          src: 'charge',
+          input: ({ event }: { event: AnyEventObject }) => event.item,
+          onDone: { target: 'settled', actions: 'add' },
+        },
+      },
+      failing: { invoke: { src: 'decline', onError: { target: 'failed', actions: 'add' } } },
+      nesting: {
+        entry: assign({ child: ({ spawn }) => spawn('counter', { id: 'spawned' }) }),
+        invoke: { id: 'invoked', src: 'counter' },
+        on: { COUNT: { actions: [sendTo('invoked', { type: 'COUNT' }), sendTo('spawned', { type: 'COUNT' })] } },
+        always: { guard: ({ context }) => context.items.length === 2, target: 'settled' },
+      },
+      ...(hasDraft && { draft: {} }),
+      failed: {},
+      settled: {},
+      shipped: { type: 'final' },
+    },
+    output: 'receipt',
+  });
+}
+
+/** Opens the entities on all instances, and returns those of the first one once it has shards. */
+async function openAll(instances: readonly Instance[], name: string, hasDraft = true) {
+  const all = await Promise.all(instances.map(({ open, build }) => open(name, orderMachine(build, hasDraft))));
+  const first = all[0] ?? expect.fail('no instance');
+  await expect.poll(() => all.every((each) => each.status().shards > 0)).toBe(true);
+  return first;
+}
+
+type Orders = Awaited<ReturnType<typeof openAll>>;
+
+async function storeOrders(orders: Orders): Promise<void> {
+  const mails = (to: string) => [1, 2, 3].map((item) => ({ type: 'MAIL', to, item }));
+  const events = {
+    [ODD_ID]: [{ type: 'ADD', item: VALUES }],
+    timer: [{ type: 'WAIT' }],
+    promise: [{ type: 'PAY', item: 'input' }],
+    children: [{ type: 'NEST' }, { type: 'COUNT' }, { type: 'COUNT' }],
+    error: [{ type: 'FAIL' }],
+    parked: [{ type: 'DRAFT' }],
+    finished: [{ type: 'SHIP' }],
+    keys: KEYS.map((item) => ({ type: 'ADD', item })),
+    // No instance has opened the receivers, so the messages stay unsent.
+    sender: mails('of sender'),
+    deleted: mails('of deleted'),
+  };
+  for (const [id, list] of Object.entries(events)) {
+    await orders.get(id).create(undefined, { key: 'create' });
+    for (const [at, event] of list.entries()) await orders.get(id).send(event, { key: KEYS[at] });
+  }
+  await orders.get('error').waitFor(({ value }) => value === 'failed');
+  await orders.get('deleted').delete();
+}
+
+describe.skipIf(lacksOldBuild)('entities that 0.3.0 stored', { tags: 'exhaustive' }, () => {
+  it.for(['local', ...SHARED_STORES] as const)('open and go on, on the %s store', async (kind) => {
+    const old = await loadOldBuild();
+    const { start } = await createDeployment(kind, old);
+    let instances: Instance[] = [];
+    const restart = async (build: Build, aheadMs = 0) => {
+      // Nodes with disks are killed, so that the next build also reads their logs.
+      await Promise.all(
+        instances.map(({ system, kill }) => (kind === 'local' || kind === 'replicated' ? kill() : system.shutdown())),
+      );
+      instances = await Promise.all((kind === 'replicated' ? NODES : ['a']).map((node) => start(node, build, aheadMs)));
+      return instances;
+    };
+    await storeOrders(await openAll(await restart(old), 'order'));
+    const before = await openAll(await restart(old), 'order', false);
+    await expect(before.get('parked').send({ type: 'ADD' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
+    const { error } = (await before.get('parked').getSnapshot()) ?? {};
+    const { revision } = await before.get('keys').send({ type: 'ADD', item: 'last' });
+
+    await restart(NEW_BUILD, HOUR_MS);
+    const [mails, orders] = await Promise.all([openAll(instances, 'mail'), openAll(instances, 'order')]);
+    const items = async (id: string, of = orders) => (await of.get(id).getSnapshot())?.context.items;
+
+    // Lists load nothing, so this work has resumed without a request.
+    await expect.poll(() => listedIds(orders.list({ state: 'settled' }))).toEqual(['children', 'promise', 'timer']);
+    for (const id of ['of sender', 'of deleted']) await expect.poll(() => items(id, mails)).toEqual([1, 2, 3]);
+    expect(await listedIds(orders.list())).toEqual([
+      ODD_ID,
+      ...'children error finished keys parked promise sender timer'.split(' '),
+    ]);
+    expect(await items('timer')).toEqual(['due']);
+    expect(await items('promise')).toEqual(['input']);
+    expect(await items('children')).toEqual([2, 2]);
+    expect((await orders.get(ODD_ID).send({ type: 'ADD', item: 1 })).context.items).toEqual([VALUES, 1]);
+    expect(await items('error')).toMatchObject([
+      { name: 'TypeError', message: 'declined', code: 402, cause: { message: 'limit' } },
+    ]);
+
+    await Promise.all(KEYS.map((key) => orders.get('keys').send({ type: 'ADD', item: 'again' }, { key })));
+    expect(await orders.get('keys').getSnapshot()).toMatchObject({ revision, context: { items: [...KEYS, 'last'] } });
+
+    expect(await listedIds(orders.list({ status: 'done' }))).toEqual(['finished']);
+    expect(await orders.get('finished').getSnapshot()).toMatchObject({ status: 'done', output: 'receipt' });
+    await expect(orders.get('finished').send({ type: 'ADD' })).rejects.toMatchObject({ code: 'ENTITY_DONE' });
+
+    expect(await listedIds(orders.list({ status: 'parked' }))).toEqual(['parked']);
+    expect(await orders.get('parked').getSnapshot()).toMatchObject({ status: 'parked', error });
+    expect(await orders.get('parked').resume()).toMatchObject({ status: 'active', value: 'draft' });
+
+    expect(await items('deleted')).toBeUndefined();
+    await orders.get('deleted').create();
+    expect((await orders.get('deleted').send({ type: 'ADD' }, { key: KEYS[0] })).context.items).toEqual([]);
+  });
+});
