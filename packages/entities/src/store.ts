@@ -59,7 +59,10 @@ export interface EntityTable {
   readonly shards: number;
   /** Milliseconds after which a call counts as failed. Default: 5,000, or more if the app has raised `leaseMs` and `timeoutMs`. */
   readonly timeoutMs?: number;
-  /** Applies `updateOwnership`. Once it has changed a token, all commits under the old token are visible, and no more succeed. */
+  /**
+   * Applies `updateOwnership`. Once it has changed a token, all commits under the old token are visible, and no more succeed.
+   * If the changes must wait long, it may answer after the heartbeat alone, and apply them later or never.
+   */
   updateOwnership(update: OwnershipUpdate): Promise<OwnershipTable>;
   /** Returns the rows that exist, in any order. To keep a result small, it may pass all but one of the ids to `postpone` instead. */
   load(ids: readonly string[], postpone?: (id: string) => void): Promise<readonly EntityRow[]>;

@@ -1,4 +1,4 @@
-import { describeError, SynodError } from '@synod/protocol';
+import type { EventEmitter } from 'node:events';
 
 /** The part of `pg.PoolClient` that the store uses. */
 export interface PostgresClient {
@@ -17,65 +17,139 @@ export interface PostgresPool {
   off(event: 'error', listener: () => void): unknown;
 }
 
-/** Runs a statement whose rows have one column of JSON text, and returns the parsed values. */
-export type PostgresQuery = <Row>(text: string, ...values: unknown[]) => Promise<Row[]>;
+type PoolOptions = Record<string, unknown>;
 
-/** Calls fail at once while this many that have timed out are still in the pool's queue. */
-const MAX_ABANDONED = 64;
+/** What a real `pg.Pool` has beyond `PostgresPool`. An app's wrapper may lack it. */
+interface DriverPool extends EventEmitter, Pick<PostgresPool, 'connect' | 'totalCount'> {
+  readonly options: PoolOptions;
+  readonly idleCount: number;
+  readonly waitingCount: number;
+  readonly ending: boolean;
+  Client: new (options: PoolOptions) => object;
+  end(): Promise<void>;
+}
 
-/** Bypasses the app's type parsers. */
-const AS_TEXT = { rowMode: 'array', types: { getTypeParser: () => String } };
+type PoolClass = new (options: PoolOptions) => DriverPool;
+
+type Purpose = 'lease' | 'rows';
+
+/** Each purpose has a spare pool with these settings. It has two connections, because one may hang. */
+const SPARE = { max: 2, min: 0, idleTimeoutMillis: 5_000, allowExitOnIdle: true };
+
+/** A call waits this many milliseconds for the app's pool before it opens a spare connection. */
+const PATIENCE_MS = 25;
+
+/** The store joins the queue of the app's pool no more while it has this many places there. */
+const MAX_QUEUED = 256;
 
 /** An `error` event without a listener would end the process. The pool discards the connection, and its query rejects. */
 const ignore = (): void => {};
 
-function failed(cause: unknown, definite: boolean): SynodError {
-  // Node reports the failures of a host with several addresses in one error without a message.
-  const reason = describeError(cause instanceof AggregateError ? cause.errors[0] : cause);
-  const what = definite ? 'Cannot get a connection to PostgreSQL' : 'A query to PostgreSQL failed';
-  return new SynodError('POSTGRES_FAILED', `${what} (${reason}); check the database and the pool's settings.`, {
-    cause,
-    definite,
-  });
+function ignoreErrors(client: PostgresClient): void {
+  client.off('error', ignore);
+  client.on('error', ignore);
 }
 
-function within<T>(ms: number, work: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`no response within ${ms} ms`)), ms);
-    void work.then(resolve, reject).then(() => clearTimeout(timer));
-  });
+/** The driver's own class, since the constructor of an app's subclass may take other arguments. */
+function driverClassOf(pool: object): PoolClass | undefined {
+  const prototype = Object.getPrototypeOf(pool);
+  if (!prototype) return undefined;
+  return Object.hasOwn(prototype, 'newClient') ? prototype.constructor : driverClassOf(prototype);
 }
 
-/** Makes `pool` survive lost connections, and returns a function that queries it with time limits. */
-export function createPostgresQuery(pool: PostgresPool, timeoutMs: number): PostgresQuery {
-  // Stores that share a pool add one listener in total.
-  pool.off('error', ignore);
-  pool.on('error', ignore);
-  // Only the pool can end a connection that hangs while it opens. By default, that would occupy a slot forever.
-  if (pool.options) pool.options.connectionTimeoutMillis ??= timeoutMs;
-  let abandoned = 0;
-  const connect = async (): Promise<PostgresClient> => {
-    if (abandoned >= MAX_ABANDONED) throw failed('the pool has no free connection', true);
-    const connecting = pool.connect();
-    try {
-      return await within(timeoutMs, connecting);
-    } catch (error) {
-      abandoned++;
-      void connecting.then((client) => client.release(), ignore).then(() => abandoned--);
-      throw failed(error, true);
-    }
-  };
-  return async (text, ...values) => {
-    const client = await connect();
-    client.on('error', ignore);
-    const result = await within(timeoutMs, client.query({ text, values, ...AS_TEXT })).catch((error: unknown) => {
-      // Any error discards the connection: it may hang, or lead to a former primary that is now read-only.
-      client.release(true);
-      throw failed(error, false);
+/** The pool hides the password from a spread. */
+const copyOf = (options: PoolOptions): PoolOptions => ({ ...options, password: options.password });
+
+/** Gets connections from the app's pool, or from spare pools with the same settings while the app's is full. */
+export class PostgresConnections {
+  readonly #pool: DriverPool;
+  readonly #Pool: PoolClass | undefined;
+  readonly #spares = new Map<Purpose, DriverPool>();
+  readonly #users = new Set<object>();
+  #queued = 0;
+  #longestMs = 0;
+
+  constructor(pool: PostgresPool) {
+    this.#pool = pool as unknown as DriverPool;
+    this.#Pool = driverClassOf(pool);
+    pool.on('error', ignore);
+    // An error can arrive before the promise of `connect` resolves.
+    this.#pool.on('acquire', ignoreErrors);
+    if (!this.#Pool) return;
+    // A connection that hangs while it opens would occupy its slot forever. The pool's own option would also limit the app's waits in the queue.
+    this.#pool.Client = new Proxy(this.#pool.Client, {
+      construct: (Client, [options]) =>
+        new Client({ ...copyOf(options), connectionTimeoutMillis: options.connectionTimeoutMillis ?? this.#longestMs }),
     });
-    client.off('error', ignore);
-    client.release();
-    // The result of several statements has no `rows`.
-    return ((result.rows ?? []) as [string][]).map(([json]) => JSON.parse(json));
-  };
+  }
+
+  /** Allows spare connections until the returned function is called. */
+  retain(): () => void {
+    const release = () => {
+      this.#users.delete(release);
+      if (this.#users.size > 0) return;
+      for (const spare of this.#spares.values()) void spare.end();
+      this.#spares.clear();
+    };
+    this.#users.add(release);
+    return release;
+  }
+
+  connect(purpose: Purpose, timeoutMs: number): Promise<PostgresClient> {
+    this.#longestMs = Math.max(this.#longestMs, timeoutMs);
+    return new Promise((resolve, reject) => {
+      let isOver = false;
+      let patience: NodeJS.Timeout | undefined;
+      const end = () => {
+        isOver = true;
+        clearTimeout(deadline);
+        clearTimeout(patience);
+      };
+      const fail = (error: unknown) => {
+        end();
+        reject(error);
+      };
+      const take = (client: PostgresClient) => {
+        ignoreErrors(client);
+        if (isOver) return client.release();
+        end();
+        resolve(client);
+      };
+      if (this.#queued < MAX_QUEUED) this.#fromPool(timeoutMs).then(take, fail);
+      const deadline = setTimeout(() => fail(new Error(`no free connection within ${timeoutMs} ms`)), timeoutMs);
+      const isFull = () => this.#pool.waitingCount > this.#pool.idleCount;
+      // If the server refuses a spare connection, the call keeps waiting for the app's pool.
+      const askSpare = () => isFull() && this.#spare(purpose, timeoutMs)?.connect().then(take, ignore);
+      if (isFull() && this.#spares.get(purpose)?.idleCount) askSpare();
+      else patience = setTimeout(askSpare, PATIENCE_MS);
+    });
+  }
+
+  /** The pool reads its time limit during the call, and leaves no abandoned request in its queue. */
+  #fromPool(timeoutMs: number): Promise<PostgresClient> {
+    const { options = {} } = this.#pool;
+    const given = options.connectionTimeoutMillis;
+    options.connectionTimeoutMillis ??= timeoutMs;
+    const connecting = this.#pool.connect();
+    if (this.#Pool) options.connectionTimeoutMillis = given;
+    this.#queued++;
+    return connecting.finally(() => this.#queued--);
+  }
+
+  #spare(purpose: Purpose, timeoutMs: number): DriverPool | undefined {
+    const pool = this.#pool;
+    if (!this.#Pool || pool.ending || this.#users.size === 0) return undefined;
+    const options = { ...copyOf(pool.options), ...SPARE, Client: pool.Client, connectionTimeoutMillis: timeoutMs };
+    const spare =
+      this.#spares.get(purpose) ??
+      new this.#Pool(options)
+        .on('error', ignore)
+        .on('acquire', ignoreErrors)
+        // The app's listeners may prepare each session, as with SET ROLE.
+        .on('connect', (client) => pool.emit('connect', client));
+    this.#spares.set(purpose, spare);
+    // The app may have changed its password since.
+    Object.assign(spare.options, options);
+    return spare;
+  }
 }

@@ -1,156 +1,111 @@
-// All queries are PL/pgSQL routines. The server caches their plans, even behind a pooler without prepared statements.
+// Schema 2 only adds to schema 1, so 0.3.0 can still use it. `entity_schema.version` stays 1 for that reason.
 
 import { SynodError } from '@synod/protocol';
+import { createSchema1, INDEX_PLANS, LOCK_CLASS } from './postgres-schema-1.ts';
 
-/** Increase it with any released change to a table or routine. */
-export const POSTGRES_SCHEMA_VERSION = 1;
-
-/** The first key of all advisory locks: "Syno" in ASCII. The second is the id of a set, or 0 for the schema. */
-const LOCK_CLASS = 0x53796e6f;
-
+/**
+ * No statement reads or rewrites `entities`. Tables are locked in the order in which commits use them. `entity_schema`
+ * gets no UPDATE, which a publication would refuse for lack of a key.
+ */
 const tables = (schema: string) => `
-CREATE TABLE ${schema}.entity_schema (version integer NOT NULL);
-INSERT INTO ${schema}.entity_schema VALUES (${POSTGRES_SCHEMA_VERSION});
+ALTER TABLE ${schema}.entity_schema ADD migration integer NOT NULL DEFAULT 2;
+ALTER TABLE ${schema}.entity_sets ADD identity uuid;
+UPDATE ${schema}.entity_sets SET identity = gen_random_uuid();
+ALTER TABLE ${schema}.entity_sets ALTER identity SET DEFAULT gen_random_uuid(), ALTER identity SET NOT NULL;
+ALTER TABLE ${schema}.entities
+  ADD updated_at bigint, ADD entered_at bigint, ADD version bigint, ADD error text, ADD fields jsonb;
 
-CREATE TABLE ${schema}.entity_sets (
-  id integer GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-  name text NOT NULL UNIQUE,
-  tokens bigint[] NOT NULL,
-  versions bigint[] NOT NULL,
-  owners text[] NOT NULL
-);
-ALTER TABLE ${schema}.entity_sets ALTER tokens SET STORAGE MAIN;
-
-CREATE TABLE ${schema}.entity_members (
+CREATE TABLE ${schema}.entity_history (
   set_id integer,
   id text COLLATE "C",
-  heartbeat bigint NOT NULL,
-  member jsonb NOT NULL,
-  PRIMARY KEY (set_id, id)
+  sequence bigint,
+  at bigint NOT NULL,
+  record jsonb NOT NULL,
+  data bytea,
+  PRIMARY KEY (set_id, id, sequence)
 );
 
-CREATE TABLE ${schema}.entities (
-  set_id integer,
-  shard integer NOT NULL,
-  revision bigint NOT NULL,
-  wake_at bigint,
-  state_hash bigint,
-  id text COLLATE "C",
-  status text,
-  states text[] NOT NULL,
-  data bytea NOT NULL,
-  PRIMARY KEY (set_id, id)
-) WITH (fillfactor = 80, autovacuum_vacuum_scale_factor = 0.05);
-CREATE INDEX entities_due ON ${schema}.entities (set_id, wake_at, id) WHERE wake_at IS NOT NULL;
-CREATE INDEX entities_state ON ${schema}.entities (set_id, state_hash, id) WHERE state_hash IS NOT NULL;`;
+CREATE VIEW ${schema}.entities_view AS
+  SELECT s.name, e.id, status, states, version, to_timestamp(updated_at / 1e3) AS updated_at,
+    to_timestamp(entered_at / 1e3) AS entered_at, error, fields
+  FROM ${schema}.entity_sets s JOIN ${schema}.entities e ON set_id = s.id WHERE status IS NOT NULL;
+CREATE VIEW ${schema}.entity_history_view AS
+  SELECT s.name, h.id, sequence, to_timestamp(at / 1e3) AS at, record
+  FROM ${schema}.entity_sets s JOIN ${schema}.entity_history h ON set_id = s.id;`;
 
-/** These settings leave each query one plan, whatever the statistics say. A plan for an empty table stays cached while it grows. */
-const INDEX_PLANS =
-  'SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan';
-const ORDERED_PLANS = `${INDEX_PLANS} SET enable_sort = off SET enable_incremental_sort = off`;
-
-/** The server stops waiting for a lock, because it does not notice that a waiting client has disconnected. */
-const routine = (name: string, returns: string, settings: string, body: string) => `
-CREATE FUNCTION ${name} RETURNS ${returns} LANGUAGE plpgsql
-${settings} SET lock_timeout = '4s' AS $$${body}
-$$;`;
-
-const open = (schema: string) =>
-  routine(
-    `${schema}.entity_open(request jsonb)`,
-    'text',
-    'VOLATILE',
-    `
+/**
+ * Unlike schema 1, it waits only briefly for a row, since an assignment waits for it in turn. A write's `history` has the
+ * records to `put`, and drops those before the sequence number `from`.
+ */
+const commit = (schema: string) => `
+CREATE OR REPLACE FUNCTION ${schema}.entity_commit(the_set integer, writes jsonb, bytes bytea) RETURNS text
+LANGUAGE plpgsql ${INDEX_PLANS} SET lock_timeout = '4s' AS $$
 DECLARE
-  size integer[] := ARRAY[(request->>'shards')::integer];
-BEGIN
-  INSERT INTO ${schema}.entity_sets (name, tokens, versions, owners)
-    SELECT request->>'name', array_fill(0, size), array_fill(0, size), array_fill(NULL::text, size)
-    WHERE NOT EXISTS (SELECT FROM ${schema}.entity_sets WHERE name = request->>'name')
-    ON CONFLICT DO NOTHING;
-  RETURN (SELECT json_build_array(id, cardinality(tokens)) FROM ${schema}.entity_sets WHERE name = request->>'name');
-END`,
-  );
-
-/** Commits share the set's advisory lock, and read the tokens after they have it. An assignment takes it exclusively. */
-const commit = (schema: string) =>
-  routine(
-    `${schema}.entity_commit(the_set integer, writes jsonb, bytes bytea)`,
-    'text',
-    INDEX_PLANS,
-    `
-DECLARE
+  now_ms bigint := date_part('epoch', now()) * 1000;
   current_tokens bigint[];
   refused text[] := '{}';
   w record;
 BEGIN
   PERFORM pg_advisory_xact_lock_shared(${LOCK_CLASS}, the_set);
   SELECT tokens INTO STRICT current_tokens FROM ${schema}.entity_sets WHERE id = the_set;
+  LOCK ${schema}.entities IN ROW EXCLUSIVE MODE;
+  SET LOCAL lock_timeout = '500ms';
   FOR w IN
     SELECT *, hashtextextended(status || states::text, 0) AS state_hash, substr(bytes, start, size) AS data
     FROM jsonb_to_recordset(writes) AS (id text, shard integer, token bigint, revision bigint, status text,
-      states text[], wake_at bigint, start integer, size integer)
+      states text[], wake_at bigint, start integer, size integer,
+      updated_at bigint, entered_at bigint, version bigint, error text, fields jsonb, history jsonb)
   LOOP
     IF current_tokens[w.shard + 1] IS DISTINCT FROM w.token THEN
       FOUND := false;
     ELSIF w.revision <> 1 AND w.size IS NOT NULL THEN
       UPDATE ${schema}.entities SET revision = w.revision, wake_at = w.wake_at, state_hash = w.state_hash,
-        status = w.status, states = w.states, data = w.data
+        status = w.status, states = w.states, data = w.data, updated_at = coalesce(w.updated_at, now_ms),
+        entered_at = w.entered_at, version = w.version, error = w.error, fields = w.fields
         WHERE set_id = the_set AND id = w.id AND revision = w.revision - 1;
     ELSIF w.size IS NOT NULL THEN
-      INSERT INTO ${schema}.entities VALUES (the_set, w.shard, 1, w.wake_at, w.state_hash, w.id, w.status, w.states, w.data)
+      INSERT INTO ${schema}.entities (set_id, shard, revision, wake_at, state_hash, id, status, states, data,
+          updated_at, entered_at, version, error, fields)
+        VALUES (the_set, w.shard, 1, w.wake_at, w.state_hash, w.id, w.status, w.states, w.data,
+          coalesce(w.updated_at, now_ms), w.entered_at, w.version, w.error, w.fields)
         ON CONFLICT DO NOTHING;
     ELSIF w.revision <> 1 THEN
       DELETE FROM ${schema}.entities WHERE set_id = the_set AND id = w.id AND revision = w.revision - 1;
     ELSE
       PERFORM WHERE NOT EXISTS (SELECT FROM ${schema}.entities WHERE set_id = the_set AND id = w.id);
     END IF;
-    IF NOT FOUND THEN refused := refused || w.id; END IF;
+    IF NOT FOUND THEN
+      refused := refused || w.id;
+    ELSIF w.history IS NOT NULL THEN
+      IF w.history->'from' IS NOT NULL THEN
+        DELETE FROM ${schema}.entity_history
+          WHERE set_id = the_set AND id = w.id AND sequence < (w.history->'from')::bigint;
+      END IF;
+      INSERT INTO ${schema}.entity_history SELECT the_set, w.id, sequence, at, record, substr(bytes, start, size)
+        FROM jsonb_to_recordset(w.history->'put') AS (sequence bigint, at bigint, record jsonb, start integer, size integer)
+        ON CONFLICT (set_id, id, sequence) DO UPDATE SET at = excluded.at, record = excluded.record, data = excluded.data;
+    END IF;
   END LOOP;
   RETURN to_json(refused);
-END`,
-  );
+END
+$$;`;
 
-const ownership = (schema: string) =>
-  routine(
-    `${schema}.entity_ownership(the_set integer, request jsonb)`,
-    'text',
-    INDEX_PLANS,
-    `
-DECLARE
-  new_tokens bigint[];
-  new_versions bigint[];
-  new_owners text[];
-  a record;
-BEGIN
-  IF request->'assign' <> '[]' THEN PERFORM pg_advisory_xact_lock(${LOCK_CLASS}, the_set); END IF;
-  SELECT tokens, versions, owners INTO STRICT new_tokens, new_versions, new_owners
-    FROM ${schema}.entity_sets WHERE id = the_set FOR UPDATE;
-  INSERT INTO ${schema}.entity_members AS m
-    VALUES (the_set, request#>>'{member,id}', (request#>>'{member,heartbeat}')::bigint, request->'member')
-    ON CONFLICT (set_id, id) DO UPDATE SET heartbeat = excluded.heartbeat, member = excluded.member
-    WHERE m.heartbeat < excluded.heartbeat;
-  DELETE FROM ${schema}.entity_members WHERE set_id = the_set
-    AND request->'evict' @> jsonb_build_array(jsonb_build_object('id', id, 'heartbeat', heartbeat));
-  FOR a IN SELECT * FROM jsonb_to_recordset(request->'assign') AS (shard integer, owner text, token bigint, version bigint) LOOP
-    CONTINUE WHEN new_tokens[a.shard + 1] IS DISTINCT FROM a.token;
-    new_tokens[a.shard + 1] := a.token + 1;
-    new_versions[a.shard + 1] := greatest(new_versions[a.shard + 1], a.version);
-    new_owners[a.shard + 1] := a.owner;
-  END LOOP;
-  UPDATE ${schema}.entity_sets SET tokens = new_tokens, versions = new_versions, owners = new_owners
-    WHERE id = the_set AND tokens <> new_tokens;
-  RETURN json_build_array(
-    ARRAY(SELECT member FROM ${schema}.entity_members WHERE set_id = the_set), new_owners, new_tokens, new_versions);
-END`,
-  );
+/** An expression that changes whenever the server restarts or the tables are others, which is when they can go back in time. */
+export const epochOf = (schema: string): string =>
+  `encode(timestamptz_send(pg_postmaster_start_time()), 'hex') || pg_relation_filepath('${schema}.entity_sets'::text::regclass)`;
 
-/**
- * Writes use a procedure, which can set its isolation level and commit before it replies. So no lock is held while
- * the server waits for the client.
- */
+/** Like `entity_write`, but returns null in another epoch or for another set. The client gets the warning of a commit that is not durable. */
 const write = (schema: string) => `
-CREATE PROCEDURE ${schema}.entity_write(kind text, the_set integer, request jsonb, bytes bytea, INOUT result text)
+CREATE FUNCTION ${schema}.entity_is(the_set integer, the_identity uuid, epoch text) RETURNS boolean
+LANGUAGE plpgsql STABLE SET lock_timeout = '4s' AS $$
+BEGIN
+  PERFORM FROM ${schema}.entity_sets WHERE id = the_set AND identity = the_identity;
+  RETURN FOUND AND epoch = ${epochOf(schema)};
+END
+$$;
+
+CREATE PROCEDURE ${schema}.entity_write_if(
+  kind text, the_set integer, request jsonb, bytes bytea, the_identity uuid, epoch text, INOUT result text)
 LANGUAGE plpgsql AS $$
 BEGIN
   IF current_setting('transaction_isolation') <> 'read committed' THEN
@@ -158,72 +113,50 @@ BEGIN
     SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
   END IF;
   IF current_setting('synchronous_commit') = 'off' THEN SET LOCAL synchronous_commit = on; END IF;
-  result := CASE kind
-    WHEN 'commit' THEN ${schema}.entity_commit(the_set, request, bytes)
-    WHEN 'ownership' THEN ${schema}.entity_ownership(the_set, request)
-    WHEN 'open' THEN ${schema}.entity_open(request)
-  END;
+  IF current_setting('client_min_messages') = 'error' THEN SET LOCAL client_min_messages = warning; END IF;
+  IF ${schema}.entity_is(the_set, the_identity, epoch) THEN
+    result := CASE kind
+      WHEN 'commit' THEN ${schema}.entity_commit(the_set, request, bytes)
+      WHEN 'ownership' THEN ${schema}.entity_ownership(the_set, request)
+    END;
+  END IF;
   COMMIT;
 END
 $$;`;
 
-const query = (name: string, body: string) =>
-  routine(name, 'SETOF text', `STABLE ${ORDERED_PLANS}`, `\nBEGIN${body}\nEND`);
+/** Like `entity_load`, but returns only the ids of the rows after the first `max_bytes`. */
+const load = (schema: string) => `
+CREATE FUNCTION ${schema}.entity_load_some(the_set integer, ids text[], max_bytes integer) RETURNS SETOF text
+LANGUAGE plpgsql STABLE ${INDEX_PLANS} SET lock_timeout = '4s' AS $$
+BEGIN
+  RETURN QUERY SELECT CASE WHEN sum(length(data)) OVER (ROWS UNBOUNDED PRECEDING) - length(data) < max_bytes
+      THEN json_build_array(id, shard, revision, status, states, wake_at, encode(data, 'base64'),
+        updated_at, entered_at, version, error, fields)
+      ELSE to_json(id) END::text
+    FROM unnest(ids) wanted, LATERAL (SELECT * FROM ${schema}.entities WHERE set_id = the_set AND id = wanted LIMIT 1) e;
+END
+$$;`;
 
-const load = (schema: string) =>
-  query(
-    `${schema}.entity_load(the_set integer, ids text[])`,
-    `
-  RETURN QUERY SELECT json_build_array(id, shard, revision, status, states, wake_at, encode(data, 'base64'))::text
-    FROM unnest(ids) wanted, LATERAL (SELECT * FROM ${schema}.entities WHERE set_id = the_set AND id = wanted LIMIT 1) e;`,
-  );
-
-const due = (schema: string) =>
-  query(
-    `${schema}.entity_due(the_set integer, shards integer[], from_time bigint, from_id text, until bigint, size integer)`,
-    `
-  RETURN QUERY SELECT json_build_object('id', id, 'shard', shard, 'revision', revision, 'wakeAt', wake_at)::text
-    FROM ${schema}.entities
-    WHERE set_id = the_set AND (wake_at, id) >= (from_time, from_id) AND wake_at <= until AND shard = ANY (shards)
-    ORDER BY wake_at, id LIMIT size;`,
-  );
-
-/**
- * Rows with the same status and states have the same `state_hash`. A filtered list reads one row of each hash, then merges the ids
- * of the hashes that match. It selects a hash by a range: with an equality, the planner could scan the primary key instead.
- */
-function list(schema: string): string {
-  const summary = `json_build_object('id', id, 'status', status, 'states', states)::text`;
-  const rows = `SELECT state_hash, id, status, states FROM ${schema}.entities WHERE set_id = the_set`;
-  const ofHash = `${rows}
-        AND (state_hash, id) >= (h.state_hash, from_id) AND state_hash <= h.state_hash ORDER BY state_hash, id`;
-  return query(
-    `${schema}.entity_list(the_set integer, the_state text, the_status text, from_id text, size integer)`,
-    `
-  IF the_state IS NULL AND the_status IS NULL THEN
-    RETURN QUERY SELECT ${summary} FROM ${schema}.entities
-      WHERE set_id = the_set AND id >= from_id AND status IS NOT NULL ORDER BY id LIMIT size;
-    RETURN;
-  END IF;
-  RETURN QUERY WITH RECURSIVE hashes AS (
-      (${rows} AND state_hash IS NOT NULL ORDER BY state_hash LIMIT 1)
-      UNION ALL
-      SELECT e.* FROM hashes h, LATERAL (${rows}
-        AND state_hash > h.state_hash ORDER BY state_hash LIMIT 1) e
-    ), matching AS (
-      SELECT h.state_hash FROM hashes h, LATERAL (${ofHash} LIMIT 1) e
-      WHERE (the_state IS NULL OR the_state = ANY (h.states)) AND (the_status IS NULL OR the_status = h.status)
-      ORDER BY e.id LIMIT size
-    ), page AS (
-      SELECT e.* FROM matching h, LATERAL (${ofHash} LIMIT size) e
-      ORDER BY e.id LIMIT size
-    )
-    SELECT ${summary} FROM page ORDER BY id;`,
-  );
-}
+/** Each role gets the rights on the new objects that it has on the old ones, so a running app needs no new grants. */
+const grants = (schema: string) => `
+FOR granting IN
+  SELECT format('GRANT %s ON %s TO %s', privilege_type, objects, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'))
+  FROM (
+    SELECT coalesce(relacl, acldefault('r', relowner)),
+      '${schema}.entity_history, ${schema}.entities_view, ${schema}.entity_history_view'
+    FROM pg_class WHERE oid = '${schema}.entities'::regclass
+    UNION ALL
+    SELECT coalesce(proacl, acldefault('f', proowner)),
+      'ROUTINE ${schema}.entity_is, ${schema}.entity_write_if, ${schema}.entity_load_some'
+    FROM pg_proc WHERE oid = '${schema}.entity_write'::regproc
+  ) rights (acl, objects), aclexplode(acl)
+LOOP
+  EXECUTE granting;
+END LOOP;`;
 
 /**
- * The SQL that creates the store's tables and routines unless they exist, for a migration tool. Several clients may run it at once.
+ * The SQL that creates the store's tables and routines or migrates them, for a migration tool. Several clients may run
+ * it at once, also beside running instances. It fails without any effect if a table stays locked for half a second.
  * @throws SynodError `POSTGRES_INVALID`
  */
 export function postgresSchema(schema = 'synod'): string {
@@ -232,12 +165,21 @@ export function postgresSchema(schema = 'synod'): string {
       'POSTGRES_INVALID',
       `"${schema}" cannot name the schema; use 1–63 lower-case letters, digits or underscores, and no digit first.`,
     );
-  const parts = [tables, open, commit, ownership, write, load, due, list].map((part) => part(`"${schema}"`));
-  return `DO $schema$ BEGIN
+  const quoted = `"${schema}"`;
+  return `DO $schema$ DECLARE
+  usual_timeout text := current_setting('lock_timeout');
+  granting text;
+BEGIN
 PERFORM pg_advisory_xact_lock(${LOCK_CLASS}, 0);
-IF EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_schema') THEN RETURN; END IF;
-IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = '${schema}') THEN CREATE SCHEMA "${schema}"; END IF;
-${parts.join('\n')}
+IF NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_schema') THEN
+IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = '${schema}') THEN CREATE SCHEMA ${quoted}; END IF;
+${createSchema1(quoted)}
+END IF;
+
+IF EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_history') THEN RETURN; END IF;
+SET LOCAL lock_timeout = '500ms';
+${[tables, commit, write, load, grants].map((part) => part(quoted)).join('\n')}
+PERFORM set_config('lock_timeout', usual_timeout, true);
 END $schema$;
 `;
 }

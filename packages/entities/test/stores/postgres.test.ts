@@ -13,10 +13,12 @@ import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { postgresSchema, postgresStore } from '../../src/stores/postgres.ts';
 import { testStoreContract } from './contract.ts';
+import { oldMemberSql, SCHEMA_1 } from './postgres-support.ts';
 import {
   ALL_DUE,
   assignment,
   entityWrite,
+  MEMBER,
   numberedIds,
   openOrders,
   revisionOf,
@@ -89,7 +91,7 @@ function testSchema(): void {
     await expect(open(url)).rejects.toThrow(/permission denied/);
     const [, grants] =
       /```sql\n(.*?)```/s.exec(readFileSync(new URL('../../STORES.md', import.meta.url), 'utf8')) ?? [];
-    await admin.query(`${postgresSchema()} ${grants}`);
+    await admin.query(`${postgresSchema()} REVOKE EXECUTE ON ALL ROUTINES IN SCHEMA synod FROM PUBLIC; ${grants}`);
     const table = await open(url);
     await table.updateOwnership(assignment(0, 0));
     expect(await table.commit([entityWrite('x', { token: 1 })])).toEqual([]);
@@ -123,12 +125,14 @@ function testFaults(): void {
     const [table, other, blocker] = [await open(proxy.url), await open(), await admin.connect()];
     onTestFinished(() => blocker.release(true));
     await table.commit([entityWrite('x')]);
-    await blocker.query('BEGIN; SELECT FROM synod.entities FOR UPDATE');
+    await blocker.query('BEGIN; LOCK synod.entities IN EXCLUSIVE MODE');
     const lost = table.commit([entityWrite('x', { revision: 2 })]);
     await expect.poll(waitingLocks).toBe(1);
     proxy.cut();
     await expect(lost).rejects.toMatchObject({ code: 'POSTGRES_FAILED', definite: false });
-    const seen = other.updateOwnership(assignment(0, 0)).then(() => revisionOf(other, 'x'));
+    const seen = other
+      .updateOwnership({ ...assignment(0, 0), member: { ...MEMBER, leaseMs: 60_000 } })
+      .then(() => revisionOf(other, 'x'));
     await expect.poll(waitingLocks).toBe(2);
     const late = table.commit([entityWrite('y')]);
     await expect.poll(waitingLocks).toBe(3);
@@ -161,18 +165,22 @@ function testFaults(): void {
   });
 }
 
-/** 60,000 rows on more than 1,000 pages. Only the last ids are parked, or in the state `rare`. */
+/** 60,000 rows on more than 1,000 pages. Only the last ids are parked, or in the state `rare`. Keys and tombstones lie among them. */
 const FILL = `INSERT INTO synod.entities
   SELECT 1, n % 4, 1, n, hashtextextended(status || states::text, 0), n, status, states, repeat('x', 100)::bytea
   FROM generate_series(100000, 159999) n, LATERAL (SELECT
     CASE WHEN n > 159990 THEN 'parked' ELSE 'active' END status,
-    ARRAY[CASE WHEN n > 159980 THEN 'rare' ELSE 'open' END] states) columns`;
+    ARRAY[CASE WHEN n > 159980 THEN 'rare' ELSE 'open' END] states) columns;
+  INSERT INTO synod.entities SELECT 1, 0, 1, NULL, NULL, prefix || n, NULL, '{}', repeat('x', 100)::bytea
+  FROM generate_series(1, 10000) n, unnest(ARRAY[E'\\x01k', '140000.']) prefix`;
 
 function testPlans(): void {
   test('each query reads few pages of a large table, whether it was planned when empty, unanalysed or analysed', async () => {
     const pool = postgresPool(server.url, { max: 1 });
     const table = await openOrders(postgresStore(pool));
     let revision = 1;
+    // Each of these makes one list for each status.
+    const beforeKeys = [undefined, '140000'].map((after) => () => table.list({ after, limit: 10 }));
     const calls = [
       () =>
         table.commit([
@@ -182,6 +190,7 @@ function testPlans(): void {
         ]),
       () => table.load(['150000', '150001', 'z']),
       () => table.due({ ...ALL_DUE, from: 130_000, limit: 10 }),
+      ...beforeKeys,
       ...[{}, { state: 'open' }, { state: 'rare' }, { state: 'none' }, { status: 'parked' as const }].map(
         (filter) => () => table.list({ ...filter, after: '130000', limit: 10 }),
       ),
@@ -202,7 +211,7 @@ function testPlans(): void {
         await call();
         const pages = (await pagesRead()) - before;
         expect(pages).toBeGreaterThan(0);
-        expect(pages, `call ${at} after ${change}`).toBeLessThan(60);
+        expect(pages, `call ${at} after ${change}`).toBeLessThan(beforeKeys.some((each) => each === call) ? 120 : 60);
       }
     }
     expect(await table.list({ state: 'rare', limit: 100 })).toHaveLength(19);
@@ -226,6 +235,12 @@ describe.skipIf(lacksPostgres)('the PostgreSQL store', { tags: ['exhaustive'] },
   });
   describe.skipIf(lacksPgbouncer)('with serializable, behind PgBouncer in transaction mode', () => {
     testStoreContract(async () => openPairs(await startPgbouncer(server)));
+  });
+  describe('on schema 1, beside an instance of 0.3.0', () => {
+    testStoreContract(async () => {
+      await admin.query(`${SCHEMA_1} ${oldMemberSql()}`);
+      return openPairs(server.url);
+    });
   });
   testSchema();
   testFaults();

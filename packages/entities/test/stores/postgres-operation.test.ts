@@ -1,0 +1,284 @@
+import { createSystem, type LogEntry } from '@synod/runtime';
+import {
+  lacksPgbouncer,
+  lacksPostgres,
+  type PostgresServer,
+  postgresPool,
+  startPgbouncer,
+  startPostgresServer,
+} from '@synod/test-support/postgres';
+import pg from 'pg';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { RELEASE_MARK } from '../../src/ids.ts';
+import { postgresSchema, postgresStore } from '../../src/stores/postgres.ts';
+import { oldMemberSql, SCHEMA_1 } from './postgres-support.ts';
+import { assignment, entityWrite, MEMBER, numberedIds, revisionOf, SHARDS } from './support.ts';
+
+let server: PostgresServer;
+let admin: pg.Pool;
+let starts = 0;
+
+const SLOWLY = { timeout: 20_000 };
+
+/** The server names a standby that never connects. Only sessions with `synchronous_commit = on` wait for it. */
+const settings = { synchronous_standby_names: 'absent', synchronous_commit: 'local', fsync: 'off' };
+
+async function open(pool = postgresPool(server.url), name = 'order') {
+  const logs: LogEntry[] = [];
+  const system = await createSystem({ node: 'a', log: (entry) => logs.push(entry) });
+  const onReset = vi.fn();
+  const table = await postgresStore(pool).open({ system, name, shards: SHARDS, onReset });
+  onTestFinished(() => table.close().then(() => system.shutdown()));
+  const id = `${++starts}${RELEASE_MARK}`;
+  let heartbeat = 0;
+  const beat = (assign: ReturnType<typeof assignment>['assign'] = []) =>
+    table.updateOwnership({ member: { ...MEMBER, id, heartbeat: ++heartbeat }, evict: [], assign });
+  return { table, beat, onReset, logs };
+}
+
+/** Runs `sql` in a transaction that stays open. */
+async function hold(sql: string) {
+  const client = await admin.connect();
+  onTestFinished(() => client.release(true));
+  await client.query(`BEGIN; ${sql}`);
+  return () => client.query('COMMIT');
+}
+
+function recordingPool(url = server.url) {
+  const texts: string[] = [];
+  const pool = postgresPool(url).on('connect', (client) => {
+    const query = client.query.bind(client);
+    client.query = ((config: pg.QueryConfig) => texts.push(config.text) && query(config)) as never;
+  });
+  return { pool, texts };
+}
+
+const schemaNumber = async () => (await admin.query('SELECT * FROM synod.entity_schema')).rows[0].migration ?? 1;
+
+function testDurability(): void {
+  test.for([
+    ['read committed', 'directly'],
+    ['serializable', 'directly'],
+    ['serializable', 'through PgBouncer'],
+  ])('a write whose wait for the standby is cancelled fails, with %s, %s', async ([isolation, way], { skip }) => {
+    skip(way !== 'directly' && lacksPgbouncer);
+    await open();
+    const control = await admin.connect();
+    onTestFinished(() => control.query('ALTER ROLE postgres RESET ALL').then(() => control.release()));
+    for (const setting of [
+      'synchronous_commit = on',
+      'client_min_messages = error',
+      `default_transaction_isolation = '${isolation}'`,
+    ])
+      await control.query(`ALTER ROLE postgres SET ${setting}`);
+    const { table, beat } = await open(postgresPool(way === 'directly' ? server.url : await startPgbouncer(server)));
+    const cancel = () =>
+      control.query(`SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`);
+    const assign = () => table.updateOwnership({ ...assignment(1, 0), member: { ...MEMBER, leaseMs: 60_000 } });
+    for (const write of [() => table.commit([entityWrite('x')]), beat, assign]) {
+      const outcome = write().catch((error) => error);
+      await expect.poll(cancel, SLOWLY).toMatchObject({ rowCount: 1 });
+      expect(await outcome).toMatchObject({ definite: false, message: expect.stringContaining('standby') });
+    }
+  });
+
+  test('a commit that statement_timeout ends before the standby has it fails', async () => {
+    await open();
+    const { table } = await open(
+      postgresPool(server.url, { options: '-c synchronous_commit=on -c statement_timeout=500' }),
+    );
+    await expect(table.commit([entityWrite('x')])).rejects.toThrow('standby');
+  });
+}
+
+function testLease(): void {
+  test('one query has the heartbeats of all names, and a locked member fails alone', async () => {
+    const { pool, texts } = recordingPool();
+    const kinds = await Promise.all(numberedIds(8).map((name) => open(pool, name)));
+    await Promise.all(kinds.map(({ beat }) => beat()));
+    await hold(
+      'SELECT FROM synod.entity_members WHERE set_id = 1 FOR UPDATE; SELECT FROM synod.entity_sets FOR UPDATE',
+    );
+    texts.length = 0;
+    const results = await Promise.allSettled(kinds.map(({ beat }) => beat()));
+    expect(results.filter(({ status }) => status === 'fulfilled')).toHaveLength(7);
+    expect(texts.filter((text) => /INSERT|CALL/.test(text))).toHaveLength(1);
+  });
+
+  test('an assignment that waits for a commit renews the lease, and lands later', async () => {
+    const { beat } = await open();
+    const end = await hold('SELECT pg_advisory_xact_lock_shared(1400467055, 1)');
+    const { members, shards } = await beat(assignment(0, 0).assign);
+    expect([members.length, shards[0]?.token]).toEqual([1, 0]);
+    await end();
+    await expect.poll(async () => (await beat()).shards[0]?.token).toBe(1);
+  });
+}
+
+function testIdentity(creation: string): void {
+  test.each([
+    ['dropped', 'DROP SCHEMA synod CASCADE', []],
+    ['recreated', `DROP SCHEMA synod CASCADE; ${creation}`, ['order']],
+    [
+      'renumbered',
+      `UPDATE synod.entity_sets SET name = 'other', id = DEFAULT; ALTER TABLE synod.entity_sets ALTER id RESTART`,
+      ['invoice'],
+    ],
+  ])('tables that were %s are refused', async (what, sql, names) => {
+    const [writer, reader, idle] = [await open(), await open(), await open()];
+    await admin.query(sql);
+    for (const name of names) await open(undefined, name);
+    const changed = { code: 'POSTGRES_STORE_CHANGED' };
+    await expect(idle.beat()).rejects.toMatchObject(changed);
+    await expect(reader.table.load(['x'])).rejects.toMatchObject(changed);
+    // A commit on schema 1 cannot see a change within the same tables before a heartbeat or read has.
+    const { table, logs } = what === 'renumbered' && (await schemaNumber()) === 1 ? idle : writer;
+    await expect(table.commit([entityWrite('x')])).rejects.toMatchObject(changed);
+    expect(logs).toMatchObject([changed]);
+  });
+
+  test('a restart is reported before the next answer, and so is a lost heartbeat', async () => {
+    const { table, beat, onReset, logs } = await open();
+    await server.restart();
+    await expect.poll(() => table.commit([entityWrite('x')])).toEqual([]);
+    await beat();
+    await beat();
+    expect([onReset.mock.calls.length, logs]).toEqual([1, []]);
+    await admin.query('UPDATE synod.entity_members SET heartbeat = 1');
+    await beat();
+    expect([onReset.mock.calls.length, logs]).toMatchObject([2, [{ code: 'POSTGRES_WENT_BACK' }]]);
+  });
+
+  test('a new name opens although the sequence of ids is behind', async () => {
+    await (await open()).table.commit([entityWrite('x')]);
+    await admin.query('ALTER TABLE synod.entity_sets ALTER id RESTART');
+    expect(await revisionOf((await open(undefined, 'invoice')).table, 'x')).toBe(0);
+  });
+}
+
+function testPool(): void {
+  test("leases and commits pass a pool that the app fills, and the app's own waits have no limit", async () => {
+    const { hostname: host, port, password } = new URL(server.url);
+    const pool = new pg.Pool({ host, port: Number(port), user: 'postgres', password, max: 1 });
+    pool.on('connect', (client) => void client.query(`SET application_name = 'shop'`));
+    const { table, beat } = await open(pool);
+    const busy = await pool.connect();
+    await beat();
+    await table.commit([entityWrite('x')]);
+    const sessions = async () =>
+      (await admin.query(`SELECT FROM pg_stat_activity WHERE application_name = 'shop'`)).rowCount;
+    expect([await sessions(), pool.options.connectionTimeoutMillis]).toEqual([3, undefined]);
+    await table.close();
+    busy.release();
+    await pool.end();
+    await expect.poll(sessions).toBe(0);
+  });
+
+  test('a connection has an error listener when the pool hands it over', async () => {
+    const listeners: number[] = [];
+    const verify = (client: pg.Client, done: () => void) => listeners.push(client.listenerCount('error')) && done();
+    await open(postgresPool(server.url, { verify } as pg.PoolConfig));
+    expect(listeners).toEqual([1]);
+  });
+}
+
+function testRows(): void {
+  test('only the first commit waits for a locked row', async () => {
+    const { table } = await open();
+    const locked = `\\'é😀`;
+    await table.commit([entityWrite(locked)]);
+    const end = await hold('SELECT FROM synod.entities FOR UPDATE');
+    const commit = () => table.commit([entityWrite(locked, { revision: 2 })]);
+    await expect(commit()).rejects.toThrow('lock timeout');
+    await expect(commit()).rejects.toThrow('could not obtain lock');
+    await table.commit([entityWrite('y')]);
+    await end();
+    expect(await commit()).toEqual([]);
+  });
+
+  test('a load postpones the rows after the first megabyte', async () => {
+    const { table } = await open();
+    const [ids, postponed] = [numberedIds(4), [] as string[]];
+    for (const id of ids) await table.commit([entityWrite(id, { data: new Uint8Array(600_000) })]);
+    expect(await table.load(ids, (id) => postponed.push(id))).toHaveLength(2);
+    expect(postponed).toEqual(['2', '3']);
+  });
+
+  test('the routine of a commit stores fields and history only with a write that it accepts', async () => {
+    await open();
+    const commit = (revision: number, sequence: number) => {
+      const history = { from: sequence - 1, put: [{ sequence, at: 1_000, record: { by: 'ann' } }] };
+      const write = { ...entityWrite('x', { revision }), start: 1, size: 0, fields: { sequence }, history };
+      return admin.query(`SELECT synod.entity_commit(1, $1, '')`, [JSON.stringify([write])]);
+    };
+    for (const [at, revision] of [1, 2, 3, 3].entries()) await commit(revision, at);
+    const { rows } = await admin.query(
+      'SELECT sequence, fields FROM synod.entity_history_view JOIN synod.entities_view USING (name, id) ORDER BY 1',
+    );
+    expect(rows).toEqual(['1', '2'].map((sequence) => ({ sequence, fields: { sequence: 2 } })));
+  });
+}
+
+function testMigration(): void {
+  test('the migration waits for an old member to die and for a lock to end, and rewrites no table', async () => {
+    await admin.query(`${SCHEMA_1} ${oldMemberSql(100)}`);
+    const files = async () => (await admin.query(`SELECT pg_relation_filenode('synod.entities')`)).rows;
+    const before = await files();
+    const first = await open();
+    await first.beat();
+    await first.table.close();
+    expect(await schemaNumber()).toBe(1);
+
+    const { table, beat, logs, onReset } = await open();
+    const end = await hold('SELECT FROM synod.entities');
+    await expect.poll(() => beat().then(() => logs), SLOWLY).toMatchObject([{ code: 'POSTGRES_MIGRATION_NEEDED' }]);
+    await table.commit([entityWrite('x')]);
+    await end();
+    await expect.poll(() => beat().then(schemaNumber), SLOWLY).toBe(2);
+    expect([await files(), await revisionOf(table, 'x'), onReset.mock.calls]).toEqual([before, 1, []]);
+    // 0.3.0 refuses any other version.
+    expect((await admin.query('SELECT version FROM synod.entity_schema')).rows).toEqual([{ version: 1 }]);
+  });
+
+  test("a role that may not migrate gets a warning, and follows the owner's migration without new grants", async () => {
+    await admin.query(`CREATE ROLE "the app" LOGIN PASSWORD '${new URL(server.url).password}';
+      ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON ROUTINES FROM PUBLIC; ${SCHEMA_1}
+      CREATE PUBLICATION schema_table FOR TABLE synod.entity_schema;
+      GRANT USAGE ON SCHEMA synod TO "the app"; GRANT EXECUTE ON ALL ROUTINES IN SCHEMA synod TO "the app";
+      GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA synod TO "the app"`);
+    const { pool, texts } = recordingPool(server.url.replace('//postgres:', '//the%20app:'));
+    const { table, beat, logs } = await open(pool);
+    await beat();
+    await expect.poll(() => logs[0]?.text, SLOWLY).toContain(`postgresSchema('synod')`);
+    await table.commit([entityWrite('x')]);
+    await admin.query(postgresSchema());
+    await expect.poll(() => beat().then(() => texts.at(-1)), SLOWLY).toContain('entity_is');
+    expect(await table.commit([entityWrite('x', { revision: 2 })])).toEqual([]);
+    expect(await table.load(['x'], () => {})).toMatchObject([{ revision: 2 }]);
+  });
+}
+
+describe.skipIf(lacksPostgres)('the PostgreSQL store in operation', { tags: ['exhaustive'] }, () => {
+  beforeAll(async () => {
+    server = await startPostgresServer({ settings });
+    admin = new pg.Pool({ connectionString: server.url }).on('error', () => {});
+  });
+  beforeEach(async () => void (await admin.query('DROP SCHEMA IF EXISTS synod CASCADE')));
+  afterAll(async () => {
+    await admin?.end();
+    await server?.close();
+  });
+
+  describe.each([
+    [1, `${SCHEMA_1} ${oldMemberSql()}`],
+    [2, postgresSchema()],
+  ])('on schema %i', (_, creation) => {
+    beforeEach(async () => void (await admin.query(creation)));
+    testDurability();
+    testLease();
+    testIdentity(creation);
+  });
+  testPool();
+  testRows();
+  testMigration();
+});
