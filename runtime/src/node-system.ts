@@ -114,7 +114,7 @@ export class NodeSystem implements System {
     const own = { clock, storage, seed, incarnation, takesSnapshots, post: this.post };
     this.#host = createHost({ ...parts, ...own, ...lifecycle });
     this.#persistHost = { ...this.#host, storage: this.storage as unknown as Storage };
-    this.internals = { host: this.#host, cells, transport, allows: this.post.allows };
+    this.internals = { host: this.#host, cells, transport, allows: this.post.allows, filters: this.post.filters };
   }
 
   async spawn<TMachine extends AnyStateMachine>(

@@ -1,5 +1,12 @@
 import { assert, Sequence } from '@synod/protocol';
-import { emptySessions, type StateMachine, saveReplicatedState } from '../_shared/replicated/index.ts';
+import { Map as immutableMap } from 'immutable';
+import {
+  applyEntries,
+  emptySessions,
+  restoreReplicatedState,
+  type StateMachine,
+  saveReplicatedState,
+} from '../_shared/replicated/index.ts';
 import type { RaftDurableState } from './context.ts';
 import { snapshotPlaceholder } from './log.ts';
 
@@ -24,4 +31,23 @@ export function foundingState<State>(stateMachine: StateMachine<State>, state: S
     lastIncludedIndex: index,
     snapshot: Sequence.from(parts),
   };
+}
+
+/**
+ * The state after all entries on one server's disk, from which a cluster that has lost its majority can be founded again. The
+ * server cannot know which entries were committed, so all of them count.
+ */
+export function survivingState<State>(
+  stateMachine: StateMachine<State>,
+  { log, snapshot, lastIncludedIndex = 0 }: Partial<RaftDurableState>,
+): State {
+  const machine = stateMachine as StateMachine;
+  const replicated = restoreReplicatedState(machine, snapshot ?? []);
+  const server = {
+    replicated,
+    waiting: immutableMap<number, never>(),
+    settings: { maxSessions: Number.POSITIVE_INFINITY },
+  };
+  const { change } = applyEntries(machine, server, log?.slice(lastIncludedIndex) ?? [], lastIncludedIndex + 1);
+  return change.replicated.state as State;
 }

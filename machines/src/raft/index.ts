@@ -11,7 +11,7 @@ export { applyCommand, firstStatePart, register, sizeOf } from '../_shared/repli
 export type { RaftContext, RaftDurableState, RaftInput } from './context.ts';
 export type * from './deprecated.ts';
 export type { LeadershipTransfer, RaftEvent } from './events.ts';
-export { type FoundingState, foundingState } from './founding.ts';
+export { type FoundingState, foundingState, survivingState } from './founding.ts';
 export type { Log } from './log.ts';
 export { raftMachine } from './machine.ts';
 export type { ChangeMembersReply, Entry, RaftMessage, ReadReply, ReadRequest } from './messages.ts';

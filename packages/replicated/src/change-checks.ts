@@ -1,7 +1,8 @@
 import type { ChangeMembersReply, RaftContext, RaftMessage } from '@synod/machines/raft';
 import { type Address, isSynodError, type Message, nodeOf, SynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
-import { POLL_MS, type ServerChange } from './members.ts';
+import type { RequestOptions } from './client.ts';
+import { type ChangeCheck, type MemberChange, POLL_MS, type ServerChange } from './members.ts';
 import type { RequestDeadline } from './requests.ts';
 
 // Raft takes two entries with the same index and term for the same entry, so it cannot detect the log of another cluster. A node is therefore
@@ -18,14 +19,40 @@ const PATIENCE_MS = 1_000;
 export interface CheckDeps {
   readonly system: Pick<System, 'ask'>;
   readonly clock: Clock;
-  readonly replica: { readonly context: RaftContext; catchUp(options: { timeoutMs: number }): Promise<void> };
+  readonly replica: {
+    readonly context: RaftContext;
+    catchUp(options: { timeoutMs: number }): Promise<void>;
+    changeMembers(change: MemberChange, options: RequestOptions & ChangeCheck): Promise<void>;
+  };
+}
+
+/** Returns a `changeMembers` that checks each change first. */
+export function checkedMemberChanges(parts: CheckDeps) {
+  const unfinished = new Map<ChangeCheck, ServerChange>();
+  return (change: MemberChange, options?: RequestOptions): Promise<void> => {
+    const call: ChangeCheck = {
+      check: (servers, limit) => {
+        const earlier = [...unfinished.values()];
+        unfinished.set(call, servers);
+        return checkChange(parts, servers, earlier, limit);
+      },
+    };
+    return parts.replica.changeMembers(change, { ...options, ...call }).finally(() => unfinished.delete(call));
+  };
+}
+
+/** Whether a message is a question of these checks, or can be the answer to one. */
+export function isMemberCheck(message: Message): boolean {
+  const { type, nextTerm, add, remove } = message as Message & Partial<typeof ASK_IDENTITY & typeof ASK_LEADER>;
+  if (type === 'PreVote' || type === 'PreVoteReply') return nextTerm === ASK_IDENTITY.nextTerm;
+  return type === 'ChangeMembersReply' || (type === 'ChangeMembers' && add?.length === 0 && remove?.length === 0);
 }
 
 /**
  * Resolves when the change may begin. `earlier` are the unfinished changes of this node, which may take effect first.
  * @throws SynodError `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_TIMEOUT`.
  */
-export async function checkChange(
+async function checkChange(
   parts: CheckDeps,
   change: ServerChange,
   earlier: readonly ServerChange[],

@@ -180,6 +180,7 @@ export class Replica<State, Command, Response> {
   }
 }
 
+export { checkedMemberChanges, isMemberCheck } from './change-checks.ts';
 export { type CommandOptions, RaftGroupClient, type RequestOptions } from './client.ts';
 export * from './deprecated.ts';
 export { createErrors, type RequestErrors } from './errors.ts';

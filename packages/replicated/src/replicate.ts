@@ -1,9 +1,9 @@
 import { describeIssues, SynodError } from '@synod/protocol';
 import { checkSerialisable, systemClock } from '@synod/runtime';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
-import { type CheckDeps, checkChange } from './change-checks.ts';
+import { checkedMemberChanges } from './change-checks.ts';
 import type { RaftActor } from './detector.ts';
-import type { ChangeCheck, MemberChange, Members, ServerChange } from './members.ts';
+import type { MemberChange, Members } from './members.ts';
 import {
   type CommandOptions,
   type LeaderState,
@@ -98,8 +98,7 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
   readonly members$: Observable<Members>;
   readonly #machine: ReturnType<typeof toRaftStateMachine<State, Command, Answer>>;
   readonly #replica: Replica<State, Command, CommandOutcome<Answer>>;
-  readonly #checkDeps: CheckDeps;
-  readonly #openChanges = new Map<ChangeCheck, ServerChange>();
+  readonly #changeMembers: ReturnType<typeof checkedMemberChanges>;
 
   constructor(
     { system, clock = systemClock }: ReplicateOptions<State, Command, Answer>,
@@ -112,7 +111,7 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
     this.members$ = members$;
     this.#machine = machine;
     this.#replica = replica;
-    this.#checkDeps = { system, clock, replica };
+    this.#changeMembers = checkedMemberChanges({ system, clock, replica });
     this.state$ = actor.snapshots$.pipe(
       map(({ context }) => context.replicated.state as State),
       distinctUntilChanged(),
@@ -160,14 +159,7 @@ class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State
   }
 
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void> {
-    const call: ChangeCheck = {
-      check: (servers, limit) => {
-        const earlier = [...this.#openChanges.values()];
-        this.#openChanges.set(call, servers);
-        return checkChange(this.#checkDeps, servers, earlier, limit);
-      },
-    };
-    return this.#replica.changeMembers(change, { ...options, ...call }).finally(() => this.#openChanges.delete(call));
+    return this.#changeMembers(change, options);
   }
 
   close(): Promise<void> {

@@ -1,33 +1,38 @@
 import { emptyOwnershipTable, updateOwnership } from '@synod/machines/shard-ownership';
-import { SynodError } from '@synod/protocol';
 import type { StorageCondition, StorageTable, System } from '@synod/runtime';
-import { internalsOf, storageFullError } from '@synod/runtime/hosting';
+import { storageFullError } from '@synod/runtime/hosting';
 import type { EntityStore } from '../store.ts';
-import { planCommit, rowQueries } from './sorted-rows.ts';
-
-const SHARDS_KEY = '#shards';
+import {
+  hasReplicatedLog,
+  localShards,
+  SHARDS_KEY,
+  storageTableOf,
+  storeMismatchError,
+  warnOfUnusedStore,
+} from './node-data.ts';
+import { planCommit, rowQueries, tolerantReader } from './sorted-rows.ts';
 
 /** Stores entities in the system's own storage, for one process. */
 export const localStore = (): EntityStore => ({ isExclusive: true, open });
 
-/** @throws SynodError `STORAGE_UNAVAILABLE` if the system's storage has no tables. */
-export function storageTableOf(system: System, name: string): StorageTable {
-  const table = internalsOf(system).host.storage.table?.(name);
-  if (table) return table;
-  throw new SynodError('STORAGE_UNAVAILABLE', 'This storage cannot store entities; give it the method table.');
-}
-
 /** Returns the stored number of shards. A new table gets `wanted`. */
-async function shardsOf(table: StorageTable, wanted: number): Promise<number> {
-  const stored = await table.read((reader) => reader.get(SHARDS_KEY));
-  if (stored) return Number(Buffer.from(stored).toString());
-  await table.write([[SHARDS_KEY, Buffer.from(String(wanted))]]);
-  return wanted;
+async function shardsOf(system: System, name: string, wanted: number): Promise<number> {
+  const stored = await localShards(system, name);
+  if (await hasReplicatedLog(system, name)) {
+    if (stored === undefined)
+      throw storeMismatchError(
+        `The entities "${name}" are in a replicated store, but ${system.node} was started without peers; pass peers again.`,
+      );
+    warnOfUnusedStore(system, name, 'replicated');
+  }
+  if (stored === undefined) await storageTableOf(system, name).write([[SHARDS_KEY, Buffer.from(String(wanted))]]);
+  return stored ?? wanted;
 }
 
 const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
   const table = storageTableOf(system, name);
-  const shards = await shardsOf(table, wanted);
+  const shards = await shardsOf(system, name, wanted);
+  const read: StorageTable['read'] = (query) => table.read((reader) => query(tolerantReader(reader)));
   let ownership = emptyOwnershipTable(shards);
   let disk: StorageCondition = { state: 'ready' };
   const subscription = system.disk$.subscribe((condition) => {
@@ -42,7 +47,7 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
   };
   return {
     shards,
-    ...rowQueries(system, (query) => serially(() => table.read(query))),
+    ...rowQueries(system, shards, (query) => serially(() => read(query))),
     updateOwnership: (update) =>
       serially(() => {
         ownership = updateOwnership(ownership, update);
@@ -50,9 +55,9 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
       }),
     commit: (writes) =>
       serially(async () => {
-        const { changes, refused, growth } = await table.read((reader) => planCommit(reader, ownership, writes));
+        const { changes, refused, growth, addsData } = await read((reader) => planCommit(reader, ownership, writes));
         // The remaining space is needed for deletions and for the next start.
-        if (disk.state === 'full' && growth > 0) throw storageFullError(disk.where);
+        if (disk.state === 'full' && addsData && growth > 0) throw storageFullError(disk.where);
         if (changes.length > 0) await table.write(changes);
         return refused;
       }),

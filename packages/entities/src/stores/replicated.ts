@@ -1,7 +1,8 @@
 import type { RaftSettings } from '@synod/machines/raft';
-import { address, assert, nodeOf, SynodError } from '@synod/protocol';
+import { address, assert, isSynodError, nodeOf, SynodError } from '@synod/protocol';
 import {
   askRequestHandler,
+  checkedMemberChanges,
   type MemberChange,
   type ReplicaStatus,
   type RequestOptions,
@@ -12,12 +13,17 @@ import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/hosting';
 import * as v from 'valibot';
 import type { EntityStore, EntityTable } from '../store.ts';
-import { storageTableOf } from './local.ts';
+import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf, storageTableOf } from './node-data.ts';
+import { ReplicaHealth } from './replica-health.ts';
 import { type EntityTableCommand, entityTableMachine, type TableReplica } from './replicated-state.ts';
 import { readLayers } from './row-layers.ts';
 import { RowTables, rowChunkSchema, rowKeySchema } from './row-tables.ts';
 import { RowWriter } from './row-writer.ts';
 import { rowQueries } from './sorted-rows.ts';
+import { StoreGuard } from './store-guard.ts';
+import { openStoreMembers } from './store-members.ts';
+
+export { type RecoverStoreOptions, recoverStore } from './recover.ts';
 
 export interface ReplicatedStoreOptions {
   /** The names of the other founding nodes. Ignored once the members are stored. */
@@ -31,7 +37,7 @@ export interface ReplicatedStoreOptions {
 export interface ReplicatedEntityStore extends EntityStore {
   /**
    * Adds and removes nodes in the groups of all open names. Call it on a node that stays. A new node must run with `join`.
-   * @throws SynodError `REPLICATED_MEMBERS_INVALID`, `REPLICATED_NO_LEADER`, `REPLICATED_TIMEOUT`: repeat the change to wait for its end.
+   * @throws SynodError `REPLICATED_MEMBERS_INVALID`, `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_NO_LEADER`, `REPLICATED_TIMEOUT`: repeat the change to wait for its end.
    */
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void>;
   /** The status of this node's replica for each open name. */
@@ -44,60 +50,84 @@ const LAYERS_PER_SNAPSHOT = 4;
 /** The time limit for one chunk of a copy, in milliseconds. */
 const CHUNK_MS = 5_000;
 
-interface OpenGroup {
-  readonly system: System;
-  readonly replica: TableReplica;
-  readonly tables: RowTables;
-  readonly writer: RowWriter;
-}
+type OpenGroup = Awaited<ReturnType<typeof openGroup>>;
 
 /** Stores entities on all nodes, with Raft. Each node keeps all rows in the system's storage, and recent changes in memory. */
-export function replicatedStore({ peers, join = false, raft }: ReplicatedStoreOptions): ReplicatedEntityStore {
-  const names = new Map<TableReplica, string>();
+export function replicatedStore(options: ReplicatedStoreOptions): ReplicatedEntityStore {
+  const groups = new Set<OpenGroup>();
   return {
     async open({ system, name, shards }) {
-      const { clock } = internalsOf(system).host;
-      const tables = new RowTables(name, (table) => storageTableOf(system, table), clock);
-      const replica = await startReplica(entityTableMachine(tables), {
-        system,
-        clock,
-        peers,
-        join,
-        // An entry has up to 512 writes, so a node that catches up applies few entries in each step.
-        raft: { maxApplied: 32, snapshotBytes: SNAPSHOT_BYTES, ...raft },
-        name: `${name}.store`,
-      });
-      const source = `${name}.rows`;
-      const writer = new RowWriter({
-        replica,
-        tables,
-        clock,
-        fetchChunk: async (leader, from) =>
-          v.parse(rowChunkSchema, await askRequestHandler(system, address(source, nodeOf(leader)), from, CHUNK_MS)),
-        failed: (error) => system.failed(`Storing the entities "${name}"`, error),
-      });
-      void system.closed.then(() => writer.close());
-      const handler = await startRequestHandler(system, source, rowKeySchema, (from) => writer.serveChunk(from));
-      names.set(replica, name);
-      const close = async () => {
-        names.delete(replica);
-        await Promise.all([writer.close(), handler.stop(), replica.close()]);
+      const group = await openGroup(system, name, options);
+      groups.add(group);
+      const close = () => {
+        groups.delete(group);
+        return group.close();
       };
-      return { ...tableOn({ system, replica, tables, writer }, name, shards), close };
+      return { ...tableOn(group, shards), close };
     },
     async changeMembers(change, options) {
-      assert(names.size > 0, 'pass the store to entities() before changing its members');
-      await Promise.all([...names.keys()].map((replica) => replica.changeMembers(change, options)));
+      assert(groups.size > 0, 'pass the store to entities() before changing its members');
+      await Promise.all([...groups].map((group) => group.changeMembers(change, options)));
     },
-    status: () => Object.fromEntries([...names].map(([replica, name]) => [name, replica.status()])),
+    status: () => Object.fromEntries([...groups].map(({ name, replica }) => [name, replica.status()])),
   };
 }
 
+async function openGroup(system: System, name: string, { peers, join = false, raft }: ReplicatedStoreOptions) {
+  const { clock } = internalsOf(system).host;
+  const tables = new RowTables(name, (table) => storageTableOf(system, table), clock);
+  const members = await openStoreMembers(system, name, { peers, join });
+  const hasLocalEntities = await checkLocalTable(system, name, members.hasLog);
+  // With peers, the node keeps running, so that it can stop them from founding an empty store.
+  if (hasLocalEntities && members.start.peers.length === 0) throw localEntitiesError(name, system.node);
+  const guard = new StoreGuard({ system, name, hasLocalEntities, storeMembers: members.current });
+  const replica: TableReplica = await guard.protect(() =>
+    startReplica(entityTableMachine(tables), {
+      system,
+      clock,
+      ...members.start,
+      // An entry has up to 512 writes, so a node that catches up applies few entries in each step.
+      raft: { maxApplied: 32, snapshotBytes: SNAPSHOT_BYTES, alignsHeartbeats: true, ...raft },
+      name: raftActorOf(name),
+    }),
+  );
+  const source = rowsActorOf(name);
+  const writer = new RowWriter({
+    replica,
+    tables,
+    clock,
+    fetchChunk: async (leader, from) =>
+      v.parse(rowChunkSchema, await askRequestHandler(system, address(source, nodeOf(leader)), from, CHUNK_MS)),
+    failed: (error) => system.failed(`Storing the entities "${name}"`, error),
+  });
+  void system.closed.then(() => writer.close());
+  const handler = await startRequestHandler(
+    system,
+    source,
+    rowKeySchema,
+    async (question, from) => guard.answer(question, nodeOf(from)) ?? writer.serveChunk(question),
+  );
+  guard.askMembers();
+  members.follow(replica);
+  const close = async () => {
+    await Promise.all([writer.close(), handler.stop(), replica.close()]);
+    guard.close();
+  };
+  const changeMembers = checkedMemberChanges({ system, clock, replica });
+  return { system, name, replica, tables, writer, guard, changeMembers, close };
+}
+
+/** Gives the refusal for a quota a code that ends like those for a full disk. */
+function throwAsFull(error: unknown): never {
+  if (!isSynodError(error, 'REPLICATED_QUOTA_REACHED')) throw error;
+  throw new SynodError('ENTITY_QUOTA_FULL', error.message, { cause: error, definite: error.definite });
+}
+
 function tableOn(
-  { system, replica, tables, writer }: OpenGroup,
-  name: string,
+  { system, name, replica, tables, writer, guard }: OpenGroup,
   shards: number,
 ): Omit<EntityTable, 'close'> {
+  const health = new ReplicaHealth(system, name, replica);
   const layerBytes = replica.context.settings.snapshotBytes / LAYERS_PER_SNAPSHOT;
   let isStarting = true;
   /** The shard count is checked on every call, because `open` returns before a majority has confirmed it. */
@@ -110,7 +140,8 @@ function tableOn(
     );
   };
   const execute = async <Field extends 'refused' | 'ownership'>(command: EntityTableCommand, field: Field) => {
-    const response = await replica.execute(command);
+    guard.check();
+    const response = await replica.execute(command).catch(throwAsFull);
     checkShards(response.shards);
     const result = response[field];
     if (!result) throw replica.errors.replyInvalid('The leader');
@@ -118,18 +149,21 @@ function tableOn(
   };
   return {
     shards,
-    ...rowQueries(system, async (query) => {
+    ...rowQueries(system, shards, async (query) => {
+      guard.check();
       await replica.catchUp();
       checkShards(replica.state.ownership?.shards.length);
       const { rows } = replica.state;
       return query(readLayers(rows, tables.select(rows).table.reader()));
     }),
-    async updateOwnership(update) {
-      // A node that is behind cannot load entities, so it must not hold a lease.
-      if (isStarting || writer.isBehind) await replica.catchUp();
-      isStarting = false;
-      return execute({ type: 'ownership', shards, update }, 'ownership');
-    },
+    updateOwnership: (update) =>
+      health.renew(update.member, async (member) => {
+        guard.check();
+        // A node that is behind cannot load entities, so it must not hold a lease.
+        if (isStarting || writer.isBehind) await replica.catchUp();
+        isStarting = false;
+        return execute({ type: 'ownership', shards, update: { ...update, member } }, 'ownership');
+      }),
     commit: (writes) => execute({ type: 'commit', shards, layerBytes, writes }, 'refused'),
   };
 }

@@ -1,0 +1,153 @@
+import { describe, expect, test } from 'vitest';
+import { warnOfHiddenEntities } from '../../src/stores/node-data.ts';
+import { recoverStore } from '../../src/stores/replicated.ts';
+import { numberedIds } from './support.ts';
+import { VirtualNodes } from './virtual-nodes.ts';
+
+const IDS = numberedIds(80);
+
+/** A store with rows in its tables and in its log. Without `founders`, it is the local store of a. */
+async function filledStore(founders?: string): Promise<VirtualNodes> {
+  const nodes = new VirtualNodes();
+  await nodes.start(founders ?? 'a', founders);
+  await nodes.settle(Promise.all(IDS.map((id) => nodes.entities('a').get(id).create())));
+  await nodes.create('a', 'last');
+  return nodes;
+}
+
+async function recoverOnA(nodes: VirtualNodes, others: string): Promise<void> {
+  await nodes.kill('a');
+  await nodes.boot('a');
+  await nodes.settle(recoverStore({ system: nodes.node('a').system, name: 'order', peers: [...others] }));
+  await nodes.kill('a');
+}
+
+/** Follows the manual, and expects that the other nodes then have all entities. */
+async function expectRecovery(nodes: VirtualNodes, all: string): Promise<void> {
+  await nodes.wipe(all.slice(1));
+  await recoverOnA(nodes, all.slice(1));
+  await nodes.start('a', all);
+  await nodes.start(all.slice(1), all);
+  await nodes.until(() => nodes.voters('a') === all);
+  await nodes.kill('a');
+  await nodes.clock.advance(5_000);
+  const snapshots = await nodes.settle(
+    Promise.all([...IDS, 'last'].map((id) => nodes.entities('b').get(id).getSnapshot())),
+  );
+  expect(snapshots).not.toContain(undefined);
+  await nodes.create('c', 'new');
+}
+
+describe.each([
+  ['abc', 'a', 'bc'],
+  ['abcde', 'ab', 'cde'],
+])('of the nodes %s, only %s keep their disks', (all, survivors, empty) => {
+  const options = { tags: all.length > 3 ? ['exhaustive'] : [] };
+  test.each(['running', 'down', 'cut off'])('and are %s while the others start', options, async (condition) => {
+    const nodes = await filledStore(all);
+    await nodes.wipe(empty);
+    if (condition === 'down') await nodes.kill(survivors);
+    if (condition === 'cut off') nodes.isCut = (from, to) => empty.includes(from) !== empty.includes(to);
+    await nodes.start(empty, all);
+    await nodes.clock.advance(3_000);
+    expect(nodes.log.includes('ENTITY_STORE_FOUNDED')).toBe(condition !== 'running');
+    nodes.isCut = () => false;
+    if (condition === 'down') await nodes.start(survivors, all);
+    await nodes.clock.advance(8_000);
+    for (const node of 'ac') {
+      expect(await nodes.read(node, 'last')).toContain('recoverStore');
+      expect(nodes.log).toContain(`${node} ENTITY_STORE_MISMATCH`);
+    }
+    await expectRecovery(nodes, all);
+  });
+});
+
+test('empty nodes with join found nothing while the survivor is down', async () => {
+  const nodes = new VirtualNodes();
+  await nodes.start('bc', 'abc', { join: true });
+  expect(await nodes.read('b', 'last')).not.toBe('absent');
+});
+
+test('nodes of a new store start one after the other, and a single empty disk catches up', async () => {
+  const nodes = new VirtualNodes();
+  for (const node of 'ab') await nodes.start(node, 'abc');
+  await nodes.create('a', 'x');
+  for (const node of 'cab') {
+    await nodes.wipe(node);
+    await nodes.start(node, 'abc');
+    await nodes.clock.advance(3_000);
+    expect([await nodes.read(node, 'x'), nodes.voters(node)]).toEqual(['active', 'abc']);
+  }
+  expect(nodes.log).not.toContain('ENTITY_STORE_MISMATCH');
+});
+
+test('former members that return with their disks do not disturb a recovered store', async () => {
+  const nodes = await filledStore('abc');
+  await nodes.kill('bc');
+  await recoverOnA(nodes, 'bc');
+  await nodes.start('a', 'abc');
+  await nodes.create('a', 'new');
+  await nodes.start('bc', 'abc');
+  await nodes.clock.advance(3_000);
+  expect([await nodes.read('a', 'new'), nodes.voters('a')]).toEqual(['active', 'a']);
+  expect(nodes.log).toContain('b and a hold different stores');
+});
+
+test('recoverStore refuses open entities, and a node without any', async () => {
+  const nodes = new VirtualNodes();
+  await nodes.start('a');
+  const recover = (name: string) => recoverStore({ system: nodes.node('a').system, name, peers: [] });
+  await expect(recover('order')).rejects.toMatchObject({ code: 'NAME_TAKEN' });
+  await expect(recover('invoice')).rejects.toMatchObject({ code: 'ENTITY_STORE_MISMATCH' });
+});
+
+describe('a change of the store', () => {
+  test.each(['abc', 'bca'])(
+    'with peers added, the nodes %s fail until the local entities are replicated',
+    async (order) => {
+      const nodes = await filledStore();
+      await nodes.kill('a');
+      for (const node of order) await nodes.start(node, 'abc');
+      await nodes.clock.advance(5_000);
+      for (const node of order) expect(await nodes.read(node, 'last')).toContain('in the local store of a');
+      await nodes.kill('a');
+      await nodes.start('a');
+      expect(await nodes.read('a', 'last')).toBe('active');
+      await expectRecovery(nodes, 'abc');
+      await expect(nodes.start('a')).rejects.toMatchObject({ code: 'ENTITY_STORE_MISMATCH' });
+    },
+  );
+
+  test('a local store with entities refuses an empty list of peers, and a database gets a warning', async () => {
+    const nodes = await filledStore();
+    await nodes.kill('a');
+    await expect(nodes.start('a', 'a')).rejects.toMatchObject({ code: 'ENTITY_STORE_MISMATCH' });
+    await warnOfHiddenEntities(nodes.node('a').system, 'order');
+    expect(nodes.log).toContain('ENTITY_STORE_UNUSED');
+  });
+
+  test('peers may be added to a local store without entities, but not removed again', async () => {
+    const nodes = new VirtualNodes();
+    await nodes.start('a');
+    await nodes.kill('a');
+    await nodes.start('a', 'a');
+    await nodes.create('a', 'x');
+    await nodes.kill('a');
+    await expect(nodes.start('a')).rejects.toMatchObject({ code: 'ENTITY_STORE_MISMATCH' });
+  });
+
+  test('a disk on which 0.3.0 left both stores opens either way, with a warning', async () => {
+    const nodes = await filledStore('a');
+    await nodes
+      .node('a')
+      .storage.table?.('order')
+      .write([['#shards', Buffer.from('16')]]);
+    await nodes.kill('a');
+    await nodes.start('a');
+    await nodes.create('a', 'local');
+    await nodes.kill('a');
+    await nodes.start('a', 'a');
+    expect(await nodes.read('a', 'last')).toBe('active');
+    expect(nodes.log).toMatch(/holds a replicated store.*holds a local store/s);
+  });
+});
