@@ -5,6 +5,7 @@ import {
   type Model,
   type NodeView,
   nodeOf,
+  type Property,
   type Request,
   upTo,
 } from '@synod/protocol';
@@ -14,6 +15,7 @@ import type { OwnerContext, OwnerInput } from './context.ts';
 import { areSameMembers, haveSameTokens, ringOwnerOf } from './placement.ts';
 import {
   entityMoves,
+  freshTokens,
   gracefulHandOver,
   isOwnershipSettled,
   liveInstances,
@@ -42,6 +44,12 @@ export function instanceMembers(node: string, input: Partial<OwnerInput>, stepMs
 interface Scenario {
   readonly favouriteLeaves?: boolean;
   readonly favouriteIsOlder?: boolean;
+  readonly needsContact?: boolean;
+  /** Events that replace the steps of the servers. */
+  readonly events?: (names: readonly string[], favourite: string) => Request[];
+  readonly safety?: readonly Property[];
+  /** What holds in the end, apart from settled shards. */
+  readonly goal?: (nodes: readonly NodeView[]) => boolean;
   readonly faults?: CheckFaults;
   /** Timers that may fire at any time, until their instance has sent more than `updates` updates. */
   readonly early?: { readonly timers: RegExp; readonly updates: number };
@@ -58,9 +66,20 @@ function isOutdated(owner: OwnerContext, nodes: readonly NodeView[]): boolean {
   return !haveSameTokens(owner.shards, shards) || !areSameMembers(owner.members, members);
 }
 
+const stayingInstances = (nodes: readonly NodeView[]) => liveInstances(nodes).filter(({ member }) => !member.isLeaving);
+
+function requestMayCome({ to, event }: Request, nodes: readonly NodeView[]): boolean {
+  const serves = servedShards(nodes, nodeOf(to)).some(({ phase }) => phase === 'idle');
+  if (event.type === 'server.step') return serves;
+  // A caller repeats its demand, so only one that the owner can meet matters.
+  const knowsNewer = ({ members }: OwnerContext) => members.some(({ version }) => version > 1);
+  return event.type !== 'owner.demand' || (serves && liveInstances(nodes).every(knowsNewer));
+}
+
 const scenario =
-  ({ favouriteLeaves = false, favouriteIsOlder = false, faults = {}, early }: Scenario): Model['configure'] =>
+  ({ favouriteLeaves = false, favouriteIsOlder = false, faults = {}, early, ...rest }: Scenario): Model['configure'] =>
   (count) => {
+    const { needsContact = false, events, safety, goal } = rest;
     const names = upTo(count).map((number) => `n${number}`);
     const favourite = ringOwnerOf(hashRing(names), 0);
     const leave: Request[] = favouriteLeaves
@@ -69,36 +88,41 @@ const scenario =
     // No time passes in the checker. With heartbeats longer than the lease, each answer sets the timers for evictions.
     const inputOf = (node: string) => ({
       heartbeatMs: 10_000,
+      needsContact,
       version: favouriteIsOlder && node !== favourite ? 2 : 1,
     });
     return {
       members: [...names.flatMap((node) => instanceMembers(node, inputOf(node))), ownershipStoreMember(1)].map(
         (member) => ({ ...member, stable: nodeOf(member.address) !== favourite }),
       ),
-      requests: [...names.map((node) => ({ to: address('server', node), event: { type: 'server.step' } })), ...leave],
-      requestMayCome: ({ to, event }, nodes) =>
-        event.type !== 'server.step' || servedShards(nodes, nodeOf(to)).some(({ phase }) => phase === 'idle'),
+      requests: events?.(names, favourite) ?? [
+        ...names.map((node) => ({ to: address('server', node), event: { type: 'server.step' } })),
+        ...leave,
+      ],
+      requestMayCome,
       network: { order: 'fifo' },
       faults,
       timerMayFire({ actor, id }, nodes) {
         const { role, context } = nodes.find((each) => each.actor === actor) as NodeView<OwnerContext>;
         if (role !== 'instance') return false;
         if (early?.timers.test(id) && context.member.heartbeat <= early.updates) return true;
+        // The instance with the lowest id waits long enough for the other to stand aside.
+        if (id.includes('patience')) return nodeOf(actor) !== names[0];
         if (id.startsWith('silent.')) return !isAlive(nodes, id.slice('silent.'.length));
         return id === 'update.due' && isOutdated(context, nodes);
       },
       properties: [
-        ...ownershipSafety,
+        ...(safety ?? ownershipSafety),
         // The checker can deliver an `Acquire` from before a crash to the restarted server, which is then fenced.
-        ...(early || faults.restarts ? [] : [gracefulHandOver]),
-        ...(count > 1 && !favouriteIsOlder ? [entityMoves] : []),
+        ...(early || faults.restarts || safety ? [] : [gracefulHandOver]),
+        ...(count > 1 && !favouriteIsOlder && !events ? [entityMoves] : []),
         {
           name: 'Convergence',
           about: 'In the end, each shard is served by the live instance that should own it.',
           source: 'each shard is served by its owner on the ring of the live instances',
           kind: 'eventually',
           holds: (nodes) =>
-            liveInstances(nodes).some(({ member }) => member.isLeaving) === favouriteLeaves &&
+            (goal?.(nodes) ?? liveInstances(nodes).some(({ member }) => member.isLeaving) === favouriteLeaves) &&
             isOwnershipSettled(nodes),
           evidence: (nodes) =>
             `The shards never settle: the table lists ${listOf(ownershipStoreOf(nodes).members.map(({ id }) => id))}; alive: ${listOf(liveInstances(nodes).map(({ member }) => member.id))}.`,
@@ -155,5 +179,43 @@ export const models: readonly Model[] = [
     nodes,
     configure: scenario({ early: { timers: /^silent/, updates: 2 } }),
     expected: [{ nodes: 2, distinct: 23_339, depth: 48 }],
+  },
+  {
+    name: 'demand',
+    about: 'A request needs a newer version than the owner on the ring has.',
+    nodes,
+    configure: scenario({
+      favouriteIsOlder: true,
+      events: (_, favourite) => [
+        {
+          to: address('owner', favourite),
+          event: { type: 'owner.demand', demands: [{ shard: 0, token: 1, version: 2 }] },
+        },
+      ],
+      goal: (nodes) => ownershipStoreOf(nodes).shards[0]?.version === 2,
+    }),
+    expected: [{ nodes: 2, distinct: 240, depth: 26 }],
+  },
+  {
+    name: 'cut-link',
+    about: 'Two instances cannot reach each other, and may find that out at any time. Only one may stay.',
+    nodes: { ...nodes, max: 2 },
+    configure: scenario({
+      needsContact: true,
+      events: (names) =>
+        names.map((node) => ({
+          to: address('owner', node),
+          event: { type: 'owner.health', isFit: true, contacts: { 'n1.1': 'cut', 'n2.1': 'cut' } },
+        })),
+      goal: (nodes) => stayingInstances(nodes).length === 1,
+    }),
+    expected: [{ nodes: 2, distinct: 7_204, depth: 47 }],
+  },
+  {
+    name: 'rewind',
+    about: 'The store may forget all members and tokens at any time.',
+    nodes: { default: 1, min: 1, max: 2 },
+    configure: scenario({ events: () => [{ to: store, event: { type: 'store.rewind' } }], safety: [freshTokens] }),
+    expected: [{ nodes: 1, distinct: 97, depth: 21 }],
   },
 ];

@@ -1,5 +1,5 @@
 import { type Mutant, replacing } from '@synod/protocol';
-import { act } from './context.ts';
+import { act, guard } from './context.ts';
 import { changeShardPhase, runningShards, sendShardCommand, surplusShards } from './hand-over.ts';
 import { wantedOwners } from './placement.ts';
 import { ownershipStoreRules } from './store.ts';
@@ -81,5 +81,32 @@ export const mutants: readonly Mutant[] = [
     mutate: replacing({ evictSilent: act(() => ({})) }),
     violates: ['Convergence'],
     check: { model: 'crash' },
+  },
+  {
+    name: 'ignores-demand',
+    mistake: 'An instance keeps a shard for which a request needs a newer version, so the request waits for ever.',
+    source: 'only a newer machine knows a new event',
+    role: 'instance',
+    mutate: replacing({ noteDemands: act(() => ({})) }),
+    violates: ['Convergence'],
+    check: { model: 'demand' },
+  },
+  {
+    name: 'stays-when-cut-off',
+    mistake: 'An instance that the others cannot reach keeps its share of the shards.',
+    source: 'a heartbeat shows only that an instance reaches the store',
+    role: 'instance',
+    mutate: replacing({ isCutOff: guard(() => false) }),
+    violates: ['Convergence'],
+    check: { model: 'cut-link' },
+  },
+  {
+    name: 'trusts-rewound-store',
+    mistake: 'After the store has gone back in time, an instance serves a shard under a token that it has used before.',
+    source: 'a commit under that token may still be in flight',
+    role: 'instance',
+    mutate: replacing({ noteRewind: act(() => ({})) }),
+    violates: ['Fresh Tokens', 'Convergence'],
+    check: { model: 'rewind' },
   },
 ];

@@ -122,6 +122,23 @@ export const gracefulHandOver: Property = {
     ),
 };
 
+/** Holds also if the store goes back in time. */
+export const freshTokens: Property = {
+  name: 'Fresh Tokens',
+  about: 'A server acquires a shard only under a higher fencing token than before.',
+  source: 'the tokens under which a server acquires a shard increase',
+  kind: 'step',
+  holds(before, after) {
+    if (after.role !== 'server') return true;
+    const [old, now] = [before.context as WorkloadContext, after.context as WorkloadContext];
+    return now.served.every(
+      ({ shard, token, phase }) =>
+        phase !== 'loading' ||
+        old.served.every((each) => each.shard !== shard || each.token < token || each.phase === 'loading'),
+    );
+  },
+};
+
 export const entityMoves: Property = {
   name: 'An Entity Moves',
   about: 'In some run, an entity takes steps under two fencing tokens.',

@@ -13,7 +13,7 @@ export interface OwnershipStoreContext extends OwnershipTable {
 
 export const ownershipStoreRules = rulesFor<{
   context: OwnershipStoreContext;
-  event: Received<messages.UpdateMessage | messages.WorkloadRequest>;
+  event: Received<messages.UpdateMessage | messages.WorkloadRequest> | { readonly type: 'store.rewind' };
   input: HostInput<OwnershipStoreContext> & { readonly shards: number };
   message: messages.TableMessage | messages.StoredMessage;
   emitted: never;
@@ -43,6 +43,7 @@ const machine = setup({
       reply: { type: 'Table', id, heartbeat, members, shards },
     })),
     write: act('Commit', ({ entities }, { shard, entity }) => ({ change: { entities: entities.with(shard, entity) } })),
+    rewind: act(({ shards }) => ({ change: emptyOwnershipTable(shards.length) })),
     answer: act(['Load', 'Commit'], replyWithEntity),
     refuse: act('Commit', replyWithEntity),
   },
@@ -58,6 +59,7 @@ const machine = setup({
     serving: {
       on: {
         Update: { actions: ['applyUpdate', 'sendTable'] },
+        'store.rewind': { actions: 'rewind', description: 'A fault: the table returns to its first state' },
         Load: { actions: 'answer' },
         Commit: [
           { guard: 'hasOldToken', actions: 'refuse' },

@@ -28,6 +28,7 @@ export const ownershipStoreStory: StoryView = {
   steps: {
     applyUpdate:
       'ends token {event.assign.0.token} of shard {event.assign.0.shard}, and sets its owning instance to {?event.assign.0.owner}, as {from} asks',
+    rewind: 'forgets all members and tokens',
     write: '',
     answer: '',
     refuse: 'refuses a commit of {from} to shard {event.shard} under token {event.token}',

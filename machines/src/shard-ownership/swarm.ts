@@ -33,9 +33,27 @@ export const swarm: Simulation = {
           { to, atMs: atMs + stream.pick([30, 1_000, 5_000]), event: { type: 'owner.close' } },
         ];
       });
+    // For a while, the last instance is unfit, or the first start of each other one cannot reach it.
+    const [last, fromMs] = [address('owner', `n${nodes}`), stream.integer(0, seconds * 500)];
+    const cut = Object.fromEntries(names.map((node) => [`${node}.1`, 'cut']));
+    const fault = stream.pick([{}, { isFit: false }, { contacts: cut }]);
+    const healthy = { type: 'owner.health', isFit: true, contacts: {} };
+    const demands = [1, 2, 3].map((token) => ({ shard: 0, token, version: 2 }));
+    const findings =
+      nodes === 1
+        ? []
+        : [
+            { to: last, atMs: fromMs, event: { ...healthy, ...fault } },
+            {
+              to: last,
+              atMs: fromMs + 3_000,
+              event: { ...healthy, contacts: Object.fromEntries(Object.keys(cut).map((id) => [id, 'open'])) },
+            },
+            { to: last, atMs: fromMs + 1_000, event: { type: 'owner.demand', demands } },
+          ];
     return {
       members: [...instances.members, ...pairs.map(([, server]) => server), ownershipStoreMember(shards)],
-      requests: requests.filter(({ atMs }) => atMs < seconds * 1_000),
+      requests: [...requests, ...findings].filter(({ atMs }) => atMs < seconds * 1_000),
       properties: ownershipSafety,
       progress: {
         about: 'each shard is served by its owner on the ring, and its entity takes a step',

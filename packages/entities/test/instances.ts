@@ -1,7 +1,7 @@
 // Load the module that `peers` imports on demand. Virtual time would run on while it loads.
 import '../src/stores/replicated.ts';
 import { type Envelope, nodeOf } from '@synod/protocol';
-import { createSystem, createVirtualClock, type LogEntry } from '@synod/runtime';
+import { createSystem, createVirtualClock, type LogEntry, type SystemOptions } from '@synod/runtime';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { onTestFinished } from 'vitest';
@@ -39,15 +39,18 @@ export class TestInstances extends VirtualTime {
     });
   }
 
+  async start(node: string, options: Partial<SystemOptions> = {}): Promise<void> {
+    await this.nodes.start(node, { seed: ++this.#starts, log: (entry) => this.logs.push(entry), ...options });
+    this.#running.add(node);
+  }
+
   /** Opens entities on a node, and starts the node if necessary. */
   async open<M extends AnyStateMachine>(
     node: string,
     machine: M,
     options: Partial<EntitiesOptions<M>> = {},
   ): Promise<Entities<M>> {
-    if (!this.#running.has(node))
-      await this.nodes.start(node, { seed: ++this.#starts, log: (entry) => this.logs.push(entry) });
-    this.#running.add(node);
+    if (!this.#running.has(node)) await this.start(node);
     const system = this.nodes.system(node);
     return this.settle(entities({ system, name: machine.id, machine, shards: 16, store: this.#store, ...options }));
   }

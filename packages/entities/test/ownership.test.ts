@@ -1,6 +1,6 @@
 import { emptyOwnershipTable, type OwnershipUpdate, updateOwnership } from '@synod/machines/shard-ownership';
 import { createSystem, createVirtualClock } from '@synod/runtime';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type OwnershipOptions, type ShardServer, startOwnership } from '../src/ownership.ts';
 
 const SHARDS = 32;
@@ -14,6 +14,7 @@ class Deployment {
   readonly updates: OwnershipUpdate[] = [];
   /** The nodes whose updates fail. */
   readonly cutOff = new Set<string>();
+  readonly logged: string[] = [];
   delayMs = 1;
   #starts = 0;
 
@@ -34,7 +35,7 @@ class Deployment {
   };
 
   async start(node: string, options: Partial<OwnershipOptions> = {}) {
-    const system = await createSystem({ node, clock: this.clock });
+    const system = await createSystem({ node, clock: this.clock, log: ({ code }) => this.logged.push(code) });
     onTestFinished(() => system.kill());
     const tokens = new Map<number, number>();
     const lost: number[] = [];
@@ -45,6 +46,7 @@ class Deployment {
         for (const shard of shards) expect(this.table.shards[shard]?.token).toBe(tokens.get(shard));
         for (const shard of shards) tokens.delete(shard);
       },
+      revalidate: vi.fn(),
       lose: (shards) => void lost.push(...shards.filter((shard) => tokens.delete(shard))),
     };
     const member = { id: `${node}.${++this.#starts}`, url: null, version: 1, leaseMs: 5_000 };
@@ -57,7 +59,7 @@ class Deployment {
       ...member,
       ...options,
     });
-    return { system, tokens, lost, ownership: await this.within(10, starting) };
+    return { system, server, tokens, lost, ownership: await this.within(10, starting) };
   }
 }
 
@@ -180,7 +182,48 @@ describe('leases', () => {
   });
 });
 
+describe('a store that may have lost writes', () => {
+  it('gets higher tokens than were ever served, and loses the members that were gone', async () => {
+    const { deployment, clock, a, b } = await pair();
+    const backup = deployment.table;
+    await b.system.kill();
+    await clock.advance(8_000);
+    const served = new Map(a.tokens);
+    deployment.table = backup;
+    await clock.advance(1_100);
+    expect(a.lost).toEqual(b.lost);
+    expect(a.lost.filter((shard) => Number(a.tokens.get(shard)) > Number(served.get(shard)))).toEqual(b.lost);
+    expect(deployment.logged).toEqual(['ENTITY_STORE_REWOUND']);
+    expect(a.server.revalidate).toHaveBeenCalledOnce();
+  });
+
+  it('makes the server check its rows after a failed update', async () => {
+    const { deployment, clock, a } = await pair();
+    deployment.cutOff.add('a');
+    await clock.advance(1_000);
+    deployment.cutOff.clear();
+    await clock.advance(3_000);
+    expect(a.server.revalidate).toHaveBeenCalledOnce();
+  });
+});
+
 describe('load', () => {
+  it('idle heartbeats are due together, whenever their instances started', async () => {
+    const { deployment, clock } = await pair();
+    deployment.updates.length = 0;
+    while (deployment.updates.length === 0) await clock.advance(1);
+    expect(deployment.updates).toHaveLength(2);
+  });
+
+  it('an instance that the store lists as leaving sends only its heartbeats', async () => {
+    const deployment = new Deployment();
+    await deployment.start('a', {
+      update: (update) => deployment.update({ ...update, member: { ...update.member, isLeaving: true } }),
+    });
+    await deployment.clock.advance(2_000);
+    expect(deployment.updates).toHaveLength(3);
+  });
+
   it('repeated refresh calls read the table at most once per 40 ms', async () => {
     const { deployment, clock, a } = await pair();
     deployment.updates.length = 0;

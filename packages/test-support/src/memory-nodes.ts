@@ -33,7 +33,7 @@ export class MemoryNodes {
     this.#commitMs = commitMs;
   }
 
-  async start(node: string, options: Pick<SystemOptions, 'seed' | 'log'>): Promise<System> {
+  async start(node: string, options: Partial<SystemOptions>): Promise<System> {
     const [clock, ms] = [this.#clock, this.#commitMs];
     const storage =
       this.storages.get(node) ?? createMemoryStorage(ms ? { commit: (done) => void clock.setTimer(done, ms) } : {});

@@ -82,6 +82,7 @@ export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Pr
   }),
   'packages/kv/README.md': store,
   'packages/kv/OBSERVE.md': store,
+  'packages/entities/DEPLOY.md': () => ({ machine, store: undefined }),
   async 'packages/entities/OBSERVE.md'(host) {
     const { entities } = await importInApp<typeof import('@synod/entities')>('synod/entities');
     return { orders: await entities({ system: await host.system('n1'), name: 'order', machine }) };
