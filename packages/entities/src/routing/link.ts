@@ -12,6 +12,8 @@ import { notHandled, resultForAll } from './results.ts';
 /** The approximate size of a request without its event and input, in bytes. */
 const REQUEST_BYTES = 256;
 
+const CONNECTION_ADVICE = ' Check its address, and that no other process has the node name of this one.';
+
 /** One try of a batch. */
 export interface BatchTry {
   readonly batch: EntityBatch;
@@ -128,7 +130,9 @@ export class OwnerLink {
         answer = await this.#ask(this.#route, { ...EMPTY, continues: bundle.number }, deadline - clock.now());
       }
     } catch (error) {
-      for (const attempt of tries) this.#fail(attempt, describeError(error), !answer && hasNotArrived(error));
+      const definite = !answer && hasNotArrived(error);
+      const why = describeError(error) + (delivery.isUnsent ? CONNECTION_ADVICE : '');
+      for (const attempt of tries) this.#fail(attempt, why, definite);
       // A relay must not get around the owner's rules.
       if (this.isUpgraded && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.#searchRoute();
     }
