@@ -41,11 +41,14 @@ export interface MailboxOptions {
   readonly overflow?: OverflowPolicy;
 }
 
+/** The entries of each empty mailbox. Nothing is added to this array. */
+const NO_ENTRIES: undefined[] = [];
+
 /** A bounded first-in-first-out queue with amortised constant cost. */
 export class Mailbox {
   readonly #capacity: number;
   readonly #overflow: OverflowPolicy;
-  #entries: (MailboxEntry | MailboxTask | undefined)[] = [];
+  #entries: (MailboxEntry | MailboxTask | undefined)[] = NO_ENTRIES;
   #head = 0;
   #messages = 0;
 
@@ -84,8 +87,10 @@ export class Mailbox {
     this.#entries[this.#head++] = undefined;
     if (entry.kind === 'message') this.#messages--;
     // An idle actor keeps no slots.
-    if (this.#head === this.#entries.length) this.#entries.length = this.#head = 0;
-    else if (this.#head > 1_024 && this.#head * 2 > this.#entries.length) {
+    if (this.#head === this.#entries.length) {
+ this.#entries = NO_ENTRIES;
+ this.#head = 0;
+ } else if (this.#head > 1_024 && this.#head * 2 > this.#entries.length) {
       this.#entries = this.#entries.slice(this.#head);
       this.#head = 0;
     }
@@ -95,14 +100,15 @@ export class Mailbox {
   /** Empties the mailbox and returns its messages. */
   drain(): ArrivedMessage[] {
     const rest = this.messages;
-    this.#entries = [];
+    this.#entries = NO_ENTRIES;
     this.#head = 0;
     this.#messages = 0;
     return rest;
   }
 
   #add(entry: MailboxEntry | MailboxTask): void {
-    this.#entries.push(entry);
+    if (this.#entries === NO_ENTRIES) this.#entries = [entry];
+    else this.#entries.push(entry);
     if (entry.kind === 'message') this.#messages++;
   }
 }

@@ -8,17 +8,23 @@ export type ReleaseOutputs = () => void;
 /** Called instead of the release if the outputs are discarded. */
 export type OnOutputsDiscarded = (error: unknown) => void;
 
+interface Waiting {
+  readonly release: ReleaseOutputs;
+  durable: boolean;
+  readonly outputs: readonly ActorOutput[];
+  readonly lost: OnOutputsDiscarded | undefined;
+  next: Waiting | undefined;
+}
+
 /**
  * Holds back the outputs of an actor's steps, and releases them in order. A step's outputs are released once its
  * write and all earlier writes are durable.
  */
 export class Outbox {
-  readonly #waiting: {
-    release: ReleaseOutputs;
-    durable: boolean;
-    outputs: readonly ActorOutput[];
-    lost: OnOutputsDiscarded | undefined;
-  }[] = [];
+  /** A linked list, so that an idle actor keeps no array. */
+  #first: Waiting | undefined;
+  #last: Waiting | undefined;
+  #length = 0;
   readonly #onFailure: (error: unknown) => void;
   #closed = false;
   #onEmpty: (() => void) | undefined;
@@ -29,12 +35,14 @@ export class Outbox {
 
   /** The number of steps whose outputs are pending. */
   get length(): number {
-    return this.#waiting.length;
+    return this.#length;
   }
 
   /** The pending outputs. */
   get outputs(): readonly ActorOutput[] {
-    return this.#waiting.flatMap(({ outputs }) => outputs);
+    const outputs: (readonly ActorOutput[])[] = [];
+    for (let entry = this.#first; entry; entry = entry.next) outputs.push(entry.outputs);
+    return outputs.flat();
   }
 
   /**
@@ -42,9 +50,12 @@ export class Outbox {
    * it will send.
    */
   push(release: ReleaseOutputs, written?: Promise<void>, outputs = NONE, lost?: OnOutputsDiscarded): void {
-    if (!written && this.#waiting.length === 0) return release();
-    const entry = { release, durable: written === undefined, outputs, lost };
-    this.#waiting.push(entry);
+    if (!written && this.#length === 0) return release();
+    const entry = { release, durable: written === undefined, outputs, lost, next: undefined };
+    if (this.#last) this.#last.next = entry;
+    else this.#first = entry;
+    this.#last = entry;
+    this.#length++;
     written?.then(
       () => {
         entry.durable = true;
@@ -56,7 +67,7 @@ export class Outbox {
 
   /** Calls `callback` once when nothing waits any more. */
   whenEmpty(callback: () => void): void {
-    if (this.#waiting.length === 0) callback();
+    if (this.#length === 0) callback();
     else this.#onEmpty = callback;
   }
 
@@ -75,12 +86,19 @@ export class Outbox {
 
   #drop(error: unknown): void {
     this.#closed = true;
-    for (const { lost } of this.#waiting.splice(0)) lost?.(error);
+    const first = this.#first;
+    this.#first = this.#last = undefined;
+    this.#length = 0;
+    for (let entry = first; entry; entry = entry.next) entry.lost?.(error);
   }
 
   #flush(): void {
-    while (this.#waiting[0]?.durable) this.#waiting.shift()?.release();
-    if (this.#waiting.length === 0) this.#emptied();
+    for (let entry = this.#first; entry?.durable; entry = this.#first) {
+      this.#first = entry.next;
+      if (--this.#length === 0) this.#last = undefined;
+      entry.release();
+    }
+    if (this.#length === 0) this.#emptied();
   }
 
   #emptied(): void {

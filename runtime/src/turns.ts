@@ -4,6 +4,9 @@ import type { Clock } from './clock.ts';
 /** Maximum number of consecutive actor turns before timers and I/O get to run. */
 const MAX = 1_000;
 
+/** In Node, `then` costs less than `queueMicrotask`, which creates an async resource. */
+const RESOLVED = Promise.resolve();
+
 /** Schedules actors in microtasks, but yields to the event loop regularly, so that two busy actors cannot starve it. */
 export class TurnScheduler {
   readonly #clock: Clock;
@@ -14,7 +17,7 @@ export class TurnScheduler {
   }
 
   readonly soon = (turn: () => void): void => {
-    if (++this.#taken < MAX) return queueMicrotask(turn);
+    if (++this.#taken < MAX) return void RESOLVED.then(turn);
     this.#taken = 0;
     this.later(turn);
   };

@@ -57,6 +57,7 @@ export abstract class HostingCell extends Cell {
   /** The step whose effects wait for the disk. */
   #waiting: StepTransaction | undefined;
   #isStopping = false;
+  readonly #name = actorOf(this.address);
   readonly #policy: SavePolicy;
   #isAudited = true;
 
@@ -113,8 +114,7 @@ export abstract class HostingCell extends Cell {
 
   /** @throws SynodError `NOT_SERIALISABLE`. */
   protected save(step = this.#waiting): ActorRecord {
-    return saveActor(
-      actorOf(this.address),
+    return saveActor(this.#name,
       this.live as HostedActor,
       this.options.version,
       step?.stopped,
@@ -236,7 +236,7 @@ export abstract class HostingCell extends Cell {
   /** Handles a failed first step, and restores the previous content of the storage. */
   #undoStart(step: StepTransaction, { start, spawn }: StepCause, stored: Stored | undefined): void {
     const error = step.failure?.error;
-    const [{ storage }, name] = [this.host, actorOf(this.address)];
+    const [{ storage }, name] = [this.host, this.#name];
     for (const each of [step, stored?.step]) each?.keep();
     if (!spawn) return this.fail(error);
     const isWritten = stored?.isWritten;

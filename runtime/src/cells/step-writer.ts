@@ -10,6 +10,7 @@ import type { CellRecord, CellStep } from './types.ts';
 export class StepWriter {
   readonly #host: CellHost;
   readonly #address: Address;
+  readonly #name: string;
   readonly #subscribers: ActorStreams;
   readonly #onFailure: (error: unknown) => void;
   #outbox: Outbox | undefined;
@@ -19,6 +20,7 @@ export class StepWriter {
   constructor(host: CellHost, address: Address, subscribers: ActorStreams, onFailure: (error: unknown) => void) {
     this.#host = host;
     this.#address = address;
+    this.#name = actorOf(address);
     this.#subscribers = subscribers;
     this.#onFailure = onFailure;
   }
@@ -50,7 +52,7 @@ export class StepWriter {
     this.#span = undefined;
     for (const output of outputs) if (isSentBeforeDurable(output)) this.#output(output, span);
     if (!changes && !stored && !this.#outbox?.length) return this.#release(outputs, span);
-    const written = changes && storage.write(actorOf(this.#address), changes);
+    const written = changes && storage.write(this.#name, changes);
     if (written) instruments.writing?.(written);
     const release = () => {
       if (changes && tracer.watched) tracer.record(durableRecord(this.#address, changes));

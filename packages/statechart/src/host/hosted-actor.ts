@@ -47,6 +47,8 @@ export class HostedActor implements Interceptor, ActorTree {
     this.root = createActor(machine, { input, snapshot, id, logger, inspect } as never) as unknown as InternalActor;
     // Free the restored snapshots, which XState would otherwise keep for the lifetime of the actors.
     for (const actor of this.living) if (actor.options.snapshot) actor.options.snapshot = undefined;
+    // The spread with which XState builds the options gives each of them a hidden class of its own. Copies share one.
+    for (const actor of this.living) actor.options = Object.assign({}, actor.options);
     this.#step = undefined;
   }
 
@@ -179,6 +181,7 @@ export class HostedActor implements Interceptor, ActorTree {
   onUpdate(actor: InternalActor, snapshot: Snapshot<unknown>, event: EventObject): void {
     if (!actor._parent) {
       if (snapshot.status === 'error') return this.onError(actor, snapshot.error);
+      if (snapshot.status !== 'active') this.#step?.touchSubscribers(actor);
       this.#step?.snapshots.push(snapshot as AnyMachineSnapshot);
     }
     if (snapshot.status !== 'active') this.living.delete(actor);

@@ -227,8 +227,8 @@ class Restoration implements RestoreResult {
     if (source._snapshot.status !== 'active') return;
     for (const delay of delays) {
       const [id, delayMs] = [delay.eventType, lengthOf(source, delay)];
-      const timer = { source, target: source, event: { type: id }, id, delayMs, dueAt: this.#now + delayMs };
-      this.#timers.push({ ...timer, isReplaced: false, order: Number.MAX_SAFE_INTEGER });
+      const [event, dueAt, order] = [{ type: id }, this.#now + delayMs, Number.MAX_SAFE_INTEGER];
+      this.#timers.push({ source, target: source, event, id, delayMs, dueAt, isReplaced: false, order });
       this.added.push(`the delay ${delay.delay} of ${stateLabelOf(delay.source)}`);
     }
     for (const invoke of invokes) {

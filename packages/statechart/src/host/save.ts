@@ -2,7 +2,7 @@ import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { type EncoderOptions, StorageEncoder } from './encoder.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
-import { type ActorIdPath, type ActorRecord, type ChildRecord, RECORD_VERSION, type SnapshotRecord } from './record.ts';
+import { type ActorIdPath, type ActorRecord, type ChildRecord, AFTER_TIMER_PREFIX, RECORD_VERSION, type SnapshotRecord, type TimerRecord } from './record.ts';
 import type { HostedTimer } from './scheduler.ts';
 import { ActorLink } from './storable.ts';
 
@@ -27,9 +27,13 @@ export const saveActor = (
   options?: EncoderOptions,
 ): ActorRecord => new Saving(name, tree, stopping, options).record(version);
 
+// A record stays in memory until the actor's next step. Records share their empty parts, to spare the garbage collector.
+const ROOT_PATH: ActorIdPath = [];
+const NO_FIELDS = Object.freeze({});
+
 interface SaveLocation {
   readonly path: ActorIdPath;
-  readonly children: Map<string, InternalActor>;
+  children: Map<string, InternalActor> | undefined;
   readonly timerIds: (string | undefined)[];
 }
 
@@ -41,46 +45,60 @@ class Saving {
   constructor(name: string, tree: ActorTree, stopping: readonly InternalActor[], options?: EncoderOptions) {
     this.#tree = tree;
     this.#encoder = new StorageEncoder(name, (actor) => this.#linkTo(actor), options);
-    this.#add(tree.root, []);
+    this.#add(tree.root, ROOT_PATH);
     // Add the running children that the snapshot omits. If `spawnChild` repeats an id or gives none, XState lists
     // only the last child.
     for (const actor of tree.living) {
       const parent = actor._parent && this.#places.get(actor._parent);
       if (!parent || this.#places.has(actor) || stopping.includes(actor)) continue;
       if (tree.snapshotOf(actor).status !== 'active') continue;
-      const id = `${actor.id} (${parent.children.size})`;
-      parent.children.set(id, actor);
-      this.#add(actor, [...parent.path, id]);
+      this.#addChild(parent, `${actor.id} (${parent.children?.size ?? 0})`, actor);
     }
   }
 
   record(machineVersion: number): ActorRecord {
     const { root, unnamed } = this.#tree;
-    const timers = this.#tree.timers.flatMap(({ source, target, id, event, delayMs, dueAt, isReplaced }, at) => {
-      const [from, to] = [this.#places.get(source), this.#places.get(target)];
-      if (!to) return [];
-      from?.timerIds.push(id);
-      const copy = this.#encoder.value(event, `timers[${at}].event`) as EventObject;
-      // A replaced timer cannot be cancelled, so the actor that set it may have ended.
-      const route = from ? { source: from.path, target: to.path, id } : { source: [], target: to.path, id: undefined };
-      return { ...route, event: copy, delayMs, dueAt, ...(isReplaced && { replaced: true as const }) };
-    });
+    const timers = this.#tree.timers
+      .filter(({ target }) => this.#places.has(target))
+      .map((timer, at) => this.#timer(timer, at));
     const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
     const traits = this.#encoder.traitsOf(record);
-    return traits ? { ...record, traits } : record;
+    return traits ? Object.assign(record, { traits }) : record;
   }
 
   #add(actor: InternalActor, path: ActorIdPath): void {
     if (path.length > 0 && typeof actor.src !== 'string') throw unnamedLogic(path.join('/'));
-    const children = new Map<string, InternalActor>();
-    this.#places.set(actor, { path, children, timerIds: [] });
+    const place: SaveLocation = { path, children: undefined, timerIds: [] };
+    this.#places.set(actor, place);
     const snapshot = this.#tree.snapshotOf(actor);
     if (!isMachineSnapshot(snapshot)) return;
-    for (const [key, child] of Object.entries<InternalActor | undefined>(snapshot.children as never)) {
-      if (!child) continue;
-      children.set(key, child);
-      this.#add(child, [...path, key]);
-    }
+    for (const key of Object.keys(snapshot.children))
+      if (snapshot.children[key]) this.#addChild(place, key, snapshot.children[key]);
+  }
+
+  #addChild(parent: SaveLocation, key: string, child: InternalActor): void {
+    parent.children ??= new Map();
+    parent.children.set(key, child);
+    this.#add(child, [...parent.path, key]);
+  }
+
+  #timer(timer: HostedTimer, at: number): TimerRecord {
+    const { source, target, id, isReplaced } = timer;
+    const from = this.#places.get(source);
+    from?.timerIds.push(id);
+    if (timer.record && !isReplaced) return timer.record;
+    const record = {
+      // A replaced timer cannot be cancelled, so the actor that set it may have ended.
+      source: from?.path ?? ROOT_PATH,
+      target: (this.#places.get(target) as SaveLocation).path,
+      id: from && id,
+      event: this.#encoder.value(timer.event, `timers[${at}].event`) as EventObject,
+      delayMs: timer.delayMs,
+      dueAt: timer.dueAt,
+    };
+    if (isReplaced) return Object.assign(record, { replaced: true as const });
+    if (source === this.#tree.root && id?.startsWith(AFTER_TIMER_PREFIX)) timer.record = record;
+    return record;
   }
 
   #linkTo(actor: InternalActor): ActorLink | undefined {
@@ -104,17 +122,17 @@ class Saving {
 
   #machine(snapshot: AnyMachineSnapshot, place: SaveLocation, prefix: string): SnapshotRecord {
     const { status, value, _nodes: nodes } = snapshot;
-    const [output, error, context] = (['output', 'error', 'context'] as const).map((field) =>
-      this.#encoder.value(snapshot[field], `${prefix}${field}`),
-    );
+    const output = this.#encoder.value(snapshot.output, `${prefix}output`);
+    const error = this.#encoder.value(snapshot.error, `${prefix}error`);
+    const context = this.#encoder.value(snapshot.context, `${prefix}context`);
     const invoked: string[] = [];
     const ended: string[] = [];
     for (const { invoke, after } of nodes) {
-      for (const { id } of invoke) (place.children.has(id) ? invoked : ended).push(id);
+      for (const { id } of invoke) (place.children?.has(id) ? invoked : ended).push(id);
       for (const { eventType } of after) if (!place.timerIds.includes(eventType)) ended.push(eventType);
     }
-    const children: Record<string, ChildRecord> = {};
-    for (const [id, child] of place.children) {
+    const children: Record<string, ChildRecord> = place.children ? {} : NO_FIELDS;
+    for (const [id, child] of place.children ?? []) {
       const { systemId, syncSnapshot } = child.options;
       const own = this.#snapshot(child, `${prefix}children.${id}.`);
       const record: ChildRecord = { src: child.src as string, systemId, syncSnapshot, snapshot: own };
@@ -123,9 +141,11 @@ class Saving {
       if (snapshot.children[id] !== child) record.unlisted = true;
       children[id] = record;
     }
-    const historyValue: SnapshotRecord['historyValue'] = {};
-    for (const [key, states] of Object.entries(snapshot.historyValue))
-      historyValue[key] = states.map(({ id }) => ({ id }));
+    let historyValue: SnapshotRecord['historyValue'] = NO_FIELDS;
+    for (const key of Object.keys(snapshot.historyValue)) {
+      if (historyValue === NO_FIELDS) historyValue = {};
+      historyValue[key] = snapshot.historyValue[key]?.map(({ id }) => ({ id })) ?? [];
+    }
     const record = { status, output, error, value, historyValue, context, children } as SnapshotRecord;
     if (ended.length > 0) record.ended = ended;
     return record;

@@ -1,5 +1,6 @@
 import type { EventObject } from 'xstate';
 import type { InternalActor } from './internals.ts';
+import type { TimerRecord } from './record.ts';
 import type { StepTransaction } from './transaction.ts';
 
 /** An event on its way to an actor of a machine. */
@@ -21,6 +22,8 @@ export interface HostedTimer extends ActorDelivery {
    * cannot be cancelled.
    */
   isReplaced: boolean;
+  /** The stored form of an `after` timer of the root actor, which is the same in each step. */
+  record?: TimerRecord | undefined;
 }
 
 export interface TimerHost {
@@ -48,6 +51,7 @@ export class UndoableScheduler {
   readonly #host: TimerHost;
   readonly #armed = new Map<string | HostedTimer, Armed>();
   #count = 0;
+  #sorted: readonly HostedTimer[] | undefined;
 
   constructor(host: TimerHost) {
     this.#host = host;
@@ -55,13 +59,14 @@ export class UndoableScheduler {
 
   /** The timers, in the order in which they were set. */
   get timers(): readonly HostedTimer[] {
-    return [...this.#armed.values()].sort((a, b) => a.order - b.order).map(({ timer }) => timer);
+    this.#sorted ??= [...this.#armed.values()].sort((a, b) => a.order - b.order).map(({ timer }) => timer);
+    return this.#sorted;
   }
 
   /** The timers in the form of `system.getSnapshot()`. */
   getSnapshot(): object {
     const offset = Date.now() - this.#host.wallTime();
-    const entries = this.timers.map(({ delayMs: delay, dueAt, isReplaced, ...timer }, at) => [
+    const entries = this.timers.map(({ delayMs: delay, dueAt, isReplaced, record: _, ...timer }, at) => [
       keyOf(timer.source, timer.id === undefined || isReplaced ? `#${at}` : timer.id),
       { ...timer, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
     ]);
@@ -73,17 +78,17 @@ export class UndoableScheduler {
     const delayMs = Math.max(0, delay || 0);
     this.#replace(source, id);
     const dueAt = this.#host.wallTime() + delayMs;
-    this.arm({ source, target, event, id, delayMs, dueAt, isReplaced: false }, delayMs);
+    this.arm({ source, target, event, id, delayMs, dueAt, isReplaced: false, record: undefined }, delayMs);
     if (this.transaction) this.transaction.isDirty = true;
   }
 
   /** Sets a timer to fire in `leftMs` milliseconds. */
   arm(timer: HostedTimer, leftMs: number): void {
     const handle = this.#host.setTimer(timer, leftMs);
-    this.#armed.set(placeOf(timer), { timer, handle, order: this.#count++ });
+    this.#put({ timer, handle, order: this.#count++ });
     this.transaction?.onUndo(() => {
       handle.cancel();
-      this.#armed.delete(placeOf(timer));
+      this.#delete(timer);
     });
   }
 
@@ -109,24 +114,35 @@ export class UndoableScheduler {
   clear(): void {
     for (const { handle } of this.#armed.values()) handle.cancel();
     this.#armed.clear();
+    this.#sorted = undefined;
+  }
+
+  #put(armed: Armed): void {
+    this.#armed.set(placeOf(armed.timer), armed);
+    this.#sorted = undefined;
+  }
+
+  #delete(timer: HostedTimer): void {
+    this.#armed.delete(placeOf(timer));
+    this.#sorted = undefined;
   }
 
   #remove(armed: Armed): void {
     const { transaction } = this;
-    this.#armed.delete(placeOf(armed.timer));
+    this.#delete(armed.timer);
     if (!transaction) return armed.handle.cancel();
     transaction.isDirty = true;
     transaction.onKeep(() => armed.handle.cancel());
-    transaction.onUndo(() => this.#armed.set(placeOf(armed.timer), armed));
+    transaction.onUndo(() => this.#put(armed));
   }
 
   #replace(source: InternalActor, id: string | undefined): void {
     const armed = id === undefined ? undefined : this.#armed.get(keyOf(source, id));
     if (!armed) return;
     const move = (isReplaced: boolean) => {
-      this.#armed.delete(placeOf(armed.timer));
+      this.#delete(armed.timer);
       armed.timer.isReplaced = isReplaced;
-      this.#armed.set(placeOf(armed.timer), armed);
+      this.#put(armed);
     };
     move(true);
     this.transaction?.onUndo(() => move(false));

@@ -4,8 +4,8 @@ import { hasEffects, type InternalActor, RUNNING } from './internals.ts';
 interface Before {
   readonly snapshot: Snapshot<unknown>;
   readonly status: number;
-  readonly observers: Set<unknown> | undefined;
-  readonly listeners: Map<string, unknown> | undefined;
+  observers: Set<unknown> | undefined;
+  listeners: Map<string, unknown> | undefined;
 }
 
 /** A side effect that waits until its step is stored. */
@@ -52,14 +52,16 @@ export class StepTransaction {
   /** Remembers the state of an actor. Call it before the actor changes. */
   touch(actor: InternalActor): void {
     if (this.#before.has(actor)) return;
-    const { _snapshot: snapshot, _processingStatus: status, observers, eventListeners } = actor;
-    const listeners = eventListeners.size > 0 ? new Map(eventListeners) : undefined;
-    this.#before.set(actor, {
-      snapshot,
-      status,
-      observers: observers.size > 0 ? new Set(observers) : undefined,
-      listeners,
-    });
+    const { _snapshot: snapshot, _processingStatus: status } = actor;
+    this.#before.set(actor, { snapshot, status, observers: undefined, listeners: undefined });
+    if (actor._parent) this.touchSubscribers(actor);
+  }
+
+  /** Remembers the subscribers that XState removes when an actor ends. For the root actor, `touch` does not do this. */
+  touchSubscribers(actor: InternalActor): void {
+    const before = this.#before.get(actor);
+    if (before && actor.observers.size > 0) before.observers = new Set(actor.observers);
+    if (before && actor.eventListeners.size > 0) before.listeners = new Map(actor.eventListeners);
   }
 
   onUndo(undo: () => void): void {
