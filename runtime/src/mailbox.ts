@@ -88,9 +88,9 @@ export class Mailbox {
     if (entry.kind === 'message') this.#messages--;
     // An idle actor keeps no slots.
     if (this.#head === this.#entries.length) {
- this.#entries = NO_ENTRIES;
- this.#head = 0;
- } else if (this.#head > 1_024 && this.#head * 2 > this.#entries.length) {
+      this.#entries = NO_ENTRIES;
+      this.#head = 0;
+    } else if (this.#head > 1_024 && this.#head * 2 > this.#entries.length) {
       this.#entries = this.#entries.slice(this.#head);
       this.#head = 0;
     }

@@ -37,9 +37,9 @@ const LOSSY: (() => object)[] = [
   () => ({ [Symbol('tag')]: 1 }),
   () => /a/.exec('a') as object,
   ...[Array, Map, Set, Date, Error, Uint8Array].map(
-    (Base) => () => new (class Own extends (Base as ObjectConstructor) {})(),
+    (Base) => () => new (class Own extends (Base as new () => object) {})(),
   ),
-  ...[Map, Set, Date, Uint8Array].map((Base) => () => Object.assign(new (Base as ObjectConstructor)(), { extra: 1 })),
+  ...[Map, Set, Date, Uint8Array].map((Base) => () => Object.assign(new (Base as new () => object)(), { extra: 1 })),
 ];
 
 function randomValue(seed: number, extras: readonly (() => object)[]): unknown {
@@ -51,7 +51,7 @@ function randomValue(seed: number, extras: readonly (() => object)[]): unknown {
   const pick = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
   const made: object[] = [];
   const next = (depth: number): unknown => {
-    if (depth > 3 || random() < 0.15 * depth) return pick(random() < 0.5 ? made : PRIMITIVES);
+    if (depth > 3 || random() < 0.15 * depth) return pick<unknown>(random() < 0.5 ? made : PRIMITIVES);
     const items = () => Array.from({ length: pick([0, 1, 2, 4]) }, () => next(depth + 1));
     const fields = () => Object.fromEntries(items().map((item) => [pick(KEYS), item]));
     const makers = [

@@ -76,13 +76,14 @@ it('an action that throws in a step which stored nothing does not undo the step 
   const test = new TestInstances();
   const src = fromCallback(({ sendBack }) => test.clock.setTimer(() => sendBack({ type: 'TICK' }), 5_000).cancel);
   const on = { PAY: { actions: assign({ isPaid: true }) }, TICK: { actions: () => JSON.parse('') } } as never;
-  const machine = createMachine({ id: 'order', invoke: { src }, on });
+  const machine = createMachine({ id: 'order', context: { isPaid: false }, invoke: { src }, on });
   const order = (await test.open('a', machine)).get('1');
   await test.settle(order.create().then(() => order.send({ type: 'PAY' })));
   await test.clock.advance(6_000);
   await test.shutdown('a');
   expect(test.logs).toContainEqual(expect.objectContaining({ code: 'EVENT_REFUSED' }));
-  expect((await test.settle((await test.open('b', machine)).get('1').getSnapshot())).context).toEqual({ isPaid: true });
+  const stored = await test.settle((await test.open('b', machine)).get('1').getSnapshot());
+  expect(stored).toMatchObject({ context: { isPaid: true } });
 });
 
 it('an async callback that rejects fails its actor, and the error of an async action is logged', async () => {

@@ -114,12 +114,7 @@ export abstract class HostingCell extends Cell {
 
   /** @throws SynodError `NOT_SERIALISABLE`. */
   protected save(step = this.#waiting): ActorRecord {
-    return saveActor(this.#name,
-      this.live as HostedActor,
-      this.options.version,
-      step?.stopped,
-      this.#policy.options,
-    );
+    return saveActor(this.#name, this.live as HostedActor, this.options.version, step?.stopped, this.#policy.options);
   }
 
   /** Returns the changes to store for a step. If it throws, the step is undone. */

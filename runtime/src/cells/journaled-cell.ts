@@ -55,6 +55,7 @@ export class JournaledCell extends ActorCell {
   readonly restoresSilently = true;
   #restarting: SynodError | undefined;
   readonly #journal: ActorJournal;
+  readonly #sender = address(SYSTEM_ACTOR, nodeOf(this.address));
   readonly #cells: CellRegistry;
   #last: { readonly changes: readonly DurableChange[]; readonly entry: JournalEntry } | undefined;
 
@@ -105,7 +106,12 @@ export class JournaledCell extends ActorCell {
 
   dispatch(event: Message, receipt: DurabilityWaiter): void {
     if (this.phase === 'backingOff') return receipt.reject(this.#restarting);
-    this.host.send(address(SYSTEM_ACTOR, nodeOf(this.address)), this.address, event, undefined, receipt);
+    const { host, address: to } = this;
+    const from = this.#sender;
+    // The router's lookups are slow with many actors. It is needed only to trace the event or to refuse it.
+    if (host.tracer.watched || host.instruments.spans || this.phase !== 'running' || this.mailbox.length > 0)
+      return host.send(from, to, event, undefined, receipt);
+    this.post({ kind: 'message', id: host.tracer.tick(), from, to, message: event, traceparent: undefined, receipt });
   }
 
   /** Also rejects the waiting callers, because restarts may keep failing for half a minute. */

@@ -1,3 +1,4 @@
+import { catchRejection } from './contained-logic.ts';
 import type { InternalActor } from './internals.ts';
 import { ERROR, errorClassOf, type Fields, isActor, RESERVED, type StoredError } from './storable.ts';
 import { addItems, itemsOf } from './traits.ts';
@@ -50,6 +51,8 @@ export class ErrorSalvage {
     this.#bytes += VALUE_BYTES + String(key).length;
     try {
       const value = (holder as Fields)[key];
+      // A getter may have created a promise that nobody else awaits.
+      catchRejection(value, () => {});
       const room = limit - this.#bytes;
       // A part leaves some room for the parts after it. This also limits the depth.
       if (typeof value === 'string') {

@@ -2,7 +2,15 @@ import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { type EncoderOptions, StorageEncoder } from './encoder.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
-import { type ActorIdPath, type ActorRecord, type ChildRecord, AFTER_TIMER_PREFIX, RECORD_VERSION, type SnapshotRecord, type TimerRecord } from './record.ts';
+import {
+  type ActorIdPath,
+  type ActorRecord,
+  AFTER_TIMER_PREFIX,
+  type ChildRecord,
+  RECORD_VERSION,
+  type SnapshotRecord,
+  type TimerRecord,
+} from './record.ts';
 import type { HostedTimer } from './scheduler.ts';
 import { ActorLink } from './storable.ts';
 
