@@ -3,10 +3,11 @@ import type { System } from '@synod/runtime';
 import { Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { BatchedTable } from './batched-table.ts';
+import { listEntities, migrateEntities } from './catalog.ts';
 import { EntityCalls } from './client/calls.ts';
 import { EntityHandle } from './client/handle.ts';
-import { entityInvalidError, storeUnavailableError } from './errors.ts';
-import { checkEntityId, idOfRow, rowIdOf } from './ids.ts';
+import { storeUnavailableError } from './errors.ts';
+import { checkEntityId } from './ids.ts';
 import { exposeEntitiesToInspector } from './observe/inspection.ts';
 import { partsOfEntities } from './observe/parts.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
@@ -14,11 +15,9 @@ import { EntityServer } from './owner/server.ts';
 import { startClientRole, startHostRole } from './roles.ts';
 import { withoutClients } from './routing/members.ts';
 import { type EntitySettings, readEntitySettings } from './settings.ts';
-import type { EntityStatus, EntityStore, EntityTable } from './store.ts';
+import type { EntityStore, EntityTable } from './store.ts';
 import { localStore } from './stores/local.ts';
-import type { Entities, EntitiesOptions, Entity, EntityListQuery, ListedEntity } from './types.ts';
-
-const LIST_PAGE = 1_000;
+import type { Entities, EntitiesOptions, Entity } from './types.ts';
 
 /** The open entities of each system, by name. */
 const registries = new WeakMap<System, Map<string, EntityPeer>>();
@@ -37,7 +36,8 @@ export async function entities<TMachine extends AnyStateMachine>(
   if (peers.has(name))
     throw new SynodError('NAME_TAKEN', `The entities "${name}" are already open on ${system.node}; close them first.`);
   const store = await storeOf(options);
-  const table = await store.open({ system, name, shards }).catch((error: unknown) => {
+  const onReset = () => peers.get(name)?.revalidate();
+  const table = await store.open({ system, name, shards, onReset }).catch((error: unknown) => {
     throw isSynodError(error) ? error : storeUnavailableError(error);
   });
   const leaseMs = store.isExclusive ? Number.MAX_SAFE_INTEGER : settings.leaseMs;
@@ -59,7 +59,13 @@ async function startInstance(
   const { system, name, instance } = settings;
   const table = new BatchedTable(opened, settings);
   const emitted$ = new Subject<{ id: string; event: EventObject }>();
-  const owner: OwnerContext = { ...settings, table, peers, emit: (id, event) => emitted$.next({ id, event }) };
+  const owner: OwnerContext = {
+    ...settings,
+    table,
+    peers,
+    ownership: () => ownership.table$.value,
+    emit: (id, event) => emitted$.next({ id, event }),
+  };
   const server = new EntityServer(owner);
   /** Run in reverse order when the instance stops, or fails to start. */
   const cleanUps: (() => unknown)[] = [() => opened.close(), () => emitted$.complete()];
@@ -80,7 +86,12 @@ async function startInstance(
   });
   cleanUps.push(exposeEntitiesToInspector(settings, opened, status));
   cleanUps.push(await listen().catch(abort));
-  peers.set(name, { table, request: (id, operation) => calls.request(id, operation) });
+  peers.set(name, {
+    table,
+    version: settings.version,
+    revalidate: () => server.revalidate(),
+    request: (id, operation) => calls.request(id, operation),
+  });
   cleanUps.push(
     () => peers.delete(name),
     () => calls.close(),
@@ -111,28 +122,12 @@ async function startInstance(
       checkEntityId(id);
       return new EntityHandle(settings, calls, id) as unknown as Entity;
     },
-    list: (query) => listEntities(table, query),
+    list: (query) => listEntities(settings, table, ownership.table$.value, query),
+    migrateAll: (options) => migrateEntities(settings, table, calls, options),
     emitted$: emitted$.asObservable(),
     status,
     close,
   };
   partsOfEntities.set(api, { owner, server, calls });
   return api;
-}
-
-async function* listEntities(
-  table: BatchedTable,
-  { state, status, after: first }: EntityListQuery = {},
-): AsyncGenerator<ListedEntity, void> {
-  if (state !== undefined && (typeof state !== 'string' || state.includes('\0')))
-    throw entityInvalidError('state', 'use a path such as "paying.card"');
-  if (![undefined, 'active', 'done', 'parked'].includes(status))
-    throw entityInvalidError('status', 'use "active", "done" or "parked"');
-  if (first !== undefined) checkEntityId(first);
-  for (let after = first && rowIdOf(first); ; ) {
-    const page = await table.call((store) => store.list({ state, status, after, limit: LIST_PAGE }));
-    for (const row of page) yield { id: idOfRow(row.id), status: row.status as EntityStatus, states: row.states };
-    if (page.length < LIST_PAGE) return;
-    after = page.at(-1)?.id;
-  }
 }

@@ -21,6 +21,19 @@ export const entityParkedError = (label: string, reason: string) =>
     `The entity ${label} is parked until it is resumed or deleted. It failed with: ${reason}`,
   );
 
+export const entityStrandedError = (label: string, stored: number, running: number) =>
+  new SynodError(
+    'ENTITY_PARKED',
+    `The entity ${label} was stored by version ${stored} of the machine, and this is version ${running}; deploy version ${stored} or a later one, or delete the entity.`,
+  );
+
+export const entityAnswerLostError = (label: string) =>
+  new SynodError(
+    'ENTITY_ANSWER_LOST',
+    `The entity ${label} has applied the request, but the snapshot after it was lost; read the current one, and do not repeat the request without a key.`,
+    { definite: false },
+  );
+
 export const entityTooLargeError = (what: string, bytes: number, maxBytes: number) =>
   new SynodError(
     'ENTITY_TOO_LARGE',
@@ -33,7 +46,7 @@ export const entityBusyError = (limit: string) =>
 export const entityUnreadableError = (label: string, cause: unknown) =>
   new SynodError(
     'ENTITY_UNREADABLE',
-    `The stored entity ${label} cannot be read (${describeError(cause)}); upgrade Synod, or restore its row from a backup.`,
+    `The stored entity ${label} cannot be read (${describeError(cause)}); upgrade Synod, restore its row from a backup, or delete it.`,
     { cause },
   );
 

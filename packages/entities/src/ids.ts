@@ -19,6 +19,12 @@ export const idOfRow = (rowId: string): string => rowId.replaceAll(`${ESCAPE}0`,
 /** The id of the row that holds an entity's receipt for an old key. */
 export const receiptRowId = (rowId: string, key: string): string => `${ESCAPE}k${digest(`${rowId}\0${key}`)}`;
 
+/** The id of a row that holds unsent messages. */
+export const pageRowId = (unique: string): string => `${ESCAPE}m${unique}`;
+
+/** Whether a row holds a receipt or a page, and never an entity. */
+export const isSideRowId = (rowId: string): boolean => rowId[0] === ESCAPE && rowId[1] !== '0' && rowId[1] !== '1';
+
 export const shardOfRow = (rowId: string, shards: number): number => murmur3(rowId) % shards;
 
 /** The name of an entity's actor: `order/17`, with the id percent-encoded or hashed if necessary. */

@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import type { StateValue } from 'xstate';
 import { isEntityId } from './ids.ts';
 import type { EntityStatus } from './store.ts';
-import { MAX_VALUE_BYTES, packBytes, unpackBytes } from './values.ts';
+import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from './values.ts';
 
 // The requests that an instance sends to the owner of an entity, and their results.
 
@@ -28,6 +28,12 @@ const operation = v.object({
   sender: v.exactOptional(v.tuple([text, text])),
   /** The version of the receiver's machine on the instance that stored the message. */
   version: v.exactOptional(count),
+  /** The weight of the sender's unsent messages. */
+  backlog: v.exactOptional(count),
+  /** Whether the sender may have tried the message before. */
+  isRepeat: v.exactOptional(v.boolean()),
+  /** Makes a `read` store the migrated entity, as each read does at an owner of 0.3.0. */
+  isMigration: v.exactOptional(v.boolean()),
   /** The last revision that a `poll` has seen. */
   after: v.exactOptional(count),
   /** The caller's span, if it is sampled. */
@@ -40,8 +46,13 @@ export const entityBatchSchema = v.object({
   id: v.custom<string>(isEntityId),
   /** The id of the calling instance. */
   caller: text,
-  /** `at`: the caller's wall-clock time at the first try. */
-  requests: v.pipe(v.array(v.object({ operation, sequence: count, at: v.number() })), v.maxLength(MAX_BATCH_REQUESTS)),
+  /** The number of the caller's oldest open request to any entity. It needs no answers to earlier ones. */
+  oldestOpen: v.exactOptional(count),
+  /** `at`: the caller's wall-clock time at the first try. `isFirst`: no earlier try can have taken effect. */
+  requests: v.pipe(
+    v.array(v.object({ operation, sequence: count, at: v.number(), isFirst: v.exactOptional(v.boolean()) })),
+    v.maxLength(MAX_BATCH_REQUESTS),
+  ),
 });
 export type EntityBatch = v.InferOutput<typeof entityBatchSchema>;
 
@@ -68,7 +79,7 @@ export interface RetryResult {
 
 export type EntityResult = { readonly snapshots: StoredSnapshots } | { readonly error: SynodError } | RetryResult;
 
-/** Encodes results. If their snapshots exceed the message size, the last snapshot replaces all of them. */
+/** Encodes results. If their snapshots exceed the size of a message, the caller must ask again for the later ones. */
 export function packResults(results: readonly EntityResult[]): Uint8Array {
   const plain = results.map((result) => {
     if (!('error' in result)) return result;
@@ -77,10 +88,23 @@ export function packResults(results: readonly EntityResult[]): Uint8Array {
   });
   const packed = packBytes([plain]);
   if (packed.length <= MAX_VALUE_BYTES) return packed;
-  const last = plain.flatMap((each) => ('snapshots' in each ? each.snapshots : [])).findLast(Boolean);
-  return packBytes([plain.map((each) => ('snapshots' in each && each.snapshots.at(-1) ? null : each)), last]);
+  let bytes = 0;
+  const fits = (snapshot: StoredSnapshot | null): boolean => {
+    const isFirst = bytes === 0;
+    if (bytes <= MAX_VALUE_BYTES) bytes += packTransient(snapshot).length;
+    return isFirst || bytes <= MAX_VALUE_BYTES;
+  };
+  const shortened = plain.map((each) => {
+    if (!('snapshots' in each) || !each.snapshots[0]) return each;
+    const snapshots = each.snapshots.filter(fits);
+    return snapshots.length > 0
+      ? { snapshots }
+      : { retry: 'its answer is waiting behind large ones.', definite: false };
+  });
+  return packBytes([shortened]);
 }
 
+/** An owner of 0.3.0 replaces results that are too large by null, and appends their last snapshot. */
 export function unpackResults(packed: Uint8Array): EntityResult[] {
   const [results, last] = unpackBytes(packed) as [(EntityResult | null)[], StoredSnapshot];
   return results.map((result) => {

@@ -12,6 +12,7 @@ const NUMBERS = {
   idleMs: [60_000, 0, Infinity],
   timeoutMs: [15_000, 1, Infinity],
   leaseMs: [5_000, 100, 3_600_000],
+  handOverMs: [5_000, 0, 3_600_000],
   keyTtlMs: [86_400_000, 0, 100 * YEAR_MS],
   shards: [256, 1, 4_096],
   maxActive: [100_000, 1, Infinity],

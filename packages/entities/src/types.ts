@@ -17,7 +17,7 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly host?: boolean | undefined;
   /** The version of the machine, as for `spawn`. Default 1. */
   readonly version?: number | undefined;
-  /** For each earlier version, how to get to the next one. An entity is migrated when it is loaded. */
+  /** For each earlier version, how to get to the next one. The migration is stored with an entity's next step, or by `migrateAll`. */
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
   /** Milliseconds without a request or step until an entity leaves memory. Default 60,000. */
   readonly idleMs?: number | undefined;
@@ -25,6 +25,8 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly timeoutMs?: number | undefined;
   /** Milliseconds of silence after which other instances take over this one's shards. Default 5,000. */
   readonly leaseMs?: number | undefined;
+  /** How long a shutdown or a planned move of shards waits for a running promise, in milliseconds. Default 5,000. */
+  readonly handOverMs?: number | undefined;
   /** The least time for which the key of a request is remembered, in milliseconds. Default: one day. */
   readonly keyTtlMs?: number | undefined;
   /** The number of shards of a new store, at most 4,096. An existing store keeps its own. Default 256. */
@@ -53,7 +55,7 @@ export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> =
 > & {
   readonly status: EntityStatus;
   readonly output: OutputFrom<TMachine> | undefined;
-  /** Why the entity is parked. */
+  /** Why the entity is parked, or why a finished one could not be migrated. */
   readonly error: string | undefined;
   /** Increases with each stored step. */
   readonly revision: number;
@@ -75,7 +77,7 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   /** Like `create`, but returns the snapshot of an entity that exists. */
   getOrCreate(...args: CreateArguments<TMachine, EntityRequestOptions>): Promise<EntitySnapshot<TMachine>>;
   /**
-   * Sends an event, and resolves with the resulting snapshot once that is stored. It does not wait for invoked promises.
+   * Sends an event, and resolves with the snapshot after that event, once that is stored. It does not wait for invoked promises.
    * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_DONE`, `ENTITY_PARKED`, `EVENT_REFUSED`, `ACTOR_CRASHED`.
    */
   send(event: EventFrom<TMachine>, options?: EntityWriteOptions): Promise<EntitySnapshot<TMachine>>;
@@ -119,6 +121,20 @@ export interface ListedEntity {
   readonly states: readonly string[];
 }
 
+/** The numbers of entities that `migrateAll` has handled so far. */
+export interface MigrationProgress {
+  readonly checked: number;
+  readonly migrated: number;
+  /** The entities that keep their version, because they are parked or unreadable or do not fit the machine. */
+  readonly failed: number;
+}
+
+export interface MigrateAllOptions {
+  /** Called after each page of at most 100 entities. */
+  readonly onProgress?: ((progress: MigrationProgress) => void) | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** The load of one instance, and the owners of all shards as far as it knows them. */
 export interface EntitiesStatus {
   /** The number of shards that it serves. */
@@ -137,6 +153,8 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine> {
   get(id: string): Entity<TMachine>;
   /** Reads the store page by page, without loading the entities. */
   list(query?: EntityListQuery<TMachine>): AsyncGenerator<ListedEntity, void>;
+  /** Stores all entities of earlier versions migrated, with their timers. After a failure, call it again. It rules out a rollback. */
+  migrateAll(options?: MigrateAllOptions): Promise<MigrationProgress>;
   /** The events that the entities on this instance emit, each at most once, after its step is stored. */
   readonly emitted$: Observable<{ readonly id: string; readonly event: EmittedFrom<TMachine> }>;
   status(): EntitiesStatus;

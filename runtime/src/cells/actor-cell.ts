@@ -51,7 +51,11 @@ export class ActorCell extends HostingCell implements ActorHost {
   }
 
   setTimer(timer: HostedTimer, ms: number): Timer {
-    return this.host.clock.setTimer(() => this.post({ kind: 'task', run: () => this.#fire(timer) }), ms);
+    return this.host.clock.setTimer(() => this.postTimer(timer), ms);
+  }
+
+  protected postTimer(timer: HostedTimer): void {
+    this.post({ kind: 'task', run: () => this.#fire(timer) });
   }
 
   request(step: () => StepTransaction, { type }: EventObject): void {

@@ -9,8 +9,16 @@ import {
   nodeOf,
   SynodError,
 } from '@synod/protocol';
-import { type ActorRecord, hasEffects, type StepTransaction, type Versions } from '@synod/statechart/host';
-import type { AnyStateMachine } from 'xstate';
+import { logicKindOf } from '@synod/statechart';
+import {
+  type ActorRecord,
+  type HostedTimer,
+  hasEffects,
+  type StepTransaction,
+  type Versions,
+} from '@synod/statechart/host';
+import type { AnyActorLogic, AnyStateMachine } from 'xstate';
+import type { Timer } from '../clock.ts';
 import type { CellHost } from '../host.ts';
 import type { ArrivedMessage, DurabilityWaiter } from '../mailbox.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -28,6 +36,8 @@ export interface JournalStep {
   readonly receipt: DurabilityWaiter | undefined;
   /** Whether a promise, callback or observable runs after the step. */
   readonly isBusy: boolean;
+  /** Whether the step only restores or migrates the stored record, without an event or an output. */
+  readonly isRestore: boolean;
 }
 
 export interface JournalEntry {
@@ -43,11 +53,20 @@ export interface JournalEntry {
 export interface ActorJournal {
   /** The journal delivers the messages to this address itself. */
   readonly ownAddress: Address;
+  /** While this is true, new promises are stored but not started. */
+  readonly isLeaving?: boolean;
   read(): ActorRecord | undefined;
-  /** If it throws, the step is undone. */
-  append(step: JournalStep): JournalEntry;
+  /** If it throws, the step is undone. It may leave a step with `isRestore` unstored. */
+  append(step: JournalStep): JournalEntry | undefined;
+  /** Called when a failure has stopped the machine's promises. */
+  promisesChanged?(): void;
   parked(error: unknown): void;
 }
+
+const isPromise = ({ logic }: { readonly logic: AnyActorLogic }): boolean => logicKindOf(logic) === 'promise';
+
+/** The promises that are left to an actor's next host. */
+const unstarted = new WeakSet<object>();
 
 /** A persisted machine whose steps go to a journal. System snapshots leave it out. */
 export class JournaledCell extends ActorCell {
@@ -86,11 +105,20 @@ export class JournaledCell extends ActorCell {
     this.#cells = cells;
   }
 
-  /** Adds the actor to its system and starts it. Call `remove` if that fails. */
-  add(): Promise<void> {
+  /** The actors of the promises that run, or will once their step is stored. */
+  get promises(): object[] {
+    return [...(this.live?.living ?? [])].filter((actor) => isPromise(actor) && !unstarted.has(actor));
+  }
+
+  /**
+   * Adds the actor to its system and starts it. Call `remove` if that fails. With `isRestart`, a first step or an
+   * effect that throws leads to further restarts instead.
+   */
+  add(isRestart = false): Promise<void> {
     const name = actorOf(this.address);
     if (this.#cells.has(name)) throw nameTakenError(name, nodeOf(this.address));
     this.#cells.set(name, this).services.add(name);
+    if (isRestart) this.phase = 'backingOff';
     return this.start();
   }
 
@@ -114,6 +142,13 @@ export class JournaledCell extends ActorCell {
     this.post({ kind: 'message', id: host.tracer.tick(), from, to, message: event, traceparent: undefined, receipt });
   }
 
+  /** An overdue timer reaches the mailbox before the event that has restored the actor, also under a virtual clock. */
+  override setTimer(timer: HostedTimer, ms: number): Timer {
+    if (ms > 0 || this.phase === 'running' || !this.recovered) return super.setTimer(timer, ms);
+    this.postTimer(timer);
+    return { cancel() {} };
+  }
+
   /** Also rejects the waiting callers, because restarts may keep failing for half a minute. */
   protected override fail(cause: unknown, entry?: ArrivedMessage): void {
     super.fail(cause, entry);
@@ -123,24 +158,46 @@ export class JournaledCell extends ActorCell {
       if (waiting.receipt) waiting.receipt.reject(this.#restarting);
       else this.post(waiting);
     }
+    this.#journal.promisesChanged?.();
   }
 
-  protected override changesOf(step: StepTransaction, { entry }: StepCause, followsEffects: boolean) {
+  protected override changesOf(step: StepTransaction, { entry, start }: StepCause, followsEffects: boolean) {
     // The journal must record a request or a message even if the machine has not changed.
     step.isDirty ||= (entry?.receipt !== undefined && !followsEffects) || step.emitted.length > 0;
-    if (!step.hasChanged) return undefined;
+    if (this.#journal.isLeaving) leavePromises(step);
+    if (!step.hasChanged) {
+      this.#last = undefined;
+      return undefined;
+    }
     const record = this.save(step);
     let isBusy = false;
     for (const actor of this.live?.living ?? []) isBusy ||= hasEffects(actor) && !step.stopped.includes(actor);
-    const appended = this.#journal.append({ record, outputs: outputsOf(step), receipt: entry?.receipt, isBusy });
-    step.onKeep(appended.keep);
-    this.#last = { changes: actorFieldChanges(record), entry: appended };
-    return this.#last.changes;
+    const isRestore = !!start?.record && !followsEffects && step.deliveries === 0 && step.emitted.length === 0;
+    const appended = this.#journal.append({
+      record,
+      outputs: outputsOf(step),
+      receipt: entry?.receipt,
+      isBusy,
+      isRestore,
+    });
+    if (appended) step.onKeep(appended.keep);
+    this.#last = appended && { changes: actorFieldChanges(record), entry: appended };
+    return this.#last?.changes;
   }
 
   /** A cell writes either the step that it has just taken, or the state before that step. */
   #write(changes: readonly DurableChange[] | undefined): Promise<void> {
-    const entry = this.#last?.entry as JournalEntry;
-    return changes === this.#last?.changes ? entry.written : entry.undo();
+    // A step that stored nothing has nothing to undo.
+    if (!this.#last) return Promise.resolve();
+    return changes === this.#last.changes ? this.#last.entry.written : this.#last.entry.undo();
+  }
+}
+
+function leavePromises({ effects, stopped }: StepTransaction): void {
+  for (const effect of effects.filter(
+    ({ kind, actor }) => kind === 'start' && isPromise(actor) && !stopped.includes(actor),
+  )) {
+    unstarted.add(effect.actor);
+    effects.splice(effects.indexOf(effect), 1);
   }
 }

@@ -1,4 +1,5 @@
 import type { SynodError } from '@synod/protocol';
+import type { Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/hosting';
 import { RequestDelivery } from '@synod/runtime/wire';
 import type { Subscription } from 'rxjs';
@@ -20,85 +21,93 @@ const MAX_RETRY_MS = 250;
 
 const READS = ['read', 'watch', 'poll'];
 
-const kindOf = ({ type, sender }: EntityOperation) => (type === 'poll' ? 'watches' : sender ? 'messages' : 'requests');
+type CallKind = 'requests' | 'messages' | 'watches';
+
+const kindOf = ({ type, sender }: EntityOperation): CallKind =>
+  type === 'poll' ? 'watches' : sender ? 'messages' : 'requests';
 
 interface PendingCall {
-  readonly request: EntityBatch['requests'][number];
+  readonly id: string;
+  readonly operation: EntityOperation;
+  readonly sequence: number;
+  /** The wall-clock time of the call, and the clock time at which it fails. */
+  readonly at: number;
+  readonly deadline: number;
+  readonly timeoutMs: number;
+  resolve(snapshots: StoredSnapshots): void;
+  reject(error: SynodError): void;
+  isSettled: boolean;
   /** The number of tries that may have taken effect. */
   openTries: number;
   /** Why the last try failed. */
-  reason?: string;
+  reason: string | undefined;
   /** The delivery of the last try. If it is withdrawn, the other calls of its batch are tried again. */
-  delivery?: RequestDelivery;
-  settle(result: Exclude<EntityResult, RetryResult>): void;
+  delivery: RequestDelivery | undefined;
+  cleanUps: (() => void)[] | undefined;
 }
+
+type SendBatch = (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>;
 
 /** The unanswered requests of this instance. Those for one entity go out in order, one batch at a time, until they are answered or time out. */
 export class EntityCalls {
   readonly #settings: EntitySettings;
-  readonly #send: (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>;
-  readonly #pending = new Map<PendingCall, Promise<unknown>>();
+  readonly #send: SendBatch;
+  /** Oldest first. Each kind has its own limit and its own queues, so that none can starve the others. */
+  readonly #pending: Record<CallKind, Set<PendingCall>> = {
+    requests: new Set(),
+    messages: new Set(),
+    watches: new Set(),
+  };
   /** By the id of the entity. */
-  readonly #queues = new Map<string, Set<PendingCall>>();
-  /** Pending calls by kind. Each kind has a separate limit, so that none can starve the others. */
-  readonly #counts = { requests: 0, messages: 0, watches: 0 };
+  readonly #queues = { requests: new Map<string, PendingCall[]>(), messages: new Map<string, PendingCall[]>() };
+  /** The requests with the default timeout expire in order, so they share one timer. */
+  #timer: Timer | undefined;
   #sequence = 0;
   #isClosed = false;
 
-  constructor(
-    settings: EntitySettings,
-    send: (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>,
-  ) {
+  constructor(settings: EntitySettings, send: SendBatch) {
     this.#settings = settings;
     this.#send = send;
   }
 
   get size(): number {
-    return this.#pending.size;
+    return Object.values(this.#pending).reduce((sum, calls) => sum + calls.size, 0);
   }
 
-  /** A poll resolves without snapshots when its `subscription` ends. */
+  /** It resolves without snapshots when its `subscription` ends. */
   request(
     id: string,
     operation: EntityOperation,
     timeoutMs = this.#settings.timeoutMs,
     subscription?: Subscription,
   ): Promise<StoredSnapshots> {
-    const { clock, name, maxPending } = this.#settings;
+    const { clock, maxPending } = this.#settings;
     const kind = kindOf(operation);
     if (this.#isClosed) return Promise.reject(entitiesClosedError());
-    if (this.#counts[kind] >= maxPending)
+    if (this.#pending[kind].size >= maxPending)
       return Promise.reject(entityBusyError(`${maxPending} open ${kind} (maxPending)`));
-    this.#counts[kind]++;
-    // A poll waits for a change, so it must not hold up the requests that make one.
-    const isOrdered = operation.type !== 'poll';
-    const running = isOrdered ? this.#queues.get(id) : undefined;
-    const queue = running ?? new Set();
-    const request = { operation, sequence: ++this.#sequence, at: wallTime(clock) };
-    const call: PendingCall = { request, openTries: 0, settle() {} };
-    const timeOut = () =>
-      call.settle({
-        error: entityTimeoutError(entityLabel(name, id), call.reason ?? `no answer in ${timeoutMs} ms.`, true),
-      });
-    const timer = clock.setTimer(timeOut, timeoutMs);
-    const cancel = () => call.settle({ snapshots: [] });
-    const answered = new Promise<StoredSnapshots>((resolve, reject) => {
-      call.settle = (result) => {
-        timer.cancel();
-        call.delivery?.withdraw();
-        queue.delete(call);
-        if (this.#pending.delete(call)) this.#counts[kind]--;
-        subscription?.remove(cancel);
-        if ('error' in result) reject(errorOfCall(call, result.error));
-        else resolve(result.snapshots);
+    return new Promise((resolve, reject) => {
+      const call: PendingCall = {
+        id,
+        operation,
+        sequence: ++this.#sequence,
+        at: wallTime(clock),
+        deadline: clock.now() + timeoutMs,
+        timeoutMs,
+        resolve,
+        reject,
+        isSettled: false,
+        openTries: 0,
+        reason: undefined,
+        delivery: undefined,
+        cleanUps: undefined,
       };
+      this.#pending[kind].add(call);
+      if (kind === 'requests' && timeoutMs === this.#settings.timeoutMs && !subscription)
+        this.#timer ??= clock.setTimer(() => this.#expire(), timeoutMs);
+      else this.#limit(call, subscription);
+      this.#enqueue(call, kind);
     });
-    this.#pending.set(call, answered);
-    queue.add(call);
-    subscription?.add(cancel);
-    if (!running && isOrdered) this.#queues.set(id, queue);
-    if (!running) queueMicrotask(() => void this.#sendAll(id, queue));
-    return answered;
   }
 
   /**
@@ -106,8 +115,11 @@ export class EntityCalls {
    * end by themselves.
    */
   async settled(): Promise<void> {
-    const awaited = [...this.#pending].filter(([{ request }]) => kindOf(request.operation) === 'requests');
-    await Promise.allSettled(awaited.map(([, answered]) => answered));
+    const ended = (call: PendingCall) =>
+      new Promise<void>((resolve) => {
+        call.cleanUps = [...(call.cleanUps ?? []), resolve];
+      });
+    await Promise.all(Array.from(this.#pending.requests, ended));
   }
 
   refuseNew(): void {
@@ -116,44 +128,97 @@ export class EntityCalls {
 
   close(): void {
     this.refuseNew();
-    for (const call of this.#pending.keys()) call.settle({ error: entitiesClosedError() });
+    for (const calls of Object.values(this.#pending))
+      for (const call of calls) this.#settle(call, { error: entitiesClosedError() });
   }
 
-  async #sendAll(id: string, queue: Set<PendingCall>): Promise<void> {
+  #limit(call: PendingCall, subscription: Subscription | undefined): void {
+    const timer = this.#settings.clock.setTimer(() => this.#timeOut(call), call.timeoutMs);
+    const cancel = () => this.#settle(call, { snapshots: [] });
+    call.cleanUps = [() => timer.cancel(), () => subscription?.remove(cancel)];
+    subscription?.add(cancel);
+  }
+
+  #expire(): void {
+    const { clock, timeoutMs } = this.#settings;
+    this.#timer = undefined;
+    for (const call of this.#pending.requests) {
+      const leftMs = call.deadline - clock.now();
+      if (leftMs < 1) this.#timeOut(call);
+      else if (call.timeoutMs === timeoutMs) {
+        this.#timer = clock.setTimer(() => this.#expire(), leftMs);
+        return;
+      }
+    }
+  }
+
+  #timeOut(call: PendingCall): void {
+    const why = call.reason ?? `no answer in ${call.timeoutMs} ms.`;
+    this.#settle(call, { error: entityTimeoutError(entityLabel(this.#settings.name, call.id), why, true) });
+  }
+
+  #settle(call: PendingCall, result: Exclude<EntityResult, RetryResult>): void {
+    if (!this.#pending[kindOf(call.operation)].delete(call)) return;
+    call.isSettled = true;
+    call.delivery?.withdraw();
+    if (this.#pending.requests.size === 0) this.#timer = void this.#timer?.cancel();
+    if ('error' in result) call.reject(errorOfCall(call, result.error));
+    else call.resolve(result.snapshots);
+    if (call.cleanUps) for (const cleanUp of call.cleanUps) cleanUp();
+  }
+
+  #enqueue(call: PendingCall, kind: CallKind): void {
+    // A poll waits for a change, and a message may wait for a newer version. Neither may hold up other calls.
+    const isAlone = kind === 'watches' || (call.operation.version ?? 0) > this.#settings.version;
+    const queues = isAlone ? undefined : this.#queues[kind];
+    const queue = queues?.get(call.id);
+    if (queue) queue.push(call);
+    else void this.#sendAll(call.id, [call], queues);
+  }
+
+  async #sendAll(id: string, queue: PendingCall[], queues: Map<string, PendingCall[]> | undefined): Promise<void> {
     const { instance: caller, clock } = this.#settings;
-    for (let pauseMs = RETRY_MS; queue.size > 0; ) {
-      const calls = nextBatch(queue);
+    let pauseMs = RETRY_MS;
+    queues?.set(id, queue);
+    // The other calls of this tick join the first batch.
+    await undefined;
+    for (let calls = takeBatch(queue); calls.length > 0; calls = takeBatch(queue)) {
       const delivery = new RequestDelivery();
-      for (const call of calls) {
-        call.openTries++;
+      const requests = calls.map((call) => {
         call.delivery = delivery;
-      }
-      const results = await this.#send({ id, caller, requests: calls.map(({ request }) => request) }, delivery);
-      for (const [at, call] of calls.entries()) {
-        const result = results[at] as EntityResult;
-        if (!('retry' in result) || result.definite) call.openTries--;
-        if ('retry' in result) call.reason = result.retry;
-        else call.settle(result);
-      }
-      if (calls.some((call) => queue.has(call))) {
+        return { operation: call.operation, sequence: call.sequence, at: call.at, isFirst: call.openTries++ === 0 };
+      });
+      const oldestOpen = this.#pending.requests.values().next().value?.sequence ?? this.#sequence;
+      const results = await this.#send({ id, caller, oldestOpen, requests }, delivery);
+      const open = calls.filter((call, at) => !this.#receive(call, results[at] as EntityResult));
+      if (open.length > 0) queue.unshift(...open);
+      if (open.length === calls.length) {
         await new Promise<void>((resolve) => clock.setTimer(resolve, pauseMs));
         pauseMs = Math.min(2 * pauseMs, MAX_RETRY_MS);
       } else pauseMs = RETRY_MS;
     }
-    if (this.#queues.get(id) === queue) this.#queues.delete(id);
+    queues?.delete(id);
+  }
+
+  /** Returns whether the call is settled. */
+  #receive(call: PendingCall, result: EntityResult): boolean {
+    if (!('retry' in result) || result.definite) call.openTries--;
+    if ('retry' in result) call.reason = result.retry;
+    else this.#settle(call, result);
+    return call.isSettled;
   }
 }
 
-const errorOfCall = ({ request, openTries }: PendingCall, error: SynodError): SynodError =>
-  openTries > 0 && !READS.includes(request.operation.type) ? withDefinite(error, false) : error;
+const errorOfCall = ({ operation, openTries }: PendingCall, error: SynodError): SynodError =>
+  openTries > 0 && !READS.includes(operation.type) ? withDefinite(error, false) : error;
 
-function nextBatch(queue: Set<PendingCall>): PendingCall[] {
+function takeBatch(queue: PendingCall[]): PendingCall[] {
   const calls: PendingCall[] = [];
-  let bytes = 0;
-  for (const call of queue) {
-    const { event, input } = call.request.operation;
-    bytes += (event?.length ?? 0) + (input?.length ?? 0);
-    if (calls.length === MAX_BATCH_REQUESTS || (calls.length > 0 && bytes > MAX_VALUE_BYTES)) break;
+  for (let bytes = 0; queue.length > 0 && calls.length < MAX_BATCH_REQUESTS; queue.shift()) {
+    const call = queue[0] as PendingCall;
+    if (call.isSettled) continue;
+    bytes += (call.operation.event?.length ?? 0) + (call.operation.input?.length ?? 0);
+    if (calls.length > 0 && bytes > MAX_VALUE_BYTES) break;
     calls.push(call);
   }
   return calls;

@@ -1,4 +1,5 @@
-import { filter, firstValueFrom, fromEvent, Observable, takeUntil, throwIfEmpty } from 'rxjs';
+import { isSynodError } from '@synod/protocol';
+import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeUntil, throwIfEmpty } from 'rxjs';
 import { type AnyMachineSnapshot, type AnyStateMachine, type EventObject, matchesState, type StateValue } from 'xstate';
 import {
   entityDoneError,
@@ -8,13 +9,17 @@ import {
   entityParkedError,
   entityTimeoutError,
 } from '../errors.ts';
-import { type EntityOperation, LONG_POLL_MS, type StoredSnapshot } from '../requests.ts';
+import { type EntityOperation, LONG_POLL_MS, type StoredSnapshot, type StoredSnapshots } from '../requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings.ts';
 import type { EntityRequestOptions, EntityWriteOptions } from '../types.ts';
 import { decodeStored, packArgument } from '../values.ts';
 import type { EntityCalls } from './calls.ts';
 
 const MAX_KEY_LENGTH = 256;
+
+/** The errors that a watcher outlasts, and its pause after one in milliseconds. */
+const OUTAGES = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_TIMEOUT'];
+const WATCH_RETRY_MS = 250;
 
 /** During a deployment, a snapshot may come from a newer machine than this instance has. Only `hasTag` and `can` depend on the machine. */
 class SnapshotCopy implements StoredSnapshot {
@@ -98,7 +103,7 @@ export class EntityHandle {
     const { machine, timeoutMs } = this.#settings;
     return new Observable((subscriber) => {
       const follow = async () => {
-        let snapshots = await this.#calls.request(this.id, { type: 'watch' });
+        let snapshots = await this.#watch({ type: 'watch' }, timeoutMs, subscriber);
         if (!snapshots[0]) throw entityNotFoundError(this.#label);
         for (let after = 0; ; ) {
           for (const snapshot of snapshots) {
@@ -107,12 +112,7 @@ export class EntityHandle {
             after = snapshot.revision;
           }
           if (subscriber.closed) return;
-          snapshots = await this.#calls.request(
-            this.id,
-            { type: 'poll', after },
-            timeoutMs + 2 * LONG_POLL_MS,
-            subscriber,
-          );
+          snapshots = await this.#watch({ type: 'poll', after }, timeoutMs + 2 * LONG_POLL_MS, subscriber);
         }
       };
       follow().catch((error: unknown) => subscriber.error(error));
@@ -147,6 +147,21 @@ export class EntityHandle {
         throwIfEmpty(() => entityNotFoundError(this.#label)),
       ),
     );
+  }
+
+  /** Repeats a request of a watcher through an outage. It resolves without snapshots when the subscription ends. */
+  async #watch(operation: EntityOperation, timeoutMs: number, subscription: Subscription): Promise<StoredSnapshots> {
+    while (!subscription.closed) {
+      try {
+        return await this.#calls.request(this.id, operation, timeoutMs, subscription);
+      } catch (error) {
+        // A new watcher is refused beyond the limits, but one that was accepted stays.
+        const isOverloaded = isSynodError(error, 'ENTITY_BUSY') && operation.type === 'poll';
+        if (!isOverloaded && !(isSynodError(error) && OUTAGES.includes(error.code))) throw error;
+      }
+      await new Promise<void>((resolve) => this.#settings.clock.setTimer(resolve, WATCH_RETRY_MS));
+    }
+    return [];
   }
 
   #pack(what: 'event' | 'input', value: unknown): Uint8Array {

@@ -1,94 +1,105 @@
 import { describeError, isSynodError } from '@synod/protocol';
-import { entityLabel } from '../errors.ts';
 import { idOfRow } from '../ids.ts';
-import { type EntityResult, MAX_BATCH_REQUESTS } from '../requests.ts';
-import type { OwnerContext } from './context.ts';
-import { EntityMachine } from './machine.ts';
-import { type LoadedEntity, performRequest, reportUndelivered } from './operations.ts';
-import { OutboxDelivery } from './outbox.ts';
-import { expireRow, findReceipt, mustSpillReceipts, type NumberedRequest, spillReceipts } from './receipts.ts';
-import { CachedRow, type RowLocation } from './row.ts';
+import type { EntityResult, StoredSnapshot } from '../requests.ts';
+import type { EntityHost } from './context.ts';
+import { OutboxDelivery } from './delivery.ts';
+import { expireRow } from './expiry.ts';
+import { LoadedEntity } from './loaded-entity.ts';
+import { performRequest, reportUndelivered } from './operations.ts';
+import { findReceipt, mustSpillReceipts, type NumberedRequest, spillReceipts } from './receipts.ts';
+import { CachedRow } from './row.ts';
+import type { RowLocation } from './side-rows.ts';
 import { SnapshotFeed } from './snapshot-feed.ts';
-import {
-  ABSENT_ENTITY,
-  type EntityState,
-  entityStatusOf,
-  type KeyReceipt,
-  type OutboxMessage,
-  storedSnapshotOf,
-  wakeTimeOf,
-} from './state.ts';
+import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type OutboxMessage, wakeTimeOf } from './state.ts';
+import { isRepeatedMessage, nextTurn, postponeTurn, type QueuedWork } from './turns.ts';
+import { viewedSnapshotOf } from './view.ts';
 
-/** A request, or other work that must not overlap with requests. */
-type QueuedWork = { readonly settle: (result: EntityResult) => void } & (
-  | { readonly request: NumberedRequest }
-  | { readonly request?: undefined; readonly task: () => unknown }
-);
-
-/**
- * Errors after which a new activation may succeed: the store failed, the actor stopped, or the entity needs an
- * instance with a newer machine version.
- */
-const TRANSIENT = ['ENTITY_STORE_UNAVAILABLE', 'SYSTEM_STOPPED', 'ACTOR_UNKNOWN', 'SNAPSHOT_MISMATCH'];
+/** Errors after which a new activation may succeed: the store failed, or the actor stopped. */
+const TRANSIENT = ['ENTITY_STORE_UNAVAILABLE', 'SYSTEM_STOPPED', 'ACTOR_UNKNOWN'];
 
 const isTransient = (error: unknown): boolean => !isSynodError(error) || TRANSIENT.includes(error.code);
 
-/** Whether two requests can share a commit: both must be events, and neither a possible retry of the other. */
-const canShareTurn = ({ request: a }: QueuedWork, { request: b }: QueuedWork): boolean =>
-  a?.operation.type === 'send' &&
-  b?.operation.type === 'send' &&
-  (a.caller !== b.caller || a.sequence < b.sequence) &&
-  (a.operation.key === undefined || a.operation.key !== b.operation.key);
+const hasKey = ({ request }: QueuedWork): boolean => request?.operation.key !== undefined;
+
+const MOVING = 'its shard is moving.';
+const NO_WORK: readonly QueuedWork[] = [];
+
+export interface ActivationHost extends EntityHost {
+  closed(activation: EntityActivation, failure: unknown): void;
+}
 
 /** An entity loaded on its owner. It handles requests in groups called turns. The events of a turn share a commit. */
-export class EntityActivation implements LoadedEntity {
-  readonly context: OwnerContext;
+export class EntityActivation {
   readonly row: CachedRow;
-  readonly machine: EntityMachine;
+  readonly entity: LoadedEntity;
   /** The clock time of the last request or step. */
   usedAt = 0;
-  readonly #onClose: (activation: EntityActivation, failure: unknown) => void;
+  readonly #host: ActivationHost;
   readonly #queue: QueuedWork[] = [];
   #turn: readonly QueuedWork[] | undefined;
+  /** Whether the requests of the turn may have had an effect. */
+  #hasBegun = false;
   #isLoaded = false;
   /** The last state that is stored and can no longer be undone. */
   #published = ABSENT_ENTITY;
   #feed: SnapshotFeed | undefined;
-  #outbox: OutboxDelivery | undefined;
+  #delivery: OutboxDelivery | undefined;
 
-  constructor(
-    context: OwnerContext,
-    location: RowLocation,
-    onClose: (activation: EntityActivation, failure: unknown) => void,
-  ) {
-    const label = entityLabel(context.name, idOfRow(location.id));
-    this.context = context;
-    this.row = new CachedRow(context.table, location, label, (error) => this.close(error));
-    this.machine = new EntityMachine(context, this.row, (state, messages) => this.#publish(state, messages));
-    this.#onClose = onClose;
+  constructor(host: ActivationHost, location: RowLocation, needsFence: boolean) {
+    this.#host = host;
+    this.row = new CachedRow(host, location, needsFence, (error) => this.close(error));
+    this.entity = new LoadedEntity(this.row, this);
+  }
+
+  /** When this instance has work for the entity. Unlike the row's column, it omits work for other versions. */
+  get wakeAt(): number | null {
+    const { state, unsent, exists, damage } = this.row;
+    if (!exists || damage) return null;
+    if (!state.actor || this.entity.canRun) return wakeTimeOf(state, unsent);
+    return unsent > 0 ? (state.retryAt ?? 0) : null;
   }
 
   /** Whether the entity has no work until the wall-clock time `time`, and so can be evicted. */
   isIdleUntil(time: number): boolean {
-    const { isStored, state } = this.row;
-    if (this.#turn || !isStored || this.#feed?.isWatched) return false;
-    return (wakeTimeOf(state) ?? Infinity) > (state.actor ? time : 0);
+    const { isStored, state, unsent } = this.row;
+    if (this.#turn || !isStored || this.#feed?.isWatched || this.entity.attempt?.isOver === false) return false;
+    if (unsent > 0 && !this.#delivery?.isStalled) return false;
+    return (this.wakeAt ?? Infinity) > (state.actor || unsent > 0 ? time : 0);
   }
 
-  request(request: NumberedRequest): Promise<EntityResult> {
+  request(request: NumberedRequest, settle: (result: EntityResult) => void): void {
     const { type, after = 0 } = request.operation;
-    return type === 'poll' ? this.#poll(after) : new Promise((settle) => this.#enqueue({ request, settle }));
+    if (type === 'poll') void this.#poll(after).then(settle);
+    else this.#enqueue({ request, settle });
   }
 
-  /** Handles a row that the store has reported as due, at a revision. Loading it starts its timers, promises and messages. */
-  async wake(revision: number): Promise<void> {
-    const isBusy = this.#turn !== undefined;
-    if (!isBusy) await this.#inTurn(() => this.row.verify(revision).then(() => expireRow(this.context, this.row)));
+  /** Starts the due work of a row that the store has reported at a revision. */
+  wake(revision: number): Promise<unknown> {
+    return this.#inTurn(async () => {
+      await this.row.verifyReached(revision);
+      await (this.row.state.actor ? this.entity.startIfDue() : expireRow(this.row));
+    });
   }
 
-  /** Finishes the queued requests, and closes. */
+  /** Closes it if the store has another revision. */
+  verify(): Promise<EntityResult> {
+    return this.#inTurn(() => this.row.verify());
+  }
+
+  /** Finishes the queued requests. From then on, promises are left to the next owner. */
+  leave(): Promise<unknown> {
+    return this.#inTurn(() => {
+      this.entity.machine.isLeaving = true;
+    });
+  }
+
+  /** Stores the last steps, and closes. */
   async drain(): Promise<void> {
-    await this.#inTurn(() => this.machine.stop().then(() => this.row.stored));
+    await this.#inTurn(async () => {
+      await this.entity.machine.stop();
+      this.entity.attempt?.clear();
+      await this.row.stored;
+    });
     this.close();
   }
 
@@ -96,14 +107,35 @@ export class EntityActivation implements LoadedEntity {
   close(failure?: unknown): void {
     if (this.row.isClosed) return;
     this.row.isClosed = true;
-    this.machine.kill();
-    this.#outbox?.close();
+    this.entity.machine.kill();
+    this.entity.attempt?.close();
+    this.#delivery?.close();
     this.#feed?.answerAll();
-    this.#onClose(this, failure);
+    this.#host.closed(this, failure);
     const final = isSynodError(failure) && !isTransient(failure) && { error: failure };
-    const retry = failure ? describeError(failure) : 'its shard is moving.';
-    for (const { settle } of this.#turn ?? []) settle(final || { retry, definite: !this.#isLoaded });
+    const retry = failure ? describeError(failure) : MOVING;
+    for (const { settle } of this.#turn ?? []) settle(final || { retry, definite: !this.#hasBegun });
     for (const { settle } of this.#queue.splice(0)) settle(final || { retry, definite: true });
+  }
+
+  admitted(): void {
+    void this.#inTurn(() => this.entity.start());
+  }
+
+  publish(state: EntityState, messages: readonly OutboxMessage[]): void {
+    this.#published = state;
+    this.usedAt = this.#host.context.clock.now();
+    if (this.#feed?.isWatched) this.#feed.add(state);
+    else this.#feed = undefined;
+    if (this.entity.attempt?.isOver === false) this.entity.attempt.progressed();
+    for (const message of messages) {
+      this.#delivery ??= new OutboxDelivery(
+        this.row,
+        (rejected, code) =>
+          new Promise((resolve) => this.#inTurn(() => reportUndelivered(this.entity, rejected, code).then(resolve))),
+      );
+      this.#delivery.add(message, !this.#isLoaded);
+    }
   }
 
   #inTurn(task: () => unknown): Promise<EntityResult> {
@@ -111,46 +143,70 @@ export class EntityActivation implements LoadedEntity {
   }
 
   #enqueue(work: QueuedWork): void {
-    if (this.row.isClosed) return work.settle({ retry: 'its shard is moving.', definite: true });
+    if (this.row.isClosed) return work.settle({ retry: MOVING, definite: true });
     this.#queue.push(work);
     if (this.#turn) return;
-    this.#turn = [];
-    // The other requests of the batch join the first turn.
-    queueMicrotask(() => void this.#takeTurns().catch((error: unknown) => this.close(error)));
+    this.#turn = NO_WORK;
+    void this.#takeTurns();
   }
 
   async #takeTurns(): Promise<void> {
-    const { context, row, machine } = this;
-    const queue = this.#queue;
-    while (queue.length > 0) {
-      const turn = queue.splice(0, 1);
-      const fits = (next?: QueuedWork) =>
-        next && turn.length < MAX_BATCH_REQUESTS && turn.every((each) => canShareTurn(each, next));
-      while (machine.isRunning && fits(queue[0])) turn.push(queue.shift() as QueuedWork);
-      this.#turn = turn;
-      const isFresh = !this.#isLoaded;
-      if (isFresh) await this.#load();
-      const hasKeys = turn.some(({ request }) => request?.operation.key !== undefined);
-      const receipts = hasKeys
-        ? await Promise.all(turn.map(({ request }) => request && findReceipt(context, row, request.operation)))
-        : [];
-      if (row.isClosed) return;
-      await Promise.all(turn.map((work, at) => this.#perform(work, receipts[at], isFresh)));
-      if (mustSpillReceipts(row.state)) await spillReceipts(context, row);
+    const { row, entity } = this;
+    const wasLoaded = this.#isLoaded;
+    let turn = NO_WORK;
+    // The other requests of the batch join the first turn.
+    await undefined;
+    try {
+      while (this.#queue.length > 0) {
+        this.#turn = turn = nextTurn(this.#queue, entity.machine.isRunning);
+        this.#hasBegun = false;
+        const isFresh = !this.#isLoaded;
+        if (isFresh) await this.#load(turn);
+        const receipts = turn.some(hasKey)
+          ? await Promise.all(turn.map(({ request }) => request && findReceipt(row, request.operation)))
+          : undefined;
+        const isForMessage = !!receipts && turn.some((work, at) => !receipts[at] && isRepeatedMessage(work));
+        if (row.isClosed) return;
+        const obstacle = (isForMessage || !entity.machine.isRunning) && (await this.#prepare(turn, isForMessage));
+        if (row.isClosed) return;
+        this.#hasBegun = true;
+        if (obstacle) postponeTurn(turn, this.#queue, obstacle);
+        else if (turn.length === 1) await this.#perform(turn[0] as QueuedWork, receipts?.[0], isFresh);
+        else await Promise.all(turn.map((work, at) => this.#perform(work, receipts?.[at], isFresh)));
+        if (!this.#isLoaded) return this.close();
+        if (receipts && mustSpillReceipts(row.state)) await spillReceipts(row);
+      }
+    } catch (error) {
+      return this.close(error);
     }
     this.#turn = undefined;
-    if (!row.state.actor && this.isIdleUntil(0)) this.close();
+    const isUnwanted = row.state.actor ? !wasLoaded && turn[0]?.request?.operation.isMigration : row.unsent === 0;
+    if (isUnwanted && this.isIdleUntil(0)) this.close();
   }
 
-  async #load(): Promise<void> {
-    await this.row.load();
-    const { state } = this.row;
-    const { actor, isBusy, outbox, error } = state;
-    this.#publish(state, outbox);
-    const hasWork = entityStatusOf(state) === 'active' && (isBusy || actor?.timers.length);
-    if (actor && error === null && (hasWork || actor.machineVersion !== this.context.version))
-      await this.machine.restore();
+  async #load([first]: readonly QueuedWork[]): Promise<void> {
+    const { row } = this;
+    // A full store may refuse the fence but take a deletion, which fences too. Nothing else may use such a copy.
+    const skipsFence = row.isInDoubt && first?.request?.operation.type === 'delete' && this.#host.isFullFor(row.id);
+    await row.load(skipsFence);
+    if (skipsFence) return;
+    this.publish(row.state, row.outbox?.messages ?? []);
+    await this.entity.resumeAfterRollback();
     this.#isLoaded = true;
+  }
+
+  /** Starts the machine if the turn needs it. Returns why the turn must wait, if it must. */
+  async #prepare([first]: readonly QueuedWork[], isForMessage: boolean): Promise<string | undefined> {
+    const { entity } = this;
+    const { type = 'delete', isMigration } = first?.request?.operation ?? {};
+    if (type === 'delete') return undefined;
+    if (entity.awaitsNewerOwner) return 'its shard is moving to a newer version.';
+    if (type === 'send') return entity.start(isForMessage).then(() => entity.obstacle);
+    // The step of a timer would fail on a full disk, and the read with it.
+    if (this.#host.isFullFor(this.row.id) && !isMigration) return undefined;
+    await entity.startIfDue();
+    await entity.prepareRead(type === 'watch');
+    return isMigration ? entity.obstacle : undefined;
   }
 
   /** `isFresh`: the row was loaded after the request arrived. */
@@ -161,41 +217,44 @@ export class EntityActivation implements LoadedEntity {
     }
     let failure: EntityResult | undefined;
     try {
-      const stored = await performRequest(this, work.request, receipt);
-      if (stored) return work.settle({ snapshots: [storedSnapshotOf(stored)] });
+      const own = await performRequest(this.entity, work.request, receipt);
+      if (own !== undefined) return work.settle({ snapshots: [own] });
     } catch (error) {
       if (!isSynodError(error) || isTransient(error)) throw error;
       failure = { error };
     }
-    await this.row.verify(isFresh ? 0 : undefined);
-    if (work.request.operation.type === 'watch' && this.#published.actor) this.#watch();
-    work.settle(failure ?? { snapshots: [storedSnapshotOf(this.#published)] });
+    await (isFresh ? this.row.verifyReached(0) : this.row.verify());
+    const { type, sender } = work.request.operation;
+    if (type === 'watch' && !failure && this.#published.actor) this.#watch();
+    work.settle(failure ?? { snapshots: [sender || type === 'delete' ? null : this.#snapshotOf(this.#published)] });
+  }
+
+  #snapshotOf(state: EntityState): StoredSnapshot | null {
+    return viewedSnapshotOf(this.#host.context, idOfRow(this.row.id), state);
   }
 
   #watch(): SnapshotFeed {
-    if (!this.#feed?.isWatched) this.#feed = new SnapshotFeed(this.context.clock, this.#published);
+    if (!this.#feed?.isWatched) this.#feed = new SnapshotFeed(this.#host.context.clock, this.#published);
     return this.#feed;
   }
 
+  /** A watcher that comes from another owner, or that is ahead of this copy, begins with a read. */
   async #poll(after: number): Promise<EntityResult> {
-    const loaded = this.#isLoaded ? undefined : await this.#inTurn(() => this.#watch());
-    if (loaded && this.row.isClosed) return loaded;
-    return { snapshots: await this.#watch().poll(after) };
-  }
-
-  #publish(state: EntityState, messages: readonly OutboxMessage[]): void {
-    this.#published = state;
-    this.usedAt = this.context.clock.now();
-    if (this.#feed?.isWatched) this.#feed.add(state);
-    else this.#feed = undefined;
-    for (const message of messages) {
-      this.#outbox ??= new OutboxDelivery(
-        this.context,
-        this.row,
-        (rejected, code) =>
-          new Promise((resolve) => this.#inTurn(() => reportUndelivered(this, rejected, code).then(resolve))),
-      );
-      this.#outbox.add(message);
+    if (!this.#feed?.isWatched || after > this.#published.revision) {
+      const request = {
+        operation: { type: 'watch' },
+        caller: '',
+        floor: 0,
+        sequence: 0,
+        at: 0,
+        isFirst: true,
+      } as const;
+      const read = await new Promise<EntityResult>((settle) => this.#enqueue({ request, settle }));
+      // If the watcher is still ahead, the store has gone back in time.
+      if (!('snapshots' in read) || !read.snapshots[0] || read.snapshots[0].revision < after) return read;
+      if (this.row.isClosed) return { snapshots: [] };
     }
+    const states = await this.#watch().poll(after);
+    return { snapshots: states.map((state) => ((state.deletedAt ?? 0) > after ? null : this.#snapshotOf(state))) };
   }
 }

@@ -1,3 +1,4 @@
+import type { OwnershipTable } from '@synod/machines/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityOperation, StoredSnapshots } from '../requests.ts';
@@ -6,6 +7,8 @@ import type { EntitySettings } from '../settings.ts';
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */
 export interface EntityPeer {
   readonly table: BatchedTable;
+  readonly version: number;
+  revalidate(): void;
   request(id: string, operation: EntityOperation): Promise<StoredSnapshots>;
 }
 
@@ -14,5 +17,23 @@ export interface OwnerContext extends EntitySettings {
   readonly table: BatchedTable;
   /** By the name of the entities. */
   readonly peers: ReadonlyMap<string, EntityPeer>;
+  ownership(): OwnershipTable;
   emit(id: string, event: EventObject): void;
+}
+
+/** The server of an entity, as the entity's parts see it. */
+export interface EntityHost {
+  readonly context: OwnerContext;
+  /** Returns an id that no instance has used. */
+  nextId(): string;
+  /** Makes sure that the store is scanned for rows with this `wakeAt`. */
+  wakeBy(time: number | null): void;
+  /** Checks all cached rows, and scans for due ones. Call it when the store may have lost writes. */
+  revalidate(): void;
+  /** Whether a caller may still wait for the answer to a request. */
+  mayRepeat(caller: string, sequence: number): boolean;
+  /** Whether a write of a row that is not stored yet may name a page. */
+  mayNamePage(rowId: string, pageId: string): boolean;
+  /** Whether the last write of a row has failed for lack of space. */
+  isFullFor(rowId: string): boolean;
 }

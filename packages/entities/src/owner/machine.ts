@@ -7,93 +7,129 @@ import {
   type JournalStep,
   wallTime,
 } from '@synod/runtime/hosting';
+import type { ActorRecord } from '@synod/statechart/host';
 import { entityParkedError } from '../errors.ts';
 import { entityActorName, idOfRow } from '../ids.ts';
 import { ENTITY_OUTBOX } from '../send-to-entity.ts';
-import { MAX_VALUE_BYTES } from '../values.ts';
-import type { OwnerContext } from './context.ts';
-import { outboxMessagesOf } from './outbox.ts';
+import { answersAfter, NO_ANSWERS } from './answers.ts';
+import { outboxMessagesOf } from './delivery.ts';
+import { type NumberedRequest, receiptExpiry, recordCaller, withKey, withoutReceipt } from './receipts.ts';
 import type { CachedRow } from './row.ts';
-import type { EntityState, OutboxMessage } from './state.ts';
+import { type EntityDraft, type EntityState, firstTimerOf, type OutboxMessage, versionOf } from './state.ts';
 
-/** A change of the row that is stored together with the step of a request, and undone with it. */
-export interface StepRowChange {
-  apply(state: EntityState): Partial<EntityState>;
-  undo?(state: EntityState): Partial<EntityState>;
+/** The cause of a step, which is stored together with it. */
+export interface StepCause {
+  readonly request?: NumberedRequest | undefined;
+  /** The message that the event `entity.undelivered` reports. */
+  readonly undelivered?: OutboxMessage | undefined;
 }
 
-interface PendingStep {
-  /** Undefined once a step has applied it. */
-  note: StepRowChange | undefined;
-  /** Resolves with the state after the request's last step, once that is published. */
-  published?: Promise<EntityState>;
+interface PendingStep extends StepCause {
+  /** The state after its last step so far. Its effects may cause further steps. */
+  state: EntityState | undefined;
 }
 
-/** Receives each state that is stored and can no longer be undone, with the messages of its step. */
-type PublishState = (state: EntityState, messages: readonly OutboxMessage[]) => void;
+export interface StateListener {
+  /** Receives each state that is stored and can no longer be undone, with the messages of its step. */
+  publish(state: EntityState, messages: readonly OutboxMessage[]): void;
+}
+
+const NO_MESSAGES: readonly OutboxMessage[] = [];
 
 /** Runs the machine of one entity in a cell of the runtime, and writes its steps to the entity's row. */
 export class EntityMachine implements ActorJournal {
   readonly ownAddress = ENTITY_OUTBOX;
-  readonly #context: OwnerContext;
+  isLeaving = false;
   readonly #row: CachedRow;
-  readonly #publish: PublishState;
+  readonly #listener: StateListener;
   #cell: JournaledCell | undefined;
   #starting: PendingStep | undefined;
+  /** The migrated record, while the row still has the old one. */
+  #unstored: ActorRecord | undefined;
+  #waiters: Set<() => void> | undefined;
 
-  constructor(context: OwnerContext, row: CachedRow, publish: PublishState) {
-    this.#context = context;
+  constructor(row: CachedRow, listener: StateListener) {
     this.#row = row;
-    this.#publish = publish;
+    this.#listener = listener;
   }
 
   get isRunning(): boolean {
     return this.#cell?.hasEnded === false;
   }
 
+  /** The actors of its running promises. */
+  get promises(): readonly object[] {
+    return this.#cell?.promises ?? [];
+  }
+
+  /** Resolves when no promise that passes `test` runs any more. */
+  settled(test: (promise: object) => boolean): Promise<void> {
+    return new Promise((resolve) => {
+      const check = () => void (this.promises.some(test) || resolve(void this.#waiters?.delete(check)));
+      this.#waiters = (this.#waiters ?? new Set()).add(check);
+      check();
+    });
+  }
+
   /** @throws SynodError `EVENT_REFUSED` if the machine throws on its input. */
-  async create(input: unknown, note?: StepRowChange): Promise<EntityState> {
+  async create(input: unknown, request?: NumberedRequest): Promise<EntityState> {
     const { revision } = this.#row.state;
-    return this.#start(input, note).catch((cause: unknown) => {
+    return this.#start(input, request).catch((cause: unknown) => {
+      if (isSynodError(cause, 'ENTITY_BUSY') && revision === this.#row.state.revision) throw cause;
       const text = `The entity ${this.#row.label} was not created: ${describeError(cause)}`;
       // If a step was stored and undone, some of its actions have run.
       throw new SynodError('EVENT_REFUSED', text, { cause, definite: revision === this.#row.state.revision });
     });
   }
 
-  /**
-   * Restores the stored machine. If that fails, an active entity is parked, unless a newer machine version stored it.
-   */
+  /** Restores the stored machine. If that fails, an active entity is parked. */
   async restore(): Promise<void> {
+    const { system, clock } = this.#row.host.context;
+    const isOverdue = firstTimerOf(this.#row.state) <= wallTime(clock);
     await this.#start(undefined, undefined).catch(async (error: unknown) => {
-      const isNewer = (this.read()?.machineVersion ?? 1) > this.#context.version;
-      if (isNewer || this.#row.isClosed || isSynodError(error, 'NAME_TAKEN')) throw error;
+      if (this.#row.isClosed || isSynodError(error, 'NAME_TAKEN')) throw error;
       if (this.read()?.snapshot.status === 'active') await this.parked(error);
     });
-    // Overdue timers must reach the mailbox before the request that has loaded the entity.
-    const { clock } = this.#context;
-    if (this.read()?.timers.some(({ dueAt }) => dueAt <= wallTime(clock)))
-      await new Promise<void>((resolve) => clock.setTimer(resolve, 0));
+    // A read must see the steps of overdue timers.
+    if (isOverdue) await new Promise<void>((resolve) => internalsOf(system).host.later(resolve));
   }
 
-  dispatch(event: Message, note: StepRowChange): Promise<EntityState> {
-    return new Promise((resolve, reject) => {
-      const pending = {
-        note,
-        reject,
-        resolve: () => resolve((pending as PendingStep).published as Promise<EntityState>),
-      };
-      (this.#cell as JournaledCell).dispatch(event, pending);
-    });
+  /** Stores the result of a restore, if no step has done so. */
+  async storeRestored(): Promise<void> {
+    const actor = this.#unstored;
+    this.#unstored = undefined;
+    if (actor) await this.change({ actor });
+  }
+
+  /** Calls `resolve` with the state after the event, once that is stored. */
+  dispatch(
+    event: Message,
+    { request, undelivered }: StepCause,
+    resolve: (state: EntityState) => void,
+    reject: (error: unknown) => void,
+  ): void {
+    const pending = { request, undelivered, state: undefined, reject, resolve: () => resolve(pending.state as never) };
+    (this.#cell as JournaledCell).dispatch(event, pending);
   }
 
   /** Stores and publishes a change that is no step of the machine. */
-  async change(change: Partial<EntityState>): Promise<EntityState> {
-    const written = this.#row.update({ ...change, revision: this.#row.state.revision + 1 });
-    const { state } = this.#row;
-    await written;
-    this.#publish(state, []);
+  async change(change: Partial<EntityState>, request?: NumberedRequest): Promise<EntityState> {
+    const row = this.#row;
+    const now = wallTime(row.host.context.clock);
+    const state = { ...row.state, ...change, revision: row.state.revision + 1 };
+    if (request) recordRequest(state, request, now, true);
+    row.answers = state.actor ? answersAfter(row.answers, row.state, row.host, now) : NO_ANSWERS;
+    await row.update(state);
+    this.#listener.publish(state, NO_MESSAGES);
     return state;
+  }
+
+  delete(request: NumberedRequest): Promise<EntityState> {
+    const row = this.#row;
+    this.kill();
+    row.damage = undefined;
+    const [expiresAt, deletedAt] = [receiptExpiry(row.host.context), row.state.revision + 1];
+    return this.change({ actor: null, isBusy: false, error: null, attempts: undefined, expiresAt, deletedAt }, request);
   }
 
   /** Lets the stored steps run their effects first. */
@@ -103,76 +139,97 @@ export class EntityMachine implements ActorJournal {
 
   kill(): void {
     this.#cell?.remove();
-    this.#cell = undefined;
+    this.#cell = this.#unstored = undefined;
+    this.promisesChanged();
   }
 
-  read(): ReturnType<ActorJournal['read']> {
+  read(): ActorRecord | undefined {
     return this.#row.state.actor ?? undefined;
   }
 
-  append({ record, outputs, receipt, isBusy }: JournalStep): JournalEntry {
+  promisesChanged(): void {
+    if (this.#waiters) for (const check of this.#waiters) check();
+  }
+
+  append(step: JournalStep): JournalEntry | undefined {
+    const { record, outputs, isBusy } = step;
     const row = this.#row;
-    const pending = (receipt as PendingStep | undefined) ?? this.#starting;
-    const note = pending?.note;
-    const messages = outboxMessagesOf(outputs, this.#context.instance);
-    const { actor, isBusy: wasBusy, revision } = row.state;
-    const change = {
-      actor: record,
-      isBusy,
-      revision: revision + 1,
-      outbox: row.state.outbox,
-      ...note?.apply(row.state),
-    };
-    if (messages.length > 0) change.outbox = [...change.outbox, ...messages];
-    const written = row.update(change, MAX_VALUE_BYTES);
-    const { state } = row;
-    if (pending) pending.note = undefined;
+    const before = row.state;
+    if (step.isRestore && !addsWork(before, step)) {
+      // A migration alone is not stored, so that a rollback stays possible.
+      this.#unstored = record;
+      return undefined;
+    }
+    const pending = (step.receipt as PendingStep | undefined) ?? this.#starting;
+    const isFirst = !pending?.state;
+    const now = wallTime(row.host.context.clock);
+    const state: EntityDraft = { ...before, actor: record, isBusy, revision: before.revision + 1 };
+    const messages = outputs.length > 0 ? outboxMessagesOf(outputs, row.host, state.revision) : NO_MESSAGES;
+    if (messages.length > 0 && state.retryAt) state.retryAt = 0;
+    if (pending?.request) recordRequest(state, pending.request, now, isFirst);
+    const written = row.step(state, messages);
+    if (isFirst) row.answers = answersAfter(row.answers, before, row.host, now);
+    if (pending?.undelivered) row.outbox?.remove(pending.undelivered);
+    if (pending) pending.state = state;
+    const actor = this.#unstored ?? before.actor;
+    this.#unstored = undefined;
     let isSettled = false;
     const publish = () => {
-      if (isSettled) return state;
+      if (isSettled) return;
       isSettled = true;
-      this.#publish(state, messages);
-      for (const output of outputs) if (output.kind === 'emit') this.#context.emit(idOfRow(row.id), output.event);
-      return state;
+      this.#listener.publish(state, messages);
+      for (const output of outputs) if (output.kind === 'emit') row.host.context.emit(idOfRow(row.id), output.event);
+      this.promisesChanged();
     };
     return {
       written,
-      keep() {
-        const published = written.then(publish);
-        if (pending) pending.published = published;
-      },
+      keep: () => void written.then(publish),
       undo() {
         isSettled = true;
-        const outbox = row.state.outbox.filter((each) => !messages.includes(each));
-        return row.update({ actor, isBusy: wasBusy, outbox, ...note?.undo?.(row.state) });
+        row.removeMessages(messages);
+        const receipts = isFirst && pending?.request && withoutReceipt(row.state, pending.request);
+        return row.update({ actor, isBusy: before.isBusy, ...receipts });
       },
     };
   }
 
   async parked(cause: unknown): Promise<void> {
-    const [cell, error] = [this.#cell, describeError(cause).slice(0, 1_000)];
+    const { warn, version } = this.#row.host.context;
+    const [cell, error] = [this.#cell, describeError(cause).slice(0, 1_000).toWellFormed()];
     const { code, message } = entityParkedError(this.#row.label, error);
-    this.#context.warn(code, message, cause);
-    await this.change({ error });
+    warn(code, message, cause);
+    const parkedBy = versionOf(this.#row.state.actor) < version ? version : undefined;
+    await this.change({ error, parkedBy, attempts: undefined });
     if (this.#cell === cell) this.kill();
   }
 
-  async #start(input: unknown, note: StepRowChange | undefined): Promise<EntityState> {
-    const { system, name, machine, version, migrate } = this.#context;
-    if (this.#row.isClosed) throw new Error('the entity has left this instance');
-    const at = address(entityActorName(name, idOfRow(this.#row.id)), system.node);
-    const pending: PendingStep = { note };
+  async #start(input: unknown, request: NumberedRequest | undefined): Promise<EntityState> {
+    const row = this.#row;
+    const { system, name, machine, version, migrate } = row.host.context;
+    if (row.isClosed) throw new Error('the entity has left this instance');
+    const at = address(entityActorName(name, idOfRow(row.id)), system.node);
+    const pending: PendingStep = { request, state: undefined };
     this.kill();
-    this.#starting = pending;
+    this.#starting = request && pending;
     this.#cell = new JournaledCell(internalsOf(system), at, machine, { input, version, migrate, journal: this });
     try {
-      await this.#cell.add();
-      return pending.published ?? this.#row.state;
+      await this.#cell.add(row.state.actor !== null && row.state.isBusy);
     } catch (error) {
       this.kill();
       throw error;
     } finally {
       this.#starting = undefined;
     }
+    if (pending.state) await row.stored;
+    return pending.state ?? row.state;
   }
 }
+
+function recordRequest(draft: EntityDraft, request: NumberedRequest, now: number, isFirst: boolean): void {
+  if (isFirst) draft.receipts = withKey(draft.receipts, request.operation);
+  if (!request.operation.sender) recordCaller(draft, request, now);
+}
+
+/** Whether a restore has changed what must survive a crash. A busy entity may wait long for its next step, so its new timers count. */
+const addsWork = ({ actor, isBusy }: EntityState, step: JournalStep): boolean =>
+  step.isBusy !== isBusy || (isBusy && step.record.timers.length > (actor?.timers.length ?? 0));

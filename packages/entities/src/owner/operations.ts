@@ -1,6 +1,7 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { wallTime } from '@synod/runtime/hosting';
 import {
+  entityAnswerLostError,
   entityBusyError,
   entityDoneError,
   entityExistsError,
@@ -8,75 +9,106 @@ import {
   entityParkedError,
   entityTimeoutError,
 } from '../errors.ts';
+import type { EntityOperation, StoredSnapshot } from '../requests.ts';
 import type { EntityUndelivered } from '../send-to-entity.ts';
 import { unpackArgument } from '../values.ts';
-import type { OwnerContext } from './context.ts';
-import type { EntityMachine, StepRowChange } from './machine.ts';
-import { FINAL_REJECTIONS } from './outbox.ts';
-import { classifyRequest, type NumberedRequest, receiptExpiry, withoutReceipt, withReceipt } from './receipts.ts';
+import { FINAL_REJECTIONS } from './delivery.ts';
+import type { LoadedEntity } from './loaded-entity.ts';
+import type { StepCause } from './machine.ts';
+import { classifyRequest, type NumberedRequest, receiptExpiry, withKey } from './receipts.ts';
 import type { CachedRow } from './row.ts';
-import { type EntityState, entityStatusOf, type KeyReceipt, type OutboxMessage } from './state.ts';
+import { type EntityState, entityStatusOf, type KeyReceipt, type OutboxMessage, storedSnapshotOf } from './state.ts';
 
-/**
- * With this many unsent messages, an entity refuses events from apps. It still accepts messages from entities,
- * because two full outboxes could otherwise deadlock.
- */
-const MAX_OUTBOX = 1_000;
+/** With this many unsent messages, an entity refuses events from apps. */
+const MAX_UNSENT = 1_000;
 
-export interface LoadedEntity {
-  readonly context: OwnerContext;
-  readonly row: CachedRow;
-  readonly machine: EntityMachine;
-}
+/** With unsent messages of this weight, an entity also lets the messages of other entities wait. */
+const CONGESTED_WEIGHT = 4 * 1_048_576;
 
-/** Carries out a request, unless it is a duplicate. Returns the state that it has stored, if any. */
-export async function performRequest(
+/** Resolves with the request's own snapshot, or with undefined if it changes nothing and gets the current one. */
+type Performed = Promise<StoredSnapshot | null | undefined> | undefined;
+
+/** Carries out a request, unless it is a duplicate. It may throw or reject. */
+export function performRequest(
   entity: LoadedEntity,
   request: NumberedRequest,
   receipt: KeyReceipt | undefined,
-): Promise<EntityState | undefined> {
-  const { context, row, machine } = entity;
-  const { type, input, sender } = request.operation;
-  if (type === 'read' || type === 'watch') return undefined;
+): Performed {
+  const { row, machine } = entity;
+  const { type, input, sender, isMigration } = request.operation;
+  if (type === 'read' || type === 'watch') {
+    entity.checkUsable();
+    return isMigration ? entity.migrate() : undefined;
+  }
   if (receipt?.code) throw new SynodError(receipt.code, `The entity ${row.label} has rejected the message.`);
-  const now = wallTime(context.clock);
-  const kind = receipt ? 'applied' : classifyRequest(row.state, request, now);
-  if (kind === 'overtaken' && (type === 'send' || type === 'create'))
+  const kind = classifyRequest(row.state, request, wallTime(row.host.context.clock));
+  if (kind === 'applied') return type === 'delete' ? undefined : earlierAnswer(row, request);
+  if (type !== 'delete' && !(receipt && sender)) entity.checkUsable();
+  if (receipt) return undefined;
+  if (kind === 'overtaken' && type !== 'send' && type !== 'create') return undefined;
+  if (kind === 'overtaken')
     throw new SynodError(
       'EVENT_REFUSED',
       `The entity ${row.label} refused the request; the answer with its reason was lost.`,
     );
-  if (kind === 'applied' || kind === 'overtaken') return undefined;
   if (kind === 'expired') throw entityTimeoutError(row.label, "it is too old; check the instances' clocks.", false);
-  const note: StepRowChange = {
-    apply: (state) => withReceipt(state, request, now),
-    undo: (state) => withoutReceipt(state, request),
-  };
-  if (type === 'resume') return resume(entity);
-  if (type === 'delete') {
-    machine.kill();
-    return machine.change({ ...note.apply(row.state), actor: null, error: null, expiresAt: receiptExpiry(context) });
-  }
-  if (type !== 'send') {
-    if (row.state.actor && type === 'create') throw entityExistsError(row.label);
-    return row.state.actor ? undefined : machine.create(input && unpackArgument(input), note);
-  }
+  if (type === 'send') return sender ? receive(entity, request) : sendRequest(entity, request);
+  if (type === 'resume') return entity.resume();
+  if (type === 'delete') return machine.delete(request).then(storedSnapshotOf);
+  if (row.state.actor && type === 'create') throw entityExistsError(row.label);
+  return row.state.actor ? undefined : machine.create(input && unpackArgument(input), request).then(storedSnapshotOf);
+}
+
+/** The snapshot for an instance that repeats an applied request. */
+async function earlierAnswer(row: CachedRow, { caller, sequence }: NumberedRequest): NonNullable<Performed> {
+  const { state, answers } = row;
+  const record = state.callers.find((each) => each.caller === caller);
+  // An owner of 0.3.0 records no revision, and keeps no answers.
+  if (record?.revision === undefined || !state.actor) return undefined;
+  const isLatest = record.revision === state.revision && record.applied.at(-1) === sequence;
+  const kept = answers.find((each) => each.caller === caller && each.sequence === sequence)?.snapshot;
+  if (!isLatest && !kept) throw entityAnswerLostError(row.label);
+  await row.verify();
+  return kept ?? storedSnapshotOf(state);
+}
+
+async function receive(entity: LoadedEntity, request: NumberedRequest): NonNullable<Performed> {
+  const { row, machine } = entity;
+  const { operation } = request;
   try {
-    if (input && !row.state.actor) await machine.create(unpackArgument(input));
-    if (!sender && row.state.outbox.length >= MAX_OUTBOX)
-      throw entityBusyError(`${MAX_OUTBOX} unsent messages of ${row.label}`);
-    return await send(entity, unpackArgument(request.operation.event as Uint8Array) as Message, note);
+    if (operation.input && !row.state.actor) await machine.create(unpackArgument(operation.input));
+    await sendRequest(entity, request);
+    return null;
   } catch (error) {
-    if (sender && isSynodError(error) && FINAL_REJECTIONS.includes(error.code))
-      await row.update({ ...withReceipt(row.state, request, now, error.code), expiresAt: receiptExpiry(context) });
+    if (isSynodError(error) && FINAL_REJECTIONS.includes(error.code)) {
+      const receipts = withKey(row.state.receipts, operation, error.code);
+      await row.update({ receipts, expiresAt: receiptExpiry(row.host.context) });
+    }
     throw error;
   }
 }
 
+function sendRequest(entity: LoadedEntity, request: NumberedRequest): Promise<StoredSnapshot | null> {
+  if (entity.machine.isRunning) checkRoom(entity.row, request.operation);
+  return send(entity, unpackArgument(request.operation.event as Uint8Array) as Message, { request });
+}
+
+/** A sender whose own backlog is at least as large always gets through, so entities that send in a cycle cannot deadlock. */
+function checkRoom(row: CachedRow, { sender, backlog = Infinity }: EntityOperation): void {
+  const weight = row.outbox?.weight ?? 0;
+  const isCongested = weight >= CONGESTED_WEIGHT;
+  if (sender ? isCongested && backlog < weight : isCongested || row.unsent >= MAX_UNSENT)
+    throw entityBusyError(`${MAX_UNSENT} or 4 MiB of unsent messages of ${row.label}`);
+}
+
 /** Gives a machine the event `entity.undelivered`, in the step that removes the message from its outbox. Returns false if it cannot take it yet. */
 export async function reportUndelivered(entity: LoadedEntity, message: OutboxMessage, code: string): Promise<boolean> {
-  if (!entity.row.state.outbox.includes(message)) return true;
-  const { name, id } = message;
+  const { row } = entity;
+  const { name, id, revision = 0 } = message;
+  // A later entity with the same id has not sent the message.
+  if (!row.outbox?.has(message) || revision <= (row.state.deletedAt ?? 0)) return true;
+  await entity.start();
+  if (entity.obstacle || entity.isStranded) return false;
   const event = {
     type: 'entity.undelivered',
     name,
@@ -84,36 +116,30 @@ export async function reportUndelivered(entity: LoadedEntity, message: OutboxMes
     event: unpackArgument(message.event),
     code,
   } as EntityUndelivered;
-  return send(entity, event, { apply: ({ outbox }) => ({ outbox: outbox.filter((each) => each !== message) }) }).then(
+  return send(entity, event, { undelivered: message }).then(
     () => true,
     (error: unknown) => {
-      if (isSynodError(error, 'EVENT_REFUSED')) entity.context.warn(error.code, error.message, error.cause);
+      if (isSynodError(error, 'EVENT_REFUSED')) row.host.context.warn(error.code, error.message, error.cause);
       return isSynodError(error) && FINAL_REJECTIONS.includes(error.code);
     },
   );
 }
 
-function checkActive({ state, label }: CachedRow): void {
-  if (!state.actor) throw entityNotFoundError(label);
-  if (state.error !== null) throw entityParkedError(label, state.error);
-  if (entityStatusOf(state) === 'done') throw entityDoneError(label);
+function inactiveError({ state, label }: CachedRow): SynodError | undefined {
+  if (!state.actor) return entityNotFoundError(label);
+  if (state.error !== null) return entityParkedError(label, state.error);
+  return entityStatusOf(state) === 'done' ? entityDoneError(label) : undefined;
 }
 
-async function send({ row, machine }: LoadedEntity, event: Message, note: StepRowChange): Promise<EntityState> {
-  if (!machine.isRunning && entityStatusOf(row.state) === 'active') await machine.restore();
-  // A running machine may still undo its last step, so the row's status is reliable only while it is stopped.
-  if (!machine.isRunning) checkActive(row);
-  try {
-    return await machine.dispatch(event, note);
-  } catch (error) {
-    if (isSynodError(error, 'ACTOR_UNKNOWN') || isSynodError(error, 'ACTOR_PARKED')) checkActive(row);
-    throw error;
-  }
-}
-
-async function resume({ row, machine }: LoadedEntity): Promise<undefined> {
-  if (row.state.error === null) return;
-  await machine.change({ error: null });
-  await machine.restore();
-  if (row.state.error !== null) throw entityParkedError(row.label, row.state.error);
+function send({ row, machine }: LoadedEntity, event: Message, cause: StepCause): Promise<StoredSnapshot | null> {
+  return new Promise((resolve, reject) => {
+    // A running machine may still undo its last step, so the row's status is reliable only while it is stopped.
+    if (!machine.isRunning) throw inactiveError(row) ?? new SynodError('ACTOR_UNKNOWN', `${row.label} has stopped.`);
+    const refused = (error: unknown) => {
+      if (!isSynodError(error)) return reject(error);
+      if (error.code === 'ACTOR_UNKNOWN' || error.code === 'ACTOR_PARKED') return reject(inactiveError(row) ?? error);
+      reject(error.definite && isSynodError(error.cause, 'ENTITY_BUSY') ? error.cause : error);
+    };
+    machine.dispatch(event, cause, (state: EntityState) => resolve(storedSnapshotOf(state)), refused);
+  });
 }

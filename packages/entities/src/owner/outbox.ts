@@ -1,101 +1,119 @@
-import { type ActorOutput, describeError, isSynodError } from '@synod/protocol';
-import type { Timer } from '@synod/runtime';
-import { entityLabel } from '../errors.ts';
-import { checkEntitiesName, checkEntityId, idOfRow } from '../ids.ts';
-import { ENTITY_OUTBOX, type EntityMessage } from '../send-to-entity.ts';
-import { packArgument } from '../values.ts';
-import type { OwnerContext } from './context.ts';
-import type { CachedRow } from './row.ts';
-import type { OutboxMessage } from './state.ts';
+import type { OutboxMessage, PageReference } from './state.ts';
 
-/** The errors with which a receiver rejects a message for good. It stores them, so that a late copy of the message is rejected too. */
-export const FINAL_REJECTIONS = ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED'];
+/** A message weighs its bytes, and at least this much, so that one limit covers both their size and their number. */
+const MIN_WEIGHT = 1_024;
 
-/** The first and the longest pause between two tries, in milliseconds. */
-const RETRY_MS = 100;
-const MAX_RETRY_MS = 5_000;
+/** The weight of the messages in the entity's own row, and in one page. */
+const INLINE_WEIGHT = 128 * MIN_WEIGHT;
+const PAGE_WEIGHT = 512 * MIN_WEIGHT;
 
-let messageCount = 0;
+/** An upper bound of the stored size of a message. */
+export const bytesOfMessage = ({ key, name, id, event, input }: OutboxMessage): number =>
+  32 + key.length + name.length + Buffer.byteLength(id) + event.length + (input?.length ?? 0);
 
-/** The messages of a step to other entities. @throws SynodError `ENTITY_INVALID`, `NOT_SERIALISABLE`, `ENTITY_TOO_LARGE`. */
-export const outboxMessagesOf = (outputs: readonly ActorOutput[], instance: string): OutboxMessage[] =>
-  outputs.flatMap((output) => {
-    if (output.kind !== 'send' || output.to !== ENTITY_OUTBOX) return [];
-    const { name, id, event, input } = output.message as EntityMessage;
-    checkEntitiesName(name);
-    checkEntityId(id);
-    const message = { key: `m${instance}.${++messageCount}`, name, id, event: packArgument(name, 'event', event) };
-    return 'input' in output.message ? { ...message, input: packArgument(name, 'input', input) } : message;
-  });
+export const weightOfMessage = (message: OutboxMessage): number => Math.max(MIN_WEIGHT, bytesOfMessage(message));
 
-/** Tells the sender's machine of a rejected message. Resolves with false if that must be tried again. */
-type NotifySender = (message: OutboxMessage, code: string) => Promise<boolean>;
+interface Page extends PageReference {
+  unsent: number;
+}
 
-/** Delivers the stored messages of one entity: one at a time to each receiver, and to different receivers side by side. */
-export class OutboxDelivery {
-  readonly #context: OwnerContext;
-  readonly #row: CachedRow;
-  readonly #notify: NotifySender;
-  /** The messages by receiver. */
-  readonly #queues = new Map<string, OutboxMessage[]>();
-  readonly #timers = new Set<Timer>();
+/**
+ * The unsent messages of one entity, in order. A few are stored in its row. More go to pages, which are rows of their
+ * own and never change, so that neither the row nor the cost of a write grows with each message.
+ */
+export class Outbox {
+  weight = 0;
+  inlineBytes = 0;
+  /** The newest messages. */
+  readonly inline = new Set<OutboxMessage>();
+  /** The ids of pages that can be deleted after the next write of the row. */
+  readonly unusedPages: string[] = [];
+  readonly #paged = new Map<OutboxMessage, { readonly page: Page; readonly at: number }>();
+  readonly #pages = new Set<Page>();
+  #inlineWeight = 0;
 
-  constructor(context: OwnerContext, row: CachedRow, notify: NotifySender) {
-    this.#context = context;
-    this.#row = row;
-    this.#notify = notify;
+  get size(): number {
+    return this.inline.size + this.#paged.size;
   }
 
-  /** Adds a message whose step is stored, and can no longer be undone. */
+  get messages(): OutboxMessage[] {
+    return [...this.#paged.keys(), ...this.inline];
+  }
+
+  get pages(): PageReference[] {
+    return Array.from(this.#pages, ({ id, sent }) => ({ id, sent }));
+  }
+
+  /** An upper bound of the stored size of `pages`. */
+  get referenceBytes(): number {
+    return this.#pages.size * 128;
+  }
+
+  get wantsPages(): boolean {
+    return this.#inlineWeight > INLINE_WEIGHT;
+  }
+
+  has(message: OutboxMessage): boolean {
+    return this.inline.has(message) || this.#paged.has(message);
+  }
+
   add(message: OutboxMessage): void {
-    const receiver = `${message.name}/${message.id}`;
-    const queue = this.#queues.get(receiver) ?? [];
-    this.#queues.set(receiver, queue);
-    if (queue.push(message) === 1) void this.#deliverAll(receiver, queue);
+    this.inline.add(message);
+    this.#countInline(message, 1);
   }
 
-  close(): void {
-    for (const timer of this.#timers) timer.cancel();
+  remove(message: OutboxMessage): void {
+    if (this.inline.delete(message)) return this.#countInline(message, -1);
+    const { page, at = 0 } = this.#paged.get(message) ?? {};
+    if (!page) return;
+    this.#paged.delete(message);
+    this.weight -= weightOfMessage(message);
+    page.sent[at >> 3] = (page.sent[at >> 3] as number) | (1 << (at & 7));
+    if (--page.unsent === 0 && this.#pages.delete(page)) this.unusedPages.push(page.id);
   }
 
-  async #deliverAll(receiver: string, queue: OutboxMessage[]): Promise<void> {
-    const row = this.#row;
-    for (let pauseMs = RETRY_MS; queue[0] && !row.isClosed; ) {
-      const message = queue[0];
-      if (await this.#deliver(message, pauseMs > MAX_RETRY_MS)) {
-        void row.update({ outbox: row.state.outbox.filter((each) => each !== message) });
-        queue.shift();
-        pauseMs = RETRY_MS;
-      } else if (!row.isClosed) {
-        await this.#pause(Math.min(pauseMs, MAX_RETRY_MS));
-        pauseMs *= 2;
+  addPage({ id, sent }: PageReference, messages: readonly OutboxMessage[]): void {
+    const page = { id, sent, unsent: 0 };
+    this.#pages.add(page);
+    for (const [at, message] of messages.entries()) {
+      if ((sent[at >> 3] as number) & (1 << (at & 7))) continue;
+      this.#paged.set(message, { page, at });
+      this.weight += weightOfMessage(message);
+      page.unsent++;
+    }
+  }
+
+  /** Moves the inline messages to new pages. These must be stored before the row that names them. */
+  moveToPages(nextId: () => string): { readonly id: string; readonly messages: OutboxMessage[] }[] {
+    const pages: { id: string; messages: OutboxMessage[] }[] = [];
+    let weight = Infinity;
+    for (const message of this.inline) {
+      weight += weightOfMessage(message);
+      if (weight > PAGE_WEIGHT) {
+        pages.push({ id: nextId(), messages: [] });
+        weight = weightOfMessage(message);
       }
+      pages.at(-1)?.messages.push(message);
+      this.remove(message);
     }
-    this.#queues.delete(receiver);
+    for (const { id, messages } of pages)
+      this.addPage({ id, sent: new Uint8Array(Math.ceil(messages.length / 8)) }, messages);
+    return pages;
   }
 
-  /** Returns whether the message has taken effect, or was rejected for good. */
-  async #deliver(message: OutboxMessage, isLate: boolean): Promise<boolean> {
-    const { peers, warn, name: own } = this.#context;
-    const { name, id, ...content } = message;
-    try {
-      const peer = peers.get(name);
-      if (!peer)
-        throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
-      await peer.request(id, { type: 'send', ...content, sender: [own, idOfRow(this.#row.id)] });
-      return true;
-    } catch (error) {
-      const isFinal = isSynodError(error) && FINAL_REJECTIONS.includes(error.code);
-      const text = `A message from ${this.#row.label} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
-      if (isFinal || isLate) warn('ENTITY_UNDELIVERED', `${text}: ${describeError(error)}`);
-      return isFinal && this.#notify(message, error.code);
+  /** Moves the messages back into the row once few are left, so that one waiting message does not keep a page. */
+  compact(freeBytes: number): void {
+    if (this.#pages.size === 0 || this.weight > Math.min(freeBytes, INLINE_WEIGHT / 8)) return;
+    for (const message of this.messages) {
+      this.remove(message);
+      this.add(message);
     }
   }
 
-  #pause(ms: number): Promise<unknown> {
-    return new Promise((resolve) => {
-      const timer = this.#context.clock.setTimer(() => resolve(this.#timers.delete(timer)), ms);
-      this.#timers.add(timer);
-    });
+  #countInline(message: OutboxMessage, sign: 1 | -1): void {
+    const weight = sign * weightOfMessage(message);
+    this.weight += weight;
+    this.#inlineWeight += weight;
+    this.inlineBytes += sign * bytesOfMessage(message);
   }
 }

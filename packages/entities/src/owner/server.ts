@@ -1,41 +1,45 @@
 import { isSynodError } from '@synod/protocol';
-import type { Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/hosting';
 import { entityBusyError } from '../errors.ts';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { ShardServer } from '../ownership.ts';
 import type { EntityBatch, EntityResult } from '../requests.ts';
 import type { DueRow } from '../store.ts';
-import { EntityActivation } from './activation.ts';
+import { type ActivationHost, EntityActivation } from './activation.ts';
+import { ActiveEntities } from './active-entities.ts';
 import type { OwnerContext } from './context.ts';
+import { handOver } from './hand-over.ts';
 import { StoreFailures } from './store-failures.ts';
-import { EntityWaker, WAKE_AHEAD_MS, WAKE_SCAN_MS } from './waker.ts';
+import { EntityWaker, WAKE_SCAN_MS } from './waker.ts';
 
-/** How long a hand-over waits for the entities' last steps, in milliseconds. The callers of unfinished requests retry at the next owner. */
-const DRAIN_MS = 2_000;
+/** How long the promises of an entity with overdue timers may hold back the rest of the backlog, in milliseconds. */
+const BACKLOG_HOLD_MS = 10_000;
 
-/** How many entities a full instance examines to find an idle one. */
-const EVICTION_TRIES = 256;
+/** The most callers whose progress is remembered. The answers of others are kept until they expire. */
+const MAX_CALLERS = 1_024;
+
+/** The requests that work on a full disk. */
+const NEED_NO_SPACE = ['read', 'watch', 'poll', 'delete'];
 
 /** Runs the entities of the shards that this instance owns. */
-export class EntityServer implements ShardServer {
-  readonly #context: OwnerContext;
+export class EntityServer implements ShardServer, ActivationHost {
+  readonly context: OwnerContext;
   /** The fencing token of each shard that it serves. */
   readonly #tokens = new Map<number, number>();
-  /** By row id. */
-  readonly #active = new Map<string, EntityActivation>();
-  /** Cycles through the active entities to find one to evict. */
-  #evictionCursor: Iterator<EntityActivation, undefined> | undefined;
+  readonly #active: ActiveEntities;
   readonly #waker: EntityWaker;
-  #sweeper: Timer | undefined;
   readonly #pending = { requests: 0, polls: 0 };
   readonly #failures: StoreFailures;
+  /** The number of each caller's oldest open request. */
+  readonly #oldestOpen = new Map<string, number>();
+  #revalidations = 0;
+  #count = 0;
 
   constructor(context: OwnerContext) {
-    this.#context = context;
-    this.#failures = new StoreFailures(context.clock);
+    this.context = context;
+    this.#active = new ActiveEntities(context);
+    this.#failures = new StoreFailures(context.clock, (row) => this.wake({ ...row, revision: 0 }, false) !== undefined);
     this.#waker = new EntityWaker(context, this);
-    this.#sweep();
   }
 
   get shards(): readonly number[] {
@@ -43,7 +47,7 @@ export class EntityServer implements ShardServer {
   }
 
   get active(): number {
-    return this.#active.size;
+    return this.#active.byRowId.size;
   }
 
   tokenOf(shard: number): number | undefined {
@@ -54,56 +58,68 @@ export class EntityServer implements ShardServer {
     return this.#tokens.has(shard);
   }
 
-  async handle({ id, caller, requests }: EntityBatch): Promise<EntityResult[]> {
-    const { shards, maxPending, maxActive, system } = this.#context;
-    const all = (result: EntityResult) => requests.map(() => result);
-    const rowId = rowIdOf(id);
-    const shard = shardOfRow(rowId, shards);
-    if (!this.serves(shard)) return all({ retry: `${system.node} does not serve its shard.`, definite: true });
+  tokenOf(shard: number): number | undefined {
+    return this.#tokens.get(shard);
+  }
+
+  handle(batch: EntityBatch): Promise<EntityResult[]> {
+    const { caller, requests, oldestOpen = 0 } = batch;
     // Polls are counted apart, so that watchers cannot crowd out requests.
     const kind = requests[0]?.operation.type === 'poll' ? 'polls' : 'requests';
-    if (this.#pending[kind] >= maxPending)
-      return all({ error: entityBusyError(`${maxPending} ${kind} at ${system.node} (maxPending)`) });
-    const pause = this.#failures.resultFor(rowId);
-    if (pause) return all(pause);
-    // Senders stay in memory until their messages arrive, so their receivers get space beyond the limit.
-    const activation = this.#activate(rowId, shard, requests[0]?.operation.sender ? 2 * maxActive : maxActive);
-    if (!activation)
-      return all({ error: entityBusyError(`${maxActive} entities in memory at ${system.node} (maxActive)`) });
+    const activation = this.#admit(batch, kind);
+    if (!(activation instanceof EntityActivation) || requests.length === 0)
+      return Promise.resolve(requests.map(() => activation as EntityResult));
+    if (this.#oldestOpen.size > MAX_CALLERS) this.#oldestOpen.clear();
+    this.#oldestOpen.set(caller, oldestOpen);
     const floor = requests[0]?.sequence ?? 0;
     this.#pending[kind] += requests.length;
-    const results = await Promise.all(
-      requests.map(({ operation, sequence, at }) => activation.request({ operation, sequence, at, caller, floor })),
-    );
-    this.#pending[kind] -= requests.length;
-    return results;
+    return new Promise((resolve) => {
+      const results = new Array<EntityResult>(requests.length);
+      let open = requests.length;
+      requests.forEach(({ operation, sequence, at, isFirst }, index) => {
+        activation.request({ operation, caller, floor, sequence, at, isFirst }, (result) => {
+          if (results[index]) return;
+          results[index] = result;
+          this.#pending[kind]--;
+          if (--open === 0) resolve(results);
+        });
+      });
+    });
   }
 
-  async wake({ id, shard, revision }: DueRow): Promise<boolean> {
-    if (!this.serves(shard)) return true;
-    const activation = this.#activate(id, shard);
-    await activation?.wake(revision);
-    return activation !== undefined;
+  wake({ id, shard, revision }: Omit<DueRow, 'wakeAt'>, isBacklog: boolean): Promise<unknown> | undefined {
+    if (!this.serves(shard)) return Promise.resolve();
+    const activation = this.#active.byRowId.get(id) ?? this.#activate(id, shard, this.context.maxActive);
+    const woken = activation?.wake(revision);
+    return isBacklog && activation ? woken?.then(() => this.#awaitPromises(activation)) : woken;
   }
 
-  /** Call it when the store may have lost writes. */
   revalidate(): void {
-    this.#waker.rescan('now');
+    // Many entities may notice the same loss. They share one further pass.
+    if (++this.#revalidations > 1) return;
+    const until = wallTime(this.context.clock) + WAKE_SCAN_MS;
+    const checks = [...this.#active.byRowId.values()].map((each) =>
+      each.isIdleUntil(until) ? each.close() : each.verify(),
+    );
+    this.#waker.rescan();
+    void Promise.all(checks).then(() => {
+      const isRepeated = this.#revalidations > 1;
+      this.#revalidations = 0;
+      if (isRepeated) this.revalidate();
+    });
   }
 
   acquire(shard: number, token: number): void {
     if ((this.#tokens.get(shard) ?? token) !== token) this.lose([shard]);
     this.#tokens.set(shard, token);
-    this.#waker.rescan('now');
+    this.#waker.rescan();
   }
 
-  async drain(shards: readonly number[]): Promise<void> {
-    const leaving = this.#release(shards);
-    const timer = this.#context.clock.setTimer(() => {
-      for (const activation of leaving) activation.close();
-    }, DRAIN_MS);
-    await Promise.all(leaving.map((activation) => activation.drain()));
-    timer.cancel();
+  drain(shards: readonly number[]): Promise<void> {
+    const tokens = new Map(this.#tokens);
+    // A shard may be lost and acquired again during the wait.
+    const release = () => this.#release(shards.filter((shard) => this.#tokens.get(shard) === tokens.get(shard)));
+    return handOver(this.context, this.#active.inShards(shards), release);
   }
 
   lose(shards: readonly number[]): void {
@@ -112,62 +128,80 @@ export class EntityServer implements ShardServer {
 
   close(): void {
     this.#tokens.clear();
-    for (const activation of this.#active.values()) activation.close();
+    this.#active.close();
     this.#waker.close();
-    this.#sweeper?.cancel();
+    this.#failures.close();
+  }
+
+  nextId(): string {
+    return `${this.context.instance}.${++this.#count}`;
+  }
+
+  wakeBy(time: number | null): void {
+    if (time !== null) this.#waker.wakeBy(time);
+  }
+
+  mayRepeat(caller: string, sequence: number): boolean {
+    return sequence >= (this.#oldestOpen.get(caller) ?? 0);
+  }
+
+  mayNamePage(rowId: string, pageId: string): boolean {
+    const row = this.#active.byRowId.get(rowId)?.row;
+    return this.#failures.has(rowId) || !!row?.isInDoubt || !!row?.outbox?.pages.some(({ id }) => id === pageId);
+  }
+
+  isFullFor(rowId: string): boolean {
+    return this.#failures.isFullFor(rowId);
+  }
+
+  closed({ row, wakeAt }: EntityActivation, failure: unknown): void {
+    this.#active.byRowId.delete(row.id);
+    if (this.serves(row.location.shard)) {
+      if (failure === undefined && !row.isInDoubt) this.wakeBy(wakeAt);
+      else this.#failures.add(row, failure);
+    }
+    if (isSynodError(failure)) this.context.warn(failure.code, failure.message);
+    else if (failure !== undefined) this.context.system.failed(`The entity ${row.label}`, failure);
+  }
+
+  /** Returns the entity of a batch, or the result for all its requests. */
+  #admit({ id, requests }: EntityBatch, kind: 'polls' | 'requests'): EntityActivation | EntityResult {
+    const { shards, maxPending, maxActive, system, clock } = this.context;
+    const rowId = rowIdOf(id);
+    const loaded = this.#active.byRowId.get(rowId);
+    const shard = loaded?.row.location.shard ?? shardOfRow(rowId, shards);
+    if (!this.serves(shard)) return { retry: `${system.node} does not serve its shard.`, definite: true };
+    if (this.#pending[kind] >= maxPending)
+      return { error: entityBusyError(`${maxPending} ${kind} at ${system.node} (maxPending)`) };
+    const pause = this.#failures.resultFor(rowId);
+    if (pause && !(this.isFullFor(rowId) && requests.every(({ operation }) => NEED_NO_SPACE.includes(operation.type))))
+      return pause;
+    // Senders stay in memory while their messages are on the way, so their receivers get space beyond the limit.
+    const activation =
+      loaded ?? this.#activate(rowId, shard, requests[0]?.operation.sender ? 2 * maxActive : maxActive);
+    if (!activation) return { error: entityBusyError(`${maxActive} entities in memory at ${system.node} (maxActive)`) };
+    activation.usedAt = clock.now();
+    return activation;
   }
 
   /** Stops taking requests for shards, and returns their entities. */
   #release(shards: readonly number[]): EntityActivation[] {
-    const released = new Set(shards);
     for (const shard of shards) this.#tokens.delete(shard);
-    return [...this.#active.values()].filter(({ row }) => released.has(row.location.shard));
+    return this.#active.inShards(shards);
   }
 
-  #activate(id: string, shard: number, limit = this.#context.maxActive): EntityActivation | undefined {
-    let activation = this.#active.get(id);
-    if (!activation) {
-      if (this.active >= this.#context.maxActive && !this.#evictOne() && this.active >= limit) return undefined;
-      activation = new EntityActivation(
-        this.#context,
-        { id, shard, token: this.#tokens.get(shard) as number },
-        this.#closed,
-      );
-      this.#active.set(id, activation);
-    }
-    activation.usedAt = this.#context.clock.now();
+  #activate(id: string, shard: number, limit: number): EntityActivation | undefined {
+    if (!this.#active.makeRoom(limit)) return undefined;
+    const location = { id, shard, token: this.#tokens.get(shard) as number };
+    const activation = new EntityActivation(this, location, this.#failures.takeFence(location));
+    this.#active.add(activation);
     return activation;
   }
 
-  readonly #closed = ({ row }: EntityActivation, failure: unknown): void => {
-    this.#active.delete(row.id);
-    if (failure === undefined) return;
-    this.#waker.rescan('later');
-    if (isSynodError(failure, 'ENTITY_STORE_UNAVAILABLE')) this.#failures.add(row.id, failure);
-    if (isSynodError(failure)) this.#context.warn(failure.code, failure.message);
-    else this.#context.system.failed(`The entity ${row.label}`, failure);
-  };
-
-  #evictOne(): boolean {
-    const now = wallTime(this.#context.clock);
-    for (let tries = 0; tries < EVICTION_TRIES; tries++) {
-      const activation = this.#evictionCursor?.next().value;
-      if (!activation) this.#evictionCursor = this.#active.values();
-      if (!activation?.isIdleUntil(now)) continue;
-      activation.close();
-      return true;
-    }
-    return false;
-  }
-
-  #sweep(): void {
-    const { clock, idleMs } = this.#context;
-    const [usedBy, until] = [clock.now() - idleMs, wallTime(clock) + WAKE_AHEAD_MS];
-    for (const activation of this.#active.values())
-      if (activation.usedAt <= usedBy && activation.isIdleUntil(until)) activation.close();
-    this.#failures.forgetOld();
-    // An unfinished iterator keeps the Map's old tables alive.
-    this.#evictionCursor = undefined;
-    this.#sweeper = clock.setTimer(() => this.#sweep(), WAKE_SCAN_MS);
+  #awaitPromises({ entity }: EntityActivation): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.context.clock.setTimer(resolve, BACKLOG_HOLD_MS);
+      void entity.machine.settled(() => true).then(() => resolve(timer.cancel()));
+    });
   }
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '@synod/runtime';
-import { LONG_POLL_MS, type StoredSnapshots } from '../requests.ts';
-import { type EntityState, storedSnapshotOf } from './state.ts';
+import { LONG_POLL_MS } from '../requests.ts';
+import type { EntityState } from './state.ts';
 
 /** The most snapshots that are kept between two polls. A slower watcher skips the older ones. */
 const MAX_KEPT = 256;
@@ -28,11 +28,10 @@ export class SnapshotFeed {
     this.answerAll();
   }
 
-  /** Resolves with the snapshots after a revision as soon as there are any, or else with none. */
-  async poll(after: number): Promise<StoredSnapshots> {
+  /** Resolves with the states after a revision as soon as there are any, or else with none. */
+  async poll(after: number): Promise<EntityState[]> {
     this.#polledAt = this.#clock.now();
-    // Revision 0: the row of a deleted entity has expired.
-    const newer = () => this.#states.filter(({ state }) => state.revision > after || state.revision === 0);
+    const newer = () => this.#states.filter(({ state }) => state.revision > after);
     if (newer().length === 0)
       await new Promise<void>((resolve) => {
         const answer = () => {
@@ -43,7 +42,7 @@ export class SnapshotFeed {
         const timer = this.#clock.setTimer(answer, LONG_POLL_MS);
         this.#polls.add(answer);
       });
-    return newer().map(({ state }) => storedSnapshotOf(state));
+    return newer().map(({ state }) => state);
   }
 
   answerAll(): void {

@@ -6,7 +6,17 @@ import { unpackBytes } from '../values.ts';
 
 // The content of a row, which is stored as MessagePack.
 
+/** 0.3.0 reads this format, and keeps the optional fields that it does not know. */
 const FORMAT = 1;
+
+/** The format of a page of messages, and of a row while it has pages. 0.3.0 must refuse these rows, or it would lose messages. */
+export const PAGED_FORMAT = 2;
+
+/** A request that is older than this many milliseconds may be refused, because its record may be gone. */
+export const MAX_REQUEST_AGE_MS = 600_000;
+
+/** The least time for which a row without an entity is kept, in milliseconds. It outlasts late requests and writes. */
+export const MIN_KEEP_MS = 2 * MAX_REQUEST_AGE_MS;
 
 /** A message to another entity that has not been acknowledged. */
 export interface OutboxMessage {
@@ -15,6 +25,35 @@ export interface OutboxMessage {
   readonly id: string;
   readonly event: Uint8Array;
   readonly input?: Uint8Array;
+  /** The sender's revision after the step that sent it. */
+  readonly revision?: number;
+  /** The least version of the receiver's machine that may handle it. */
+  readonly version?: number;
+}
+
+export interface PageReference {
+  /** The id of the page's row. */
+  readonly id: string;
+  /** One bit for each message of the page, which is set once the message needs no delivery. */
+  readonly sent: Uint8Array;
+}
+
+/** Earlier snapshots for callers that may repeat their requests. The first patch applies to the snapshot at `revision`. */
+export interface StoredAnswers {
+  readonly revision: number;
+  readonly patches: readonly Uint8Array[];
+}
+
+/** The latest repetitions of unfinished work; see `Attempt`. */
+export interface AttemptsRecord {
+  /** The number of starts in a row that their process has not been seen to outlive. */
+  readonly deaths: number;
+  /** How many of those starts ran without another suspect. */
+  readonly deathsAlone: number;
+  readonly watchMs: number;
+  /** The time and the instance of the last start. */
+  readonly at: number;
+  readonly by: string;
 }
 
 /** Records that the request or message with a key was handled. */
@@ -34,6 +73,8 @@ export interface CallerRecord {
   readonly applied: readonly number[];
   /** The time of the caller's latest request, on the caller's wall clock. */
   readonly at: number;
+  /** The entity's revision after the last applied request. */
+  readonly revision?: number;
 }
 
 export interface EntityState {
@@ -46,6 +87,7 @@ export interface EntityState {
   readonly isBusy: boolean;
   /** Why the entity is parked. */
   readonly error: string | null;
+  /** Empty in an owner's copy, whose messages are in an `Outbox`. */
   readonly outbox: readonly OutboxMessage[];
   /** The latest receipts. With `hasSpilled`, older ones have rows of their own. */
   readonly receipts: readonly KeyReceipt[];
@@ -55,6 +97,24 @@ export interface EntityState {
   readonly forgottenAt: number;
   /** When a row without an actor may be deleted. */
   readonly expiresAt: number;
+  /** The revision of the last deletion. */
+  readonly deletedAt?: number;
+  /** When to load the entity for its messages, while none of them can be delivered. */
+  readonly retryAt?: number;
+  /** The version that has parked the entity without migrating it. An older version resumes it. */
+  readonly parkedBy?: number | undefined;
+  readonly attempts?: AttemptsRecord | undefined;
+  /** Set in a row that holds unsent messages of the row `of`. */
+  readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };
+}
+
+/** A new state before it is stored. */
+export type EntityDraft = { -readonly [Field in keyof EntityState]: EntityState[Field] };
+
+export interface RowContent extends EntityState {
+  /** The pages with the messages before those of `outbox`. */
+  readonly pages?: readonly PageReference[];
+  readonly answers?: StoredAnswers;
 }
 
 export const ABSENT_ENTITY: EntityState = {
@@ -72,15 +132,30 @@ export const ABSENT_ENTITY: EntityState = {
 };
 
 /** @throws SynodError `ENTITY_UNREADABLE`. */
-export function stateOfRow(row: EntityRow | undefined, label: string): EntityState {
+export function stateOfRow(row: Pick<EntityRow, 'data'> | undefined, label: string): RowContent {
   try {
-    const state = row ? (unpackBytes(row.data) as EntityState) : ABSENT_ENTITY;
-    if (state.format !== FORMAT) throw new Error(`its format is ${state.format}, and this release reads ${FORMAT}`);
+    const state = row ? (unpackBytes(row.data) as RowContent) : ABSENT_ENTITY;
+    const { format, actor, outbox, receipts, callers } = state;
+    if (format !== FORMAT && format !== PAGED_FORMAT)
+      throw new Error(`its format is ${format}, and this release reads ${FORMAT} and ${PAGED_FORMAT}`);
+    const hasActor = actor === null || (actor.snapshot.value != null && Array.isArray(actor.timers));
+    if (!hasActor || ![outbox, receipts, callers].every(Array.isArray)) throw new Error('it lacks a field');
     return state;
   } catch (error) {
     throw entityUnreadableError(label, error);
   }
 }
+
+export function stateIfReadable(row: EntityRow | undefined): RowContent | undefined {
+  try {
+    return stateOfRow(row, '');
+  } catch {
+    return undefined;
+  }
+}
+
+/** The version of the machine that has stored a record, or 0 without one. */
+export const versionOf = (actor: ActorRecord | null): number => (actor ? (actor.machineVersion ?? 1) : 0);
 
 export const entityStatusOf = ({ actor, error }: EntityState): EntityStatus | null =>
   actor && (error !== null ? 'parked' : actor.snapshot.status === 'active' ? 'active' : 'done');
@@ -93,21 +168,30 @@ export function storedSnapshotOf(state: EntityState): StoredSnapshot | null {
   return { value, context, output, traits, status, error: state.error ?? undefined, revision: state.revision };
 }
 
-export function wakeTimeOf(state: EntityState): number | null {
-  const { actor, outbox, isBusy, expiresAt } = state;
-  if (outbox.length > 0) return 0;
-  if (actor && entityStatusOf(state) !== 'active') return null;
-  if (actor && isBusy) return 0;
-  const time = actor ? actor.timers.reduce((first, { dueAt }) => Math.min(first, dueAt || 0), Infinity) : expiresAt;
+export function firstTimerOf({ actor }: EntityState): number {
+  let first = Infinity;
+  if (actor) for (const { dueAt } of actor.timers) first = Math.min(first, dueAt || 0);
+  return first;
+}
+
+/** The column `wakeAt` of a row with `unsent` messages. */
+export function wakeTimeOf(state: EntityState, unsent: number): number | null {
+  const { actor, isBusy, expiresAt, retryAt, error, parkedBy } = state;
+  const isActive = actor?.snapshot.status === 'active' && (error === null || parkedBy !== undefined);
+  if ((isActive && isBusy) || (unsent > 0 && !retryAt)) return 0;
+  const other = unsent > 0 ? (retryAt as number) : actor ? Infinity : expiresAt;
+  const time = isActive ? Math.min(other, firstTimerOf(state)) : other;
   return time > Number.MAX_SAFE_INTEGER ? null : Math.max(1, Math.ceil(time));
 }
 
-/** The columns by which the store finds a row. */
-export function indexColumnsOf(state: EntityState): Pick<EntityRow, 'status' | 'states' | 'wakeAt'> {
+/** The column `states`. */
+export function statePathsOf({ actor }: EntityState): string[] {
+  const value = actor?.snapshot.value ?? {};
+  if (typeof value === 'string' && !value.includes('.')) return [value];
   const states = new Set<string>();
-  for (const path of leafPathsOf(state.actor?.snapshot.value ?? {})) {
+  for (const path of leafPathsOf(value)) {
     for (let end = path.indexOf('.'); end > 0; end = path.indexOf('.', end + 1)) states.add(path.slice(0, end));
     states.add(path);
   }
-  return { status: entityStatusOf(state), states: [...states], wakeAt: wakeTimeOf(state) };
+  return [...states];
 }

@@ -1,40 +1,84 @@
-import type { SynodError } from '@synod/protocol';
-import type { Clock } from '@synod/runtime';
+import { isSynodError, type SynodError } from '@synod/protocol';
+import type { Clock, Timer } from '@synod/runtime';
+import { isFullError } from '../batcher.ts';
 import type { EntityResult } from '../requests.ts';
+import type { FencedRow } from './fenced-row.ts';
+import type { RowLocation } from './side-rows.ts';
 
 /** The longest pause after a failure, and how long an entity may keep failing before its callers get the error. In milliseconds. */
 const MAX_PAUSE_MS = 1_000;
 const GIVE_UP_MS = 5_000;
 
-/** Delays the next load of an entity for which the store has failed, as on a full disk. Each load would start its promises again. */
+interface Failure {
+  readonly location: RowLocation;
+  /** Unset unless the store was the cause. */
+  readonly error: SynodError | undefined;
+  readonly since: number;
+  readonly retryAt: number;
+  needsFence: boolean;
+  needsWake: boolean;
+}
+
+/**
+ * The entities that have left memory after a failure. It loads each again, because it may have unfinished work. It
+ * also delays their requests, because each load starts the entity's promises again.
+ */
 export class StoreFailures {
   readonly #clock: Clock;
+  readonly #wake: (location: RowLocation) => boolean;
   /** By row id. */
-  readonly #failures = new Map<
-    string,
-    { readonly error: SynodError; readonly since: number; readonly retryAt: number }
-  >();
+  readonly #failures = new Map<string, Failure>();
+  #timer: Timer | undefined;
 
-  constructor(clock: Clock) {
+  /** `wake` returns false if there is no space for the entity. */
+  constructor(clock: Clock, wake: (location: RowLocation) => boolean) {
     this.#clock = clock;
+    this.#wake = wake;
   }
 
-  add(id: string, error: SynodError): void {
+  add({ id, location, isInDoubt }: FencedRow, cause: unknown): void {
     const now = this.#clock.now();
     const since = this.#failures.get(id)?.since ?? now;
-    this.#failures.set(id, { error, since, retryAt: now + Math.min(MAX_PAUSE_MS, 2 * (now - since)) });
+    const retryAt = now + Math.min(MAX_PAUSE_MS, 2 * (now - since));
+    const error = isSynodError(cause, 'ENTITY_STORE_UNAVAILABLE') ? cause : undefined;
+    this.#failures.set(id, { location, error, since, retryAt, needsFence: isInDoubt, needsWake: true });
+    this.#timer ??= this.#clock.setTimer(() => this.#retry(), MAX_PAUSE_MS);
+  }
+
+  has(id: string): boolean {
+    return this.#failures.has(id);
+  }
+
+  isFullFor(id: string): boolean {
+    const error = this.#failures.get(id)?.error;
+    return error !== undefined && isFullError(error);
+  }
+
+  /** Returns whether a write of unknown outcome must be fenced. The next copy of the row takes that duty over. */
+  takeFence({ id, token }: RowLocation): boolean {
+    const failure = this.#failures.get(id);
+    if (!failure?.needsFence) return false;
+    failure.needsFence = false;
+    return failure.location.token === token;
   }
 
   /** The result for a request that arrives during a pause. */
   resultFor(id: string): EntityResult | undefined {
     const failure = this.#failures.get(id);
-    if (!failure || this.#clock.now() >= failure.retryAt) return undefined;
+    if (!failure?.error || this.#clock.now() >= failure.retryAt) return undefined;
     const { error, since } = failure;
     return this.#clock.now() - since >= GIVE_UP_MS ? { error } : { retry: error.message, definite: true };
   }
 
-  forgetOld(): void {
-    for (const [id, { retryAt }] of this.#failures)
-      if (retryAt + MAX_PAUSE_MS < this.#clock.now()) this.#failures.delete(id);
+  close(): void {
+    this.#timer?.cancel();
+  }
+
+  #retry(): void {
+    for (const [id, failure] of [...this.#failures]) {
+      if (failure.needsWake) failure.needsWake = !this.#wake(failure.location);
+      else if (failure.retryAt + MAX_PAUSE_MS < this.#clock.now()) this.#failures.delete(id);
+    }
+    this.#timer = this.#failures.size > 0 ? this.#clock.setTimer(() => this.#retry(), MAX_PAUSE_MS) : undefined;
   }
 }

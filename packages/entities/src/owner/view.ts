@@ -1,10 +1,72 @@
-import { isSynodError } from '@synod/protocol';
+import { describeError, isSynodError } from '@synod/protocol';
+import { wallTime } from '@synod/runtime/hosting';
+import { type ActorHost, type ActorRecord, restoreActor, saveActor } from '@synod/statechart/host';
 import type { BatchedTable } from '../batched-table.ts';
 import { entityLabel } from '../errors.ts';
-import { rowIdOf } from '../ids.ts';
-import type { EntityResult } from '../requests.ts';
+import { entityActorName, rowIdOf } from '../ids.ts';
+import type { EntityResult, StoredSnapshot } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
-import { stateOfRow, storedSnapshotOf } from './state.ts';
+import { type EntityState, stateOfRow, storedSnapshotOf, versionOf } from './state.ts';
+
+// Shows a stored entity as this instance's machine would restore it. It stores nothing, and runs no effect.
+
+export interface EntityView {
+  /** The stored record itself, if it is current or does not fit. */
+  readonly actor: ActorRecord;
+  /** Whether the restore would run an action or an invoked actor, or send a message. */
+  readonly hasEffects?: boolean;
+  /** Why the record does not fit the machine. */
+  readonly mismatch?: unknown;
+}
+
+/** The views of outdated records. Each load of a row decodes a new record. */
+const views = new WeakMap<ActorRecord, EntityView>();
+
+const ignore = (): void => {};
+
+function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): boolean {
+  if (versionOf(actor) !== version) return versionOf(actor) < version;
+  const initial: unknown = machine.config.context;
+  return typeof initial === 'object' && Object.keys(initial ?? {}).some((field) => !(field in actor.snapshot.context));
+}
+
+function restoreView(settings: EntitySettings, id: string, record: ActorRecord): EntityView {
+  const host: ActorHost = {
+    defersEffects: true,
+    restoresSilently: true,
+    wallTime: () => wallTime(settings.clock),
+    setTimer: () => ({ cancel: ignore }),
+    request: ignore,
+    log: ignore,
+    inspect: ignore,
+  };
+  const name = entityActorName(settings.name, id);
+  try {
+    const restored = restoreActor(name, settings.machine, record, settings, host);
+    const { failure, effects, emitted, stopped } = restored.start();
+    if (failure) throw failure.error;
+    const actor = saveActor(name, restored.actor, settings.version, stopped);
+    return { actor, hasEffects: effects.length + emitted.length > 0 };
+  } catch (error) {
+    settings.warn('SNAPSHOT_MISMATCH', describeError(error), error);
+    return { actor: record, mismatch: error ?? new Error('its machine has thrown') };
+  }
+}
+
+export function viewOf(settings: EntitySettings, id: string, actor: ActorRecord): EntityView {
+  if (!isOutdated(settings, actor)) return { actor };
+  if (!views.has(actor)) views.set(actor, restoreView(settings, id, actor));
+  return views.get(actor) as EntityView;
+}
+
+/** An entity that does not fit has the reason as its `error`. */
+export function viewedSnapshotOf(settings: EntitySettings, id: string, state: EntityState): StoredSnapshot | null {
+  if (!state.actor) return null;
+  const { actor, mismatch } = viewOf(settings, id, state.actor);
+  const snapshot = storedSnapshotOf(actor === state.actor ? state : { ...state, actor }) as StoredSnapshot;
+  if (mismatch === undefined) return snapshot;
+  return { ...snapshot, status: snapshot.status === 'done' ? 'done' : 'parked', error: describeError(mismatch) };
+}
 
 /** Reads an entity from the store, without its owner. */
 export async function readStoredEntity(
@@ -13,7 +75,8 @@ export async function readStoredEntity(
   id: string,
 ): Promise<EntityResult> {
   try {
-    return { snapshots: [storedSnapshotOf(stateOfRow(await table.load(rowIdOf(id)), entityLabel(settings.name, id)))] };
+    const state = stateOfRow(await table.load(rowIdOf(id)), entityLabel(settings.name, id));
+    return { snapshots: [viewedSnapshotOf(settings, id, state)] };
   } catch (error) {
     if (isSynodError(error)) return { error };
     throw error;

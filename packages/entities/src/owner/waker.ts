@@ -1,35 +1,60 @@
+import { describeError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/hosting';
 import type { DueRow } from '../store.ts';
 import type { OwnerContext } from './context.ts';
+import { Slots } from './slots.ts';
 
-/** The time between two scans, in milliseconds. */
+/** The least time between two scans, in milliseconds. */
 export const WAKE_SCAN_MS = 1_000;
 
 /** An entity is loaded this long before its timer is due, so that the timer fires on time. In milliseconds. */
 export const WAKE_AHEAD_MS = 2 * WAKE_SCAN_MS;
 
-/**
- * Every nth scan includes entities with work in progress. They are normally in memory already, except when a
- * timed-out commit took effect after all.
- */
-const FULL_SCAN_EVERY = 15;
+/** How often a shared store is scanned from the beginning, for rows that were changed behind their owner's back. */
+const FULL_SCAN_MS = 300_000;
 
 const PAGE = 512;
 
+/** The most entities with overdue timers that are loading or running their promises. */
+const MAX_BACKLOG = 100;
+
 interface WakeTarget {
   readonly shards: readonly number[];
-  /** Resolves with false if there is no space for the entity. */
-  wake(row: DueRow): Promise<boolean>;
+  /** Returns undefined if there is no space for the entity. With `isBacklog`, the promise also waits for the entity's promises. */
+  wake(row: DueRow, isBacklog: boolean): Promise<unknown> | undefined;
 }
 
-/** Scans the store for entities with due timers or unfinished work. It loads a page at a time, so a backlog does not flood the instance. */
+/** One range of wake-up times. Each has its own scan, so that a backlog does not delay timers that are on time. */
+class Lane {
+  /** The earliest time at which a row may still need waking. */
+  from = Infinity;
+  isScanning = false;
+  readonly slots: Slots;
+
+  constructor(limit: number) {
+    this.slots = new Slots(limit);
+  }
+
+  include(time: number): void {
+    if (time < this.from) this.from = time;
+  }
+}
+
+/**
+ * Loads the entities that have due timers or unfinished work. An owner makes all writes to its shards, so it knows
+ * when the next one is due, and does not poll the store.
+ */
 export class EntityWaker {
   readonly #context: OwnerContext;
   readonly #target: WakeTarget;
-  /** Undefined during a scan. */
+  readonly #unfinished = new Lane(PAGE);
+  readonly #backlog = new Lane(MAX_BACKLOG);
+  readonly #timely = new Lane(PAGE);
   #timer: Timer | undefined;
-  #scansUntilFull = 0;
+  /** The clock times of the next check and of the next full scan. */
+  #checkAt = Infinity;
+  #fullScanAt = Infinity;
   #isClosed = false;
 
   constructor(context: OwnerContext, target: WakeTarget) {
@@ -38,10 +63,18 @@ export class EntityWaker {
     this.#schedule(WAKE_SCAN_MS);
   }
 
-  /** Makes the next scan include the entities with work in progress. */
-  rescan(when: 'now' | 'later'): void {
-    this.#scansUntilFull = 0;
-    if (when === 'now' && this.#timer) this.#schedule(0);
+  /** Scans all rows that are due. */
+  rescan(): void {
+    this.#fullScanAt = -Infinity;
+    this.#schedule(0);
+  }
+
+  /** Call it when a row with this `wakeAt` has been stored, or has left memory. */
+  wakeBy(time: number): void {
+    const lane = time === 0 ? this.#unfinished : this.#timely;
+    if (time >= lane.from) return;
+    lane.from = time;
+    this.#scheduleNext();
   }
 
   close(): void {
@@ -49,31 +82,77 @@ export class EntityWaker {
     this.#timer?.cancel();
   }
 
-  #schedule(ms: number): void {
-    this.#timer?.cancel();
-    if (this.#isClosed) return;
-    this.#timer = this.#context.clock.setTimer(async () => {
-      this.#timer = undefined;
-      const isFull = this.#scansUntilFull-- <= 0;
-      if (isFull) this.#scansUntilFull = FULL_SCAN_EVERY;
-      const isComplete = await this.#scan(isFull ? 0 : 1).catch((error: Error) => {
-        if (!this.#isClosed) this.#context.warn('ENTITY_STORE_UNAVAILABLE', error.message);
-      });
-      if (!isComplete) this.rescan('later');
-      this.#schedule(WAKE_SCAN_MS);
-    }, ms);
+  #scheduleNext(): void {
+    const { clock } = this.#context;
+    const first = Math.min(this.#unfinished.from, this.#backlog.from, this.#timely.from);
+    // The time of day can jump, unless the clock is virtual.
+    const longestMs = 'advance' in clock ? FULL_SCAN_MS : WAKE_SCAN_MS;
+    this.#schedule(Math.max(WAKE_SCAN_MS, Math.min(longestMs, first - WAKE_AHEAD_MS - wallTime(clock))));
   }
 
-  async #scan(from: number): Promise<boolean> {
-    const { table, clock } = this.#context;
+  #schedule(ms: number): void {
+    const { clock } = this.#context;
+    if (this.#isClosed || clock.now() + ms >= this.#checkAt) return;
+    this.#timer?.cancel();
+    this.#checkAt = clock.now() + ms;
+    this.#timer = clock.setTimer(() => this.#check(), ms);
+  }
+
+  #check(): void {
+    const { clock, leaseMs } = this.#context;
+    const now = Math.ceil(wallTime(clock));
+    this.#checkAt = Infinity;
+    if (clock.now() >= this.#fullScanAt) {
+      // An exclusive store has an endless lease, and no other writer.
+      this.#fullScanAt = clock.now() + Math.max(FULL_SCAN_MS, leaseMs);
+      this.#unfinished.include(0);
+      this.#timely.include(1);
+    }
+    const overdue = now - WAKE_AHEAD_MS;
+    if (this.#timely.from <= overdue) {
+      this.#backlog.include(this.#timely.from);
+      this.#timely.from = overdue + 1;
+    }
+    this.#begin(this.#unfinished, 0);
+    this.#begin(this.#backlog, overdue);
+    this.#begin(this.#timely, now + WAKE_AHEAD_MS);
+    this.#scheduleNext();
+  }
+
+  #begin(lane: Lane, until: number): void {
+    const { from } = lane;
+    if (lane.isScanning || from > until) return;
+    lane.from = Infinity;
+    lane.isScanning = true;
+    const ended = (next: number) => {
+      lane.isScanning = false;
+      lane.include(next);
+      this.#scheduleNext();
+    };
+    this.#scan(lane, from, until).then(ended, (error: unknown) => {
+      if (!this.#isClosed) this.#context.warn('ENTITY_STORE_UNAVAILABLE', describeError(error));
+      ended(from);
+    });
+  }
+
+  /** Returns the time from which the lane must be scanned next. */
+  async #scan(lane: Lane, from: number, until: number): Promise<number> {
+    const { table } = this.#context;
     const { shards } = this.#target;
-    const query = { shards, from, until: Math.ceil(wallTime(clock)) + WAKE_AHEAD_MS, limit: PAGE };
-    for (let after: DueRow | undefined; shards.length > 0 && !this.#isClosed; ) {
-      const rows = await table.call((store) => store.due({ ...query, after }));
-      if ((await Promise.all(rows.map((row) => this.#target.wake(row)))).includes(false)) return false;
+    if (shards.length === 0) return Infinity;
+    for (let after: DueRow | undefined; !this.#isClosed; ) {
+      const rows = await table.call((store) => store.due({ shards, from, until, after, limit: PAGE }));
+      for (const row of rows) {
+        await lane.slots.acquire();
+        const woken = this.#target.wake(row, lane === this.#backlog);
+        void Promise.resolve(woken).then(() => lane.slots.release());
+        if (!woken) return row.wakeAt;
+      }
       if (rows.length < PAGE) break;
       after = rows.at(-1);
     }
-    return true;
+    if (lane !== this.#timely || this.#isClosed) return Infinity;
+    const later = { shards, from: until + 1, until: Number.MAX_SAFE_INTEGER, limit: 1 };
+    return (await table.call((store) => store.due(later)))[0]?.wakeAt ?? Infinity;
   }
 }

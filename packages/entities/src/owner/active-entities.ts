@@ -1,0 +1,71 @@
+import type { Timer } from '@synod/runtime';
+import { wallTime } from '@synod/runtime/hosting';
+import type { EntityActivation } from './activation.ts';
+import type { OwnerContext } from './context.ts';
+import { WAKE_AHEAD_MS } from './waker.ts';
+
+/** How many entities a full instance examines to find an idle one. */
+const EVICTION_TRIES = 256;
+
+/** The least time between two searches for idle entities, in milliseconds. */
+const SWEEP_MS = 1_000;
+
+/** The entities in an instance's memory. It closes idle ones. */
+export class ActiveEntities {
+  readonly byRowId = new Map<string, EntityActivation>();
+  readonly #context: OwnerContext;
+  /** Cycles through the entities to find one to evict. */
+  #cursor: Iterator<EntityActivation, undefined> | undefined;
+  #sweeper: Timer | undefined;
+
+  constructor(context: OwnerContext) {
+    this.#context = context;
+  }
+
+  add(activation: EntityActivation): void {
+    this.byRowId.set(activation.row.id, activation);
+    if (!this.#sweeper) this.#sweepIn(this.#context.idleMs);
+  }
+
+  inShards(shards: readonly number[]): EntityActivation[] {
+    const wanted = new Set(shards);
+    return [...this.byRowId.values()].filter(({ row }) => wanted.has(row.location.shard));
+  }
+
+  /** Evicts an idle entity if the instance is full. Returns whether there is room for one more below `limit`. */
+  makeRoom(limit: number): boolean {
+    if (this.byRowId.size < this.#context.maxActive) return true;
+    const now = wallTime(this.#context.clock);
+    for (let tries = 0; tries < EVICTION_TRIES; tries++) {
+      const activation = this.#cursor?.next().value;
+      if (!activation) this.#cursor = this.byRowId.values();
+      if (!activation?.isIdleUntil(now)) continue;
+      activation.close();
+      return true;
+    }
+    return this.byRowId.size < limit;
+  }
+
+  close(): void {
+    for (const activation of this.byRowId.values()) activation.close();
+    this.#sweeper?.cancel();
+  }
+
+  #sweepIn(ms: number): void {
+    this.#sweeper = this.#context.clock.setTimer(() => this.#sweep(), Math.max(SWEEP_MS, ms));
+  }
+
+  #sweep(): void {
+    const { clock, idleMs } = this.#context;
+    const [now, until] = [clock.now(), wallTime(clock) + WAKE_AHEAD_MS];
+    let nextMs = idleMs;
+    for (const activation of this.byRowId.values()) {
+      const leftMs = activation.usedAt + idleMs - now;
+      if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
+      else if (activation.isIdleUntil(until)) activation.close();
+    }
+    // An unfinished iterator keeps the Map's old tables alive.
+    this.#cursor = this.#sweeper = undefined;
+    if (this.byRowId.size > 0) this.#sweepIn(nextMs);
+  }
+}

@@ -1,0 +1,76 @@
+import type { StoredSnapshot } from '../requests.ts';
+import { packBytes, unpackBytes } from '../values.ts';
+import { applyPatch, createPatch, type Patch } from './patch.ts';
+import { type EntityState, type StoredAnswers, storedSnapshotOf } from './state.ts';
+
+// A request that is repeated after a lost answer or a failover must get the snapshot after its own event. So a row
+// keeps each replaced snapshot whose caller may still wait for it, as a patch of the next one.
+
+/** How long a replaced snapshot is kept for a caller that has not been heard from again, in milliseconds. */
+const KEEP_MS = 120_000;
+
+/** The most bytes of patches in a row. Older answers are then only in memory. */
+const MAX_BYTES = 262_144;
+
+/** The header of a patch in MessagePack. */
+const HEADER_BYTES = 5;
+
+export interface KeptAnswer {
+  readonly caller: string;
+  readonly sequence: number;
+  readonly keptUntil: number;
+  readonly snapshot: StoredSnapshot;
+  /** The last stored form, which stays valid while the next snapshot is `base`. */
+  packed?: { readonly base: StoredSnapshot | null; readonly bytes: Uint8Array };
+}
+
+type PackedAnswer = [caller: string, sequence: number, keptUntil: number, patch: Patch | undefined];
+
+export const NO_ANSWERS: readonly KeptAnswer[] = [];
+
+/** Returns the answers to keep when `state` is replaced, newest first. */
+export function answersAfter(
+  kept: readonly KeptAnswer[],
+  state: EntityState,
+  callers: { mayRepeat(caller: string, sequence: number): boolean },
+  now: number,
+): readonly KeptAnswer[] {
+  const earlier =
+    kept.length === 0
+      ? kept
+      : kept.filter((each) => each.keptUntil > now && callers.mayRepeat(each.caller, each.sequence));
+  const record = state.callers.at(-1);
+  if (record?.revision !== state.revision) return earlier;
+  const [caller, sequence] = [record.caller, record.applied.at(-1) as number];
+  const snapshot = callers.mayRepeat(caller, sequence) && storedSnapshotOf(state);
+  return snapshot ? [{ caller, sequence, keptUntil: now + KEEP_MS, snapshot }, ...earlier] : earlier;
+}
+
+export function packAnswers(kept: readonly KeptAnswer[], state: EntityState, freeBytes: number): StoredAnswers {
+  const patches: Uint8Array[] = [];
+  let base = storedSnapshotOf(state);
+  let left = Math.min(freeBytes, MAX_BYTES);
+  for (const answer of kept) {
+    const { caller, sequence, keptUntil, snapshot } = answer;
+    if (answer.packed?.base !== base) {
+      const fields: PackedAnswer = [caller, sequence, keptUntil, createPatch(base, snapshot)];
+      answer.packed = { base, bytes: packBytes(fields) };
+    }
+    left -= answer.packed.bytes.length + HEADER_BYTES;
+    if (left < 0) break;
+    patches.push(answer.packed.bytes);
+    base = snapshot;
+  }
+  return { revision: state.revision, patches };
+}
+
+export function unpackAnswers(stored: StoredAnswers | undefined, state: EntityState): readonly KeptAnswer[] {
+  // An owner of 0.3.0 takes steps without updating the patches.
+  if (stored?.revision !== state.revision) return NO_ANSWERS;
+  let snapshot = storedSnapshotOf(state) as StoredSnapshot;
+  return stored.patches.map((bytes) => {
+    const [caller, sequence, keptUntil, patch] = unpackBytes(bytes) as PackedAnswer;
+    snapshot = applyPatch(snapshot, patch) as StoredSnapshot;
+    return { caller, sequence, keptUntil, snapshot };
+  });
+}

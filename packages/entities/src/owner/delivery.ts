@@ -1,0 +1,138 @@
+import { type ActorOutput, describeError, isSynodError } from '@synod/protocol';
+import type { Timer } from '@synod/runtime';
+import { wallTime } from '@synod/runtime/hosting';
+import { entityLabel, entityTooLargeError } from '../errors.ts';
+import { checkEntitiesName, checkEntityId, idOfRow } from '../ids.ts';
+import type { EntityOperation } from '../requests.ts';
+import { ENTITY_OUTBOX, type EntityMessage } from '../send-to-entity.ts';
+import { MAX_VALUE_BYTES, packArgument } from '../values.ts';
+import type { EntityHost } from './context.ts';
+import type { CachedRow } from './row.ts';
+import { Slots } from './slots.ts';
+import type { OutboxMessage } from './state.ts';
+import { WAKE_AHEAD_MS } from './waker.ts';
+
+/** The errors with which a receiver rejects a message for good. It stores them, so that a late copy of the message is rejected too. */
+export const FINAL_REJECTIONS = ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED'];
+
+/** The first and the longest pause between two tries, in milliseconds. */
+const RETRY_MS = 100;
+const MAX_RETRY_MS = 5_000;
+
+/** How long an entity may be out of memory while none of its messages can be delivered, in milliseconds. */
+const STALLED_MS = 30_000;
+
+/** The most messages of one entity that are on their way at once. */
+const MAX_IN_FLIGHT = 256;
+
+/** The messages of a step to other entities. @throws SynodError `ENTITY_INVALID`, `NOT_SERIALISABLE`, `ENTITY_TOO_LARGE`. */
+export const outboxMessagesOf = (
+  outputs: readonly ActorOutput[],
+  host: EntityHost,
+  revision: number,
+): OutboxMessage[] =>
+  outputs.flatMap((output) => {
+    if (output.kind !== 'send' || output.to !== ENTITY_OUTBOX) return [];
+    const { name, id, ...content } = output.message as EntityMessage;
+    checkEntitiesName(name);
+    checkEntityId(id);
+    const event = packArgument(name, 'event', content.event);
+    const input = 'input' in content ? packArgument(name, 'input', content.input) : undefined;
+    const bytes = event.length + (input?.length ?? 0);
+    if (bytes > MAX_VALUE_BYTES) throw entityTooLargeError('The message with its input', bytes, MAX_VALUE_BYTES);
+    const version = host.context.peers.get(name)?.version ?? 0;
+    return { key: `m${host.nextId()}`, name, id, event, revision, version, ...(input && { input }) };
+  });
+
+/** Tells the sender's machine of a rejected message. Resolves with false if that must be tried again. */
+type NotifySender = (message: OutboxMessage, code: string) => Promise<boolean>;
+
+/** Delivers the stored messages of one entity: one at a time to each receiver, and to different receivers side by side. */
+export class OutboxDelivery {
+  readonly #row: CachedRow;
+  readonly #notify: NotifySender;
+  /** The messages by receiver. */
+  readonly #queues = new Map<string, Set<OutboxMessage>>();
+  /** The receivers whose last try has failed. */
+  readonly #failing = new Set<string>();
+  readonly #slots = new Slots(MAX_IN_FLIGHT);
+  readonly #timers = new Set<Timer>();
+
+  constructor(row: CachedRow, notify: NotifySender) {
+    this.#row = row;
+    this.#notify = notify;
+  }
+
+  /** Whether the last try to each receiver has failed. The entity may then leave memory. */
+  get isStalled(): boolean {
+    return this.#failing.size === this.#queues.size;
+  }
+
+  /** Adds a message whose step is stored, and can no longer be undone. `isLoaded`: an earlier owner may have tried it. */
+  add(message: OutboxMessage, isLoaded: boolean): void {
+    const receiver = `${message.name}/${message.id}`;
+    const queue = this.#queues.get(receiver) ?? new Set();
+    this.#queues.set(receiver, queue.add(message));
+    if (queue.size === 1) void this.#deliverAll(receiver, queue, isLoaded);
+  }
+
+  close(): void {
+    for (const timer of this.#timers) timer.cancel();
+  }
+
+  async #deliverAll(receiver: string, queue: Set<OutboxMessage>, isLoaded: boolean): Promise<void> {
+    for (const message of queue) {
+      for (let pauseMs = RETRY_MS; !(await this.#deliver(message, pauseMs, isLoaded)); pauseMs *= 2) {
+        if (this.#row.isClosed) return;
+        this.#failing.add(receiver);
+        this.#postpone();
+        await this.#pause(Math.min(pauseMs, MAX_RETRY_MS));
+      }
+      this.#failing.delete(receiver);
+      queue.delete(message);
+      this.#row.removeMessages([message]);
+    }
+    this.#queues.delete(receiver);
+  }
+
+  /** Stores when a stalled entity must be loaded again. */
+  #postpone(): void {
+    const row = this.#row;
+    const now = wallTime(row.host.context.clock);
+    const leftMs = (row.state.retryAt ?? 0) - now;
+    if (this.isStalled && (leftMs <= WAKE_AHEAD_MS || leftMs > STALLED_MS))
+      void row.update({ retryAt: now + STALLED_MS });
+  }
+
+  /** Returns whether the message has taken effect, or was rejected for good. */
+  async #deliver(message: OutboxMessage, pauseMs: number, isLoaded: boolean): Promise<boolean> {
+    const row = this.#row;
+    const { peers, warn, name: own } = row.host.context;
+    const { name, id, revision, ...content } = message;
+    await this.#slots.acquire();
+    try {
+      if (row.isClosed) return false;
+      const peer = peers.get(name);
+      if (!peer)
+        throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
+      const [backlog, isRepeat] = [row.outbox?.weight ?? 0, isLoaded || pauseMs > RETRY_MS];
+      const sender: EntityOperation['sender'] = [own, idOfRow(row.id)];
+      await peer.request(id, { type: 'send', ...content, sender, backlog, isRepeat });
+      return true;
+    } catch (error) {
+      const isFinal = isSynodError(error) && FINAL_REJECTIONS.includes(error.code);
+      const text = `A message from ${row.label} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
+      if (isFinal || pauseMs > MAX_RETRY_MS) warn('ENTITY_UNDELIVERED', `${text}: ${describeError(error)}`);
+      return isFinal && this.#notify(message, error.code);
+    } finally {
+      this.#slots.release();
+    }
+  }
+
+  #pause(ms: number): Promise<unknown> {
+    return new Promise((resolve) => {
+      const timer = this.#row.host.context.clock.setTimer(() => resolve(this.#timers.delete(timer)), ms);
+      this.#timers.add(timer);
+    });
+  }
+}

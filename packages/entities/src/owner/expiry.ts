@@ -1,0 +1,32 @@
+import { wallTime } from '@synod/runtime/hosting';
+import type { BatchedTable } from '../batched-table.ts';
+import { rowIdOf } from '../ids.ts';
+import { receiptExpiry } from './receipts.ts';
+import type { CachedRow } from './row.ts';
+import { type KeyReceipt, MIN_KEEP_MS, type RowContent, stateIfReadable } from './state.ts';
+
+const loadContent = async (table: BatchedTable, id: string): Promise<RowContent | undefined> =>
+  stateIfReadable(await table.load(id));
+
+/** Deletes an expired row without an actor, unless another row still needs it. */
+export async function expireRow(row: CachedRow): Promise<void> {
+  const { context } = row.host;
+  const { actor, expiresAt, receipts, page } = row.state;
+  const now = wallTime(context.clock);
+  if (!row.exists || row.damage || actor || row.unsent > 0 || expiresAt > now) return;
+  if (page) {
+    const sender = row.host.mayNamePage(page.of, row.id) ? undefined : await loadContent(context.table, page.of);
+    const isNeeded = !sender || sender.pages?.some(({ id }) => id === row.id);
+    return isNeeded ? row.update({ expiresAt: now + MIN_KEEP_MS }) : row.delete();
+  }
+  if (!receipts.some(({ sender }) => sender)) return row.delete();
+  // The receipt of a message stays for as long as its sender may repeat it, however long that is down.
+  const check = async (receipt: KeyReceipt): Promise<KeyReceipt> => {
+    const { sender, ...settled } = receipt;
+    const table = sender && context.peers.get(sender[0])?.table;
+    const content = table && (await loadContent(table, rowIdOf(sender[1])));
+    return !content || content.pages || content.outbox.some(({ key }) => key === receipt.key) ? receipt : settled;
+  };
+  // Keep the receipts for one more `keyTtlMs`, because duplicates may still be in flight.
+  await row.update({ receipts: await Promise.all(receipts.map(check)), expiresAt: receiptExpiry(context) });
+}

@@ -1,0 +1,138 @@
+import type { PendingWrite } from '../batched-table.ts';
+import { isFullError } from '../batcher.ts';
+import { storeUnavailableError } from '../errors.ts';
+import type { EntityRow, EntityWrite } from '../store.ts';
+import type { EntityHost } from './context.ts';
+import type { RowLocation } from './side-rows.ts';
+
+/** The part of a write that depends on the entity. */
+export type RowValues = Pick<EntityWrite, 'status' | 'states' | 'wakeAt' | 'data'>;
+
+const STORED = Promise.resolve();
+
+const outdated = () =>
+  storeUnavailableError('another instance has taken the entity over, or the store has lost a write.');
+
+/**
+ * Orders the writes of one row, and fences those of unknown outcome. A failed write ends it: the failure is reported
+ * once, and its pending writes never settle.
+ */
+export abstract class FencedRow implements PendingWrite {
+  readonly id: string;
+  readonly location: RowLocation;
+  readonly host: EntityHost;
+  /** Resolves when all changes so far are stored. */
+  stored = STORED;
+  isClosed = false;
+  readonly #onFailure: (error: unknown) => void;
+  #needsFence: boolean;
+  #revision = 0;
+  #writing: EntityWrite | undefined;
+  /** The values of the next write, if they do not come from `encode`. */
+  #given: RowValues | undefined;
+  /** The resolve functions of the next write and of the write in progress. */
+  #resolveNext: (() => void) | undefined;
+  #resolveCurrent: (() => void) | undefined;
+
+  /** `needsFence`: an earlier copy of the row was closed while `isInDoubt`, under the same token. */
+  constructor(host: EntityHost, location: RowLocation, needsFence: boolean, onFailure: (error: unknown) => void) {
+    this.host = host;
+    this.id = location.id;
+    this.location = location;
+    this.#needsFence = needsFence;
+    this.#onFailure = onFailure;
+  }
+
+  get isStored(): boolean {
+    return !this.#resolveNext && !this.#resolveCurrent;
+  }
+
+  /** Whether a write may still take effect. */
+  get isInDoubt(): boolean {
+    return this.#needsFence || this.#writing !== undefined;
+  }
+
+  get exists(): boolean {
+    return this.#revision > 0;
+  }
+
+  /** Returns the values to write, or a promise after which to ask again. */
+  protected abstract encode(): RowValues | Promise<unknown>;
+
+  /**
+   * Loads the row. After a write of unknown outcome, it stores the row again at the next revision, or `blank()` if
+   * there is none. That write can then no longer take effect. If it already has, it is now known to be durable.
+   */
+  protected async read(
+    blank: () => RowValues,
+    skipsFence: boolean,
+  ): Promise<Omit<EntityRow, 'id' | 'shard'> | undefined> {
+    const row = await this.host.context.table.load(this.id);
+    this.#revision = row?.revision ?? 0;
+    if (!this.#needsFence || skipsFence) return row;
+    const values = row ?? blank();
+    await this.write(values);
+    return { ...values, data: values.data as Uint8Array, revision: this.#revision };
+  }
+
+  /** Rejects if the store has another revision. An answer that stores nothing needs this check, since no commit fences it. */
+  async verify(): Promise<void> {
+    const least = this.#revision;
+    const revision = (await this.host.context.table.load(this.id))?.revision ?? 0;
+    if (revision >= least) return this.verifyReached(revision);
+    this.host.revalidate();
+    throw outdated();
+  }
+
+  /** Waits for the pending writes. Rejects if this copy then lacks a revision that the store has reported. */
+  async verifyReached(revision: number): Promise<void> {
+    await this.stored;
+    // An expired row may have been deleted since the report.
+    if (revision > this.#revision && (this.exists || (await this.host.context.table.load(this.id)))) throw outdated();
+  }
+
+  protected write(values?: RowValues): Promise<void> {
+    this.#given = values;
+    if (this.#resolveNext) return this.stored;
+    this.stored = new Promise((resolve) => {
+      this.#resolveNext = resolve;
+    });
+    if (!this.#resolveCurrent) this.host.context.table.write(this);
+    return this.stored;
+  }
+
+  take(): EntityWrite | undefined {
+    if (this.isClosed) return undefined;
+    const values = this.#given ?? this.encode();
+    if (values instanceof Promise) {
+      values.then(
+        () => this.host.context.table.write(this),
+        (error: unknown) => this.failed(error),
+      );
+      return undefined;
+    }
+    const { id, shard, token } = this.location;
+    const { status, states, wakeAt, data } = values;
+    this.#resolveCurrent = this.#resolveNext;
+    this.#resolveNext = this.#given = undefined;
+    this.#writing = { id, shard, token, revision: this.#revision + 1, status, states, wakeAt, data };
+    return this.#writing;
+  }
+
+  committed(isStored: boolean): void {
+    const { revision, wakeAt, data } = this.#writing as EntityWrite;
+    this.#writing = undefined;
+    if (!isStored || this.isClosed) return this.failed(outdated());
+    this.#needsFence = false;
+    this.#revision = data ? revision : 0;
+    if (wakeAt) this.host.wakeBy(wakeAt);
+    this.#resolveCurrent?.();
+    this.#resolveCurrent = undefined;
+    if (this.#resolveNext) this.host.context.table.write(this);
+  }
+
+  failed(error: unknown): void {
+    if (isFullError(error)) this.#writing = undefined;
+    if (!this.isClosed) this.#onFailure(error);
+  }
+}

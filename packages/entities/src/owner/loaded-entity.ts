@@ -1,0 +1,123 @@
+import { wallTime } from '@synod/runtime/hosting';
+import { entityParkedError, entityStrandedError } from '../errors.ts';
+import { idOfRow } from '../ids.ts';
+import { Attempt } from './attempt.ts';
+import { EntityMachine, type StateListener } from './machine.ts';
+import type { CachedRow } from './row.ts';
+import { entityStatusOf, firstTimerOf, versionOf } from './state.ts';
+import { type EntityView, viewOf } from './view.ts';
+import { WAKE_AHEAD_MS } from './waker.ts';
+
+interface EntityListener extends StateListener {
+  /** Called when the entity may leave quarantine. The listener calls `start` in a turn. */
+  admitted(): void;
+}
+
+/** The row and the machine of an entity in memory. It decides when the machine starts; a read alone does not need it. */
+export class LoadedEntity {
+  readonly row: CachedRow;
+  readonly machine: EntityMachine;
+  attempt: Attempt | undefined;
+  readonly #listener: EntityListener;
+
+  constructor(row: CachedRow, listener: EntityListener) {
+    this.row = row;
+    this.machine = new EntityMachine(row, listener);
+    this.#listener = listener;
+  }
+
+  /** Whether a newer version of the machine has stored it. Its row is left as it is, for the return of that version. */
+  get isStranded(): boolean {
+    return versionOf(this.row.state.actor) > this.row.host.context.version;
+  }
+
+  get canRun(): boolean {
+    return entityStatusOf(this.row.state) === 'active' && !this.isStranded;
+  }
+
+  /** Whether an instance that can run a stranded entity is about to take it over. */
+  get awaitsNewerOwner(): boolean {
+    if (!this.isStranded) return false;
+    const stored = versionOf(this.row.state.actor);
+    return this.row.host.context.ownership().members.some(({ version, isLeaving }) => version >= stored && !isLeaving);
+  }
+
+  /** Why an event must wait. */
+  get obstacle(): string | undefined {
+    return this.attempt?.isWaiting ? 'processes have died while it ran, so it waits for its turn to start.' : undefined;
+  }
+
+  /** @throws SynodError `ENTITY_UNREADABLE`, `ENTITY_PARKED`. */
+  checkUsable(): void {
+    const { row } = this;
+    if (row.damage) throw row.damage;
+    if (this.isStranded) throw entityStrandedError(row.label, versionOf(row.state.actor), row.host.context.version);
+  }
+
+  /** Resumes an entity that a newer version has parked without migrating it. */
+  async resumeAfterRollback(): Promise<void> {
+    const { error, parkedBy = 0 } = this.row.state;
+    if (error !== null && parkedBy > this.row.host.context.version) await this.#unpark();
+  }
+
+  /** Starts the machine, unless it cannot run or has an `obstacle`. `isForMessage`: a repeated message is about to arrive. */
+  async start(isForMessage = false): Promise<void> {
+    const { row, machine } = this;
+    const { isBusy, attempts } = row.state;
+    const isUnfinished = isBusy || !!attempts?.deaths || firstTimerOf(row.state) < this.#now;
+    if (this.canRun && (isForMessage || (isUnfinished && !machine.isRunning))) {
+      if (!this.attempt || this.attempt.isOver)
+        this.attempt = new Attempt(row, machine, () => this.#listener.admitted());
+      if (this.attempt.isWaiting) return;
+      await this.attempt.count(isForMessage);
+    }
+    if (this.canRun && !machine.isRunning) await machine.restore();
+  }
+
+  /** Starts the machine if its row has work in progress, or a timer that is due soon. */
+  async startIfDue(): Promise<void> {
+    const isDue = () => this.canRun && firstTimerOf(this.row.state) <= this.#now + WAKE_AHEAD_MS;
+    if (isDue() || this.row.state.isBusy) await this.start();
+    // A migration may have moved the timer, and the row must not stay due.
+    if (isDue()) await this.machine.storeRestored();
+  }
+
+  /** Parks an entity that does not fit the machine, so that lists show it. A watcher needs migrated timers and invokes to run. */
+  async prepareRead(isWatch: boolean): Promise<void> {
+    if (!this.canRun || this.machine.isRunning) return;
+    const view = this.#view as EntityView;
+    if (view.mismatch !== undefined) await this.machine.parked(view.mismatch);
+    else if (isWatch && view.actor !== this.row.state.actor) await this.start();
+  }
+
+  /** Stores the migrated record. Its timers start later, as for any sleeping entity. */
+  async migrate(): Promise<undefined> {
+    const { row, machine } = this;
+    const view = this.#view;
+    if (!view || view.actor === row.state.actor || row.state.error !== null) return;
+    if (!machine.isRunning && !view.hasEffects && !row.state.isBusy) await machine.change({ actor: view.actor });
+    else await this.start().then(() => machine.storeRestored());
+  }
+
+  async resume(): Promise<undefined> {
+    const { row, machine } = this;
+    if (row.state.error === null) return;
+    await this.#unpark();
+    await machine.restore();
+    await machine.storeRestored();
+    if (row.state.error !== null) throw entityParkedError(row.label, row.state.error);
+  }
+
+  #unpark(): Promise<unknown> {
+    return this.machine.change({ error: null, parkedBy: undefined });
+  }
+
+  get #view(): EntityView | null {
+    const { host, id, state } = this.row;
+    return state.actor && viewOf(host.context, idOfRow(id), state.actor);
+  }
+
+  get #now(): number {
+    return wallTime(this.row.host.context.clock);
+  }
+}

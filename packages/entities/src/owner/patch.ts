@@ -1,0 +1,52 @@
+// The difference between two stored values. Libraries for JSON patches do not handle Maps, Sets, bytes or the order of keys.
+
+/** Either a new value, or the new length of a collection, the number of unchanged items at its end, and its changed items. */
+export type Patch =
+  | readonly [value: unknown]
+  | readonly [length: number, tail: number, changes: readonly (readonly [index: number, patch: Patch])[]];
+
+const classOf = (value: unknown): unknown => (typeof value === 'object' && value ? Object.getPrototypeOf(value) : null);
+
+function itemsOf(value: unknown): readonly unknown[] {
+  if (Array.isArray(value)) return value;
+  if (value instanceof Date) return [value.getTime()];
+  return value instanceof Map || value instanceof Set ? [...value] : Object.entries(value as object);
+}
+
+function withItems(like: unknown, items: unknown[]): unknown {
+  if (Array.isArray(like)) return items;
+  if (like instanceof Date) return new Date(items[0] as number);
+  if (like instanceof Set) return new Set(items);
+  const entries = items as [string, unknown][];
+  return like instanceof Map ? new Map(entries) : Object.fromEntries(entries);
+}
+
+/** Returns undefined for equal values. With `isTest`, it stops at the first difference. */
+export function createPatch(from: unknown, to: unknown, isTest = false): Patch | undefined {
+  if (Object.is(from, to)) return undefined;
+  if (to instanceof Uint8Array) return from instanceof Uint8Array && Buffer.compare(from, to) === 0 ? undefined : [to];
+  if (!classOf(to) || classOf(from) !== classOf(to)) return [to];
+  const [old, items] = [itemsOf(from), itemsOf(to)];
+  const isResized = old.length !== items.length;
+  if (isTest && isResized) return [to];
+  const maxTail = isResized ? Math.min(old.length, items.length) : 0;
+  let tail = 0;
+  while (tail < maxTail && !createPatch(old.at(-1 - tail), items.at(-1 - tail), true)) tail++;
+  const changes: [number, Patch][] = [];
+  for (let at = 0; at < items.length - tail; at++) {
+    const patch = createPatch(old[at], items[at], isTest);
+    if (patch && isTest) return [to];
+    if (patch) changes.push([at, patch]);
+  }
+  return isResized || changes.length > 0 ? [items.length, tail, changes] : undefined;
+}
+
+/** The result shares its unchanged parts with `from`. */
+export function applyPatch(from: unknown, patch: Patch | undefined): unknown {
+  if (!patch || patch.length === 1) return patch ? patch[0] : from;
+  const [length, tail, changes] = patch;
+  const old = itemsOf(from);
+  const items = Array.from({ length }, (_, at) => old.at(at < length - tail ? at : at - length));
+  for (const [at, change] of changes) items[at] = applyPatch(items[at], change);
+  return withItems(from, items);
+}

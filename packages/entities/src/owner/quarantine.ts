@@ -1,0 +1,103 @@
+import type { Clock, System, Timer } from '@synod/runtime';
+import { wallTime } from '@synod/runtime/hosting';
+
+/** The suspects are divided into this many groups, so each death of a process clears all but one of them. */
+const GROUPS = 8;
+
+/** How often the event loop is checked, and the delay that counts as a blocked process. In milliseconds. */
+const TICK_MS = 250;
+const BLOCKED_MS = 2_000;
+
+/** An entity whose process has died during several of its starts in a row. */
+export interface Suspect {
+  readonly deaths: number;
+  /** How long a start of it is watched, in milliseconds. */
+  readonly watchMs: number;
+  /** Lets it start. It stays in quarantine until it calls `leave`. */
+  admit(isAlone: boolean): void;
+}
+
+const quarantines = new WeakMap<System, Quarantine>();
+
+/** Starts the suspects of all kinds on one system in separate groups, to tell the culprit from its neighbours. */
+export class Quarantine {
+  readonly #clock: Clock;
+  readonly #waiting = new Set<Suspect>();
+  readonly #running = new Set<Suspect>();
+  #groupSize = 0;
+  /** The end of the wait before the first group. A process that dies during this wait blames no suspect. */
+  #quietUntil = 0;
+  #watchedUntil = 0;
+  #blockedAt = -Infinity;
+  #tickedAt = 0;
+  #timer: Timer | undefined;
+
+  static of(system: System, clock: Clock): Quarantine {
+    if (!quarantines.has(system)) quarantines.set(system, new Quarantine(system, clock));
+    return quarantines.get(system) as Quarantine;
+  }
+
+  constructor(system: System, clock: Clock) {
+    this.#clock = clock;
+    void system.closed.then(() => this.#timer?.cancel());
+  }
+
+  /** Whether the event loop was blocked during a watch, after a wall-clock time. */
+  wasBlockedSince(time: number): boolean {
+    this.#checkDelay();
+    return this.#blockedAt > time;
+  }
+
+  /** Call it when a counted start begins. */
+  watch(ms: number): void {
+    this.#watchedUntil = Math.max(this.#watchedUntil, this.#clock.now() + ms);
+    this.#keepTicking();
+  }
+
+  enter(suspect: Suspect): void {
+    if (this.#waiting.size + this.#running.size === 0) {
+      this.#quietUntil = this.#clock.now() + suspect.watchMs;
+      this.#groupSize = 0;
+    }
+    this.#waiting.add(suspect);
+    this.#keepTicking();
+  }
+
+  leave(suspect: Suspect): void {
+    this.#waiting.delete(suspect);
+    this.#running.delete(suspect);
+  }
+
+  #checkDelay(): void {
+    const now = this.#clock.now();
+    if (this.#timer && now - this.#tickedAt > BLOCKED_MS) this.#blockedAt = wallTime(this.#clock);
+    this.#tickedAt = now;
+  }
+
+  #keepTicking(): void {
+    this.#checkDelay();
+    this.#timer ??= this.#clock.setTimer(() => this.#tick(), TICK_MS);
+  }
+
+  #tick(): void {
+    this.#checkDelay();
+    this.#timer = undefined;
+    const now = this.#clock.now();
+    if (this.#waiting.size > 0 || now < this.#watchedUntil) this.#keepTicking();
+    if (this.#waiting.size === 0 || this.#running.size > 0 || now < this.#quietUntil) return;
+    if (this.#groupSize > 0) return this.#admitGroup();
+    // The starts of other entities must be cleared in the store first, or they would share the blame.
+    this.#quietUntil = this.#watchedUntil + TICK_MS;
+    this.#groupSize = 1;
+  }
+
+  #admitGroup(): void {
+    this.#groupSize = Math.max(this.#groupSize, Math.ceil(this.#waiting.size / GROUPS));
+    const group = [...this.#waiting].sort((a, b) => a.deaths - b.deaths).slice(0, this.#groupSize);
+    for (const suspect of group) {
+      this.#waiting.delete(suspect);
+      this.#running.add(suspect);
+      suspect.admit(group.length === 1);
+    }
+  }
+}

@@ -1,0 +1,39 @@
+import { type EntityResult, MAX_BATCH_REQUESTS } from '../requests.ts';
+import type { NumberedRequest } from './receipts.ts';
+
+/** A request, or other work that must not overlap with requests. */
+export type QueuedWork = { readonly settle: (result: EntityResult) => void } & (
+  | { readonly request: NumberedRequest }
+  | { readonly request?: undefined; readonly task: () => unknown }
+);
+
+/** Whether two requests can share a commit: both must be events, and neither a possible retry of the other. */
+const canShareTurn = ({ request: a }: QueuedWork, { request: b }: QueuedWork): boolean =>
+  a?.operation.type === 'send' &&
+  b?.operation.type === 'send' &&
+  (a.caller !== b.caller || a.sequence < b.sequence) &&
+  (a.operation.key === undefined || a.operation.key !== b.operation.key);
+
+/** Removes the work of the next turn from a queue. Only a running machine takes several events in one turn. */
+export function nextTurn(queue: QueuedWork[], isRunning: boolean): QueuedWork[] {
+  const turn = [queue.shift() as QueuedWork];
+  while (isRunning && queue.length > 0 && turn.length < MAX_BATCH_REQUESTS) {
+    const next = queue[0] as QueuedWork;
+    if (!turn.every((each) => canShareTurn(each, next))) break;
+    turn.push(queue.shift() as QueuedWork);
+  }
+  return turn;
+}
+
+/** Tells the callers of a turn to try again. Their queued requests must not overtake, so they get the same answer. */
+export function postponeTurn(turn: readonly QueuedWork[], queue: QueuedWork[], retry: string): void {
+  for (const work of [...turn, ...queue.splice(0)]) {
+    if (work.request && turn.some(({ request }) => request?.caller === work.request.caller))
+      work.settle({ retry, definite: true });
+    else queue.push(work);
+  }
+}
+
+/** Whether a request is a message that may have ended or blocked a process before. */
+export const isRepeatedMessage = ({ request }: QueuedWork): boolean =>
+  request?.operation.sender !== undefined && (request.operation.isRepeat === true || request.isFirst === false);
