@@ -177,13 +177,13 @@ it('migrates an entity on load, and parks it if the new machine lacks its state'
   await test.shutdown('a');
   const rolledBack = await test.open('a', chart('old'));
   await expect(test.settle(rolledBack.get('1').getSnapshot())).rejects.toMatchObject({
-    code: 'ENTITY_TIMEOUT',
+    code: 'ENTITY_PARKED',
     message: expect.stringContaining('stored by version 2'),
   });
-  expect(await test.ids(rolledBack.list({ state: 'new', status: 'active' }))).toEqual(['1']);
-  const waiting = rolledBack.get('1').getSnapshot();
+  expect(await test.ids(rolledBack.list({ state: 'new', status: 'parked' }))).toEqual(['1']);
   await test.open('b', chart('new'), { version: 2 });
-  expect(await test.settle(waiting)).toMatchObject({ value: 'new' });
+  await test.clock.advance(2_000);
+  expect(await test.settle(rolledBack.get('1').getSnapshot())).toMatchObject({ value: 'new' });
   for (const node of ['a', 'b']) await test.shutdown(node);
   await test.clock.advance(10);
   expect(test.clock.pending).toBe(0);

@@ -9,6 +9,8 @@ import type { AnyStateMachine } from 'xstate';
 import { type Entities, type EntitiesOptions, type EntityStore, type EntityTable, entities } from '../src/index.ts';
 import { localStore } from '../src/stores/local.ts';
 
+export const range = (count: number): number[] => [...Array(count).keys()];
+
 /** `lost`: the call takes effect, and then fails. `late`: it fails, and takes effect later. `hangs`: it has no effect and no answer. */
 export type StoreFault = 'refused' | 'lost' | 'late' | 'hangs' | undefined;
 

@@ -58,10 +58,6 @@ export class EntityServer implements ShardServer, ActivationHost {
     return this.#tokens.has(shard);
   }
 
-  tokenOf(shard: number): number | undefined {
-    return this.#tokens.get(shard);
-  }
-
   handle(batch: EntityBatch): Promise<EntityResult[]> {
     const { caller, requests, oldestOpen = 0 } = batch;
     // Polls are counted apart, so that watchers cannot crowd out requests.

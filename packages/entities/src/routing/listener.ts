@@ -3,7 +3,7 @@ import { describeError, nodeOf, SynodError } from '@synod/protocol';
 import { startRequestHandler } from '@synod/replicated/request-handler';
 import { internalsOf } from '@synod/runtime/hosting';
 import { isUpgraded, rowIdOf, shardOfRow } from '../ids.ts';
-import { MAX_REQUEST_AGE_MS } from '../owner/receipts.ts';
+import { MAX_REQUEST_AGE_MS } from '../owner/state.ts';
 import type { EntityServer } from '../owner/server.ts';
 import type { Ownership } from '../ownership.ts';
 import { type EntityBatch, type EntityResult, LONG_POLL_MS, packResults } from '../requests.ts';
