@@ -1,10 +1,12 @@
-import type { OwnershipTable } from '@synod/machines/shard-ownership';
 import { isSynodError } from '@synod/protocol';
 import type { BatchedTable } from './batched-table.ts';
 import type { EntityCalls } from './client/calls.ts';
+import { OwnerDirectory } from './client/directory.ts';
 import { entityInvalidError } from './errors.ts';
 import { checkEntityId, idOfRow, rowIdOf } from './ids.ts';
 import { stateIfReadable, versionOf } from './owner/state.ts';
+import type { Ownership } from './ownership.ts';
+import { withoutClients } from './routing/members.ts';
 import type { EntitySettings } from './settings.ts';
 import type { EntityStatus, EntitySummary, SummaryQuery } from './store.ts';
 import type { EntityListQuery, ListedEntity, MigrateAllOptions, MigrationProgress } from './types.ts';
@@ -34,7 +36,7 @@ async function storedVersion(table: BatchedTable, rowId: string): Promise<number
 export async function* listEntities(
   { version }: EntitySettings,
   table: BatchedTable,
-  { members, shards }: OwnershipTable,
+  ownership: Ownership,
   { state, status, after }: EntityListQuery = {},
 ): AsyncGenerator<ListedEntity, void> {
   if (state !== undefined && (typeof state !== 'string' || state.includes('\0')))
@@ -42,6 +44,9 @@ export async function* listEntities(
   if (![undefined, 'active', 'done', 'parked'].includes(status))
     throw entityInvalidError('status', 'use "active", "done" or "parked"');
   if (after !== undefined) checkEntityId(after);
+  // A client writes to the ownership table in order to read it, which its other lists avoid.
+  if (status === 'parked' && ownership instanceof OwnerDirectory) await ownership.update();
+  const { members, shards } = withoutClients(ownership.table$.value);
   const newest = members.length > 0 ? Math.max(...members.map((member) => member.version)) : version;
   // Only its data shows whether a rollback has stranded a row.
   const isRolledBack = shards.some((shard) => shard.version > newest);

@@ -122,7 +122,7 @@ async function startInstance(
       checkEntityId(id);
       return new EntityHandle(settings, calls, id) as unknown as Entity;
     },
-    list: (query) => listEntities(settings, table, ownership.table$.value, query),
+    list: (query) => listEntities(settings, table, ownership, query),
     migrateAll: (options) => migrateEntities(settings, table, calls, options),
     emitted$: emitted$.asObservable(),
     status,

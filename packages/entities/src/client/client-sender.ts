@@ -11,7 +11,8 @@ import type { EntityRouter } from './router.ts';
 /** The time between two reads for a watcher that reaches no owner, in milliseconds. */
 const POLL_MS = 500;
 
-const isRead = ({ type }: EntityOperation) => type === 'read' || type === 'watch' || type === 'poll';
+const isRead = ({ type, isMigration }: EntityOperation) =>
+  (type === 'read' && !isMigration) || type === 'watch' || type === 'poll';
 
 /** Sends the batches of a client. It answers reads from the store, so that they need no host. */
 export class ClientSender {
@@ -30,7 +31,7 @@ export class ClientSender {
   async send(batch: EntityBatch, delivery: RequestDelivery): Promise<EntityResult[]> {
     const operations = batch.requests.map(({ operation }) => operation);
     // Only an owner can tell a watcher of every step.
-    const router = operations.every(({ type }) => type === 'read') ? undefined : this.#router;
+    const router = operations.every((each) => each.type === 'read' && isRead(each)) ? undefined : this.#router;
     const results = router ? await router.send(batch, delivery) : notHandled(batch, '');
     let stored: EntityResult | undefined;
     for (const [at, operation] of operations.entries()) {

@@ -45,6 +45,12 @@ export class OwnerDirectory implements Ownership {
     });
   }
 
+  /** Waits for a recent table. If the read fails, the table stays as it was. */
+  async update(): Promise<void> {
+    this.refresh();
+    await this.#reading;
+  }
+
   demand(demand: VersionDemand): void {
     this.#demands.set(demand.shard, demand);
   }

@@ -24,7 +24,8 @@ export class Quarantine {
   readonly #clock: Clock;
   readonly #waiting = new Set<Suspect>();
   readonly #running = new Set<Suspect>();
-  #groupSize = 0;
+  /** The number of deaths of the suspects that are being started, and the size of their groups. */
+  #round: { readonly deaths: number; readonly size: number } | undefined;
   /** The end of the wait before the first group. A process that dies during this wait blames no suspect. */
   #quietUntil = 0;
   #watchedUntil = 0;
@@ -57,7 +58,7 @@ export class Quarantine {
   enter(suspect: Suspect): void {
     if (this.#waiting.size + this.#running.size === 0) {
       this.#quietUntil = this.#clock.now() + suspect.watchMs;
-      this.#groupSize = 0;
+      this.#round = undefined;
     }
     this.#waiting.add(suspect);
     this.#keepTicking();
@@ -85,15 +86,18 @@ export class Quarantine {
     const now = this.#clock.now();
     if (this.#waiting.size > 0 || now < this.#watchedUntil) this.#keepTicking();
     if (this.#waiting.size === 0 || this.#running.size > 0 || now < this.#quietUntil) return;
-    if (this.#groupSize > 0) return this.#admitGroup();
+    if (this.#round) return this.#admitGroup();
     // The starts of other entities must be cleared in the store first, or they would share the blame.
     this.#quietUntil = this.#watchedUntil + TICK_MS;
-    this.#groupSize = 1;
+    this.#round = { deaths: 0, size: 0 };
   }
 
   #admitGroup(): void {
-    this.#groupSize = Math.max(this.#groupSize, Math.ceil(this.#waiting.size / GROUPS));
-    const group = [...this.#waiting].sort((a, b) => a.deaths - b.deaths).slice(0, this.#groupSize);
+    const deaths = [...this.#waiting].reduce((least, each) => Math.min(least, each.deaths), Infinity);
+    const next = [...this.#waiting].filter((each) => each.deaths === deaths);
+    const size = Math.max(this.#round?.deaths === deaths ? this.#round.size : 0, Math.ceil(next.length / GROUPS));
+    const group = next.slice(0, size);
+    this.#round = { deaths, size };
     for (const suspect of group) {
       this.#waiting.delete(suspect);
       this.#running.add(suspect);
