@@ -179,8 +179,19 @@ function matches(term: SymbolicTerm, pattern: unknown, want: boolean): Condition
   return [[constrainField(term, () => (want ? texts : ['', '~', 'a', '1', ...texts.map((text) => `${text}~`)]))]];
 }
 
+/** Sampling a pattern with a Unicode class such as `\p{L}` is slow, and the analysis meets the same pattern many times. */
+const samples = new Map<string, readonly string[]>();
+const MAX_SAMPLED_PATTERNS = 1_000;
+
 /** Returns strings that match a pattern, shortest first, or none if fast-check does not support the pattern. */
 export function stringsMatching(pattern: RegExp): readonly string[] {
+  const texts = samples.get(String(pattern)) ?? sampleStrings(pattern);
+  if (samples.size >= MAX_SAMPLED_PATTERNS) samples.clear();
+  samples.set(String(pattern), texts);
+  return texts;
+}
+
+function sampleStrings(pattern: RegExp): readonly string[] {
   const flags = pattern.flags.replace(/[gyi]/g, '');
   try {
     const texts = fc.sample(fc.stringMatching(new RegExp(pattern.source, flags)), { seed: SEED, numRuns: 30 });
