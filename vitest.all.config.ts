@@ -36,8 +36,12 @@ const PARTS = {
     include: [
       'machines/{test,src/**/test}/**/*.test.ts',
       'packages/{checker,clocks,experiments,quorum,statechart,test-support}/test/**/*.test.ts',
+      'packages/examples/test/examples.test.ts',
+      'packages/kv/test/{commit/serializable,schedule/schedule,shards/faults}.test.ts',
+      'packages/replicated/test/coordination/simulation.test.ts',
       'packages/testgen/test/{generate,mutation,search,world}/*.test.ts',
       'packages/validator/test/simulated.test.ts',
+      'runtime/test/cluster/{churn,reconnector,roll-call}.test.ts',
     ],
     testTimeout: 3_600_000,
     tags: (test.tags ?? []).map((tag) => ({ ...tag, timeout: 3_600_000 })),

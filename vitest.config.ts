@@ -17,15 +17,47 @@ const builtModules: Plugin = {
   },
 };
 
+/** The files that take longest, as `.ci/run` prints them. Within each part, the slowest comes first. */
+const LONGEST = [
+  // proofs
+  'test-support/test/mutants',
+  'machines/test/mutants',
+  'machines/test/models',
+  'raft/test/swarm',
+  'examples/test/examples',
+  'kv/test/schedule/schedule',
+  'multi-paxos/test/simulation',
+  'kv/test/shards/faults',
+  'testgen/test/generate/generate',
+  'testgen/test/generate/roles',
+  // clusters
+  'docs/test/snippets',
+  'cli/test/upgrade',
+  'cli/test/machines',
+  'bench/test/benches',
+  'docs/test/clusters',
+  'entities/test/upgrade/rolling',
+  // package
+  'cli/test/install',
+  'examples/test/apps',
+  'cli/test/lease-tutorial',
+  // browser
+  'docs/test/site.browser',
+  // units
+  'cli/test/experiment',
+  'runtime/test/transport/frames.fuzz',
+  'examples/test/races',
+  'bench/test/planted',
+  'examples/test/runners',
+  'cli/test/files.fuzz',
+  'entities/test/simulation',
+];
+
 /** Starts the slowest files first. A fresh checkout has no cached durations, and could run them last, on one core. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLongest = ({ moduleId }: TestSpecification) =>
-      /\/(machines\/test\/(mutants|models)|test\/(apps|install|machines|snippets|.*tutorial))\.test\.ts$/.test(
-        moduleId,
-      );
-    const sorted = await super.sort(files);
-    return [...sorted.filter(isLongest), ...sorted.filter((file) => !isLongest(file))];
+    const longest = LONGEST.flatMap((name) => files.filter(({ moduleId }) => moduleId.endsWith(`/${name}.test.ts`)));
+    return [...new Set([...longest, ...(await super.sort(files))])];
   }
 }
 
