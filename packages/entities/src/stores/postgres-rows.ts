@@ -22,23 +22,24 @@ const successor = (id: string | undefined): string => (id === undefined ? '' : `
 
 const safeTime = (time: number): number => Math.min(Math.max(-1, time), Number.MAX_SAFE_INTEGER);
 
-/** The data of all writes is one binary parameter. All commits lock rows in the order of their ids, so they cannot deadlock. */
+/** The data of all writes is one binary parameter. Commits update rows in the order of their ids, which avoids deadlocks. */
 function encodeWrites(writes: readonly EntityWrite[]): [columns: object[], data: Buffer] {
   const sorted = writes.toSorted(byId);
   let end = 1;
   const columns = sorted.map(({ id, shard, token, revision, status, states, wakeAt, data }) => {
     const start = end;
     end += data?.length ?? 0;
+    // The keys are in the order of jsonb, which saves the server a sort for each row.
     return {
       id,
-      shard,
-      token,
-      revision,
-      status,
-      states,
-      wake_at: wakeAt === null ? undefined : safeTime(wakeAt),
-      start,
       size: data?.length,
+      shard,
+      start,
+      token,
+      states,
+      status,
+      wake_at: wakeAt === null ? undefined : safeTime(wakeAt),
+      revision,
     };
   });
   return [columns, Buffer.concat(sorted.flatMap(({ data }) => data ?? []))];
@@ -90,7 +91,7 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
     async load(ids, postpone) {
       const rows = await set.read<LoadedRow | string>(
         ({ identity }) =>
-          identity && postpone
+          identity && postpone && ids.length > 1
             ? `SELECT ${schema}.entity_load_some($1, $2, ${MAX_ROW_BYTES})`
             : `SELECT ${schema}.entity_load($1, $2)`,
         set.id,

@@ -33,7 +33,14 @@ CREATE VIEW ${schema}.entity_history_view AS
   SELECT s.name, h.id, sequence, to_timestamp(at / 1e3) AS at, record
   FROM ${schema}.entity_sets s JOIN ${schema}.entity_history h ON set_id = s.id;`;
 
+const WRITES = `
+    SELECT *, hashtextextended(status || states::text, 0) AS state_hash, substr(bytes, start, size) AS data
+    FROM jsonb_to_recordset(writes) AS (id text, shard integer, token bigint, revision bigint, status text,
+      states text[], wake_at bigint, start integer, size integer,
+      updated_at bigint, entered_at bigint, version bigint, error text, fields jsonb, history jsonb)`;
+
 /**
+ * One statement makes all updates, since starting one costs as much as a row. Its join on `ctid` has only one plan.
  * Unlike schema 1, it waits only briefly for a row, since an assignment waits for it in turn. A write's `history` has the
  * records to `put`, and drops those before the sequence number `from`.
  */
@@ -44,25 +51,31 @@ DECLARE
   now_ms bigint := date_part('epoch', now()) * 1000;
   current_tokens bigint[];
   refused text[] := '{}';
+  updated text[];
+  is_done boolean;
   w record;
 BEGIN
   PERFORM pg_advisory_xact_lock_shared(${LOCK_CLASS}, the_set);
   SELECT tokens INTO STRICT current_tokens FROM ${schema}.entity_sets WHERE id = the_set;
   LOCK ${schema}.entities IN ROW EXCLUSIVE MODE;
   SET LOCAL lock_timeout = '500ms';
-  FOR w IN
-    SELECT *, hashtextextended(status || states::text, 0) AS state_hash, substr(bytes, start, size) AS data
-    FROM jsonb_to_recordset(writes) AS (id text, shard integer, token bigint, revision bigint, status text,
-      states text[], wake_at bigint, start integer, size integer,
-      updated_at bigint, entered_at bigint, version bigint, error text, fields jsonb, history jsonb)
-  LOOP
+  WITH changed AS (
+    UPDATE ${schema}.entities e SET revision = u.revision, wake_at = u.wake_at, state_hash = u.state_hash,
+      status = u.status, states = u.states, data = u.data, updated_at = coalesce(u.updated_at, now_ms),
+      entered_at = u.entered_at, version = u.version, error = u.error, fields = u.fields
+    FROM (${WRITES}) u,
+      LATERAL (SELECT ctid FROM ${schema}.entities WHERE set_id = the_set AND id = u.id LIMIT 1) stored
+    WHERE e.ctid = stored.ctid AND e.revision = u.revision - 1
+      AND u.revision <> 1 AND u.size IS NOT NULL AND u.token = current_tokens[u.shard + 1]
+    RETURNING u.id, u.history
+  )
+  SELECT array_agg(id), count(*) = jsonb_array_length(writes) AND count(history) = 0 INTO updated, is_done FROM changed;
+  IF is_done THEN RETURN '[]'; END IF;
+  FOR w IN SELECT *, id IN (SELECT unnest(updated)) AS is_updated FROM (${WRITES}) u LOOP
     IF current_tokens[w.shard + 1] IS DISTINCT FROM w.token THEN
       FOUND := false;
     ELSIF w.revision <> 1 AND w.size IS NOT NULL THEN
-      UPDATE ${schema}.entities SET revision = w.revision, wake_at = w.wake_at, state_hash = w.state_hash,
-        status = w.status, states = w.states, data = w.data, updated_at = coalesce(w.updated_at, now_ms),
-        entered_at = w.entered_at, version = w.version, error = w.error, fields = w.fields
-        WHERE set_id = the_set AND id = w.id AND revision = w.revision - 1;
+      FOUND := w.is_updated;
     ELSIF w.size IS NOT NULL THEN
       INSERT INTO ${schema}.entities (set_id, shard, revision, wake_at, state_hash, id, status, states, data,
           updated_at, entered_at, version, error, fields)

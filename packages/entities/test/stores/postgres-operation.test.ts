@@ -254,7 +254,7 @@ function testMigration(): void {
     await admin.query(postgresSchema());
     await expect.poll(() => beat().then(() => texts.at(-1)), SLOWLY).toContain('entity_is');
     expect(await table.commit([entityWrite('x', { revision: 2 })])).toEqual([]);
-    expect(await table.load(['x'], () => {})).toMatchObject([{ revision: 2 }]);
+    expect(await table.load(['x', 'y'], () => {})).toMatchObject([{ revision: 2 }]);
   });
 }
 
