@@ -81,11 +81,14 @@ export class BatchedTable {
     this.#loads = new Batcher(host, {
       take: (waiting) => this.#takeLoads(waiting),
       send: (loads, lane) => this.#load(loads, `load ${lane}`),
+      mayRepeat: () => true,
       fail: ({ reject }, error) => reject(error),
     });
     this.#writes = new Batcher(host, {
       take: takeWrites,
       send: (writes, lane) => this.#commit(writes, `commit ${lane}`),
+      // Revisions start again after a deletion, so its late first copy could delete a new entity.
+      mayRepeat: ({ write, doubt }) => write.data !== null || !doubt,
       fail: ({ pending, doubt }, error) => pending.failed(doubt ?? error),
     });
   }

@@ -26,6 +26,8 @@ export interface BatchWork<Request, Row> {
   take(waiting: Set<Request>): Row[];
   /** Makes one call. Answers the rows only if it succeeds. */
   send(rows: readonly Row[], lane: string): Promise<void>;
+  /** Whether a row of a failed batch may be sent again. If not, it fails and becomes a suspect. */
+  mayRepeat(row: Row): boolean;
   fail(row: Row, error: unknown): void;
 }
 
@@ -173,8 +175,13 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
       if (isFullError(error)) this.#storeAnswered();
       else if (rows.length === 1) this.#suspect(first.id, error);
       if (rows.length === 1) return this.#work.fail(first, error);
-      // Deletions and small rows are the most likely to succeed.
-      for (const row of rows.toSorted((a, b) => (a.bytes ?? 0) - (b.bytes ?? 0))) this.#sendAlone(row, 'split', error);
+      // On a full disk, small rows are the most likely to succeed.
+      for (const row of rows.toSorted((a, b) => (a.bytes ?? 0) - (b.bytes ?? 0)))
+        if (this.#work.mayRepeat(row)) this.#sendAlone(row, 'split', error);
+        else {
+          this.#suspect(row.id, error);
+          this.#work.fail(row, error);
+        }
     }
   }
 

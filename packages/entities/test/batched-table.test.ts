@@ -80,6 +80,7 @@ test('on a full disk, a write that frees space passes beside any number of other
   const { commit, after } = await failingFor((id) => id !== 'shrinks', full);
   const calls = [...numberedIds(200), 'shrinks'].map((id) => commit(id));
   expect((await after(0, calls)).indexOf('ok')).toBe(200);
+  expect(await after(0, [commit('x'), commit('shrinks', { revision: 2, data: null })])).toEqual(['failed', 'ok']);
   await expect(calls[0]).rejects.toMatchObject({ cause: { code: 'STORAGE_FULL', definite: true } });
 });
 
@@ -91,6 +92,13 @@ test.each(['is refused', 'finds the disk full'])('an unknown write stays unknown
     },
   }));
   await Promise.all(['x', 'y'].map((id) => expect(commit(id)).rejects.toThrow('broken')));
+});
+
+test('an unknown deletion is not repeated, and its next try is alone', async () => {
+  const { commit, after } = await failingFor((id) => id === 'bad', throws);
+  const deleteBoth = () => ['good', 'bad'].map((id) => commit(id, { data: null }));
+  expect(await after(0, deleteBoth())).toEqual(['failed', 'failed']);
+  expect(await after(0, deleteBoth())).toEqual(['ok', 'failed']);
 });
 
 test('loads of large rows shrink to about a megabyte', async () => {

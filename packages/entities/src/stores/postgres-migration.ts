@@ -41,7 +41,7 @@ export class PostgresMigration {
     const { query, schema } = this.#database;
     const [encoding, exists] = await query(`SELECT to_json(current_setting('server_encoding'));
       SELECT 'true' FROM pg_tables WHERE schemaname = '${this.#name}' AND tablename = 'entity_schema'`);
-    if (encoding !== 'UTF8' && encoding !== 'SQL_ASCII')
+    if (!/^(UTF8|SQL_ASCII)$/.test(String(encoding)))
       throw new SynodError(
         'POSTGRES_INVALID',
         `The database's encoding ${encoding} cannot store every id; use a database with the encoding UTF8.`,
