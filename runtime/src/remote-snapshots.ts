@@ -1,5 +1,5 @@
 import { type Address, actorOf, address, type Message, nodeOf, SynodError } from '@synod/protocol';
-import { Observable, ReplaySubject, type Subscriber, share } from 'rxjs';
+import { Observable, ReplaySubject } from 'rxjs';
 import * as v from 'valibot';
 import type { Cell } from './cell.ts';
 import type { Clock, Timer } from './clock.ts';
@@ -10,7 +10,7 @@ import { SYSTEM_ACTOR, WATCH_RENEWAL_MS } from './watches.ts';
 
 /** A subscription to a remote actor's snapshots. */
 interface Read {
-  readonly subscriber: Subscriber<RemoteSnapshot>;
+  readonly snapshots$: ReplaySubject<RemoteSnapshot>;
   /** The last version that arrived. */
   seen: string;
   /** The incarnation of the node that sent that version. */
@@ -33,7 +33,6 @@ export class RemoteSnapshots {
   readonly #self: Address;
   readonly #publisher: SnapshotPublisher;
   readonly #reads = new Map<Address, Read>();
-  readonly #shared = new Map<Address, Observable<RemoteSnapshot>>();
 
   constructor(host: RemoteHost) {
     this.#host = host;
@@ -43,12 +42,19 @@ export class RemoteSnapshots {
 
   /** Emits an actor's current snapshot, then each new one. Local subscribers share one remote subscription. */
   of(actor: Address): Observable<RemoteSnapshot> {
-    let shared = this.#shared.get(actor);
-    if (!shared) {
-      shared = this.#read(actor).pipe(share({ connector: () => new ReplaySubject(1) }));
-      this.#shared.set(actor, shared);
-    }
-    return shared;
+    return new Observable((subscriber) => {
+      const known = this.#reads.get(actor);
+      const read = known ?? {
+        snapshots$: new ReplaySubject<RemoteSnapshot>(1),
+        seen: '',
+        incarnationId: undefined,
+        renewal: undefined,
+      };
+      this.#reads.set(actor, read);
+      read.snapshots$.subscribe(subscriber);
+      if (!known) this.#ask(actor, read);
+      return () => read.snapshots$.observed || this.#end(actor, read);
+    });
   }
 
   /** Handles a control message from another node, or from this one. Returns false for other messages. */
@@ -73,21 +79,17 @@ export class RemoteSnapshots {
 
   close(): void {
     this.#publisher.close();
-    for (const { subscriber } of [...this.#reads.values()]) subscriber.complete();
+    for (const [actor, read] of [...this.#reads]) this.#end(actor, read);
   }
 
-  #read(actor: Address): Observable<RemoteSnapshot> {
-    return new Observable((subscriber) => {
-      const read: Read = { subscriber, seen: '', incarnationId: undefined, renewal: undefined };
-      this.#reads.set(actor, read);
-      this.#ask(actor, read);
-      return () => {
-        read.renewal?.cancel();
-        this.#reads.delete(actor);
-        this.#shared.delete(actor);
-        this.#send(address(SYSTEM_ACTOR, nodeOf(actor)), { type: 'Unobserve', actor: actorOf(actor) });
-      };
-    });
+  /** Forgets a read before its subscribers are told, so that one which subscribes again starts a new read. */
+  #end(actor: Address, read: Read, error?: SynodError): void {
+    if (this.#reads.get(actor) !== read) return;
+    read.renewal?.cancel();
+    this.#reads.delete(actor);
+    this.#send(address(SYSTEM_ACTOR, nodeOf(actor)), { type: 'Unobserve', actor: actorOf(actor) });
+    if (error) read.snapshots$.error(error);
+    else read.snapshots$.complete();
   }
 
   /** Requests the next snapshot, and repeats the request periodically, because the node may be unreachable. */
@@ -101,20 +103,19 @@ export class RemoteSnapshots {
   #observed(actor: Address, { status, life, version, snapshot }: ObservedMessage): void {
     const read = this.#reads.get(actor);
     if (!read) return;
-    const { subscriber } = read;
     if (status === 'unknown') {
-      if (read.incarnationId === undefined) subscriber.error(actorUnknown(actor));
+      if (read.incarnationId === undefined) this.#end(actor, read, actorUnknown(actor));
       // The actor ended, but the notification was lost. If the node has restarted, the actor may not have started yet.
-      else if (read.incarnationId === life) subscriber.complete();
+      else if (read.incarnationId === life) this.#end(actor, read);
       return;
     }
     read.incarnationId = life;
     if (snapshot && version !== undefined && version !== read.seen) {
       read.seen = version;
-      subscriber.next(snapshot as unknown as RemoteSnapshot);
+      read.snapshots$.next(snapshot as unknown as RemoteSnapshot);
     }
-    if (status === 'ended') subscriber.complete();
-    else if (!subscriber.closed) this.#ask(actor, read);
+    if (status === 'ended') this.#end(actor, read);
+    else if (read.snapshots$.observed) this.#ask(actor, read);
   }
 
   #send(to: Address, message: SnapshotControl): void {

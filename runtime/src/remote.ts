@@ -1,5 +1,5 @@
 import { type Address, address, type Message } from '@synod/protocol';
-import { defer, type Observable } from 'rxjs';
+import type { Observable } from 'rxjs';
 import type { AnyStateMachine, ContextFrom, OutputFrom, StateValueFrom } from 'xstate';
 import type { AskOptions } from './asks.ts';
 import type { EventOf, UntypedMessage } from './typing.ts';
@@ -59,7 +59,7 @@ export function remoteNode(
       const to = address(name, node);
       const actor: RemoteActor = {
         address: to,
-        snapshots$: defer(() => snapshots.of(to)),
+        snapshots$: snapshots.of(to),
         send: (message: Message) => system.send(to, message),
         ask: (message, options) => system.ask(to, message, options),
       };

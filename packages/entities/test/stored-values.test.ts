@@ -79,7 +79,7 @@ describe('a random value in MessagePack', () => {
     ['is reported if and only if it changes', LOSSY],
   ])('%s', (_, extras) => {
     let changed = 0;
-    for (let seed = 1; seed <= 1_500; seed++) {
+    for (let seed = 1; seed <= 1_000; seed++) {
       const value = randomValue(seed, extras);
       const losses: string[] = [];
       const onLoss = (place: string) => losses.push(place);

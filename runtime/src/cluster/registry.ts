@@ -1,5 +1,5 @@
 import { type Address, actorOf, address, isActorName, nodeOf, SynodError } from '@synod/protocol';
-import { distinctUntilChanged, filter, map, type Observable, startWith } from 'rxjs';
+import { distinctUntilChanged, filter, map, Observable } from 'rxjs';
 import { checkRegistryName, notLocalActorError } from './errors.ts';
 import type { GossipedFacts } from './facts.ts';
 
@@ -71,9 +71,12 @@ export class FactRegistry implements Registry {
 
   changes$(name: string): Observable<readonly Address[]> {
     check(name);
-    return this.#host.facts.changed$.pipe(
+    // `startWith` would add 3 kB to a bundle for browsers.
+    return new Observable<string>((subscriber) => {
+      subscriber.next(PREFIX + name);
+      return this.#host.facts.changed$.subscribe(subscriber);
+    }).pipe(
       filter((key) => key === PREFIX + name),
-      startWith(undefined),
       map(() => this.lookup(name)),
       distinctUntilChanged((a, b) => a.join() === b.join()),
     );
