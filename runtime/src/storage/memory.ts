@@ -1,6 +1,6 @@
 import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol';
 import { Subject } from 'rxjs';
-import { changePages, readPages, type SortedPages } from './sorted-pages.ts';
+import { createMemoryTable } from './memory-table.ts';
 import { assertStorableChange } from './storable.ts';
 import type { Storage, StorageTable } from './storage.ts';
 import {
@@ -46,7 +46,7 @@ class InMemory implements MemoryStorage {
   readonly erasing$ = new Subject<string>();
   readonly #commit: (done: () => void) => void;
   readonly #actors = new Map<string, DurableState>();
-  readonly #tables = new Map<string, SortedPages>();
+  readonly #tables = new Map<string, ReturnType<typeof createMemoryTable>>();
   #node: string | undefined;
   #incarnation = 0;
   #isOpen = false;
@@ -111,17 +111,18 @@ class InMemory implements MemoryStorage {
   }
 
   table(name: string): StorageTable {
-    const pages = () => this.#tables.get(name) ?? [];
+    const table = this.#tables.get(name) ?? createMemoryTable();
+    this.#tables.set(name, table);
     const reader = () => {
       this.#assertOpen();
-      return readPages(pages());
+      return table.reader;
     };
     return {
       read: async (query) => query(reader()),
       reader,
       write: async (changes) => {
         this.#assertOpen();
-        return this.#enqueue(() => this.#tables.set(name, changePages(pages(), changes)));
+        return this.#enqueue(() => table.apply(changes));
       },
     };
   }

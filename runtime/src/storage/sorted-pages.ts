@@ -17,7 +17,7 @@ const GROUP_BYTES = 262_144;
 const MEASURE_BYTES = 512;
 const LENGTH_BYTES = 3;
 
-const NO_BYTES = new Uint8Array(0);
+export const NO_BYTES = new Uint8Array(0);
 const bytesOfPage = (page: Page): number => page[0].length + page[1].length;
 
 const NOT_ASCII = /[\u0080-\uffff]/;
@@ -90,7 +90,7 @@ function spliceValue(values: Uint8Array, start: number, end: number, value: Uint
   next.set(values.subarray(0, start));
   next.set(rest, next.length - rest.length);
   if (value) {
-    next.set([value.length, value.length >>> 8, value.length >>> 16], start);
+    for (let at = 0; at < LENGTH_BYTES; at++) next[start + at] = value.length >>> (8 * at);
     next.set(value, start + LENGTH_BYTES);
   }
   return next;
@@ -121,12 +121,15 @@ function groupsOf(pages: readonly Page[]): SortedPages {
 /** Applies changes, and copies their values. Pages are removed when they are empty, and are never merged. */
 export function changePages(before: SortedPages, changes: readonly TableChange[]): SortedPages {
   const groups = before.slice();
+  /** The groups that this call has made, and may therefore change. */
+  const copies = new Set<readonly Page[]>();
   const steps = (page: Page | undefined) => (page ? Math.ceil(bytesOfPage(page) / MEASURE_BYTES) : 0);
   for (const [text, value] of changes) {
     const key = sortableKey(text);
     const { groupAt, group, pageAt, page } = locate(groups, key);
     const pages = changePage(page, [key, value]);
-    const next = group.slice();
+    const next = copies.has(group) ? (group as Page[]) : group.slice();
+    copies.add(next);
     next.splice(pageAt, 1, ...pages);
     if (pages.length === 1 && steps(pages[0]) <= steps(page)) groups[groupAt] = next;
     else groups.splice(groupAt, 1, ...groupsOf(next));
@@ -138,7 +141,7 @@ export const readPages = (groups: SortedPages): TableReader => ({
   get(text) {
     const key = sortableKey(text);
     const { page } = locate(groups, key);
-    if (!page) return undefined;
+    if (!page?.[0].includes(key)) return undefined;
     const { valueAt, isFound } = seek(page, key);
     return isFound ? page[1].subarray(valueAt + LENGTH_BYTES, skip(page[1], valueAt)) : undefined;
   },
