@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { internalsOf } from '@synod/runtime/hosting';
 import type { EntityStore } from '../store.ts';
+import { warnOfHiddenEntities } from './node-data.ts';
 import { PostgresMigration } from './postgres-migration.ts';
 import { JoinedHeartbeats, postgresOwnership } from './postgres-ownership.ts';
 import { PostgresConnections, type PostgresPool } from './postgres-pool.ts';
@@ -68,6 +69,7 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
   return {
     async open({ system, name, shards, onReset }) {
       const { warn } = internalsOf(system).host;
+      await warnOfHiddenEntities(system, name);
       const release = connections.retain();
       try {
         await migration.prepare();

@@ -12,12 +12,12 @@ import {
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/hosting';
 import * as v from 'valibot';
-import type { EntityStore, EntityTable } from '../store.ts';
+import type { EntityStore, EntityTable, EntityWrite } from '../store.ts';
 import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf, storageTableOf } from './node-data.ts';
 import { ReplicaHealth } from './replica-health.ts';
 import { type EntityTableCommand, entityTableMachine, type TableReplica } from './replicated-state.ts';
 import { readLayers } from './row-layers.ts';
-import { RowTables, rowChunkSchema, rowKeySchema } from './row-tables.ts';
+import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
 import { RowWriter } from './row-writer.ts';
 import { rowQueries } from './sorted-rows.ts';
 import { StoreGuard } from './store-guard.ts';
@@ -117,6 +117,10 @@ async function openGroup(system: System, name: string, { peers, join = false, ra
   return { system, name, replica, tables, writer, guard, changeMembers, close };
 }
 
+/** A write may hold the Buffer that `load` returned. */
+const sendableWrite = (write: EntityWrite): EntityWrite =>
+  Buffer.isBuffer(write.data) ? { ...write, data: sendableBytes(write.data) } : write;
+
 /** Gives the refusal for a quota a code that ends like those for a full disk. */
 function throwAsFull(error: unknown): never {
   if (!isSynodError(error, 'REPLICATED_QUOTA_REACHED')) throw error;
@@ -164,6 +168,6 @@ function tableOn(
         isStarting = false;
         return execute({ type: 'ownership', shards, update: { ...update, member } }, 'ownership');
       }),
-    commit: (writes) => execute({ type: 'commit', shards, layerBytes, writes }, 'refused'),
+    commit: (writes) => execute({ type: 'commit', shards, layerBytes, writes: writes.map(sendableWrite) }, 'refused'),
   };
 }

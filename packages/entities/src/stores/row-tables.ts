@@ -24,6 +24,10 @@ export const rowChunkSchema = v.object({
 });
 export type RowChunk = v.InferOutput<typeof rowChunkSchema>;
 
+/** Transports refuse a Buffer. */
+export const sendableBytes = ({ buffer, byteOffset, length }: Uint8Array): Uint8Array =>
+  new Uint8Array(buffer, byteOffset, length);
+
 /** A table in the node's storage with the rows that result from the first `layers` layers. */
 export class RowTable {
   readonly #table: StorageTable;
@@ -70,7 +74,7 @@ export class RowTable {
     let bytes = 0;
     for (const key of this.keysFrom(from)) {
       const value = reader.get(key) as Uint8Array;
-      entries.push([key, value]);
+      entries.push([key, sendableBytes(value)]);
       bytes += key.length + value.length;
       if (bytes >= CHUNK_BYTES) break;
     }

@@ -1,6 +1,8 @@
+import { createMemoryNetwork, createSystem } from '@synod/runtime';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { type ReplicatedStoreOptions, replicatedStore } from '../../src/stores/replicated.ts';
+import { localStore } from '../../src/stores/local.ts';
+import { type ReplicatedStoreOptions, recoverStore, replicatedStore } from '../../src/stores/replicated.ts';
 import { testStoreContract } from './contract.ts';
 import {
   ALL_DUE,
@@ -18,7 +20,7 @@ import {
 const peersOf = (node: string) => ['a', 'b', 'c'].filter((other) => other !== node);
 
 function createNodes() {
-  const nodes = new MemoryNodes({});
+  const nodes = new MemoryNodes({ serialise: true });
   onTestFinished(() => nodes.shutdown());
   const start = async (node: string, options: Partial<ReplicatedStoreOptions> = {}, shards = SHARDS) => {
     const store = replicatedStore({ peers: peersOf(node), raft: { snapshotBytes: 65_536 }, ...options });
@@ -65,6 +67,21 @@ test('a new member gets rows and tokens from a snapshot, and keeps them after a 
   const { table } = await start('b', { peers: ['a'], join: true });
   expect(await table.due({ ...ALL_DUE, limit: 1_000 })).toHaveLength(800);
   expect(await table.commit([entityWrite('old'), entityWrite('x0', { token: 1, revision: 2 })])).toEqual(['old']);
+});
+
+test('local rows in LMDB reach another node after recoverStore', async () => {
+  const network = createMemoryNetwork({ serialise: true });
+  const start = async (node: string) => {
+    const system = await createSystem({ node, log: false, storage: onDisk(), transport: network.transport() });
+    onTestFinished(() => system.shutdown());
+    return system;
+  };
+  const system = await start('a');
+  await (await openOrders(localStore(), system)).commit([entityWrite('x')]);
+  await recoverStore({ system, name: 'order', peers: ['b'] });
+  await openOrders(replicatedStore({ peers: ['b'] }), system);
+  const table = await openOrders(replicatedStore({ peers: ['a'] }), await start('b'));
+  await expect.poll(() => revisionOf(table, 'x'), { timeout: 10_000 }).toBe(1);
 });
 
 test('a leader commits during its shutdown, and close hands leadership over', async () => {
