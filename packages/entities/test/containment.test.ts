@@ -120,6 +120,7 @@ it('a hand-over under load repeats only the promise that exceeds its limit, and 
     await other.get(`${at}`).create({ id: `${at}`, ms: 1 }, { timeoutMs: 2_500 });
   };
   const load = Promise.all(range(50).map(run));
+  await test.clock.advance(500);
   await test.shutdown('a');
   await test.settle(load);
   await test.clock.advance(3_000);

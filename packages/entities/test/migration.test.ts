@@ -44,8 +44,8 @@ it.each(['SLEEP', 'LISTEN', 'PAY'])('reads and watches show a migration without 
 });
 
 it('a read shows a new field of the context without a new version', async () => {
-  const { test, deploy } = await stored('1');
-  const cart = (await deploy(chart({ euros: 0, tags: [] }))).get('1');
+  const { test, deploy } = await stored('PAY');
+  const cart = (await deploy(chart({ euros: 0, tags: [] }))).get('PAY');
   expect((await test.settle(cart.getSnapshot()))?.context).toEqual({ euros: 9, tags: [] });
 });
 
