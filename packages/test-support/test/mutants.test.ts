@@ -13,7 +13,11 @@ interface Mutant {
 
 const pathOf = (file: string) => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
 const read = (file: string) => readFileSync(pathOf(file), 'utf8');
-const mutants = Object.entries<Mutant>(JSON.parse(read('packages/test-support/src/simulation/cluster/mutants.json')));
+const mutants = ['cluster', 'entities'].flatMap((simulation) =>
+  Object.entries<Mutant>(JSON.parse(read(`packages/test-support/src/simulation/${simulation}/mutants.json`))).map(
+    ([name, mutant]) => ({ ...mutant, name, simulation }),
+  ),
+);
 
 const simulate = (...args: string[]) =>
   new Promise<{ violations: { seed: number; property: string }[] }>((resolve, reject) =>
@@ -24,17 +28,19 @@ const simulate = (...args: string[]) =>
 
 it('each edit of a mutant matches one place in the source', () => {
   expect.hasAssertions();
-  for (const [name, { edits }] of mutants)
+  for (const { name, edits } of mutants)
     for (const { file, from } of edits) expect(read(file).split(from).length - 1, `${name}: ${from}`).toBe(1);
 });
 
-/** The seeds that pass without a mutant. */
-const passed = new Set<number | undefined>();
+/** The commands that pass without a mutant. */
+const passed = new Set<string>();
 
-it.for(mutants)('the simulation finds the mutant %s', { tags: ['exhaustive'] }, async ([name, { seed, violates }]) => {
-  const [violation] = (await simulate('--mutant', name, '--seed', `${seed}`, '--runs', '300')).violations;
+it.for(mutants)('the simulation $simulation finds the mutant $name', { tags: ['exhaustive'] }, async (mutant) => {
+  const { simulation, name, seed, violates } = mutant;
+  const [violation] = (await simulate(simulation, '--mutant', name, '--seed', `${seed}`, '--runs', '300')).violations;
   expect(violation?.property).toBe(violates);
-  if (passed.has(violation?.seed)) return;
-  expect((await simulate('--seed', `${violation?.seed}`)).violations).toEqual([]);
-  passed.add(violation?.seed);
+  const command = [simulation, '--seed', `${violation?.seed}`];
+  if (passed.has(command.join())) return;
+  expect((await simulate(...command)).violations).toEqual([]);
+  passed.add(command.join());
 });

@@ -1,3 +1,4 @@
+import { recoverStore } from '@synod/entities/replicated';
 import type { RandomStream } from '@synod/protocol';
 import type { Incarnation, SimulatedWorld } from '../world.ts';
 import { ANSWER_MS, type Callers } from './callers.ts';
@@ -22,6 +23,9 @@ const PARKED_MS = 600_000;
 
 /** The time within which a request is answered if it has nothing to wait for, in milliseconds. */
 const AT_ONCE_MS = 2_000;
+
+/** The most promises that a backlog of timers may start at once. */
+const MAX_BACKLOG = 100;
 
 /** Checks that each of `nodes` can write to each lasting entity. */
 export async function checkService(
@@ -57,11 +61,17 @@ async function outage(stage: Stage): Promise<void> {
   const faults: EntityFault[] = fleet.plan.store === 'database' ? ['node without store'] : ['full disk', 'hung disk'];
   // Of two instances that cannot reach each other, either may keep the shards.
   if (others.length > 1) faults.push('unreachable node');
-  const repair = nemesis.inject(random.pick([...faults, 'restart of one node', 'failing reads']), node);
+  const fault = random.pick<EntityFault>([...faults, 'restart of one node', 'failing reads']);
+  const { kinds } = await fleet.pick([node]);
+  const hasShards = () => [...kinds.values()].some((kind) => kind.status().shards > 0);
+  const [begun, hadShards] = [world.time.now(), hasShards()];
+  const repair = nemesis.inject(fault, node);
   await world.sleep(random.between(0, 10_000));
   const property = 'entities answer while one node is faulty';
   await checkService(stage, property, others);
   await Promise.all(LASTING.map((id) => stage.callers.succeeds(property, stage.callers.read(id), others)));
+  if (fault !== 'restart of one node' && hadShards && !hasShards())
+    await world.within(ANSWER_MS, 'an instance logs why it gives up its shards', () => (fleet.warnedAt.get(node) ?? 0) < begun && `${node} is silent`);
   await repair?.();
 }
 
@@ -177,6 +187,58 @@ async function congestion(stage: Stage): Promise<void> {
   await send(stage, source, { messages: Array.from({ length: 16 }, branch) });
 }
 
+async function backlog(stage: Stage): Promise<void> {
+  const { callers, fleet, world } = stage;
+  // The last letter of an id decides its kind, and each kind has its own limit.
+  const jobs = Array.from({ length: MAX_BACKLOG + 10 }, () => ({ id: `${callers.name('bill')}a`, job: { note: callers.name('job'), ms: 1_000 } }));
+  await Promise.all(jobs.map(async ({ id, job }) => {
+    await callers.succeeds('an entity is created', callers.getOrCreate(id));
+    await send(stage, id, { timer: { ms: 5_000, task: { note: callers.name('timer'), job } } });
+  }));
+  const start = fleet.hold('a', 'crash');
+  await world.sleep(20_000);
+  await start();
+  const started = () => jobs.filter(({ job }) => fleet.app.starts.has(job.note)).length;
+  await world.within(ANSWER_MS, 'overdue timers fire', () => started() === 0 && 'none has');
+  await world.sleep(500);
+  world.check('a backlog starts a limited number of promises', started() > MAX_BACKLOG && `${started()} run at once`);
+}
+
+async function noSpace(stage: Stage): Promise<void> {
+  const { callers, nemesis, world } = stage;
+  const [id] = await createSome(stage, 'transient-reminder', 1);
+  await send(stage, id, { timer: { ms: 1_000, task: { note: callers.name('timer'), messages: [{ to: id, task: { note: callers.name('message'), bytes: 2_000 } }] } } });
+  const repair = nemesis.inject('full disk', 'a');
+  await world.sleep(5_000);
+  await Promise.all([id, ...LASTING].map((each) => callers.succeeds('a full disk allows reads', callers.read(each))));
+  await callers.succeeds('a full disk allows a delete', callers.delete(id));
+  repair?.();
+}
+
+/** One or two of three nodes lose their disks. After two, the store is recovered as the manual says. */
+async function emptyDisks({ callers, fleet, random, world }: Stage): Promise<void> {
+  const [survivor, ...peers] = random.shuffle(fleet.plan.nodes) as [string, ...string[]];
+  const lost = peers.slice(random.integer(0, 1));
+  const erase = (node: string) => {
+    const start = fleet.hold(node, 'power failure');
+    world.erase(node);
+    return start;
+  };
+  // All nodes must have become voters, and have received all steps.
+  await world.sleep(5_000);
+  for (const start of lost.map(erase)) await start();
+  await world.sleep(8_000);
+  if (lost.length === 1) return;
+  await Promise.all(LASTING.map(async (id) => callers.read(id)(await fleet.pick())));
+  const starts = [fleet.hold(survivor, 'crash'), ...lost.map(erase)];
+  const script = await world.start(survivor, { hasTransport: false });
+  for (const name of fleet.app.kinds) await recoverStore({ system: script.system, name, peers });
+  await world.stop(script, 'graceful stop', ANSWER_MS);
+  world.count('recovery from one node');
+  for (const start of starts) await start();
+  await world.sleep(8_000);
+}
+
 async function lockedRow(stage: Stage): Promise<void> {
   const { callers, fleet, world } = stage;
   const [id, ...others] = await createSome(stage, 'cart', 7);
@@ -243,6 +305,9 @@ export const ROUNDS: Record<Drill | 'storm', (stage: Stage) => Promise<void>> = 
   'new version': withTraffic(400, newVersion),
   'harmful entity': withTraffic(3_000, harmfulEntity),
   congestion,
+  'backlog of timers': backlog,
+  'no space': withTraffic(700, noSpace),
+  'empty disks': emptyDisks,
   'locked row': lockedRow,
   'unreadable row': withTraffic(700, unreadableRow),
   'restored backup': restoredBackup,

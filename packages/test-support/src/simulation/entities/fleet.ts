@@ -41,6 +41,8 @@ export class Fleet {
   /** The hosts and the scripts. */
   readonly nodes: readonly string[];
   readonly instances = new Map<string, Instance>();
+  /** When each node last logged a warning about entities. */
+  readonly warnedAt = new Map<string, number>();
   /** The version of the machine in new processes. */
   version = 1;
   readonly #random: RandomStream;
@@ -109,6 +111,7 @@ export class Fleet {
   async #supervise(node: string): Promise<void> {
     const { world, plan } = this;
     const log = ({ level, code, text, error }: LogEntry) => {
+      if (code?.startsWith('ENTITY_')) this.warnedAt.set(node, world.time.now());
       if (level === 'error' && !EXPECTED.includes(code) && !text.includes('simulated'))
         world.fail('no unexpected error', `${node} logs ${code}: ${text}\n${(error as Error | undefined)?.stack}`);
     };
