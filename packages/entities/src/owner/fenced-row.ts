@@ -70,7 +70,8 @@ export abstract class FencedRow implements PendingWrite {
     const row = await this.host.context.table.load(this.id);
     this.#revision = row?.revision ?? 0;
     if (!this.#needsFence || skipsFence) return row;
-    const values = row ?? blank();
+    // A store may return a Buffer, which no transport accepts.
+    const values = row ? { ...row, data: new Uint8Array(row.data) } : blank();
     await this.write(values);
     return { ...values, data: values.data as Uint8Array, revision: this.#revision };
   }

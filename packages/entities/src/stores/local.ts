@@ -1,4 +1,4 @@
-import { emptyOwnershipTable, updateOwnership } from '@synod/machines/shard-ownership';
+import { type OwnershipTable, updateOwnership } from '@synod/machines/shard-ownership';
 import type { StorageCondition, StorageTable, System } from '@synod/runtime';
 import { storageFullError } from '@synod/runtime/hosting';
 import type { EntityStore } from '../store.ts';
@@ -11,6 +11,9 @@ import {
   warnOfUnusedStore,
 } from './node-data.ts';
 import { planCommit, rowQueries, tolerantReader } from './sorted-rows.ts';
+
+/** The highest version of the machine that has written a row. Lists need it to notice a rollback. */
+const VERSION_KEY = '#version';
 
 /** Stores entities in the system's own storage, for one process. */
 export const localStore = (): EntityStore => ({ isExclusive: true, open });
@@ -33,7 +36,8 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
   const table = storageTableOf(system, name);
   const shards = await shardsOf(system, name, wanted);
   const read: StorageTable['read'] = (query) => table.read((reader) => query(tolerantReader(reader)));
-  let ownership = emptyOwnershipTable(shards);
+  let version = await read((reader) => Number(Buffer.from(reader.get(VERSION_KEY) ?? []).toString()) || 0);
+  let ownership: OwnershipTable = { members: [], shards: Array(shards).fill({ owner: null, token: 0, version }) };
   let disk: StorageCondition = { state: 'ready' };
   const subscription = system.disk$.subscribe((condition) => {
     disk = condition;
@@ -58,7 +62,10 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
         const { changes, refused, growth, addsData } = await read((reader) => planCommit(reader, ownership, writes));
         // The remaining space is needed for deletions and for the next start.
         if (disk.state === 'full' && addsData && growth > 0) throw storageFullError(disk.where);
-        if (changes.length > 0) await table.write(changes);
+        if (changes.length === 0) return refused;
+        const current = ownership.members[0]?.version ?? 0;
+        await table.write(current > version ? [...changes, [VERSION_KEY, Buffer.from(String(current))]] : changes);
+        version = Math.max(version, current);
         return refused;
       }),
     close: () => serially(() => subscription.unsubscribe()),
