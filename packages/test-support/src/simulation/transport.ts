@@ -6,8 +6,8 @@ import type { Endpoint } from './network.ts';
 /** The WebSocket transport with simulated sockets. Only `ws`, HTTP and TLS are left out. */
 export class SimulatedTransport extends GuardedTransport {
   readonly url: string;
-  /** Called for each envelope that arrives, with a function that delivers it again. */
-  duplicate: ((deliver: () => void) => void) | undefined;
+  /** Decides when and how often an envelope that has arrived is delivered. Default: once, at once. */
+  route: ((deliver: () => void) => void) | undefined;
 
   constructor(endpoint: Endpoint, options: WebSocketTransportOptions) {
     super(readOptions(options), {
@@ -25,10 +25,7 @@ export class SimulatedTransport extends GuardedTransport {
   override start(node: string, events: TransportEvents): Promise<void> {
     return super.start(node, {
       ...events,
-      receive: (envelope) => {
-        this.duplicate?.(() => events.receive(envelope));
-        events.receive(envelope);
-      },
+      receive: (envelope) => (this.route ? this.route(() => events.receive(envelope)) : events.receive(envelope)),
     });
   }
 }

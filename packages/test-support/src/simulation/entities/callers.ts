@@ -20,6 +20,7 @@ const PROCESS_ENDED = { code: 'SYSTEM_STOPPED', message: 'the process has ended'
 const TEMPORARY = [
   'ENTITY_TIMEOUT',
   'ENTITY_BUSY',
+  'ENTITY_ANSWER_LOST',
   'ENTITY_STORE_UNAVAILABLE',
   'STORAGE_FULL',
   'SYSTEM_STOPPED',

@@ -71,7 +71,11 @@ async function outage(stage: Stage): Promise<void> {
   await checkService(stage, property, others);
   await Promise.all(LASTING.map((id) => stage.callers.succeeds(property, stage.callers.read(id), others)));
   if (fault !== 'restart of one node' && hadShards && !hasShards())
-    await world.within(ANSWER_MS, 'an instance logs why it gives up its shards', () => (fleet.warnedAt.get(node) ?? 0) < begun && `${node} is silent`);
+    await world.within(
+      ANSWER_MS,
+      'an instance logs why it gives up its shards',
+      () => (fleet.warnedAt.get(node) ?? 0) < begun && `${node} is silent`,
+    );
   await repair?.();
 }
 
@@ -190,11 +194,16 @@ async function congestion(stage: Stage): Promise<void> {
 async function backlog(stage: Stage): Promise<void> {
   const { callers, fleet, world } = stage;
   // The last letter of an id decides its kind, and each kind has its own limit.
-  const jobs = Array.from({ length: MAX_BACKLOG + 10 }, () => ({ id: `${callers.name('bill')}a`, job: { note: callers.name('job'), ms: 1_000 } }));
-  await Promise.all(jobs.map(async ({ id, job }) => {
-    await callers.succeeds('an entity is created', callers.getOrCreate(id));
-    await send(stage, id, { timer: { ms: 5_000, task: { note: callers.name('timer'), job } } });
+  const jobs = Array.from({ length: MAX_BACKLOG + 10 }, () => ({
+    id: `${callers.name('bill')}a`,
+    job: { note: callers.name('job'), ms: 1_000 },
   }));
+  await Promise.all(
+    jobs.map(async ({ id, job }) => {
+      await callers.succeeds('an entity is created', callers.getOrCreate(id));
+      await send(stage, id, { timer: { ms: 5_000, task: { note: callers.name('timer'), job } } });
+    }),
+  );
   const start = fleet.hold('a', 'crash');
   await world.sleep(20_000);
   await start();
@@ -207,7 +216,15 @@ async function backlog(stage: Stage): Promise<void> {
 async function noSpace(stage: Stage): Promise<void> {
   const { callers, nemesis, world } = stage;
   const [id] = await createSome(stage, 'transient-reminder', 1);
-  await send(stage, id, { timer: { ms: 1_000, task: { note: callers.name('timer'), messages: [{ to: id, task: { note: callers.name('message'), bytes: 2_000 } }] } } });
+  await send(stage, id, {
+    timer: {
+      ms: 1_000,
+      task: {
+        note: callers.name('timer'),
+        messages: [{ to: id, task: { note: callers.name('message'), bytes: 2_000 } }],
+      },
+    },
+  });
   const repair = nemesis.inject('full disk', 'a');
   await world.sleep(5_000);
   await Promise.all([id, ...LASTING].map((each) => callers.succeeds('a full disk allows reads', callers.read(each))));
@@ -299,10 +316,10 @@ const withTraffic = (meanMs: number, round: (stage: Stage) => Promise<void>) => 
   stage.traffic.during(meanMs, () => round(stage));
 
 export const ROUNDS: Record<Drill | 'storm', (stage: Stage) => Promise<void>> = {
-  storm: withTraffic(150, ({ nemesis }) => nemesis.storm()),
+  storm: withTraffic(200, ({ nemesis }) => nemesis.storm()),
   'outage of one node': withTraffic(700, outage),
-  'hand-over': withTraffic(300, handOver),
-  'new version': withTraffic(400, newVersion),
+  'hand-over': withTraffic(500, handOver),
+  'new version': withTraffic(600, newVersion),
   'harmful entity': withTraffic(3_000, harmfulEntity),
   congestion,
   'backlog of timers': backlog,

@@ -49,11 +49,15 @@ export class EntityNemesis {
       case 'unreachable node':
         return world.network.cut((from, to) => from === node || to === node);
       case 'duplicated messages':
+      case 'lost and late messages':
         for (const { transport, process } of instances.values())
-          transport.duplicate = (deliver) =>
-            random.chance(share) && process.clock.setTimer(deliver, random.pick([0, 50, 1_000, 4_000]));
+          transport.route = (deliver) => {
+            const isHit = random.chance(share);
+            if (isHit && random.chance(0.8)) process.clock.setTimer(deliver, random.pick([0, 50, 1_000, 4_000]));
+            if (!isHit || fault === 'duplicated messages') deliver();
+          };
         return () => {
-          for (const { transport } of instances.values()) transport.duplicate = undefined;
+          for (const { transport } of instances.values()) transport.route = undefined;
         };
       case 'wrong clock': {
         const trustClocks = fleet.app.oracle.distrustClocks();

@@ -39,6 +39,7 @@ const FAULTS = {
   'cut link': SHARED,
   'half-open connections': SHARED,
   'duplicated messages': SHARED,
+  'lost and late messages': SHARED,
   'full disk': ON_DISK,
   'hung disk': ON_DISK,
   'slow store': ALL,

@@ -39,7 +39,7 @@ export class Traffic {
     while (!isOver) {
       requests.push(this.#request());
       // The pauses grow, so that a long round costs little.
-      await fleet.world.sleep(random.between(0, 2 * meanMs) * (1 + requests.length / 100));
+      await fleet.world.sleep(random.between(0, 2 * meanMs) * (1 + requests.length / 60));
     }
     await Promise.all(requests);
   }
