@@ -144,7 +144,10 @@ export const entityMoves: Property = {
   about: 'In some run, an entity takes steps under two fencing tokens.',
   source: 'an entity has steps under two tokens',
   kind: 'sometimes',
-  holds: (nodes) => ownershipStoreOf(nodes).entities.some(({ steps }) => Object.keys(steps).length > 1),
+  holds: (nodes) =>
+    inRole<OwnershipStoreContext>(nodes, 'store').some(({ context }) =>
+      context.entities.some(({ steps }) => Object.keys(steps).length > 1),
+    ),
 };
 
 /** Whether the table lists exactly the live instances, and each shard is served by its wanted owner. */

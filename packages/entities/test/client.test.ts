@@ -1,5 +1,5 @@
 import { createSystem, createVirtualClock } from '@synod/runtime';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { entities } from '../src/index.ts';
 import { JournalInstances, NO_TRANSPORT, ownersSeenBy } from './journals.ts';
 import { journalMachine } from './machines.ts';
@@ -58,11 +58,14 @@ it.each([true, false])(
 
 it('on the local store, a client reads what a host has left, and neither waits for the clock', async () => {
   const clock = createVirtualClock();
+  const setTimer = vi.spyOn(clock, 'setTimer');
   const system = await createSystem({ node: 'a', clock });
   onTestFinished(() => system.shutdown());
   const options = { system, name: 'journal', machine: journalMachine };
   const host = await entities(options);
   await host.get('1').create();
+  // This timer keeps the process alive.
+  expect(setTimer).toHaveBeenCalledWith(expect.anything(), Infinity);
   await host.close();
   const client = await entities({ ...options, host: false });
   expect(await client.get('1').getSnapshot()).toBeDefined();

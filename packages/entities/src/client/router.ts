@@ -7,7 +7,7 @@ import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/server.ts';
 import type { Ownership } from '../ownership.ts';
 import type { EntityBatch, EntityResult } from '../requests.ts';
-import { OwnerLink } from '../routing/link.ts';
+import { type BatchTry, OwnerLink } from '../routing/link.ts';
 import { isHostMember, newestStayingVersion } from '../routing/members.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../routing/results.ts';
 import type { EntitySettings } from '../settings.ts';
@@ -38,34 +38,38 @@ export class EntityRouter {
 
   /** Tries a batch once. It never rejects. */
   send(batch: EntityBatch, delivery: RequestDelivery): Promise<EntityResult[]> {
-    const { shards, version: own } = this.#settings;
+    const { shards, isHost, version: own } = this.#settings;
     const shard = shardOfRow(rowIdOf(batch.id), shards);
     const version = versionNeededFor(batch, own);
     if (version === own && this.#server.serves(shard)) return this.#server.handle(batch).then(this.#checked);
-    if (version > own) {
-      const newest = Math.max(own, newestStayingVersion(this.#ownership.table$.value));
-      if (version > newest && this.#settings.isHost) return this.#sendUpTo(newest, batch, delivery);
-    }
+    // The next heartbeat is soon enough to find a version that does not run.
+    if (version > own && isHost && version > newestStayingVersion(this.#ownership.table$.value))
+      return Promise.resolve(awaitingVersion(batch, version));
+    const { owner = null, token = 0 } = this.#ownership.table$.value.shards[shard] ?? {};
     return new Promise((resolve) => {
       const settle = (results: EntityResult[]) => resolve(this.#checked(results));
-      const { owner = null, token = 0 } = this.#ownership.table$.value.shards[shard] ?? {};
-      const link = this.#links.get(owner);
-      // An upgraded owner hands its shard over when it sees the version. An owner of 0.3.0 would handle the batch.
-      const isTooOld = link ? !link.isUpgraded && link.owner.version < version : this.#server.serves(shard);
-      const refusal = this.#storeFailure(batch) ?? (isTooOld && !link ? undefined : this.#obstacle(batch, link));
-      if (refusal) return settle(refusal);
-      if (link && !isTooOld) return link.send({ batch, shard, token, delivery, settle });
-      this.#ownership.demand({ shard, token, version });
-      settle(awaitingVersion(batch, version));
+      const refusal =
+        this.#storeFailure(batch) ?? this.#forward({ batch, shard, token, delivery, settle }, owner, version);
+      if (refusal) settle(refusal);
     });
   }
 
-  /** Sends the requests for which a version runs. The others wait, and the next heartbeat is soon enough to find their version. */
-  async #sendUpTo(newest: number, batch: EntityBatch, delivery: RequestDelivery): Promise<EntityResult[]> {
-    const requests = batch.requests.filter(({ operation }) => (operation.version ?? 0) <= newest);
-    const results = requests.length > 0 ? await this.send({ ...batch, requests }, delivery) : [];
-    const [waiting] = awaitingVersion(batch, versionNeededFor(batch, newest));
-    return batch.requests.map((request) => results[requests.indexOf(request)] ?? (waiting as EntityResult));
+  /** Returns results only if the batch cannot be sent. */
+  #forward(attempt: BatchTry, owner: string | null, version: number): EntityResult[] | undefined {
+    const { system } = this.#settings;
+    const { batch, shard, token } = attempt;
+    if (!this.#server.serves(shard)) {
+      const link = this.#links.get(owner);
+      if (!link) return notHandled(batch, 'its shard has no owner.');
+      const { node } = link.owner;
+      if (node === system.node) return notHandled(batch, `its owner is another process with the node name ${node}.`);
+      if (!internalsOf(system).transport)
+        return notHandled(batch, `its owner is ${node}, and this system has no transport.`);
+      // An upgraded owner hands its shard over when it sees a newer version. An owner of 0.3.0 would handle the batch.
+      if (link.isUpgraded || link.owner.version >= version) return void link.send(attempt);
+    }
+    this.#ownership.demand({ shard, token, version });
+    return awaitingVersion(batch, version);
   }
 
   readonly #checked = (results: EntityResult[]): EntityResult[] => {
@@ -79,15 +83,6 @@ export class EntityRouter {
     const error = isSynodError(failure) ? failure : storeUnavailableError(failure);
     const hasWaited = batch.requests.some(({ at }) => wallTime(this.#settings.clock) - at >= RECOVERY_MS);
     return hasWaited ? resultForAll(batch, { error }) : notHandled(batch, error.message);
-  }
-
-  #obstacle(batch: EntityBatch, link: OwnerLink | undefined): EntityResult[] | undefined {
-    const { system } = this.#settings;
-    if (!link) return notHandled(batch, 'its shard has no owner.');
-    const { node } = link.owner;
-    if (node === system.node) return notHandled(batch, `its owner is another process with the node name ${node}.`);
-    if (internalsOf(system).transport) return undefined;
-    return notHandled(batch, `its owner is ${node}, and this system has no transport.`);
   }
 
   #follow({ members, shards }: OwnershipTable): void {

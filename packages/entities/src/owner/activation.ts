@@ -88,6 +88,8 @@ export class EntityActivation {
 
   /** Finishes the queued requests. From then on, promises are left to the next owner. */
   leave(): Promise<unknown> {
+    // Nothing runs before the load, which may hang.
+    if (!this.#isLoaded) this.close();
     return this.#inTurn(() => {
       this.entity.machine.isLeaving = true;
     });
