@@ -50,7 +50,7 @@ const LONGEST = [
   'bench/test/planted',
   'examples/test/runners',
   'cli/test/files.fuzz',
-  'entities/test/simulation',
+  'test-support/test/entities',
 ];
 
 /** Starts the slowest files first. A fresh checkout has no cached durations, and could run them last, on one core. */
