@@ -1,5 +1,5 @@
 import type { Entity, EntityListQuery, EntitySnapshot, ListedEntity } from '@synod/entities';
-import { type Fleet, type Instance, READER } from './fleet.ts';
+import type { Fleet, Instance } from './fleet.ts';
 import { eventOf, type Journal, type JournalInput, type Task } from './machine.ts';
 import { isTransient, type Knowledge, type Write } from './oracle.ts';
 
@@ -150,13 +150,11 @@ export class Callers {
   }
 
   /** Judges a snapshot that an instance got. */
-  judge({ node, version }: Instance, before: Knowledge, snapshot: EntitySnapshot | undefined): void {
+  judge({ node, version, isHost }: Instance, before: Knowledge, snapshot: EntitySnapshot | undefined, isRead = true): void {
     const { world, app } = this.fleet;
     const { id } = before;
     const journal = snapshot?.context as Journal | undefined;
-    // A read of the store may see a step whose action is about to throw.
-    if (node === READER) app.oracle.checkFresh(before, journal);
-    else app.oracle.answered(before, journal);
+app.oracle.answered(before, journal, isRead && !isHost);
     if (snapshot?.status === 'parked') this.#checkParked(id, snapshot.error);
     else if (journal && version > 1)
       world.check(
@@ -174,7 +172,7 @@ export class Callers {
   ): Promise<Outcome> {
     const before = this.fleet.app.oracle.begin(id);
     const outcome = await this.#call<EntitySnapshot>(instance, id, what, work, write);
-    if (!outcome.error || outcome.error.code === 'ENTITY_NOT_FOUND') this.judge(instance, before, outcome.value);
+    if (!outcome.error || outcome.error.code === 'ENTITY_NOT_FOUND') this.judge(instance, before, outcome.value, what === 'read');
     return outcome;
   }
 

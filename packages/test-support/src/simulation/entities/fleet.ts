@@ -13,6 +13,7 @@ import { StoreCalls } from './store-calls.ts';
 /** A process of the app. */
 export interface Instance extends Incarnation {
   readonly version: number;
+  readonly isHost: boolean;
   readonly kinds: Map<string, Entities>;
   /** These functions are called when the process has ended. */
   readonly onEnd: Set<() => void>;
@@ -128,7 +129,7 @@ export class Fleet {
       });
       const instance: Instance = {
         ...incarnation,
-        version: this.version,
+        version: this.version, isHost: plan.nodes.includes(node),
         kinds: new Map(),
         onEnd: new Set(),
         phase: 'starting',
@@ -151,13 +152,13 @@ export class Fleet {
 
   async #open(instance: Instance): Promise<void> {
     const { plan, app } = this;
-    const { node, system, version, process } = instance;
+    const { isHost, system, version, process } = instance;
     const options = {
       ...plan.options,
       system,
       machine: journalMachine(version, app.hooksFor(instance)),
       store: this.storeCalls.wrap(this.#storeOf(instance), instance),
-      host: plan.nodes.includes(node),
+      host: isHost,
       ...(version > 1 && { version, migrate: MIGRATIONS }),
       ...(plan.store === 'replicated' && { url: null }),
     };

@@ -102,15 +102,15 @@ export class JournalOracle {
   }
 
   /** Judges an answer. Without `journal`, it says that the entity does not exist. */
-  answered(before: Knowledge, journal: Journal | undefined): void {
-    this.checkFresh(before, journal);
-    const current = journal && this.saw(before.id, journal);
+  answered(before: Knowledge, journal: Journal | undefined, isFromStore = false): void {
+    this.#checkFresh(before, journal);
+    const current = journal && this.saw(before.id, journal, isFromStore);
     if (current) current.aliveAt = Math.max(current.aliveAt, before.at);
     for (const life of before.lengths.keys()) if (life !== current) life.endedAt = Math.min(life.endedAt, ++this.#tick);
   }
 
   /** Checks that an answer has all that was known before its request. */
-  checkFresh({ id, at, lengths }: Knowledge, journal: Journal | undefined): void {
+  #checkFresh({ id, at, lengths }: Knowledge, journal: Journal | undefined): void {
     const current = journal && this.#livesOf(id).get(journal.life);
     this.#world.check(
       'a deleted entity does not return',
@@ -127,8 +127,10 @@ export class JournalOracle {
     }
   }
 
-  /** Judges a journal that may be out of date. */
-  saw(id: string, { life: name, notes }: Journal): Life {
+  /** Judges a journal that may be out of date. A read of the store may show a last step that is about to throw. */
+  saw(id: string, { life: name, notes: all }: Journal, isFromStore: boolean): Life {
+const last = this.#expected.get(all.at(-1) ?? '')?.task;
+const notes = isFromStore && (last?.throws || last?.listens) ? all.slice(0, -1) : all;
     const lives = this.#livesOf(id);
     const life: Life = lives.get(name) ?? { name, notes: [], aliveAt: 0, endedAt: Infinity, latest: new Map() };
     lives.set(name, life);

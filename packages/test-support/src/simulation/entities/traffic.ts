@@ -29,7 +29,7 @@ export class Traffic {
   async during(meanMs: number, scenario: () => Promise<void>): Promise<void> {
     const [{ fleet }, random] = [this.#callers, this.#random];
     if (fleet.app.has('watchers'))
-      for (const id of random.shuffle(TRAFFIC_IDS).slice(0, 3)) this.watchers.add(await fleet.pick(this.#writers), id);
+      for (const id of random.shuffle(TRAFFIC_IDS).slice(0, 3)) this.watchers.add(await fleet.pick(fleet.nodes), id);
     let isOver = false;
     fleet.world.background(async () => {
       await scenario();

@@ -1,5 +1,5 @@
 import type { EntitySnapshot } from '@synod/entities';
-import { ANSWER_MS, type Callers } from './callers.ts';
+import type { Callers } from './callers.ts';
 import type { Instance } from './fleet.ts';
 import type { Journal } from './machine.ts';
 import { isTransient } from './oracle.ts';
@@ -31,8 +31,8 @@ export class Watchers {
       const [{ last }, journal] = [watcher, snapshot.context as Journal];
       watcher.last = snapshot;
       if (!last) return this.#callers.judge(instance, before, snapshot);
-      app.oracle.saw(id, journal);
-      const isOlder = snapshot.revision <= last.revision || journal.notes.length < last.context.notes.length;
+      app.oracle.saw(id, journal, !instance.isHost);
+      const isOlder = snapshot.revision <= last.revision || (instance.isHost && journal.notes.length < last.context.notes.length);
       if (journal.life === last.context.life)
         world.check(
           'a watcher sees steps in order',
@@ -56,20 +56,12 @@ export class Watchers {
     const callers = this.#callers;
     for (const watcher of this.#open) {
       const { id, instance } = watcher;
-      const read = await callers.succeeds('a read succeeds', callers.read(id));
-      const isBehind = () =>
-        !read ||
-        watcher.last?.context.life !== read.context.life ||
-        watcher.last?.context.notes.length < read.context.notes.length;
-      await callers.fleet.world.within(
-        ANSWER_MS,
-        'a watcher gets the latest snapshot',
-        () =>
-          this.#open.has(watcher) &&
-          instance.phase === 'open' &&
-          isBehind() &&
-          `that of ${id} at ${instance.node} has revision ${watcher.last?.revision}, not ${read?.revision}`,
-      );
+await callers.succeeds('a watcher gets the latest snapshot', async (reader) => {
+const read = await callers.read(id)(reader);
+const [seen, latest] = [watcher.last, read.value].map((each) => `${each?.context.notes.at(-1)} of ${each?.context.life}`);
+if (seen === latest || !this.#open.has(watcher) || instance.phase !== 'open') return read;
+return { error: { code: `${latest}`, message: `the watcher of ${id} at ${instance.node} has ${seen}`, definite: true } };
+});
       watcher.subscription?.unsubscribe();
       this.#open.delete(watcher);
     }
