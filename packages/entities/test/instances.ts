@@ -12,7 +12,7 @@ import { localStore } from '../src/stores/local.ts';
 export const range = (count: number): number[] => [...Array(count).keys()];
 
 /** `lost`: the call takes effect, and then fails. `late`: it fails, and takes effect later. `hangs`: it has no effect and no answer. */
-export type StoreFault = 'refused' | 'lost' | 'late' | 'hangs' | undefined;
+export type StoreFault = 'refused' | 'lost' | 'late' | 'hangs' | 'slow' | undefined;
 
 /** Instances on virtual time that share one store, as they would a database. A message or a call to the store takes a millisecond. */
 export class TestInstances extends VirtualTime {
@@ -92,6 +92,7 @@ export class TestInstances extends VirtualTime {
           const [fault, call] = [this.storeFault(node, method), () => table[method](argument)];
           if (method === 'commit') this.commits++;
           await (fault === 'hangs' ? new Promise(() => {}) : this.sleep(1));
+          if (fault === 'slow') return this.sleep(300).then(async () => call());
           if (fault === 'late') void this.sleep(300).then(async () => call());
           const result = fault === 'refused' || fault === 'late' || (await call());
           if (fault) throw new Error('connection lost');

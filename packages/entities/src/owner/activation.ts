@@ -140,6 +140,10 @@ export class EntityActivation {
     }
   }
 
+  undone(revision: number): void {
+    if (revision > this.#published.revision) this.#published = { ...this.#published, revision };
+  }
+
   #inTurn(task: () => unknown): Promise<EntityResult> {
     return new Promise((settle) => this.#enqueue({ task, settle }));
   }
@@ -256,7 +260,10 @@ export class EntityActivation {
       if (!('snapshots' in read) || !read.snapshots[0] || read.snapshots[0].revision < after) return read;
       if (this.row.isClosed) return { snapshots: [] };
     }
-    const states = await this.#watch().poll(after);
+    const feed = this.#watch();
+    // The feed omits undone steps, but a client may have read one from the store.
+    const states =
+      feed.revision < after && after < this.#published.revision ? [this.#published] : await feed.poll(after);
     return { snapshots: states.map((state) => ((state.deletedAt ?? 0) > after ? null : this.#snapshotOf(state))) };
   }
 }

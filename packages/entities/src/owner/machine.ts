@@ -32,6 +32,8 @@ interface PendingStep extends StepCause {
 export interface StateListener {
   /** Receives each state that is stored and can no longer be undone, with the messages of its step. */
   publish(state: EntityState, messages: readonly OutboxMessage[]): void;
+  /** Called when the last published state has been stored again, under a new revision. */
+  undone(revision: number): void;
 }
 
 const NO_MESSAGES: readonly OutboxMessage[] = [];
@@ -184,11 +186,15 @@ export class EntityMachine implements ActorJournal {
     return {
       written,
       keep: () => void written.then(publish),
-      undo() {
+      undo: () => {
         isSettled = true;
         row.removeMessages(messages);
         const receipts = isFirst && pending?.request && withoutReceipt(row.state, pending.request);
-        return row.update({ actor, isBusy: before.isBusy, ...receipts });
+        // Clients that read the store may have seen the step, and notice a change only by its revision.
+        const revision = row.state.revision + 1;
+        return row
+          .update({ actor, isBusy: before.isBusy, revision, ...receipts })
+          .then(() => this.#listener.undone(revision));
       },
     };
   }

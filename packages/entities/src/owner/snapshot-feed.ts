@@ -22,6 +22,10 @@ export class SnapshotFeed {
     return this.#clock.now() < this.#polledAt + 2 * LONG_POLL_MS;
   }
 
+  get revision(): number {
+    return this.#states.at(-1)?.state.revision ?? 0;
+  }
+
   add(state: EntityState): void {
     const at = this.#clock.now();
     this.#states = [...this.#states.slice(1 - MAX_KEPT).filter((each) => each.at > at - LONG_POLL_MS), { state, at }];
