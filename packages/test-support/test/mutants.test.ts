@@ -8,6 +8,8 @@ interface Mutant {
   readonly violates: string;
   /** A seed that is known to find the fault. The test tries later seeds if it no longer does. */
   readonly seed: number;
+  /** Limits a run to the ingredients that the fault needs. */
+  readonly plan?: object;
   readonly edits: readonly { readonly file: string; readonly from: string }[];
 }
 
@@ -36,10 +38,11 @@ it('each edit of a mutant matches one place in the source', () => {
 const passed = new Set<string>();
 
 it.for(mutants)('the simulation $simulation finds the mutant $name', { tags: ['exhaustive'] }, async (mutant) => {
-  const { simulation, name, seed, violates } = mutant;
-  const [violation] = (await simulate(simulation, '--mutant', name, '--seed', `${seed}`, '--runs', '300')).violations;
+  const { simulation, name, seed, violates, plan = {} } = mutant;
+  const base = [simulation, '--plan', JSON.stringify(plan)];
+  const [violation] = (await simulate(...base, '--mutant', name, '--seed', `${seed}`, '--runs', '300')).violations;
   expect(violation?.property).toBe(violates);
-  const command = [simulation, '--seed', `${violation?.seed}`];
+  const command = [...base, '--seed', `${violation?.seed}`];
   if (passed.has(command.join())) return;
   expect((await simulate(...command)).violations).toEqual([]);
   passed.add(command.join());

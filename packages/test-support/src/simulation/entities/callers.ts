@@ -150,11 +150,16 @@ export class Callers {
   }
 
   /** Judges a snapshot that an instance got. */
-  judge({ node, version, isHost }: Instance, before: Knowledge, snapshot: EntitySnapshot | undefined, isRead = true): void {
+  judge(
+    { node, version, isHost }: Instance,
+    before: Knowledge,
+    snapshot: EntitySnapshot | undefined,
+    isRead = true,
+  ): void {
     const { world, app } = this.fleet;
     const { id } = before;
     const journal = snapshot?.context as Journal | undefined;
-app.oracle.answered(before, journal, isRead && !isHost);
+    app.oracle.answered(before, journal, isRead && !isHost);
     if (snapshot?.status === 'parked') this.#checkParked(id, snapshot.error);
     else if (journal && version > 1)
       world.check(
@@ -172,7 +177,8 @@ app.oracle.answered(before, journal, isRead && !isHost);
   ): Promise<Outcome> {
     const before = this.fleet.app.oracle.begin(id);
     const outcome = await this.#call<EntitySnapshot>(instance, id, what, work, write);
-    if (!outcome.error || outcome.error.code === 'ENTITY_NOT_FOUND') this.judge(instance, before, outcome.value, what === 'read');
+    if (!outcome.error || outcome.error.code === 'ENTITY_NOT_FOUND')
+      this.judge(instance, before, outcome.value, what === 'read');
     return outcome;
   }
 

@@ -129,7 +129,8 @@ export class Fleet {
       });
       const instance: Instance = {
         ...incarnation,
-        version: this.version, isHost: plan.nodes.includes(node),
+        version: this.version,
+        isHost: plan.nodes.includes(node),
         kinds: new Map(),
         onEnd: new Set(),
         phase: 'starting',

@@ -129,8 +129,8 @@ export class JournalOracle {
 
   /** Judges a journal that may be out of date. A read of the store may show a last step that is about to throw. */
   saw(id: string, { life: name, notes: all }: Journal, isFromStore: boolean): Life {
-const last = this.#expected.get(all.at(-1) ?? '')?.task;
-const notes = isFromStore && (last?.throws || last?.listens) ? all.slice(0, -1) : all;
+    const last = this.#expected.get(all.at(-1) ?? '')?.task;
+    const notes = isFromStore && (last?.throws || last?.listens) ? all.slice(0, -1) : all;
     const lives = this.#livesOf(id);
     const life: Life = lives.get(name) ?? { name, notes: [], aliveAt: 0, endedAt: Infinity, latest: new Map() };
     lives.set(name, life);

@@ -32,7 +32,8 @@ export class Watchers {
       watcher.last = snapshot;
       if (!last) return this.#callers.judge(instance, before, snapshot);
       app.oracle.saw(id, journal, !instance.isHost);
-      const isOlder = snapshot.revision <= last.revision || (instance.isHost && journal.notes.length < last.context.notes.length);
+      const isOlder =
+        snapshot.revision <= last.revision || (instance.isHost && journal.notes.length < last.context.notes.length);
       if (journal.life === last.context.life)
         world.check(
           'a watcher sees steps in order',
@@ -56,12 +57,16 @@ export class Watchers {
     const callers = this.#callers;
     for (const watcher of this.#open) {
       const { id, instance } = watcher;
-await callers.succeeds('a watcher gets the latest snapshot', async (reader) => {
-const read = await callers.read(id)(reader);
-const [seen, latest] = [watcher.last, read.value].map((each) => `${each?.context.notes.at(-1)} of ${each?.context.life}`);
-if (seen === latest || !this.#open.has(watcher) || instance.phase !== 'open') return read;
-return { error: { code: `${latest}`, message: `the watcher of ${id} at ${instance.node} has ${seen}`, definite: true } };
-});
+      await callers.succeeds('a watcher gets the latest snapshot', async (reader) => {
+        const read = await callers.read(id)(reader);
+        const [seen, latest] = [watcher.last, read.value].map(
+          (each) => `${each?.context.notes.at(-1)} of ${each?.context.life}`,
+        );
+        if (seen === latest || !this.#open.has(watcher) || instance.phase !== 'open') return read;
+        return {
+          error: { code: `${latest}`, message: `the watcher of ${id} at ${instance.node} has ${seen}`, definite: true },
+        };
+      });
       watcher.subscription?.unsubscribe();
       this.#open.delete(watcher);
     }
