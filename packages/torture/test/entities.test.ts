@@ -166,4 +166,12 @@ describe('synod torture entities', () => {
       expect(await readdir(directory)).toEqual([]);
     },
   );
+
+  it('loses no step in a failover to a synchronous standby', { tags: 'exhaustive' }, async () => {
+    const run = 'torture entities --store postgres --seconds 3 --faults db-failover --seed 1 --json';
+    const { out } = await startCommand(run.split(' '), undefined, await emptyDirectory()).ended;
+    const report = JSON.parse(out);
+    expect(report).toMatchObject({ problems: [], isComplete: true, failovers: 1 });
+    expect(report.covered.acknowledged).toBeGreaterThan(0);
+  });
 });

@@ -20,7 +20,7 @@ export const SHARED_STORES = (['replicated', 'custom', 'postgres', 'restricted p
 
 type StoreFactory = (build: Build, node: string) => EntityStore | undefined;
 
-async function prepareStore(kind: StoreKind, old: Build): Promise<StoreFactory> {
+async function prepareStore(kind: StoreKind, old: Build, databaseUrl: string): Promise<StoreFactory> {
   if (kind === 'local') return () => undefined;
   if (kind === 'custom') {
     const store = new CustomStore();
@@ -30,7 +30,7 @@ async function prepareStore(kind: StoreKind, old: Build): Promise<StoreFactory> 
   if (kind === 'replicated')
     return (build, node) =>
       build.replicatedStore({ peers: NODES.filter((each) => each !== node), raft: { snapshotBytes: 131_072 } });
-  const url = new URL((await startPostgres()).url);
+  const url = new URL(databaseUrl);
   if (kind === 'restricted postgres') {
     await postgresPool(url.href).query(`${old.postgresSchema()};
       CREATE ROLE app LOGIN PASSWORD '${url.password}';
@@ -54,7 +54,8 @@ export interface Instance {
 
 /** Instances of two builds in one process. Each uses its own build's sockets and disk format, so time is real. */
 export async function createDeployment(kind: StoreKind, old: Build) {
-  const [directory, createStore] = [newDirectory(), await prepareStore(kind, old)];
+  const databaseUrl = kind.endsWith('postgres') ? (await startPostgres()).url : '';
+  const [directory, createStore] = [newDirectory(), await prepareStore(kind, old, databaseUrl)];
   const urls = new Map<string, string | undefined>();
   const logs: LogEntry[] = [];
   const cluster = 'upgrade';
@@ -86,7 +87,10 @@ export async function createDeployment(kind: StoreKind, old: Build) {
       open: (name, machine, options) => build.entities({ ...common, name, machine, ...options }),
     };
   }
-  return { start, logs };
+
+  const pool = databaseUrl ? postgresPool(databaseUrl) : undefined;
+  const isSchemaMigrated = async () => (await pool?.query('TABLE synod.entity_schema'))?.rows[0].migration > 1;
+  return { start, logs, isSchemaMigrated };
 }
 
 export async function listedIds(list: AsyncIterable<{ id: string }>): Promise<string[]> {

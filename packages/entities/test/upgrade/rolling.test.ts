@@ -7,6 +7,7 @@ import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts'
 import { createDeployment, type Instance, NODES, SHARDS, SHARED_STORES } from './deployment.ts';
 
 const IDS = numberedIds(6, 'journal-');
+/** More messages than the new format keeps in an entity's own row. */
 const BURST = 180;
 const RETRIED = ['ENTITY_TIMEOUT', 'ENTITY_BUSY', 'ENTITY_STORE_UNAVAILABLE', 'SYSTEM_STOPPED'];
 const upTo = (count: number) => Array.from({ length: count }, (_, at) => at);
@@ -23,21 +24,21 @@ function pairOf(n: number): Pair {
 function journalMachine({ xstate: { assign, enqueueActions, setup }, sendToEntity }: Build) {
   return setup({
     types: {
-      context: {} as { steps: number[]; received: Record<string, number[]>; pair: Pair; wasShared: boolean },
+      context: {} as { steps: number[]; received: Record<string, number[]>; pair: Pair; isShared: boolean },
       events: {} as
         | { type: 'STEP'; pair: Pair; to: string }
+        | { type: 'COMPARE' }
         | { type: 'BURST'; name: string; topic: string }
         | { type: 'RECEIVE'; pair: Pair; topic: string },
     },
   }).createMachine({
-    context: { steps: [], received: {}, pair: pairOf(0), wasShared: false },
+    context: { steps: [], received: {}, pair: pairOf(0), isShared: false },
     on: {
       STEP: {
         actions: [
           assign(({ context: { steps, pair }, event }) => ({
             steps: [...steps, event.pair[1].n],
             pair: pairOf(pair[1].n + 1),
-            wasShared: pair[0] === pair[1],
           })),
           sendToEntity(
             'journal',
@@ -46,6 +47,7 @@ function journalMachine({ xstate: { assign, enqueueActions, setup }, sendToEntit
           ),
         ],
       },
+      COMPARE: { actions: assign({ isShared: ({ context: { pair } }) => pair[0] === pair[1] }) },
       BURST: {
         actions: enqueueActions(({ event: { name, topic }, enqueue }) => {
           for (const n of upTo(BURST / IDS.length))
@@ -78,7 +80,8 @@ class LoadedApp {
   readonly counts = IDS.map(() => 0);
   readonly #start: (node: string, build: Build) => Promise<Instance>;
   #clients: Promise<unknown> = Promise.resolve();
-  #isLoaded = true;
+  /** While `ending`, clients repeat only their open requests. */
+  #phase: 'load' | 'ending' | 'over' = 'load';
 
   constructor(start: (node: string, build: Build) => Promise<Instance>) {
     this.#start = start;
@@ -95,14 +98,14 @@ class LoadedApp {
     this.#clients = Promise.all(IDS.map((id, at) => this.#runClient(id, at)));
     const ended = this.#clients.catch(() => {});
     onTestFinished(async () => {
-      this.#isLoaded = false;
+      this.#phase = 'over';
       await ended;
     });
     await this.#progress();
   }
 
   async end(): Promise<void> {
-    this.#isLoaded = false;
+    this.#phase = 'ending';
     await this.#clients;
   }
 
@@ -115,13 +118,18 @@ class LoadedApp {
     await this.#progress();
   }
 
-  /** Starts a burst in an entity that `node` owns. */
-  async burst(node: string, name: string, topic: string): Promise<void> {
+  /** Creates a journal that `node` owns, and returns its id. */
+  async createAt(node: string, prefix: string): Promise<string> {
     const { members, shards } = this.instances.get(node)?.journals.status().ownership ?? expect.fail(node);
     const member = members.find((each) => each.node === node);
-    const id = numberedIds(2_000, topic).find((each) => shards[shardOfRow(each, SHARDS)]?.owner === member?.id);
-    const sender = this.journals().get(id as string);
-    await sender.create();
+    const id = numberedIds(2_000, prefix).find((each) => shards[shardOfRow(each, SHARDS)]?.owner === member?.id);
+    const journal = this.journals().get(id as string);
+    await journal.create();
+    return journal.id;
+  }
+
+  async burst(node: string, name: string, topic: string): Promise<void> {
+    const sender = this.journals().get(await this.createAt(node, topic));
     await sender.send({ type: 'BURST', name, topic });
   }
 
@@ -144,7 +152,11 @@ class LoadedApp {
 
   async #runClient(id: string, at: number): Promise<void> {
     const to = IDS.at(at - 1) as string;
-    for (let turn = 0, n = 0, isOpen = false; this.#isLoaded || (isOpen && turn % 100 > 0); await setTimeout(200)) {
+    for (
+      let turn = 0, n = 0, isOpen = false;
+      this.#phase === 'load' || (this.#phase === 'ending' && isOpen);
+      await setTimeout(200)
+    ) {
       const send = () =>
         this.journals(turn++)
           .get(id)
@@ -168,7 +180,7 @@ const receivedBy = async (journals: Journals, id: string) => (await journals.get
 describe.skipIf(lacksOldBuild)('instances of 0.3.0 under load', { tags: 'exhaustive' }, () => {
   it.for(SHARED_STORES)('upgrade and roll back one at a time, on the %s store', async (kind) => {
     const old = await loadOldBuild();
-    const { start } = await createDeployment(kind, old);
+    const { start, logs, isSchemaMigrated } = await createDeployment(kind, old);
     const app = new LoadedApp(start);
     const burst = upTo(BURST / IDS.length);
     await app.begin(old);
@@ -176,7 +188,9 @@ describe.skipIf(lacksOldBuild)('instances of 0.3.0 under load', { tags: 'exhaust
     // No instance has opened the archive, so the new build stores these messages. After the rollback, 0.3.0 must read all that it wrote.
     await app.replace('a', NEW_BUILD);
     await app.burst('a', 'archive', 'rollback');
+    const rolledBack = await app.createAt('a', 'pair');
     await app.replace('a', old);
+    expect((await app.journals().get(rolledBack).send({ type: 'COMPARE' })).context.pair).toEqual(pairOf(0));
     const archives = await Promise.all(
       [...app.instances.values()].map(({ open }) => open('archive', journalMachine(old))),
     );
@@ -186,11 +200,18 @@ describe.skipIf(lacksOldBuild)('instances of 0.3.0 under load', { tags: 'exhaust
     await app.replace('a', NEW_BUILD);
     await app.replace('b', NEW_BUILD);
     await app.burst('b', 'journal', 'mixed');
+    expect(await isSchemaMigrated()).toBe(false);
     await app.replace('c', NEW_BUILD);
+    await expect.poll(isSchemaMigrated).toBe(kind === 'postgres');
+    await expect
+      .poll(() => logs.some(({ code }) => code === 'POSTGRES_MIGRATION_NEEDED'))
+      .toBe(kind === 'restricted postgres');
     await app.burst('c', 'journal', 'new');
+    const sharing = await app.createAt('c', 'sharing');
     await app.replace('c', NEW_BUILD);
     await app.end();
 
+    expect((await app.journals().get(sharing).send({ type: 'COMPARE' })).context.isShared).toBe(true);
     for (const [at, id] of IDS.entries()) {
       const steps = upTo(app.counts[(at + 1) % IDS.length] as number);
       await expect.poll(() => receivedBy(app.journals(), id)).toEqual({ steps, old: burst, mixed: burst, new: burst });

@@ -120,7 +120,7 @@ async function storeOrders(orders: Orders): Promise<void> {
 describe.skipIf(lacksOldBuild)('entities that 0.3.0 stored', { tags: 'exhaustive' }, () => {
   it.for(['local', ...SHARED_STORES] as const)('open and go on, on the %s store', async (kind) => {
     const old = await loadOldBuild();
-    const { start } = await createDeployment(kind, old);
+    const { start, isSchemaMigrated } = await createDeployment(kind, old);
     let instances: Instance[] = [];
     const restart = async (build: Build, aheadMs = 0) => {
       // Nodes with disks are killed, so that the next build also reads their logs.
@@ -169,5 +169,11 @@ describe.skipIf(lacksOldBuild)('entities that 0.3.0 stored', { tags: 'exhaustive
     expect(await items('deleted')).toBeUndefined();
     await orders.get('deleted').create();
     expect((await orders.get('deleted').send({ type: 'ADD' }, { key: KEYS[0] })).context.items).toEqual([]);
+
+    if (kind !== 'postgres') return;
+    // The migration of the schema alone does not prevent a rollback.
+    await expect.poll(isSchemaMigrated).toBe(true);
+    const after = await openAll(await restart(old, HOUR_MS), 'order');
+    expect((await after.get('timer').send({ type: 'ADD', item: 1 })).context.items).toEqual(['due', 1]);
   });
 });
