@@ -49,15 +49,19 @@ export class ReplicaHealth {
     // One interval counts for half of the limit at most, because the whole store may have been down.
     this.#unreadMs += Math.min(now - (this.#renewedAt ?? now), READ_MS / 2);
     this.#renewedAt = now;
-    if (!this.#isReading) void this.#read();
+    if (!this.#isReading) void this.#read(member);
     return result;
   }
 
-  async #read(): Promise<void> {
+  async #read({ id, heartbeat }: OwnershipMember): Promise<void> {
+    // A replica that has applied the previous heartbeat keeps up, so the leader need not be asked.
+    const keepsUp = this.#replica.state.ownership?.members.some(
+      (each) => each.id === id && each.heartbeat >= heartbeat - 1,
+    );
     const limit = { timeoutMs: READ_MS };
     this.#isReading = true;
     const hasFailed = await Promise.all([
-      this.#replica.catchUp(limit),
+      keepsUp || this.#replica.catchUp(limit),
       this.#system.ask(this.#replica.actor.address, AFTER_WRITES, limit),
     ]).then(
       () => false,
