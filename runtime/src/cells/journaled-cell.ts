@@ -76,13 +76,13 @@ export class JournaledCell extends ActorCell {
   readonly #journal: ActorJournal;
   readonly #sender = address(SYSTEM_ACTOR, nodeOf(this.address));
   readonly #cells: CellRegistry;
-  #last: { readonly changes: readonly DurableChange[]; readonly entry: JournalEntry } | undefined;
+  #last: { readonly changes: readonly DurableChange[]; readonly entry: JournalEntry; readonly isFinal: boolean } | undefined;
 
   constructor(
     { host, cells }: { readonly host: CellHost; readonly cells: CellRegistry },
     at: Address,
     machine: AnyStateMachine,
-    { journal, ...options }: Versions & { readonly input: unknown; readonly journal: ActorJournal },
+    { journal, input, version, migrate }: Versions & { readonly input: unknown; readonly journal: ActorJournal },
   ) {
     const storage: Pick<Storage, 'recover' | 'write' | 'erase'> = {
       recover: async () => journal.read() && { [ACTOR_FIELD]: journal.read() },
@@ -100,7 +100,7 @@ export class JournaledCell extends ActorCell {
         host.terminated(name, reason);
       },
     };
-    super(own, at, machine, { ...(options as CellOptions), persist: true, hostFields: false });
+    super(own, at, machine, { input, version, migrate, persist: true, hostFields: false } as CellOptions);
     this.#journal = journal;
     this.#cells = cells;
   }
@@ -181,7 +181,7 @@ export class JournaledCell extends ActorCell {
       isRestore,
     });
     if (appended) step.onKeep(appended.keep);
-    this.#last = appended && { changes: actorFieldChanges(record), entry: appended };
+    this.#last = appended && { changes: actorFieldChanges(record), entry: appended, isFinal: !start && step.effects.length === 0 };
     return this.#last?.changes;
   }
 
@@ -189,7 +189,10 @@ export class JournaledCell extends ActorCell {
   #write(changes: readonly DurableChange[] | undefined): Promise<void> {
     // A step that stored nothing has nothing to undo.
     if (!this.#last) return Promise.resolve();
-    return changes === this.#last.changes ? this.#last.entry.written : this.#last.entry.undo();
+    const last = this.#last;
+    // The entry holds the earlier state and the request, which must not stay in memory until the next step.
+    if (last.isFinal) this.#last = undefined;
+    return changes === last.changes ? last.entry.written : last.entry.undo();
   }
 }
 

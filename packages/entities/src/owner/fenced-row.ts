@@ -130,6 +130,7 @@ export abstract class FencedRow implements PendingWrite {
     this.#resolveCurrent?.();
     this.#resolveCurrent = undefined;
     if (this.#resolveNext) this.host.context.table.write(this);
+    else this.stored = STORED;
   }
 
   failed(error: unknown): void {

@@ -118,7 +118,7 @@ export class EntityMachine implements ActorJournal {
   async change(change: Partial<EntityState>, request?: NumberedRequest): Promise<EntityState> {
     const row = this.#row;
     const now = wallTime(row.host.context.clock);
-    const state = { ...row.state, ...change, revision: row.state.revision + 1 };
+    const state = Object.assign(nextDraft(row.state), change);
     if (request) recordRequest(state, request, now, true);
     row.answers = state.actor ? answersAfter(row.answers, row.state, row.host, now) : NO_ANSWERS;
     await row.update(state);
@@ -165,7 +165,9 @@ export class EntityMachine implements ActorJournal {
     const pending = (step.receipt as PendingStep | undefined) ?? this.#starting;
     const isFirst = !pending?.state;
     const now = wallTime(row.host.context.clock);
-    const state: EntityDraft = { ...before, actor: record, isBusy, revision: before.revision + 1 };
+    const state = nextDraft(before);
+    state.actor = record;
+    state.isBusy = isBusy;
     const messages = outputs.length > 0 ? outboxMessagesOf(outputs, row.host, state.revision) : NO_MESSAGES;
     if (messages.length > 0 && state.retryAt) state.retryAt = 0;
     if (pending?.request) recordRequest(state, pending.request, now, isFirst);
@@ -229,6 +231,13 @@ export class EntityMachine implements ActorJournal {
     if (pending.state) await row.stored;
     return pending.state ?? row.state;
   }
+}
+
+function nextDraft(state: EntityState): EntityDraft {
+  // On Node 20, a spread of a spread gets a new hidden class, which slows down every reader.
+  const draft: EntityDraft = Object.assign({}, state);
+  draft.revision++;
+  return draft;
 }
 
 function recordRequest(draft: EntityDraft, request: NumberedRequest, now: number, isFirst: boolean): void {

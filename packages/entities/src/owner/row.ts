@@ -71,7 +71,7 @@ export class CachedRow extends FencedRow {
   }
 
   update(change: Partial<EntityState>): Promise<void> {
-    this.state = { ...this.state, ...change };
+    this.state = Object.assign({}, this.state, change);
     this.#packed = undefined;
     return this.write();
   }
