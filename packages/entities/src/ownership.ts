@@ -7,6 +7,7 @@ import {
   type OwnershipUpdate,
   type VersionDemand,
 } from '@synod/machines/shard-ownership';
+import { describeError } from '@synod/protocol';
 import type { Actor, System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/hosting';
 import { BehaviorSubject, filter, firstValueFrom, takeUntil } from 'rxjs';
@@ -73,6 +74,7 @@ class OwnerDriver implements Ownership {
   /** The last health that the actor was told, as JSON. */
   #health = '';
   #error: unknown;
+  #hasLoggedLapse = false;
   #isRefreshing = false;
   #isStopped = false;
   #closing: Promise<void> | undefined;
@@ -180,6 +182,7 @@ class OwnerDriver implements Ownership {
       const { members, shards } = await this.#options.update(update);
       if (this.#error) this.#options.server.revalidate?.();
       this.#error = undefined;
+      this.#hasLoggedLapse = false;
       if (!this.#closing && heartbeat === this.#actor.getSnapshot().context.member.heartbeat)
         this.#options.health?.follow(members);
       // Unchanged shards are omitted to keep the trace small.
@@ -189,7 +192,16 @@ class OwnerDriver implements Ownership {
     } catch (error) {
       this.#error = error;
       await this.#dispatch({ type: 'update.failed', heartbeat });
+      this.#logLapse(error);
     }
+  }
+
+  #logLapse(error: unknown): void {
+    if (this.#hasLoggedLapse || !this.#actor.getSnapshot().matches({ open: { lease: 'lapsed' } })) return;
+    this.#hasLoggedLapse = true;
+    const { system, name } = this.#options;
+    const text = `This instance serves no shards of the entities "${name}". It cannot renew its lease: ${describeError(error)}`;
+    internalsOf(system).host.warn('ENTITY_STORE_UNAVAILABLE', text);
   }
 
   #publish(): void {

@@ -109,3 +109,14 @@ it.each(['refused', 'hangs'] as const)('an instance gives up its shards while it
   await world.clock.advance(10_000);
   expect(shardCounts(a, b)).toEqual(shares);
 });
+
+it('an idle host that cannot renew its lease logs why', async () => {
+  const world = new JournalInstances();
+  await world.join('a');
+  await world.clock.advance(5_000);
+  world.storeFault = () => 'refused';
+  await world.clock.advance(30_000);
+  expect(world.logs.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/cannot renew its lease.*connection lost/),
+  ]);
+});
