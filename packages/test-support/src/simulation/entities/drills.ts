@@ -179,7 +179,7 @@ async function harmfulEntity(stage: Stage): Promise<void> {
 
 /** Many entities send through one relay, whose messages together are larger than a row. */
 async function congestion(stage: Stage): Promise<void> {
-  const { callers } = stage;
+  const { callers, random, nemesis, fleet, world } = stage;
   const [[source], relay, sink] = [await createSome(stage, 'source', 1), callers.name('relay'), callers.name('sink')];
   const message = (to: string, task: Partial<Task>) => ({
     to,
@@ -188,7 +188,11 @@ async function congestion(stage: Stage): Promise<void> {
   });
   const branch = () =>
     message(callers.name('branch'), { messages: [message(relay, { messages: [message(sink, { bytes: 100_000 })] })] });
-  await send(stage, source, { messages: Array.from({ length: 16 }, branch) });
+  const repair = nemesis.inject(random.pick(fleet.plan.faults), random.pick(fleet.plan.nodes), 5_000);
+  await Promise.all([
+    send(stage, source, { messages: Array.from({ length: 16 }, branch) }),
+    world.sleep(5_000).then(repair),
+  ]);
 }
 
 async function backlog(stage: Stage): Promise<void> {

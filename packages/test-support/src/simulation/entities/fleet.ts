@@ -23,9 +23,6 @@ export interface Instance extends Incarnation {
 /** The nodes with `host: false`. The reader has no transport. */
 export const [SCRIPT, READER] = ['script', 'reader'] as const;
 
-/** The time of day at the start of a run. */
-const EPOCH_MS = Date.UTC(2030, 0);
-
 /** The time for a graceful stop, after which the process is killed. */
 const GRACE_MS = 40_000;
 
@@ -50,6 +47,8 @@ export class Fleet {
   /** A node does not start while it is in this list. */
   readonly #held: string[] = [];
   readonly #clockErrors = new Map<string, number>();
+  /** The time of day at the virtual time 0. */
+  #epochMs = Date.UTC(2030, 0);
 
   constructor(world: SimulatedWorld, plan: EntityPlan) {
     this.world = world;
@@ -106,7 +105,14 @@ export class Fleet {
   setClockError(node: string, ms: number): void {
     this.#clockErrors.set(node, ms);
     const process = this.instances.get(node)?.process;
-    if (process) process.wallOffsetMs = EPOCH_MS + ms;
+    if (process) process.wallOffsetMs = this.#epochMs + ms;
+  }
+
+  /** Sets all clocks ahead, so that keys and tombstones expire. No request may be open. */
+  skipDays(days: number): void {
+    this.#epochMs += days * 86_400_000;
+    this.app.oracle.distrustClocks()();
+    for (const node of this.nodes) this.setClockError(node, 0);
   }
 
   async #supervise(node: string): Promise<void> {

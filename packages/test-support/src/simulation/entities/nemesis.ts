@@ -52,7 +52,7 @@ export class EntityNemesis {
       case 'lost and late messages':
         for (const { transport, process } of instances.values())
           transport.route = (deliver) => {
-            const isHit = random.chance(share);
+            const isHit = random.chance(fault === 'duplicated messages' ? 3 * share : share);
             if (isHit && random.chance(0.8)) process.clock.setTimer(deliver, random.pick([0, 50, 1_000, 4_000]));
             if (!isHit || fault === 'duplicated messages') deliver();
           };

@@ -23,6 +23,7 @@ const FEATURES = {
   'large contexts': ALL,
   'shared references': ALL,
   watchers: ALL,
+  'days between rounds': ALL,
   'two kinds': ['local', 'database'],
   scripts: DATABASE,
 } as const;
