@@ -8,12 +8,20 @@ export type ReleaseOutputs = () => void;
 /** Called instead of the release if the outputs are discarded. */
 export type OnOutputsDiscarded = (error: unknown) => void;
 
-interface Waiting {
+/** A class, because after a burst V8 allocates a literal in the old generation, where it keeps its whole step alive. */
+class Waiting {
   readonly release: ReleaseOutputs;
   durable: boolean;
   readonly outputs: readonly ActorOutput[];
   readonly lost: OnOutputsDiscarded | undefined;
   next: Waiting | undefined;
+
+  constructor(release: ReleaseOutputs, durable: boolean, outputs: readonly ActorOutput[], lost?: OnOutputsDiscarded) {
+    this.release = release;
+    this.durable = durable;
+    this.outputs = outputs;
+    this.lost = lost;
+  }
 }
 
 /**
@@ -51,7 +59,7 @@ export class Outbox {
    */
   push(release: ReleaseOutputs, written?: Promise<void>, outputs = NONE, lost?: OnOutputsDiscarded): void {
     if (!written && this.#length === 0) return release();
-    const entry = { release, durable: written === undefined, outputs, lost, next: undefined };
+    const entry = new Waiting(release, written === undefined, outputs, lost);
     if (this.#last) this.#last.next = entry;
     else this.#first = entry;
     this.#last = entry;

@@ -76,7 +76,10 @@ export class JournaledCell extends ActorCell {
   readonly #journal: ActorJournal;
   readonly #sender = address(SYSTEM_ACTOR, nodeOf(this.address));
   readonly #cells: CellRegistry;
-  #last: { readonly changes: readonly DurableChange[]; readonly entry: JournalEntry; readonly isFinal: boolean } | undefined;
+  /** The last step, while it may still be written or undone. */
+  #entry: JournalEntry | undefined;
+  #changes: readonly DurableChange[] | undefined;
+  #isFinal = false;
 
   constructor(
     { host, cells }: { readonly host: CellHost; readonly cells: CellRegistry },
@@ -166,7 +169,7 @@ export class JournaledCell extends ActorCell {
     step.isDirty ||= (entry?.receipt !== undefined && !followsEffects) || step.emitted.length > 0;
     if (this.#journal.isLeaving) leavePromises(step);
     if (!step.hasChanged) {
-      this.#last = undefined;
+      this.#entry = undefined;
       return undefined;
     }
     const record = this.save(step);
@@ -181,18 +184,20 @@ export class JournaledCell extends ActorCell {
       isRestore,
     });
     if (appended) step.onKeep(appended.keep);
-    this.#last = appended && { changes: actorFieldChanges(record), entry: appended, isFinal: !start && step.effects.length === 0 };
-    return this.#last?.changes;
+    this.#entry = appended;
+    this.#isFinal = !start && step.effects.length === 0;
+    this.#changes = appended && actorFieldChanges(record);
+    return this.#changes;
   }
 
   /** A cell writes either the step that it has just taken, or the state before that step. */
   #write(changes: readonly DurableChange[] | undefined): Promise<void> {
     // A step that stored nothing has nothing to undo.
-    if (!this.#last) return Promise.resolve();
-    const last = this.#last;
+    if (!this.#entry) return Promise.resolve();
+    const entry = this.#entry;
     // The entry holds the earlier state and the request, which must not stay in memory until the next step.
-    if (last.isFinal) this.#last = undefined;
-    return changes === last.changes ? last.entry.written : last.entry.undo();
+    if (this.#isFinal) this.#entry = undefined;
+    return changes === this.#changes ? entry.written : entry.undo();
   }
 }
 

@@ -1,6 +1,5 @@
 import type { SynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/hosting';
 import { RequestDelivery } from '@synod/runtime/wire';
 import type { Subscription } from 'rxjs';
 import { entitiesClosedError, entityBusyError, entityLabel, entityTimeoutError, withDefinite } from '../errors.ts';
@@ -14,6 +13,7 @@ import {
 } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
 import { MAX_VALUE_BYTES } from '../values.ts';
+import { CallList, PendingCall } from './pending-call.ts';
 
 /** The first and the longest pause between two tries, in milliseconds. */
 const RETRY_MS = 10;
@@ -26,37 +26,17 @@ type CallKind = 'requests' | 'messages' | 'watches';
 const kindOf = ({ type, sender }: EntityOperation): CallKind =>
   type === 'poll' ? 'watches' : sender ? 'messages' : 'requests';
 
-interface PendingCall {
-  readonly id: string;
-  readonly operation: EntityOperation;
-  readonly sequence: number;
-  /** The wall-clock time of the call, and the clock time at which it fails. */
-  readonly at: number;
-  readonly deadline: number;
-  readonly timeoutMs: number;
-  resolve(snapshots: StoredSnapshots): void;
-  reject(error: SynodError): void;
-  isSettled: boolean;
-  /** The number of tries that may have taken effect. */
-  openTries: number;
-  /** Why the last try failed. */
-  reason: string | undefined;
-  /** The delivery of the last try. If it is withdrawn, the other calls of its batch are tried again. */
-  delivery: RequestDelivery | undefined;
-  cleanUps: (() => void)[] | undefined;
-}
-
 type SendBatch = (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>;
 
 /** The unanswered requests of this instance. Those for one entity go out in order, one batch at a time, until they are answered or time out. */
 export class EntityCalls {
   readonly #settings: EntitySettings;
   readonly #send: SendBatch;
-  /** Oldest first. Each kind has its own limit and its own queues, so that none can starve the others. */
-  readonly #pending: Record<CallKind, Set<PendingCall>> = {
-    requests: new Set(),
-    messages: new Set(),
-    watches: new Set(),
+  /** Each kind has its own limit and its own queues, so that none can starve the others. */
+  readonly #pending: Record<CallKind, CallList> = {
+    requests: new CallList(),
+    messages: new CallList(),
+    watches: new CallList(),
   };
   /** By the id of the entity. */
   readonly #queues = { requests: new Map<string, PendingCall[]>(), messages: new Map<string, PendingCall[]>() };
@@ -87,21 +67,9 @@ export class EntityCalls {
     if (this.#pending[kind].size >= maxPending)
       return Promise.reject(entityBusyError(`${maxPending} open ${kind} (maxPending)`));
     return new Promise((resolve, reject) => {
-      const call: PendingCall = {
-        id,
-        operation,
-        sequence: ++this.#sequence,
-        at: wallTime(clock),
-        deadline: clock.now() + timeoutMs,
-        timeoutMs,
-        resolve,
-        reject,
-        isSettled: false,
-        openTries: 0,
-        reason: undefined,
-        delivery: undefined,
-        cleanUps: undefined,
-      };
+      const call = new PendingCall(id, operation, ++this.#sequence, timeoutMs, clock);
+      call.resolve = resolve;
+      call.reject = reject;
       this.#pending[kind].add(call);
       if (kind === 'requests' && timeoutMs === this.#settings.timeoutMs && !subscription)
         this.#timer ??= clock.setTimer(() => this.#expire(), timeoutMs);
@@ -158,12 +126,14 @@ export class EntityCalls {
   }
 
   #settle(call: PendingCall, result: Exclude<EntityResult, RetryResult>): void {
-    if (!this.#pending[kindOf(call.operation)].delete(call)) return;
-    call.isSettled = true;
+    const { resolve, reject } = call;
+    if (!resolve || !reject) return;
+    call.resolve = call.reject = undefined;
+    this.#pending[kindOf(call.operation)].remove(call);
     call.delivery?.withdraw();
     if (this.#pending.requests.size === 0) this.#timer = void this.#timer?.cancel();
-    if ('error' in result) call.reject(errorOfCall(call, result.error));
-    else call.resolve(result.snapshots);
+    if ('error' in result) reject(errorOfCall(call, result.error));
+    else resolve(result.snapshots);
     if (call.cleanUps) for (const cleanUp of call.cleanUps) cleanUp();
   }
 
@@ -188,7 +158,7 @@ export class EntityCalls {
         call.delivery = delivery;
         return { operation: call.operation, sequence: call.sequence, at: call.at, isFirst: call.openTries++ === 0 };
       });
-      const oldestOpen = this.#pending.requests.values().next().value?.sequence ?? this.#sequence;
+      const oldestOpen = this.#pending.requests.oldest?.sequence ?? this.#sequence;
       const results = await this.#send({ id, caller, oldestOpen, requests }, delivery);
       const open = calls.filter((call, at) => !this.#receive(call, results[at] as EntityResult));
       if (open.length > 0) queue.unshift(...open);

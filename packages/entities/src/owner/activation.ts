@@ -11,7 +11,7 @@ import { CachedRow } from './row.ts';
 import type { RowLocation } from './side-rows.ts';
 import { SnapshotFeed } from './snapshot-feed.ts';
 import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type OutboxMessage, wakeTimeOf } from './state.ts';
-import { isRepeatedMessage, nextTurn, postponeTurn, type QueuedWork } from './turns.ts';
+import { isRepeatedMessage, nextTurn, postponeTurn, QueuedWork } from './turns.ts';
 import { viewedSnapshotOf } from './view.ts';
 
 /** Errors after which a new activation may succeed: the store failed, or the actor stopped. */
@@ -70,7 +70,7 @@ export class EntityActivation {
   request(request: NumberedRequest, settle: (result: EntityResult) => void): void {
     const { type, after = 0 } = request.operation;
     if (type === 'poll') void this.#poll(after).then(settle);
-    else this.#enqueue({ request, settle });
+    else this.#enqueue(new QueuedWork(request, settle));
   }
 
   /** Starts the due work of a row that the store has reported at a revision. */
@@ -145,7 +145,7 @@ export class EntityActivation {
   }
 
   #inTurn(task: () => unknown): Promise<EntityResult> {
-    return new Promise((settle) => this.#enqueue({ task, settle }));
+    return new Promise((settle) => this.#enqueue(new QueuedWork(task, settle)));
   }
 
   #enqueue(work: QueuedWork): void {
@@ -218,7 +218,7 @@ export class EntityActivation {
   /** `isFresh`: the row was loaded after the request arrived. */
   async #perform(work: QueuedWork, receipt: KeyReceipt | undefined, isFresh: boolean): Promise<void> {
     if (!work.request) {
-      await work.task();
+      await work.task?.();
       return work.settle({ snapshots: [] });
     }
     let failure: EntityResult | undefined;
@@ -255,7 +255,7 @@ export class EntityActivation {
         at: 0,
         isFirst: true,
       } as const;
-      const read = await new Promise<EntityResult>((settle) => this.#enqueue({ request, settle }));
+      const read = await new Promise<EntityResult>((settle) => this.#enqueue(new QueuedWork(request, settle)));
       // If the watcher is still ahead, the store has gone back in time.
       if (!('snapshots' in read) || !read.snapshots[0] || read.snapshots[0].revision < after) return read;
       if (this.row.isClosed) return { snapshots: [] };

@@ -38,6 +38,31 @@ export interface StateListener {
 
 const NO_MESSAGES: readonly OutboxMessage[] = [];
 
+/** A stored step, which is either published once or undone. */
+class StepEntry implements JournalEntry {
+  readonly written: Promise<void>;
+  #publish: (() => void) | undefined;
+  readonly #undo: () => Promise<void>;
+
+  constructor(written: Promise<void>, publish: () => void, undo: () => Promise<void>) {
+    this.written = written;
+    this.#publish = publish;
+    this.#undo = undo;
+  }
+
+  readonly keep = (): void =>
+    void this.written.then(() => {
+      const publish = this.#publish;
+      this.#publish = undefined;
+      publish?.();
+    });
+
+  undo(): Promise<void> {
+    this.#publish = undefined;
+    return this.#undo();
+  }
+}
+
 /** Runs the machine of one entity in a cell of the runtime, and writes its steps to the entity's row. */
 export class EntityMachine implements ActorJournal {
   readonly ownAddress = ENTITY_OUTBOX;
@@ -177,28 +202,20 @@ export class EntityMachine implements ActorJournal {
     if (pending) pending.state = state;
     const actor = this.#unstored ?? before.actor;
     this.#unstored = undefined;
-    let isSettled = false;
     const publish = () => {
-      if (isSettled) return;
-      isSettled = true;
       this.#listener.publish(state, messages);
       for (const output of outputs) if (output.kind === 'emit') row.host.context.emit(idOfRow(row.id), output.event);
       this.promisesChanged();
     };
-    return {
-      written,
-      keep: () => void written.then(publish),
-      undo: () => {
-        isSettled = true;
-        row.removeMessages(messages);
-        const receipts = isFirst && pending?.request && withoutReceipt(row.state, pending.request);
-        // Clients that read the store may have seen the step, and notice a change only by its revision.
-        const revision = row.state.revision + 1;
-        return row
-          .update({ actor, isBusy: before.isBusy, revision, ...receipts })
-          .then(() => this.#listener.undone(revision));
-      },
-    };
+    return new StepEntry(written, publish, () => {
+      row.removeMessages(messages);
+      const receipts = isFirst && pending?.request && withoutReceipt(row.state, pending.request);
+      // Clients that read the store may have seen the step, and notice a change only by its revision.
+      const revision = row.state.revision + 1;
+      return row
+        .update({ actor, isBusy: before.isBusy, revision, ...receipts })
+        .then(() => this.#listener.undone(revision));
+    });
   }
 
   async parked(cause: unknown): Promise<void> {

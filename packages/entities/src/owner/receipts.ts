@@ -52,19 +52,24 @@ export const withKey = (receipts: readonly KeyReceipt[], { key, sender }: Entity
 
 /** Records that `draft` is the result of a request. Its caller becomes the last one. */
 export function recordCaller(draft: EntityDraft, { caller, floor, sequence, at }: NumberedRequest, now: number): void {
-  const callers: CallerRecord[] = [];
+  const others: CallerRecord[] = [];
   let own: CallerRecord | undefined;
   let excess = draft.callers.length - MAX_CALLERS;
   for (const each of draft.callers) {
     if (each.caller === caller) own = each;
-    else if (excess-- <= 0 && each.at >= now - MAX_REQUEST_AGE_MS) callers.push(each);
+    else if (excess-- <= 0 && each.at >= now - MAX_REQUEST_AGE_MS) others.push(each);
     else draft.forgottenAt = Math.max(draft.forgottenAt, each.at);
   }
-  const applied = own?.applied.filter((each) => each >= floor && each !== sequence) ?? [];
-  applied.push(sequence);
+  const applied = (own?.applied ?? []).filter((each) => each >= floor && each !== sequence).concat(sequence);
   const { revision } = draft;
-  callers.push({ caller, floor: Math.max(floor, own?.floor ?? 0), applied, at: Math.max(at, own?.at ?? at), revision });
-  draft.callers = callers;
+  // Unlike `push`, `concat` leaves no spare room in arrays that stay in memory.
+  draft.callers = others.concat({
+    caller,
+    floor: Math.max(floor, own?.floor ?? 0),
+    applied,
+    at: Math.max(at, own?.at ?? at),
+    revision,
+  });
 }
 
 /** Removes the record of a request whose step is undone. */

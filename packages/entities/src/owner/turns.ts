@@ -2,10 +2,17 @@ import { type EntityResult, MAX_BATCH_REQUESTS } from '../requests.ts';
 import type { NumberedRequest } from './receipts.ts';
 
 /** A request, or other work that must not overlap with requests. */
-export type QueuedWork = { readonly settle: (result: EntityResult) => void } & (
-  | { readonly request: NumberedRequest }
-  | { readonly request?: undefined; readonly task: () => unknown }
-);
+export class QueuedWork {
+  readonly request: NumberedRequest | undefined;
+  readonly task: (() => unknown) | undefined;
+  readonly settle: (result: EntityResult) => void;
+
+  constructor(work: NumberedRequest | (() => unknown), settle: (result: EntityResult) => void) {
+    if (typeof work === 'function') this.task = work;
+    else this.request = work;
+    this.settle = settle;
+  }
+}
 
 /** Whether two requests can share a commit: both must be events, and neither a possible retry of the other. */
 const canShareTurn = ({ request: a }: QueuedWork, { request: b }: QueuedWork): boolean =>
@@ -16,7 +23,7 @@ const canShareTurn = ({ request: a }: QueuedWork, { request: b }: QueuedWork): b
 
 /** Removes the work of the next turn from a queue. Only a running machine takes several events in one turn. */
 export function nextTurn(queue: QueuedWork[], isRunning: boolean): QueuedWork[] {
-  const turn = [queue.shift() as QueuedWork];
+  const turn = queue.splice(0, 1);
   while (isRunning && queue.length > 0 && turn.length < MAX_BATCH_REQUESTS) {
     const next = queue[0] as QueuedWork;
     if (!turn.every((each) => canShareTurn(each, next))) break;
@@ -28,7 +35,7 @@ export function nextTurn(queue: QueuedWork[], isRunning: boolean): QueuedWork[] 
 /** Tells the callers of a turn to try again. Their queued requests must not overtake, so they get the same answer. */
 export function postponeTurn(turn: readonly QueuedWork[], queue: QueuedWork[], retry: string): void {
   for (const work of [...turn, ...queue.splice(0)]) {
-    if (work.request && turn.some(({ request }) => request?.caller === work.request.caller))
+    if (work.request && turn.some(({ request }) => request?.caller === work.request?.caller))
       work.settle({ retry, definite: true });
     else queue.push(work);
   }
