@@ -128,9 +128,10 @@ class LoadedApp {
     return journal.id;
   }
 
-  async burst(node: string, name: string, topic: string): Promise<void> {
+  async burst(node: string, name: string, topic: string): Promise<string> {
     const sender = this.journals().get(await this.createAt(node, topic));
     await sender.send({ type: 'BURST', name, topic });
+    return sender.id;
   }
 
   async #open(node: string, build: Build): Promise<void> {
@@ -187,14 +188,15 @@ describe.skipIf(lacksOldBuild)('instances of 0.3.0 under load', { tags: 'exhaust
 
     // No instance has opened the archive, so the new build stores these messages. After the rollback, 0.3.0 must read all that it wrote.
     await app.replace('a', NEW_BUILD);
-    await app.burst('a', 'archive', 'rollback');
-    const rolledBack = await app.createAt('a', 'pair');
+    const sender = await app.burst('a', 'archive', 'rollback');
     await app.replace('a', old);
-    expect((await app.journals().get(rolledBack).send({ type: 'COMPARE' })).context.pair).toEqual(pairOf(0));
+    // The request also wakes the sender, which would otherwise try again only after half a minute.
+    expect((await app.journals().get(sender).send({ type: 'COMPARE' })).context.pair).toEqual(pairOf(0));
     const archives = await Promise.all(
       [...app.instances.values()].map(({ open }) => open('archive', journalMachine(old))),
     );
     for (const id of IDS) await expect.poll(() => receivedBy(archives[0] as Journals, id)).toEqual({ rollback: burst });
+    await Promise.all(archives.map((each) => each.close()));
 
     await app.burst('a', 'journal', 'old');
     await app.replace('a', NEW_BUILD);
