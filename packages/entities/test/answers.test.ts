@@ -168,3 +168,14 @@ it('watchers outlast an outage of the store, also if they begin during it', asyn
   await test.settle(queue.send({ type: 'TAKE' }));
   expect(await test.settle(Promise.all(waits))).toMatchObject([{ revision: 2 }, { revision: 2 }]);
 });
+
+it('with a raised lease and timeout, a caller waits for an owner whose store needs six seconds', async () => {
+  const test = new TestInstances();
+  const limits = { leaseMs: 120_000, timeoutMs: 30_000 };
+  await test.settle((await test.open('a', ticketMachine(), { ...limits, version: 2 })).get('q').create());
+  const queue = (await test.open('b', ticketMachine(), limits)).get('q');
+  const table = test.tables.get('queue') as EntityTable;
+  const { load } = table;
+  table.load = (ids) => test.sleep(6_000).then(() => load(ids));
+  expect(await test.settle(queue.getSnapshot())).toMatchObject({ revision: 1 });
+});

@@ -6,7 +6,14 @@ import { isUpgraded } from '../ids.ts';
 import { type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
 import { askInstance } from './members.ts';
-import { ANSWER_MS, BUNDLE_BYTES, type BundleAnswer, type EntityBundle, MAX_BUNDLE_BATCHES } from './questions.ts';
+import {
+  ANSWER_MS,
+  BUNDLE_BYTES,
+  type BundleAnswer,
+  batchAnswerMs,
+  type EntityBundle,
+  MAX_BUNDLE_BATCHES,
+} from './questions.ts';
 import { notHandled, resultForAll } from './results.ts';
 
 /** The approximate size of a request without its event and input, in bytes. */
@@ -92,8 +99,8 @@ export class OwnerLink {
       if (attempt.delivery.isWithdrawn) attempt.settle(notHandled(attempt.batch, 'its batch was withdrawn.'));
       else (isPoll(attempt) ? polls : requests).push(attempt);
     }
-    this.#sendInBundles(requests, ANSWER_MS);
-    this.#sendInBundles(polls, ANSWER_MS + LONG_POLL_MS);
+    this.#sendInBundles(requests, batchAnswerMs(this.#settings));
+    this.#sendInBundles(polls, batchAnswerMs(this.#settings) + LONG_POLL_MS);
     if (this.#route !== this.owner.node) this.#searchRoute();
   }
 

@@ -10,7 +10,7 @@ import { type EntityBatch, type EntityResult, LONG_POLL_MS, packResults } from '
 import type { EntitySettings } from '../settings.ts';
 import type { HostContacts } from './contacts.ts';
 import { askInstance, isHostMember, requestActorOf } from './members.ts';
-import { ANSWER_MS, type EntityBundle, entityQuestionSchema } from './questions.ts';
+import { batchAnswerMs, type EntityBundle, entityQuestionSchema } from './questions.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from './results.ts';
 import { BundleResults, CallerTries } from './tries.ts';
 
@@ -105,7 +105,7 @@ export class EntityListener {
         this.#settings,
         owner.node,
         { ...bundle, origin },
-        ANSWER_MS + (mayWait ? LONG_POLL_MS : 0),
+        batchAnswerMs(this.#settings) + (mayWait ? LONG_POLL_MS : 0),
       );
     } catch (error) {
       throw refusal(describeError(error));

@@ -1,10 +1,15 @@
 import * as v from 'valibot';
 import { entityBatchSchema } from '../requests.ts';
+import type { EntitySettings } from '../settings.ts';
 
 // The questions that the actor `NAME.requests` answers.
 
-/** How long an owner may take before a batch is sent again, in milliseconds. */
+/** How long an instance may take for a question that needs no store, in milliseconds. */
 export const ANSWER_MS = 2_000;
+
+/** How long an owner may take before a batch is sent again. An app with a slow store has raised both options. */
+export const batchAnswerMs = ({ leaseMs, timeoutMs }: EntitySettings): number =>
+  Math.max(ANSWER_MS, Math.min(0.4 * leaseMs, timeoutMs / 2));
 
 /** The most batches in a bundle. */
 export const MAX_BUNDLE_BATCHES = 64;
