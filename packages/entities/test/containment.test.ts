@@ -22,7 +22,10 @@ const job = (src: AnyActorLogic, step = (_id: string): unknown => true) =>
         running: { invoke: { src, input: ({ context }) => context.id, onDone: 'finished' } },
         finished: {},
       },
-      on: { TELL: { actions: sendToEntity('job', 'bad', { type: 'RUN' }) } },
+      on: {
+        TELL: { actions: sendToEntity('job', ({ event }) => event.to, { type: 'RUN' }) },
+        'entity.undelivered': { guard: 'step', target: '.finished' },
+      },
     },
     { delays: { wait: ({ context }) => context.ms ?? HOUR }, guards: { step: ({ context }) => !!step(context.id) } },
   );
@@ -32,6 +35,7 @@ it.each([
   ['promise', 5_000],
   ['timer', 0],
   ['message', 0],
+  ['undelivered message', 0],
 ] as const)('an entity whose %s ends each process after %i ms is parked, and its neighbours run', async (cause, ms) => {
   const test = new TestInstances();
   const running = new Set<string>();
@@ -49,8 +53,9 @@ it.each([
   let jobs = await test.open('a', machine);
   const neighbours = range(20).map((id) => jobs.get(`${id}`));
   await test.settle(Promise.all(neighbours.map((each) => each.create({ id: each.id, ms: 1 }))));
-  await test.settle(jobs.get('bad').create({ id: 'bad', ms: cause === 'message' ? HOUR : 100 }));
-  if (cause === 'message') await test.settle(jobs.get('0').send({ type: 'TELL' }));
+  await test.settle(jobs.get('bad').create({ id: 'bad', ms: cause.endsWith('message') ? HOUR : 100 }));
+  if (cause === 'message') await test.settle(jobs.get('0').send({ type: 'TELL', to: 'bad' }));
+  if (cause === 'undelivered message') await test.settle(jobs.get('bad').send({ type: 'TELL', to: 'none' }));
   let deaths = 0;
   for (let quietMs = 0; quietMs < 120_000 && deaths < 20; quietMs += 100) {
     await test.clock.advance(100);

@@ -133,8 +133,8 @@ export class EntityActivation {
     for (const message of messages) {
       this.#delivery ??= new OutboxDelivery(
         this.row,
-        (rejected, code) =>
-          new Promise((resolve) => this.#inTurn(() => reportUndelivered(this.entity, rejected, code).then(resolve))),
+        (...rejection) =>
+          new Promise((resolve) => this.#inTurn(() => reportUndelivered(this.entity, ...rejection).then(resolve))),
       );
       this.#delivery.add(message, !this.#isLoaded);
     }

@@ -45,7 +45,7 @@ export const outboxMessagesOf = (
   });
 
 /** Tells the sender's machine of a rejected message. Resolves with false if that must be tried again. */
-type NotifySender = (message: OutboxMessage, code: string) => Promise<boolean>;
+type NotifySender = (message: OutboxMessage, code: string, isRepeat: boolean) => Promise<boolean>;
 
 /** Delivers the stored messages of one entity: one at a time to each receiver, and to different receivers side by side. */
 export class OutboxDelivery {
@@ -123,7 +123,7 @@ export class OutboxDelivery {
       const isFinal = isSynodError(error) && FINAL_REJECTIONS.includes(error.code);
       const text = `A message from ${row.label} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
       if (isFinal || pauseMs > MAX_RETRY_MS) warn('ENTITY_UNDELIVERED', `${text}: ${describeError(error)}`);
-      return isFinal && this.#notify(message, error.code);
+      return isFinal && this.#notify(message, error.code, isLoaded);
     } finally {
       this.#slots.release();
     }

@@ -102,12 +102,17 @@ function checkRoom(row: CachedRow, { sender, backlog = Infinity }: EntityOperati
 }
 
 /** Gives a machine the event `entity.undelivered`, in the step that removes the message from its outbox. Returns false if it cannot take it yet. */
-export async function reportUndelivered(entity: LoadedEntity, message: OutboxMessage, code: string): Promise<boolean> {
+export async function reportUndelivered(
+  entity: LoadedEntity,
+  message: OutboxMessage,
+  code: string,
+  isRepeat: boolean,
+): Promise<boolean> {
   const { row } = entity;
   const { name, id, revision = 0 } = message;
   // A later entity with the same id has not sent the message.
   if (!row.outbox?.has(message) || revision <= (row.state.deletedAt ?? 0)) return true;
-  await entity.start();
+  await entity.start(isRepeat);
   if (entity.obstacle || entity.isStranded) return false;
   const event = {
     type: 'entity.undelivered',
