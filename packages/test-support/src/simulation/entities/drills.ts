@@ -27,6 +27,9 @@ const AT_ONCE_MS = 2_000;
 /** The most promises that a backlog of timers may start at once. */
 const MAX_BACKLOG = 100;
 
+/** The warnings of an instance that gives up its shards. A log omits repeats, so one from an earlier fault counts too. */
+const REASONS = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_UNREACHABLE', 'ENTITY_REPLICA_BEHIND'];
+
 /** Checks that each of `nodes` can write to each lasting entity. */
 export async function checkService(
   { callers, fleet }: Stage,
@@ -62,9 +65,9 @@ async function outage(stage: Stage): Promise<void> {
   // Of two instances that cannot reach each other, either may keep the shards.
   if (others.length > 1) faults.push('unreachable node');
   const fault = random.pick<EntityFault>([...faults, 'restart of one node', 'failing reads']);
-  const { kinds } = await fleet.pick([node]);
+  const { kinds, logged } = await fleet.pick([node]);
   const hasShards = () => [...kinds.values()].some((kind) => kind.status().shards > 0);
-  const [begun, hadShards] = [world.time.now(), hasShards()];
+  const hadShards = hasShards();
   const repair = nemesis.inject(fault, node);
   await world.sleep(random.between(0, 10_000));
   const property = 'entities answer while one node is faulty';
@@ -74,7 +77,7 @@ async function outage(stage: Stage): Promise<void> {
     await world.within(
       ANSWER_MS,
       'an instance logs why it gives up its shards',
-      () => (fleet.warnedAt.get(node) ?? 0) < begun && `${node} is silent`,
+      () => !REASONS.some((code) => logged.has(code)) && `${node} is silent`,
     );
   await repair?.();
 }

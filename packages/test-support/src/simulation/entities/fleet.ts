@@ -17,6 +17,8 @@ export interface Instance extends Incarnation {
   readonly kinds: Map<string, Entities>;
   /** These functions are called when the process has ended. */
   readonly onEnd: Set<() => void>;
+  /** The codes in its log. */
+  readonly logged: Set<string>;
   phase: 'starting' | 'open' | 'stopping';
 }
 
@@ -39,8 +41,6 @@ export class Fleet {
   /** The hosts and the scripts. */
   readonly nodes: readonly string[];
   readonly instances = new Map<string, Instance>();
-  /** When each node last logged a warning about entities. */
-  readonly warnedAt = new Map<string, number>();
   /** The version of the machine in new processes. */
   version = 1;
   readonly #random: RandomStream;
@@ -118,7 +118,7 @@ export class Fleet {
   async #supervise(node: string): Promise<void> {
     const { world, plan } = this;
     const log = ({ level, code, text, error }: LogEntry) => {
-      if (code?.startsWith('ENTITY_')) this.warnedAt.set(node, world.time.now());
+      this.instances.get(node)?.logged.add(code);
       if (level === 'error' && !EXPECTED.includes(code) && !text.includes('simulated'))
         world.fail('no unexpected error', `${node} logs ${code}: ${text}\n${(error as Error | undefined)?.stack}`);
     };
@@ -139,6 +139,7 @@ export class Fleet {
         isHost: plan.nodes.includes(node),
         kinds: new Map(),
         onEnd: new Set(),
+        logged: new Set(),
         phase: 'starting',
       };
       world.note(`${node} starts with version ${this.version}`);
