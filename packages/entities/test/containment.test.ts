@@ -1,8 +1,10 @@
+import { SynodError } from '@synod/protocol';
 import { createFaultyStorage, createMemoryStorage, createSystem, createVirtualClock } from '@synod/runtime';
 import { expect, it, vi } from 'vitest';
 import { type AnyActorLogic, assign, createMachine, fromCallback, fromPromise } from 'xstate';
 import { type EntityRow, type EntityTable, entities, sendToEntity } from '../src/index.ts';
 import { range, TestInstances } from './instances.ts';
+import { journalMachine } from './machines.ts';
 
 const HOUR = 3_600_000;
 const never = () => new Promise<void>(() => {});
@@ -172,6 +174,22 @@ it('on a full disk, an entity whose timer adds data can be read and deleted', as
   expect((await test.settle(note.getSnapshot()))?.context).toEqual({ text: '' });
   await test.settle(note.delete());
   await system.kill();
+});
+
+it('on a full disk, a watcher does not load a failing entity in a busy loop', async () => {
+  const test = new TestInstances();
+  const journals = await test.open('a', journalMachine);
+  for (const id of ['1', '2']) await test.settle(journals.get(id).create());
+  journals.get('1').snapshots$.subscribe({ error() {} });
+  const table = test.tables.get('journal') as EntityTable;
+  const { commit } = table;
+  const full = new SynodError('STORAGE_FULL', 'The disk is full.', { definite: true });
+  // The entity can store its message, but not the removal of that message.
+  table.commit = (writes) =>
+    writes.some(({ id, revision }) => id === '1' && revision > 2) ? Promise.reject(full) : commit(writes);
+  await test.settle(journals.get('1').send({ type: 'FORWARD', note: 'x', to: '2' }));
+  await test.clock.advance(3_000);
+  expect(test.commits).toBeLessThan(50);
 });
 
 it('under a virtual clock, an idle week needs few timers, and requests and a shutdown need none to fire', async () => {

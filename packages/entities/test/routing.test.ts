@@ -32,6 +32,22 @@ describe('a try', () => {
     expect((await world.forAll(b, (each) => each.getSnapshot())).flatMap((each) => each?.context.notes)).toEqual([]);
   });
 
+  it('has no effect after its repeat was refused, although an earlier poll is still open', async () => {
+    const { world, a, b } = await pair();
+    await world.noteAll(a);
+    await world.forAll(a, async (each) => each.snapshots$.subscribe({ error() {} }));
+    await world.clock.advance(100);
+    const missing = Array.from({ length: 12 }, (_, index) => `new ${index}`);
+    world.deliveries = ({ from }) => (nodeOf(from) === 'a' ? [3_000] : [1]);
+    const sent = Promise.allSettled(missing.map((id) => a.get(id).send({ type: 'NOTE', note: 'x' })));
+    await world.clock.advance(10);
+    world.deliveries = () => [1];
+    expect(await world.settle(sent)).toMatchObject(missing.map(() => ({ reason: { code: 'ENTITY_NOT_FOUND' } })));
+    await world.settle(Promise.all(missing.map((id) => b.get(id).create())));
+    await world.clock.advance(2_000);
+    for (const id of missing) expect((await world.settle(b.get(id).getSnapshot()))?.context.notes).toEqual([]);
+  });
+
   it('is refused under another token, for another instance, and from a node that the table does not list', async () => {
     const { world, a } = await pair();
     const bundles = recordBundles(world);

@@ -24,6 +24,9 @@ const hasKey = ({ request }: QueuedWork): boolean => request?.operation.key !== 
 const MOVING = 'its shard is moving.';
 const NO_WORK: readonly QueuedWork[] = [];
 
+/** Makes a watcher pause. It would otherwise load an entity that keeps failing in an endless loop. */
+const UNLOADED: EntityResult = { retry: 'it has left memory.', definite: true };
+
 export interface ActivationHost extends EntityHost {
   closed(activation: EntityActivation, failure: unknown): void;
 }
@@ -258,12 +261,13 @@ export class EntityActivation {
       const read = await new Promise<EntityResult>((settle) => this.#enqueue(new QueuedWork(request, settle)));
       // If the watcher is still ahead, the store has gone back in time.
       if (!('snapshots' in read) || !read.snapshots[0] || read.snapshots[0].revision < after) return read;
-      if (this.row.isClosed) return { snapshots: [] };
+      if (this.row.isClosed) return UNLOADED;
     }
     const feed = this.#watch();
     // The feed omits undone steps, but a client may have read one from the store.
     const states =
       feed.revision < after && after < this.#published.revision ? [this.#published] : await feed.poll(after);
+    if (states.length === 0 && this.row.isClosed) return UNLOADED;
     return { snapshots: states.map((state) => ((state.deletedAt ?? 0) > after ? null : this.#snapshotOf(state))) };
   }
 }

@@ -81,10 +81,12 @@ export class EntityListener {
     if (!tries.admit(bundle)) return new Promise(() => {});
     if (continues !== undefined)
       return tries.seen.get(continues)?.take() ?? Promise.reject(refusal('The results are gone.'));
-    if (!isKnown || batches.length === 0)
-      return Promise.resolve(
-        batches.map((batch, index) => [index, packResults(notHandled(batch, this.#unknownCaller))]),
-      );
+    // The caller may have repeated an overtaken try, and reported the refusal of that repeat.
+    if (!isKnown || batches.length === 0 || bundle.number < tries.latest) {
+      const reason = isKnown ? 'a later request has overtaken it.' : this.#unknownCaller;
+      return Promise.resolve(batches.map((batch, index) => [index, packResults(notHandled(batch, reason))]));
+    }
+    tries.latest = bundle.number;
     const results = new BundleResults(batches.length, internalsOf(system).host.later);
     tries.seen.set(bundle.number, results);
     const failed = (error: unknown) => system.failed(requestActorOf(this.#settings), error);

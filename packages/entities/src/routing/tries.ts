@@ -48,6 +48,8 @@ export class CallerTries {
   usedAt = 0;
   /** Whether the table has listed the caller as a client. A client sends no heartbeats, so it is soon evicted. */
   isClient = false;
+  /** The highest number of a bundle that has been handled. */
+  latest = 0;
   #floor = 0;
 
   /** Notes a bundle. Returns false if it is a copy, or if its caller has given up on it. */
