@@ -9,6 +9,9 @@ type Method = (typeof METHODS)[number];
 /** `lost`: the call takes effect, and then fails. `late`: it fails, and takes effect later. `hanging`: it fails after 20 s. */
 export type CallFault = 'slow' | 'refused' | 'lost' | 'late' | 'hanging';
 
+/** More calls than this within one virtual second are a loop, in which time might never advance. */
+const MAX_CALLS_PER_SECOND = 20_000;
+
 type Rule = (node: string, method: Method) => CallFault | false;
 
 /** Carries the calls of all instances to their stores, with the faults that the contract of a store allows. */
@@ -17,6 +20,7 @@ export class StoreCalls {
   readonly #random: RandomStream;
   readonly #roundTripMs: number;
   readonly #rules = new Set<Rule>();
+  #recent = { since: 0, calls: 0 };
 
   /** `roundTripMs` is 0 for a store that runs in the instance's process. */
   constructor(world: SimulatedWorld, roundTripMs: number) {
@@ -46,7 +50,9 @@ export class StoreCalls {
 
   async #call({ node, process }: Incarnation, method: Method, perform: () => Promise<unknown>): Promise<unknown> {
     const [world, random] = [this.#world, this.#random];
-    if (process.isDead) return new Promise(() => {});
+    if (world.time.now() > this.#recent.since + 1_000) this.#recent = { since: world.time.now(), calls: 0 };
+    if (++this.#recent.calls > MAX_CALLS_PER_SECOND) world.fail('no busy loop', `${node} keeps calling ${method}`);
+    if (process.isDead || world.violation) return new Promise(() => {});
     const fault = [...this.#rules].map((rule) => rule(node, method)).find(Boolean);
     if (!fault && this.#roundTripMs === 0) return perform();
     if (fault) world.count(`${fault} call of the store`);
