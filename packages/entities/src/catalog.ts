@@ -48,18 +48,21 @@ export async function* listEntities(
   if (status === 'parked' && ownership instanceof OwnerDirectory) await ownership.update();
   const { members, shards } = withoutClients(ownership.table$.value);
   const newest = members.length > 0 ? Math.max(...members.map((member) => member.version)) : version;
-  // Only its data shows whether a rollback has stranded a row.
+  // Only its data shows whether a rollback has stranded or resumed a row.
   const isRolledBack = shards.some((shard) => shard.version > newest);
-  const markStranded = async (row: EntitySummary): Promise<EntitySummary> =>
-    (await storedVersion(table, row.id)) > newest ? { ...row, status: 'parked' } : row;
+  const correct = async (row: EntitySummary): Promise<EntitySummary> => {
+    const stored = stateIfReadable(await table.load(row.id));
+    if (!stored || versionOf(stored.actor) > newest) return { ...row, status: 'parked' };
+    return row.status === 'parked' && (stored.parkedBy ?? 0) > newest ? { ...row, status: 'active' } : row;
+  };
   const query = {
     state,
-    status: isRolledBack && status === 'parked' ? undefined : status,
+    status: isRolledBack && status !== 'done' ? undefined : status,
     after: after && rowIdOf(after),
     limit: isRolledBack ? LOAD_PAGE : LIST_PAGE,
   };
   for await (const page of pagesOf(table, query))
-    for (const row of isRolledBack ? await Promise.all(page.map(markStranded)) : page)
+    for (const row of isRolledBack ? await Promise.all(page.map(correct)) : page)
       if (row.status === (status ?? row.status))
         yield { id: idOfRow(row.id), status: row.status as EntityStatus, states: row.states };
 }

@@ -56,6 +56,16 @@ export const entityBatchSchema = v.object({
 });
 export type EntityBatch = v.InferOutput<typeof entityBatchSchema>;
 
+/** A request of an instance, with the `floor` of its batch. */
+export interface NumberedRequest {
+  readonly operation: EntityOperation;
+  readonly caller: string;
+  readonly floor: number;
+  readonly sequence: number;
+  readonly at: number;
+  readonly isFirst: boolean | undefined;
+}
+
 /** A snapshot with its values in their stored form. */
 export interface StoredSnapshot {
   readonly value: StateValue;

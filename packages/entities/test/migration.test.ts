@@ -91,3 +91,12 @@ it('stranded entities are listed untouched, can be deleted, and go on when their
   await test.clock.advance(2_000);
   expect(await test.ids(returned.list({ state: 'expired', status: 'active' }))).toEqual(['1']);
 });
+
+it('an entity that a failed migration has parked is active after a rollback, or after a repaired migrateAll', async () => {
+  const { test, deploy } = await stored('1');
+  await test.settle((await deploy(second, broken)).migrateAll());
+  expect(await test.ids((await deploy(first)).list({ status: 'active' }))).toEqual(['1']);
+  const repaired = await deploy(second, upgrade);
+  expect(await test.settle(repaired.migrateAll())).toEqual({ checked: 1, migrated: 1, failed: 0 });
+  expect(await test.ids(repaired.list({ status: 'active' }))).toEqual(['1']);
+});

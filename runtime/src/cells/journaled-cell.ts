@@ -60,6 +60,8 @@ export interface ActorJournal {
   append(step: JournalStep): JournalEntry | undefined;
   /** Called when a failure has stopped the machine's promises. */
   promisesChanged?(): void;
+  /** Whether a record has the state of the last step. If not after a refused event, the actor is restored. */
+  matches?(record: ActorRecord): boolean;
   parked(error: unknown): void;
 }
 
@@ -136,7 +138,7 @@ export class JournaledCell extends ActorCell {
   }
 
   dispatch(event: Message, receipt: DurabilityWaiter): void {
-    if (this.phase === 'backingOff') return receipt.reject(this.#restarting);
+    if (this.phase === 'backingOff' && this.#restarting) return receipt.reject(this.#restarting);
     const { host, address: to } = this;
     const from = this.#sender;
     // The router's lookups are slow with many actors. It is needed only to trace the event or to refuse it.
@@ -150,6 +152,31 @@ export class JournaledCell extends ActorCell {
     if (ms > 0 || this.phase === 'running' || !this.recovered) return super.setTimer(timer, ms);
     this.postTimer(timer);
     return { cancel() {} };
+  }
+
+  /** An undo cannot take back changes in place, so the actor is restored from the journal then. Its mailbox stays. */
+  protected override refuse(type: string, error: unknown, entry: ArrivedMessage | undefined, hasActed: boolean) {
+    const notify = super.refuse(type, error, entry, hasActed);
+    if (this.#matchesJournal()) return notify;
+    // A restarted callback may send the same event again, so its restarts are delayed and counted.
+    if (entry) this.#restoreNow();
+    else this.fail(error);
+    return notify;
+  }
+
+  #restoreNow(): void {
+    this.phase = 'backingOff';
+    this.#restarting = undefined;
+    this.release();
+    this.start().catch((cause: unknown) => this.hasEnded || this.fail(cause));
+  }
+
+  #matchesJournal(): boolean {
+    try {
+      return this.#journal.matches?.(this.save()) ?? true;
+    } catch {
+      return false;
+    }
   }
 
   /** Also rejects the waiting callers, because restarts may keep failing for half a minute. */

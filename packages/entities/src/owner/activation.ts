@@ -1,17 +1,18 @@
 import { describeError, isSynodError } from '@synod/protocol';
 import { idOfRow } from '../ids.ts';
-import type { EntityResult, StoredSnapshot } from '../requests.ts';
+import type { EntityResult, NumberedRequest, StoredSnapshot } from '../requests.ts';
 import type { EntityHost } from './context.ts';
 import { OutboxDelivery } from './delivery.ts';
 import { expireRow } from './expiry.ts';
 import { LoadedEntity } from './loaded-entity.ts';
 import { performRequest, reportUndelivered } from './operations.ts';
-import { findReceipt, mustSpillReceipts, type NumberedRequest, spillReceipts } from './receipts.ts';
+import { findReceipt, mustSpillReceipts, spillReceipts } from './receipts.ts';
 import { CachedRow } from './row.ts';
 import type { RowLocation } from './side-rows.ts';
 import { SnapshotFeed } from './snapshot-feed.ts';
 import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type OutboxMessage, wakeTimeOf } from './state.ts';
 import { isRepeatedMessage, nextTurn, postponeTurn, QueuedWork } from './turns.ts';
+import { repeatUndo } from './undo.ts';
 import { viewedSnapshotOf } from './view.ts';
 
 /** Errors after which a new activation may succeed: the store failed, or the actor stopped. */
@@ -199,6 +200,7 @@ export class EntityActivation {
     const skipsFence = row.isInDoubt && first?.request?.operation.type === 'delete' && this.#host.isFullFor(row.id);
     await row.load(skipsFence);
     if (skipsFence) return;
+    await repeatUndo(row);
     this.publish(row.state, row.outbox?.messages ?? []);
     await this.entity.resumeAfterRollback();
     this.#isLoaded = true;

@@ -1,8 +1,9 @@
 import type { OwnershipTable } from '@synod/machines/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
-import type { EntityOperation, StoredSnapshots } from '../requests.ts';
+import type { EntityOperation, NumberedRequest, StoredSnapshots } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
+import type { EntityState, OutboxMessage } from './state.ts';
 
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */
 export interface EntityPeer {
@@ -21,9 +22,20 @@ export interface OwnerContext extends EntitySettings {
   emit(id: string, event: EventObject): void;
 }
 
+/** The data with which a stored step is taken back. */
+export interface StepUndo {
+  readonly token: number;
+  readonly before: EntityState;
+  /** The request that the step has recorded, and the message that it has removed. */
+  readonly request: NumberedRequest | undefined;
+  readonly undelivered: OutboxMessage | undefined;
+}
+
 /** The server of an entity, as the entity's parts see it. */
 export interface EntityHost {
   readonly context: OwnerContext;
+  /** The undos that are not stored yet, by row id. */
+  readonly undos: Map<string, StepUndo>;
   /** Returns an id that no instance has used. */
   nextId(): string;
   /** Makes sure that the store is scanned for rows with this `wakeAt`. */

@@ -9,7 +9,7 @@ import { MAX_VALUE_BYTES, packArgument } from '../values.ts';
 import type { EntityHost } from './context.ts';
 import type { CachedRow } from './row.ts';
 import { Slots } from './slots.ts';
-import type { OutboxMessage } from './state.ts';
+import { type OutboxMessage, versionOf } from './state.ts';
 import { WAKE_AHEAD_MS } from './waker.ts';
 
 /** The errors with which a receiver rejects a message for good. It stores them, so that a late copy of the message is rejected too. */
@@ -107,7 +107,7 @@ export class OutboxDelivery {
   /** Returns whether the message has taken effect, or was rejected for good. */
   async #deliver(message: OutboxMessage, pauseMs: number, isLoaded: boolean): Promise<boolean> {
     const row = this.#row;
-    const { peers, warn, name: own } = row.host.context;
+    const { peers, warn, version, name: own } = row.host.context;
     const { name, id, revision, ...content } = message;
     await this.#slots.acquire();
     try {
@@ -115,6 +115,9 @@ export class OutboxDelivery {
       const peer = peers.get(name);
       if (!peer)
         throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
+      // The receiver's version is unknown if its entities were not open during the step.
+      if (message.version === 0 && versionOf(row.state.actor) > version)
+        throw new Error('a newer version has sent it.');
       const [backlog, isRepeat] = [row.outbox?.weight ?? 0, isLoaded || pauseMs > RETRY_MS];
       const sender: EntityOperation['sender'] = [own, idOfRow(row.id)];
       await peer.request(id, { type: 'send', ...content, sender, backlog, isRepeat });

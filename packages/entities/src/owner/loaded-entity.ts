@@ -18,6 +18,8 @@ export class LoadedEntity {
   readonly row: CachedRow;
   readonly machine: EntityMachine;
   attempt: Attempt | undefined;
+  /** How often in a row the machine has thrown on `entity.undelivered`. */
+  refusedReports = 0;
   readonly #listener: EntityListener;
 
   constructor(row: CachedRow, listener: EntityListener) {
@@ -94,7 +96,10 @@ export class LoadedEntity {
   async migrate(): Promise<undefined> {
     const { row, machine } = this;
     const view = this.#view;
-    if (!view || view.actor === row.state.actor || row.state.error !== null) return;
+    if (!view || view.actor === row.state.actor) return;
+    // The migration that parked it has been repaired.
+    if (row.state.error?.startsWith('SNAPSHOT_MISMATCH')) await this.#unpark();
+    if (row.state.error !== null) return;
     if (!machine.isRunning && !view.hasEffects && !row.state.isBusy) await machine.change({ actor: view.actor });
     else await this.start().then(() => machine.storeRestored());
   }

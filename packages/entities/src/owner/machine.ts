@@ -10,12 +10,15 @@ import {
 import type { ActorRecord } from '@synod/statechart/host';
 import { entityParkedError } from '../errors.ts';
 import { entityActorName, idOfRow } from '../ids.ts';
+import type { NumberedRequest } from '../requests.ts';
 import { ENTITY_OUTBOX } from '../send-to-entity.ts';
 import { answersAfter, NO_ANSWERS } from './answers.ts';
 import { outboxMessagesOf } from './delivery.ts';
-import { type NumberedRequest, receiptExpiry, recordCaller, withKey, withoutReceipt } from './receipts.ts';
+import { createPatch } from './patch.ts';
+import { receiptExpiry, recordCaller, withKey } from './receipts.ts';
 import type { CachedRow } from './row.ts';
 import { type EntityDraft, type EntityState, firstTimerOf, type OutboxMessage, versionOf } from './state.ts';
+import { undoStep } from './undo.ts';
 
 /** The cause of a step, which is stored together with it. */
 export interface StepCause {
@@ -174,6 +177,10 @@ export class EntityMachine implements ActorJournal {
     return this.#row.state.actor ?? undefined;
   }
 
+  matches({ snapshot }: ActorRecord): boolean {
+    return !createPatch((this.#unstored ?? this.read())?.snapshot, snapshot, true);
+  }
+
   promisesChanged(): void {
     if (this.#waiters) for (const check of this.#waiters) check();
   }
@@ -200,7 +207,7 @@ export class EntityMachine implements ActorJournal {
     if (isFirst) row.answers = answersAfter(row.answers, before, row.host, now);
     if (pending?.undelivered) row.outbox?.remove(pending.undelivered);
     if (pending) pending.state = state;
-    const actor = this.#unstored ?? before.actor;
+    const unstored = this.#unstored;
     this.#unstored = undefined;
     const publish = () => {
       this.#listener.publish(state, messages);
@@ -208,13 +215,11 @@ export class EntityMachine implements ActorJournal {
       this.promisesChanged();
     };
     return new StepEntry(written, publish, () => {
-      row.removeMessages(messages);
-      const receipts = isFirst && pending?.request && withoutReceipt(row.state, pending.request);
-      // Clients that read the store may have seen the step, and notice a change only by its revision.
-      const revision = row.state.revision + 1;
-      return row
-        .update({ actor, isBusy: before.isBusy, revision, ...receipts })
-        .then(() => this.#listener.undone(revision));
+      const { request, undelivered } = (isFirst && pending) || {};
+      const undone = undoStep(row, { token: row.location.token, before, request, undelivered });
+      const { revision } = row.state;
+      this.#unstored = unstored;
+      return undone.then(() => this.#listener.undone(revision));
     });
   }
 

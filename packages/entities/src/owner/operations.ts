@@ -9,13 +9,13 @@ import {
   entityParkedError,
   entityTimeoutError,
 } from '../errors.ts';
-import type { EntityOperation, StoredSnapshot } from '../requests.ts';
+import type { EntityOperation, NumberedRequest, StoredSnapshot } from '../requests.ts';
 import type { EntityUndelivered } from '../send-to-entity.ts';
 import { unpackArgument } from '../values.ts';
 import { FINAL_REJECTIONS } from './delivery.ts';
 import type { LoadedEntity } from './loaded-entity.ts';
 import type { StepCause } from './machine.ts';
-import { classifyRequest, type NumberedRequest, receiptExpiry, withKey } from './receipts.ts';
+import { classifyRequest, receiptExpiry, withKey } from './receipts.ts';
 import type { CachedRow } from './row.ts';
 import { type EntityState, entityStatusOf, type KeyReceipt, type OutboxMessage, storedSnapshotOf } from './state.ts';
 
@@ -24,6 +24,9 @@ const MAX_UNSENT = 1_000;
 
 /** With unsent messages of this weight, an entity also lets the messages of other entities wait. */
 const CONGESTED_WEIGHT = 4 * 1_048_576;
+
+/** An entity that throws on `entity.undelivered` this often in a row is parked. The event may stand for a refund, so it is never dropped. */
+const MAX_REFUSED_REPORTS = 10;
 
 /** Resolves with the request's own snapshot, or with undefined if it changes nothing and gets the current one. */
 type Performed = Promise<StoredSnapshot | null | undefined> | undefined;
@@ -122,10 +125,17 @@ export async function reportUndelivered(
     code,
   } as EntityUndelivered;
   return send(entity, event, { undelivered: message }).then(
-    () => true,
-    (error: unknown) => {
-      if (isSynodError(error, 'EVENT_REFUSED')) row.host.context.warn(error.code, error.message, error.cause);
-      return isSynodError(error) && FINAL_REJECTIONS.includes(error.code);
+    () => {
+      entity.refusedReports = 0;
+      return true;
+    },
+    async (error: unknown) => {
+      if (!isSynodError(error)) return false;
+      if (error.code !== 'EVENT_REFUSED') return FINAL_REJECTIONS.includes(error.code);
+      row.host.context.warn(error.code, error.message, error.cause);
+      if (++entity.refusedReports % MAX_REFUSED_REPORTS === 0)
+        await entity.machine.stop().then(() => entity.machine.parked(error));
+      return false;
     },
   );
 }

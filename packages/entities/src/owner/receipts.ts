@@ -1,6 +1,6 @@
 import { wallTime } from '@synod/runtime/hosting';
 import { receiptRowId } from '../ids.ts';
-import type { EntityOperation } from '../requests.ts';
+import type { EntityOperation, NumberedRequest } from '../requests.ts';
 import type { OwnerContext } from './context.ts';
 import type { CachedRow } from './row.ts';
 import { writeSideRow } from './side-rows.ts';
@@ -23,16 +23,6 @@ const INLINE_RECEIPTS = 16;
 
 /** A row remembers this many callers. Each run of a serverless function may be a new one. */
 const MAX_CALLERS = 128;
-
-/** A request of an instance, with the `floor` of its batch. */
-export interface NumberedRequest {
-  readonly operation: EntityOperation;
-  readonly caller: string;
-  readonly floor: number;
-  readonly sequence: number;
-  readonly at: number;
-  readonly isFirst: boolean | undefined;
-}
 
 export function classifyRequest(state: EntityState, request: NumberedRequest, now: number) {
   const { caller, sequence, at, operation, isFirst } = request;

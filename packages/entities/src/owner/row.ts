@@ -83,7 +83,7 @@ export class CachedRow extends FencedRow {
       this.#checkSize(state, packed.length, messages);
     this.state = state;
     this.#packed = packed;
-    if (messages.length > 0) this.#addMessages(messages);
+    if (messages.length > 0) this.addMessages(messages);
     return this.write();
   }
 
@@ -126,7 +126,7 @@ export class CachedRow extends FencedRow {
     return Math.ceil(wallTime(this.host.context.clock)) + MIN_KEEP_MS;
   }
 
-  #addMessages(messages: readonly OutboxMessage[]): void {
+  addMessages(messages: readonly OutboxMessage[]): void {
     this.outbox ??= new Outbox();
     for (const message of messages) this.outbox.add(message);
   }
@@ -144,7 +144,7 @@ export class CachedRow extends FencedRow {
     }
     // The messages of 0.3.0 have no revision.
     if (content.outbox.length > 0)
-      this.#addMessages(content.outbox.map((each) => ({ revision: state.actor ? state.revision : 0, ...each })));
+      this.addMessages(content.outbox.map((each) => ({ revision: state.actor ? state.revision : 0, ...each })));
     this.answers = unpackAnswers(answers, state);
     this.state = state;
   }

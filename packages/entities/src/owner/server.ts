@@ -7,7 +7,7 @@ import type { EntityBatch, EntityResult } from '../requests.ts';
 import type { DueRow } from '../store.ts';
 import { type ActivationHost, EntityActivation } from './activation.ts';
 import { ActiveEntities } from './active-entities.ts';
-import type { OwnerContext } from './context.ts';
+import type { OwnerContext, StepUndo } from './context.ts';
 import { handOver } from './hand-over.ts';
 import { StoreFailures } from './store-failures.ts';
 import { EntityWaker, WAKE_SCAN_MS } from './waker.ts';
@@ -24,6 +24,7 @@ const NEED_NO_SPACE = ['read', 'watch', 'poll', 'delete'];
 /** Runs the entities of the shards that this instance owns. */
 export class EntityServer implements ShardServer, ActivationHost {
   readonly context: OwnerContext;
+  readonly undos = new Map<string, StepUndo>();
   /** The fencing token of each shard that it serves. */
   readonly #tokens = new Map<number, number>();
   readonly #active: ActiveEntities;
@@ -108,6 +109,8 @@ export class EntityServer implements ShardServer, ActivationHost {
   acquire(shard: number, token: number): void {
     if ((this.#tokens.get(shard) ?? token) !== token) this.lose([shard]);
     this.#tokens.set(shard, token);
+    for (const id of this.undos.keys())
+      if (shardOfRow(id, this.context.shards) === shard) void this.wake({ id, shard, revision: 0 }, false);
     this.#waker.rescan();
   }
 
