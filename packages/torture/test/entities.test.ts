@@ -47,6 +47,7 @@ describe('the judge of tortured entities', () => {
     ['acknowledged, but is lost', ({ payments }) => payments[3].attempts.push('ok')],
     ['only a later attempt took effect', ({ a }) => a.entries.splice(2, 1, entry('accepted', 2, { attempt: 1 }))],
     ['without its own step', ({ payments }) => Object.assign(payments[1], { snapshot: 'earlier' })],
+    ['snapshot of a later step', ({ payments }) => Object.assign(payments[1], { snapshot: 'later' })],
     ['applied 2 times', ({ a }) => a.entries.push(entry('accepted', 1))],
     ['despite a definite error', ({ payments }) => payments[0].attempts.splice(0, 1, 'failed')],
     ['message arrived 0 times', ({ b }) => b.entries.pop()],

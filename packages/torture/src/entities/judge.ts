@@ -77,10 +77,14 @@ export function judgeEntities(history: EntityHistory): { problems: string[]; cov
   return { problems: [...problems, ...orderProblems(accounts)], covered };
 }
 
-function requestProblem({ attempts, snapshot }: RecordedPayment, { accepted }: PaymentSteps): string | undefined {
+function requestProblem(
+  { attempts, snapshot, hasKey }: RecordedPayment,
+  { accepted }: PaymentSteps,
+): string | undefined {
   if (accepted.length > 1) return `it was applied ${accepted.length} times`;
   if (!accepted[0]) return attempts.includes('ok') ? 'it was acknowledged, but is lost' : undefined;
   if (snapshot === 'earlier') return 'it got a snapshot without its own step';
+  if (snapshot === 'later' && !hasKey) return 'it had no key, but got the snapshot of a later step';
   const { attempt } = accepted[0];
   if (attempts.slice(0, attempt).includes('ok')) return 'it was acknowledged, but only a later attempt took effect';
   return attempts[attempt] === 'failed' ? 'it took effect despite a definite error' : undefined;

@@ -49,7 +49,7 @@ export async function runEntityTorture(options: EntityTortureOptions, output: Ou
   });
   const { covered, problems: violations } = judgeEntities(history);
   const problems = [...run.problems, ...violations];
-  // After a fault, an instance may repeat a request, and a repeated request gets the current snapshot.
+  // After a fault, an instance may repeat a request, and a repeated key gets the current snapshot.
   if (records.length === 0 && covered.laterSnapshots > 0)
     problems.push(`${covered.laterSnapshots} payments got the snapshot of a later step, without any fault`);
   const faults: Record<string, number> = {};

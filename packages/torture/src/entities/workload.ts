@@ -42,7 +42,14 @@ const MAX_ATTEMPTS = 4;
 const MAX_IN_FLIGHT = 500;
 /** How long instances without faults get to finish their work, in milliseconds. */
 const SETTLE_MS = 60_000;
-const EXPECTED_ERRORS = ['ENTITY_TIMEOUT', 'ENTITY_BUSY', 'ENTITY_STORE_UNAVAILABLE', 'SYSTEM_STOPPED', 'NODE_DOWN'];
+const EXPECTED_ERRORS = [
+  'ENTITY_TIMEOUT',
+  'ENTITY_BUSY',
+  'ENTITY_STORE_UNAVAILABLE',
+  'SYSTEM_STOPPED',
+  'NODE_DOWN',
+  'ENTITY_ANSWER_LOST',
+];
 
 /** Repeats `attempt` until its result is accepted or `SETTLE_MS` have passed, and returns the last result. */
 async function poll<T>(attempt: () => Promise<T>, accept: (result: T) => boolean): Promise<T> {
@@ -212,7 +219,12 @@ export class PaymentWorkload {
     if (error) {
       this.errors[error.code] = (this.errors[error.code] ?? 0) + 1;
       const isPlanned = error.code === 'EVENT_REFUSED' && request.type === 'pay' && request.event.throws;
-      if (!isPlanned && !EXPECTED_ERRORS.includes(error.code))
+      // While no instance of the new version serves, the old ones cannot tell a deployment from a rollback.
+      const isStranded =
+        error.code === 'ENTITY_PARKED' &&
+        error.message.includes('stored by version') &&
+        instance.config.version < this.#fleet.version;
+      if (!isPlanned && !isStranded && !EXPECTED_ERRORS.includes(error.code))
         this.#reportOnce(error.code, `a request failed with ${error.code}: ${error.message}`);
     }
     if (!context) return response;
