@@ -24,7 +24,7 @@ export const entityParkedError = (label: string, reason: string) =>
 export const entityStrandedError = (label: string, stored: number, running: number) =>
   new SynodError(
     'ENTITY_PARKED',
-    `The entity ${label} was stored by version ${stored} of the machine, and this is version ${running}; deploy version ${stored} or a later one, or delete the entity.`,
+    `The entity ${label} was stored by version ${stored} of the machine, and this is version ${running}; it goes on once version ${stored} or a later one runs.`,
   );
 
 export const entityAnswerLostError = (label: string) =>

@@ -37,11 +37,11 @@ export class LoadedEntity {
     return entityStatusOf(this.row.state) === 'active' && !this.isStranded;
   }
 
-  /** Whether an instance that can run a stranded entity is about to take it over. */
+  /** Whether an instance that can run a stranded entity is listed. It may be cut off for now. */
   get awaitsNewerOwner(): boolean {
     if (!this.isStranded) return false;
     const stored = versionOf(this.row.state.actor);
-    return this.row.host.context.ownership().members.some(({ version, isLeaving }) => version >= stored && !isLeaving);
+    return this.row.host.context.ownership().members.some(({ version }) => version >= stored);
   }
 
   /** Why an event must wait. */
