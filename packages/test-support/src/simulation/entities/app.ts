@@ -61,15 +61,20 @@ export class SimulatedApp {
     return {
       sharesReferences: this.has('shared references'),
       kindOf: this.kindOf,
-      step: ({ id, pair }, { note, throws }) => {
+      step: ({ id, pair, notes }, { note, throws }) => {
         called(`the step ${note}`, id);
         if (pair[0]) world.check('shared references survive', pair[0] !== pair[1] && `${id} has two copies`);
-        if (throws === 'assign') fail('assignment', note);
+        if (throws === 'assign') {
+          // A refusal must also drop a change in place.
+          (notes as string[]).push(note);
+          fail('assignment', note);
+        }
         this.oracle.computed(note);
       },
       action: (id, { note }) => {
-        // Only the failure of a timer's step restarts the machine.
-        if (!this.oracle.thrown.has(note) && (!note.startsWith('timer') || this.#mayFail(id))) fail('action', note);
+        // Only failures on timers and bounces count toward parking.
+        if (!this.oracle.thrown.has(note) && (!/^(timer|bounced)/.test(note) || this.#mayFail(id)))
+          fail('action', note);
       },
       callback: (id, note) => {
         called('the callback', id);

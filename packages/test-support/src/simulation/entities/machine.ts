@@ -111,9 +111,12 @@ export function journalMachine(version: number, hooks: JournalHooks): AnyStateMa
         jobs: context.jobs.slice(1),
         error: event.error,
       })),
-      bounce: assign(({ context, event }) => ({
-        notes: appended(context, { note: bounceOf((event as EntityUndelivered<TaskEvent>).event.task.note) }),
-      })),
+      bounce: enqueueActions(({ context, event, enqueue }) => {
+        const { note, throws } = (event as EntityUndelivered<TaskEvent>).event.task;
+        const task = { note: bounceOf(note) };
+        enqueue.assign({ notes: appended(context, task) });
+        if (throws) enqueue(() => hooks.action(context.id, task));
+      }),
     },
   }).createMachine({
     id: 'journal',
