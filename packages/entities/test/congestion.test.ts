@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { assign, createMachine, enqueueActions } from 'xstate';
+import { type AnyEventObject, assign, createMachine, enqueueActions } from 'xstate';
 import { type EntityTable, sendToEntity } from '../src/index.ts';
 import { range, TestInstances } from './instances.ts';
 import { journalMachine } from './machines.ts';
@@ -12,7 +12,7 @@ const relay = (id: string) =>
     on: {
       POST: {
         actions: enqueueActions(({ enqueue, event }) => {
-          for (const { route, ...rest } of event.messages) {
+          for (const { route, ...rest } of (event as AnyEventObject).messages) {
             const [name, to] = route[0]?.split('/') ?? [];
             const next = { type: 'POST', messages: [{ ...rest, route: route.slice(1) }] };
             if (name) enqueue(sendToEntity(name, to, { ...next, text: 'x'.repeat(rest.bytes) }, { input: null }));

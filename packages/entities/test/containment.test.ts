@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { createFaultyStorage, createMemoryStorage, createSystem, createVirtualClock } from '@synod/runtime';
 import { expect, it, vi } from 'vitest';
-import { type AnyActorLogic, assign, createMachine, fromCallback, fromPromise } from 'xstate';
+import { type AnyActorLogic, type AnyEventObject, assign, createMachine, fromCallback, fromPromise } from 'xstate';
 import { type EntityRow, type EntityTable, entities, sendToEntity } from '../src/index.ts';
 import { range, TestInstances } from './instances.ts';
 import { journalMachine } from './machines.ts';
@@ -25,7 +25,7 @@ const job = (src: AnyActorLogic, step = (_id: string): unknown => true) =>
         finished: {},
       },
       on: {
-        TELL: { actions: sendToEntity('job', ({ event }) => event.to, { type: 'RUN' }) },
+        TELL: { actions: sendToEntity('job', ({ event }) => (event as AnyEventObject).to, { type: 'RUN' }) },
         'entity.undelivered': { guard: 'step', target: '.finished' },
       },
     },
