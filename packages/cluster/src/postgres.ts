@@ -151,7 +151,10 @@ async function startServer(
     return {
       ...{ url, port, stop: () => end('SIGINT'), crash: () => end('SIGQUIT'), restart, close },
       startStandby: async () => makeSynchronous(await startServer(options, password, port), sql),
-      promote: async () => void (await sql('SELECT pg_promote() WHERE pg_is_in_recovery()')),
+      async promote() {
+        // The replay of the last changes could cancel a query that waits in `pg_promote`.
+        if (existsSync(join(cwd, 'data', 'standby.signal'))) await run('pg_ctl', 'promote', '-D', 'data', '-w');
+      },
     };
   } catch (error) {
     await close();
