@@ -32,14 +32,15 @@ export async function runPlan(plan: EntityPlan, print?: WorldOptions['print']): 
 /** The ids of instances come from `crypto`, and their order affects a run. Returns the function that undoes the change. */
 function seedCrypto(world: SimulatedWorld): () => void {
   const random = world.random('crypto');
-  const { getRandomValues } = crypto;
+  const own = Object.getOwnPropertyDescriptor(crypto, 'getRandomValues');
   const seeded = (bytes: Uint8Array) =>
     Object.assign(
       bytes,
       bytes.map(() => random.integer(0, 255)),
     );
   Object.assign(crypto, { getRandomValues: seeded });
-  return () => Object.assign(crypto, { getRandomValues });
+  return () =>
+    own ? Object.defineProperty(crypto, 'getRandomValues', own) : Reflect.deleteProperty(crypto, 'getRandomValues');
 }
 
 async function runRounds(stage: Stage): Promise<void> {
