@@ -8,6 +8,7 @@ import { EntityCalls } from './client/calls.ts';
 import { EntityHandle } from './client/handle.ts';
 import { storeUnavailableError } from './errors.ts';
 import { checkEntityId } from './ids.ts';
+import { leaveInstance } from './leave.ts';
 import { exposeEntitiesToInspector } from './observe/inspection.ts';
 import { partsOfEntities } from './observe/parts.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
@@ -56,7 +57,7 @@ async function startInstance(
   opened: EntityTable,
   peers: Map<string, EntityPeer>,
 ): Promise<Entities> {
-  const { system, name, instance } = settings;
+  const { system, name } = settings;
   const table = new BatchedTable(opened, settings);
   const emitted$ = new Subject<{ id: string; event: EventObject }>();
   const owner: OwnerContext = {
@@ -97,18 +98,9 @@ async function startInstance(
     () => calls.close(),
   );
 
-  const leave = async () => {
-    await calls.settled();
-    await ownership.handOver();
-    calls.refuseNew();
-    // Requests that came during the hand-over can only succeed at another instance.
-    if (ownership.table$.value.members.some(({ id, isLeaving }) => id !== instance && !isLeaving))
-      await calls.settled();
-    await stop();
-  };
   let closing: Promise<void> | undefined;
   const close = () => {
-    closing ??= leave();
+    closing ??= leaveInstance(server, ownership, calls).then(stop);
     return closing;
   };
   system.beforeShutdown(close);

@@ -97,21 +97,24 @@ it('a callback that throws during a restore is started again', async () => {
   expect([listen.mock.calls.length, await test.ids(jobs.list({ status: 'active' }))]).toEqual([3, ['1']]);
 });
 
-it('a backlog of timers runs 100 promises at a time, and does not delay a timer that is on time', async () => {
-  const test = new TestInstances();
-  const started: string[] = [];
-  const machine = job(fromPromise<void, string>(({ input }) => test.sleep(started.push(input) && 8_000)));
-  const before = await test.open('a', machine);
-  await test.settle(Promise.all(range(250).map((id) => before.get(`${id}`).create({ id: `${id}` }))));
-  await test.settle(before.get('timely').create({ id: 'timely', ms: 2 * HOUR + 5_000 }));
-  await test.kill('a');
-  await test.clock.advance(2 * HOUR);
-  const jobs = await test.open('a', machine);
-  await test.clock.advance(5_100);
-  expect([started.length, started.at(-1)]).toEqual([101, 'timely']);
-  await test.clock.advance(20_000);
-  expect([started.length, (await test.ids(jobs.list({ state: 'finished' }))).length]).toEqual([251, 251]);
-});
+it.each([500, HOUR])(
+  'a backlog of %i ms runs 100 promises at a time, and delays no timer that is on time',
+  async (ms) => {
+    const test = new TestInstances();
+    const started: string[] = [];
+    const machine = job(fromPromise<void, string>(({ input }) => test.sleep(started.push(input) && 8_000)));
+    const before = await test.open('a', machine);
+    await test.settle(Promise.all(range(250).map((id) => before.get(`${id}`).create({ id: `${id}` }))));
+    await test.settle(before.get('timely').create({ id: 'timely', ms: HOUR + ms + 5_000 }));
+    await test.kill('a');
+    await test.clock.advance(HOUR + ms);
+    const jobs = await test.open('a', machine);
+    await test.clock.advance(5_100);
+    expect([started.length, started.at(-1)]).toEqual([101, 'timely']);
+    await test.clock.advance(20_000);
+    expect([started.length, (await test.ids(jobs.list({ state: 'finished' }))).length]).toEqual([251, 251]);
+  },
+);
 
 it('a hand-over under load repeats only the promise that exceeds its limit, and serves requests meanwhile', async () => {
   const test = new TestInstances();
@@ -204,4 +207,29 @@ it('under a virtual clock, an idle week needs few timers, and requests and a shu
   expect((await week.getSnapshot())?.value).toBe('running');
   expect(setTimer.mock.calls.length).toBeLessThan(2_100);
   await system.shutdown();
+});
+
+it.each([1, 2])('promises that call another kind of entities outlast a shutdown, with %i hosts', async (hosts) => {
+  const test = new TestInstances();
+  const errors: unknown[] = [];
+  const start = async (node: string) => {
+    const accounts = await test.open(node, createMachine({ id: 'account' }));
+    const call = fromPromise<void, string>(async ({ input, signal }) => {
+      await test.sleep(1_500);
+      await accounts
+        .get(input)
+        .getOrCreate()
+        .catch((error) => signal.aborted || errors.push(error));
+    });
+    return test.open(node, job(call));
+  };
+  const jobs = await start('a');
+  if (hosts === 2) await start('b');
+  await test.clock.advance(3_000);
+  await test.settle(Promise.all(range(20).map((id) => jobs.get(`${id}`).create({ id: `${id}`, ms: 100 * id }))));
+  await test.clock.advance(1_000);
+  await test.shutdown('a');
+  const next = await start('c');
+  await test.clock.advance(10_000);
+  expect([errors, (await test.ids(next.list({ state: 'finished' }))).length]).toEqual([[], 20]);
 });

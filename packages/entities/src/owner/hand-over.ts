@@ -24,19 +24,26 @@ async function allWithin(clock: Clock, ms: number, work: readonly Promise<unknow
 }
 
 /**
- * Unloads the entities of some shards without repeating their promises. It keeps serving while the running promises
- * finish, so that a long one delays no request. Then it calls `release`, and waits for the promises that began meanwhile.
+ * The first stage of a hand-over: waits for the promises that run now, and returns them. The entities keep serving,
+ * so that a long promise delays no request.
  */
-export async function handOver(
+export async function finishPromises(
   { clock, handOverMs }: OwnerContext,
   serving: readonly EntityActivation[],
-  release: () => readonly EntityActivation[],
-): Promise<void> {
+): Promise<ReadonlySet<object>> {
   const busy = serving.map(({ entity }) => entity.machine).filter(({ promises }) => promises.length > 0);
   const earlier = new Set(busy.flatMap(({ promises }) => promises));
   const finished = busy.map((machine) => machine.settled((promise) => earlier.has(promise)));
   if (finished.length > 0) await allWithin(clock, handOverMs, finished);
-  const leaving = release();
+  return earlier;
+}
+
+/** The second stage, without new requests: waits for the promises that began after `earlier`, and closes the entities. */
+export async function unloadEntities(
+  { clock, handOverMs }: OwnerContext,
+  leaving: readonly EntityActivation[],
+  earlier: ReadonlySet<object>,
+): Promise<void> {
   const unloaded = leaving.map(async (activation) => {
     await activation.leave();
     await activation.entity.machine.settled((promise) => !earlier.has(promise));

@@ -8,7 +8,7 @@ import type { DueRow } from '../store.ts';
 import { type ActivationHost, EntityActivation } from './activation.ts';
 import { ActiveEntities } from './active-entities.ts';
 import type { OwnerContext, StepUndo } from './context.ts';
-import { handOver } from './hand-over.ts';
+import { finishPromises, unloadEntities } from './hand-over.ts';
 import { StoreFailures } from './store-failures.ts';
 import { EntityWaker, WAKE_SCAN_MS } from './waker.ts';
 
@@ -33,6 +33,8 @@ export class EntityServer implements ShardServer, ActivationHost {
   readonly #failures: StoreFailures;
   /** The number of each caller's oldest open request. */
   readonly #oldestOpen = new Map<string, number>();
+  /** The promises that `prepareToLeave` has waited for. */
+  #awaited: ReadonlySet<object> | undefined;
   #revalidations = 0;
   #count = 0;
 
@@ -114,11 +116,17 @@ export class EntityServer implements ShardServer, ActivationHost {
     this.#waker.rescan();
   }
 
-  drain(shards: readonly number[]): Promise<void> {
+  /** Does the first stage of `drain` for all shards. */
+  async prepareToLeave(): Promise<void> {
+    this.#awaited = await finishPromises(this.context, this.#active.inShards(this.shards));
+  }
+
+  async drain(shards: readonly number[]): Promise<void> {
     const tokens = new Map(this.#tokens);
+    const earlier = this.#awaited ?? (await finishPromises(this.context, this.#active.inShards(shards)));
     // A shard may be lost and acquired again during the wait.
-    const release = () => this.#release(shards.filter((shard) => this.#tokens.get(shard) === tokens.get(shard)));
-    return handOver(this.context, this.#active.inShards(shards), release);
+    const leaving = this.#release(shards.filter((shard) => this.#tokens.get(shard) === tokens.get(shard)));
+    await unloadEntities(this.context, leaving, earlier);
   }
 
   lose(shards: readonly number[]): void {

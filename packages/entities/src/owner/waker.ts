@@ -55,6 +55,8 @@ export class EntityWaker {
   /** The clock times of the next check and of the next full scan. */
   #checkAt = Infinity;
   #fullScanAt = Infinity;
+  /** The time of day of the last full scan. All timers that were due then are backlog. */
+  #backlogUntil = 0;
   #isClosed = false;
 
   constructor(context: OwnerContext, target: WakeTarget) {
@@ -103,12 +105,13 @@ export class EntityWaker {
     const now = Math.ceil(wallTime(clock));
     this.#checkAt = Infinity;
     if (clock.now() >= this.#fullScanAt) {
+      this.#backlogUntil = now;
       // An exclusive store has an endless lease, and no other writer.
       this.#fullScanAt = clock.now() + Math.max(FULL_SCAN_MS, leaseMs);
       this.#unfinished.include(0);
       this.#timely.include(1);
     }
-    const overdue = now - WAKE_AHEAD_MS;
+    const overdue = Math.max(now - WAKE_AHEAD_MS, Math.min(now, this.#backlogUntil));
     if (this.#timely.from <= overdue) {
       this.#backlog.include(this.#timely.from);
       this.#timely.from = overdue + 1;
