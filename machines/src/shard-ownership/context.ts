@@ -9,7 +9,7 @@ export interface HeldShard extends ShardGrant {
   readonly phase: 'serving' | 'draining' | 'stopped';
 }
 
-/** What the embedder has found out about this instance. */
+/** The embedder's findings about this instance. */
 export interface OwnerHealth {
   /** False if it cannot serve anybody else, for example because it cannot read the store. */
   readonly isFit: boolean;

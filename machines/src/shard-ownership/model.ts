@@ -48,7 +48,7 @@ interface Scenario {
   /** Events that replace the steps of the servers. */
   readonly events?: (names: readonly string[], favourite: string) => Request[];
   readonly safety?: readonly Property[];
-  /** What holds in the end, apart from settled shards. */
+  /** The final condition, apart from settled shards. */
   readonly goal?: (nodes: readonly NodeView[]) => boolean;
   readonly faults?: CheckFaults;
   /** Timers that may fire at any time, until their instance has sent more than `updates` updates. */

@@ -37,7 +37,7 @@ export const standingGuards = {
 };
 
 export const standingDelays = {
-  // Of two equal sides, the one that hears nothing stands aside first, or else the one without the lowest id.
+  // If two sides are equal, the one that hears nothing stands aside first, or else the one without the lowest id.
   patience: delay((owner) => {
     const { near, far } = sidesOf(owner);
     const hears = near.length === far.length && far.some(({ id }) => owner.contacts[id] === 'oneWay');

@@ -69,6 +69,8 @@ export class BatchedTable {
   readonly #writes: Batcher<PendingWrite, TakenWrite>;
   /** For each lane, the calls that have timed out since its last answer, and the earliest time of its next call at the limit. */
   readonly #hanging = new Map<string, { count: number; nextAt: number }>();
+  /** A longer limit while commits succeed late. A commit that times out is followed by a fence, which would too. */
+  #slowCommitMs = 0;
   #loadRows = FIRST_LOAD_ROWS;
 
   constructor(table: EntityTable, settings: Pick<EntitySettings, 'system' | 'timeoutMs' | 'leaseMs'>) {
@@ -111,19 +113,26 @@ export class BatchedTable {
         this.failures++;
         reject(isSynodError(cause, 'ENTITY_SHARDS_MISMATCH') ? cause : storeUnavailableError(cause));
       };
+      const isCommit = lane.startsWith('commit');
       const hanging = this.#hanging.get(lane);
       if (hanging && hanging.count >= MAX_HANGING) {
         if (this.#clock.now() < hanging.nextAt) return fail(`${MAX_HANGING} calls have no answer.`);
         hanging.nextAt = this.#clock.now() + this.#callMs;
       }
-      const timer = this.#clock.setTimer(() => {
+      const begunAt = this.#clock.now();
+      const timeOut = () => {
+        const leftMs = isCommit ? begunAt + this.#slowCommitMs - this.#clock.now() : 0;
+        if (leftMs >= 1) timer = this.#clock.setTimer(timeOut, leftMs);
+        if (leftMs >= 1) return;
         const { count = 0, nextAt = 0 } = this.#hanging.get(lane) ?? {};
         this.#hanging.set(lane, { count: count + 1, nextAt });
         fail(`no answer within ${this.#callMs} ms.`);
-      }, this.#callMs);
+      };
+      let timer = this.#clock.setTimer(timeOut, this.#callMs);
       const run = async () => {
         try {
           resolve(await work(this.#table));
+          if (isCommit) this.#slowCommitMs = Math.min(2 * this.#callMs, 1.5 * (this.#clock.now() - begunAt));
         } catch (error) {
           fail(error);
         }

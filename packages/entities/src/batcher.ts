@@ -15,6 +15,10 @@ const TRY_MS = 500;
 const SUCCESSES_TO_REJOIN = 3;
 const MAX_SUSPECTS = 4_096;
 
+/** A failed batch with more rows than this is first tried in groups, because single calls would take too long. */
+const MAX_SPLIT_ROWS = 64;
+const GROUPS = 12;
+
 export interface BatchScheduler {
   readonly clock: Clock;
   later(turn: () => void): void;
@@ -79,7 +83,7 @@ interface SingleCall {
   giveUp(): void;
 }
 
-/** Runs calls of one row each. Gives them up while nothing succeeds, so that an outage causes few calls. */
+/** Runs the calls for parts of failed batches. Gives them up while nothing succeeds, so that an outage causes few calls. */
 class SingleCalls {
   readonly #waiting = new Set<SingleCall>();
   readonly #clock: Clock;
@@ -151,7 +155,7 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
       const batch: Row[] = [];
       for (const row of this.#work.take(this.#waiting)) {
         const suspect = this.#suspects.get(row.id);
-        if (suspect) this.#sendAlone(row, 'suspect', suspect.error);
+        if (suspect) this.#sendApart([row], 'suspect', suspect.error);
         else batch.push(row);
       }
       if (batch.length > 0) void this.#slots.hold(this.#send(batch, 'batch'));
@@ -160,8 +164,11 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
     });
   }
 
-  #sendAlone(row: Row, lane: 'split' | 'suspect', error: unknown): void {
-    this.#lanes[lane].add({ send: () => this.#send([row], lane), giveUp: () => this.#work.fail(row, error) });
+  #sendApart(rows: Row[], lane: 'split' | 'suspect', error: unknown): void {
+    const giveUp = () => {
+      for (const row of rows) this.#work.fail(row, error);
+    };
+    this.#lanes[lane].add({ send: () => this.#send(rows, lane), giveUp });
   }
 
   async #send(rows: Row[], lane: string): Promise<void> {
@@ -175,14 +182,19 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
       if (isFullError(error)) this.#storeAnswered();
       else if (rows.length === 1) this.#suspect(first.id, error);
       if (rows.length === 1) return this.#work.fail(first, error);
-      // On a full disk, small rows are the most likely to succeed.
-      for (const row of rows.toSorted((a, b) => (a.bytes ?? 0) - (b.bytes ?? 0)))
-        if (this.#work.mayRepeat(row)) this.#sendAlone(row, 'split', error);
-        else {
-          this.#suspect(row.id, error);
-          this.#work.fail(row, error);
-        }
+      this.#split(rows, error);
     }
+  }
+
+  #split(rows: readonly Row[], error: unknown): void {
+    for (const row of rows.filter((each) => !this.#work.mayRepeat(each))) {
+      this.#suspect(row.id, error);
+      this.#work.fail(row, error);
+    }
+    // On a full disk, small rows are the most likely to succeed.
+    const repeated = rows.filter((row) => this.#work.mayRepeat(row)).sort((a, b) => (a.bytes ?? 0) - (b.bytes ?? 0));
+    const size = repeated.length > MAX_SPLIT_ROWS ? Math.ceil(repeated.length / GROUPS) : 1;
+    while (repeated.length > 0) this.#sendApart(repeated.splice(0, size), 'split', error);
   }
 
   #storeAnswered(): void {

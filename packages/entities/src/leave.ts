@@ -3,10 +3,15 @@ import type { EntityCalls } from './client/calls.ts';
 import type { EntityServer } from './owner/server.ts';
 import type { Ownership } from './ownership.ts';
 
-type Stages = Record<'prepared' | 'handedOver', Promise<unknown>>;
+type Stage = 'first' | 'last' | 'handedOver';
 
 /** The kinds of entities that are closing on each system. */
-const closing = new WeakMap<System, Set<Stages>>();
+const closing = new WeakMap<System, Map<EntityServer, Record<Stage, Promise<unknown>>>>();
+
+/** Runs when a closed kind refuses a request. That may come from a promise, whose failure must not be stored. */
+function abandonLastPromises(system: System): void {
+  for (const server of closing.get(system)?.keys() ?? []) server.abandonPromises();
+}
 
 /**
  * Hands an instance's shards over, and finishes its requests. Kinds that close at the same time wait for each other
@@ -14,15 +19,15 @@ const closing = new WeakMap<System, Set<Stages>>();
  */
 export async function leaveInstance(server: EntityServer, ownership: Ownership, calls: EntityCalls): Promise<void> {
   const { system, instance } = server.context;
-  const kinds = closing.get(system) ?? new Set();
-  const allKinds = (stage: keyof Stages) => Promise.allSettled(Array.from(kinds, (each) => each[stage]));
-  const prepared = calls.settled().then(() => server.prepareToLeave());
-  const stages = { prepared, handedOver: prepared.then(() => allKinds('prepared')).then(() => ownership.handOver()) };
-  closing.set(system, kinds.add(stages));
-  await stages.handedOver;
-  await allKinds('handedOver');
-  kinds.delete(stages);
-  calls.refuseNew();
+  const kinds = closing.get(system) ?? new Map<EntityServer, Record<Stage, Promise<unknown>>>();
+  const allKinds = (stage: Stage) => () => Promise.allSettled(Array.from(kinds.values(), (each) => each[stage]));
+  const first = calls.settled().then(() => server.finishPromises('first'));
+  const last = first.then(allKinds('first')).then(() => server.finishPromises('last'));
+  const handedOver = last.then(allKinds('last')).then(() => ownership.handOver());
+  closing.set(system, kinds.set(server, { first, last, handedOver }));
+  await handedOver.then(allKinds('handedOver'));
+  kinds.delete(server);
+  calls.refuseNew(() => abandonLastPromises(system));
   // Requests that came during the hand-over can only succeed at another instance.
   if (ownership.table$.value.members.some(({ id, isLeaving }) => id !== instance && !isLeaving)) await calls.settled();
 }

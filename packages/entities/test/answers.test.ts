@@ -179,3 +179,32 @@ it('with a raised lease and timeout, a caller waits for an owner whose store nee
   table.load = (ids) => test.sleep(6_000).then(() => load(ids));
   expect(await test.settle(queue.getSnapshot())).toMatchObject({ revision: 1 });
 });
+
+it('large answers outlast a lost commit at their owner, and are fetched without a load for each', async () => {
+  const { test, take } = await remoteQueue(ticketMachine((ticket) => `${ticket % 10}`.repeat(100_000)));
+  const { commits } = test;
+  const load = vi.spyOn(test.tables.get('queue') as EntityTable, 'load');
+  test.storeFault = (_, method) => (method === 'commit' && test.commits === commits ? 'lost' : undefined);
+  expect(await test.settle(take(30))).toEqual(range(30).map((at) => at + 1));
+  expect(load.mock.calls.flatMap(([ids]) => ids).filter((id) => id === 'q')).toHaveLength(1);
+});
+
+it('one failed commit of many rows is repeated in few calls', async () => {
+  const test = new TestInstances();
+  const queues = await test.open('a', ticketMachine(String));
+  await test.settle(Promise.all(range(300).map((id) => queues.get(`${id}`).create())));
+  const { commits } = test;
+  test.storeFault = (_, method) => (method === 'commit' && test.commits === commits ? 'refused' : undefined);
+  await test.settle(Promise.all(range(300).map((id) => queues.get(`${id}`).send({ type: 'TAKE' }))));
+  expect(test.commits - commits).toBeLessThan(25);
+});
+
+it('events succeed on a store whose commits take longer than the usual limit of a call', async () => {
+  const test = new TestInstances();
+  const queue = (await test.open('a', ticketMachine())).get('q');
+  await test.settle(queue.create());
+  const table = test.tables.get('queue') as EntityTable;
+  const { commit } = table;
+  table.commit = (writes) => commit(writes).finally(() => test.sleep(6_000));
+  for (const ticket of [1, 2]) expect((await test.settle(queue.send({ type: 'TAKE' }))).context.ticket).toBe(ticket);
+});

@@ -103,3 +103,21 @@ it('a message of a newer version waits for it, even if that version never opened
     expect((await test.settle(journal.getSnapshot()))?.context.notes).toHaveLength(version - 1);
   }
 });
+
+it('a message that waits for a version which was rolled back is logged', async () => {
+  const { test, machine } = await start(() => {});
+  await test.shutdown('a');
+  await test.open('a', journalMachine, { version: 2 });
+  await test.settle(
+    (await test.open('a', machine))
+      .get('ann')
+      .send({ type: 'PAY', amount: 1 })
+      .then(() => test.kill('a')),
+  );
+  await test.open('a', journalMachine);
+  await test.open('a', machine);
+  await test.clock.advance(20_000);
+  expect(test.logs).toContainEqual(
+    expect.objectContaining({ code: 'ENTITY_UNDELIVERED', text: expect.stringContaining('version 2') }),
+  );
+});

@@ -53,7 +53,7 @@ export interface JournalEntry {
 export interface ActorJournal {
   /** The journal delivers the messages to this address itself. */
   readonly ownAddress: Address;
-  /** While this is true, new promises are stored but not started. */
+  /** While this is true, new promises are stored, but start only if a further event is dispatched. */
   readonly isLeaving?: boolean;
   read(): ActorRecord | undefined;
   /** If it throws, the step is undone. It may leave a step with `isRestore` unstored. */
@@ -67,9 +67,6 @@ export interface ActorJournal {
 
 const isPromise = ({ logic }: { readonly logic: AnyActorLogic }): boolean => logicKindOf(logic) === 'promise';
 
-/** The promises that are left to an actor's next host. */
-const unstarted = new WeakSet<object>();
-
 /** A persisted machine whose steps go to a journal. System snapshots leave it out. */
 export class JournaledCell extends ActorCell {
   /** Unloading and restoring the actor must be invisible to its machine. */
@@ -82,6 +79,8 @@ export class JournaledCell extends ActorCell {
   #entry: JournalEntry | undefined;
   #changes: readonly DurableChange[] | undefined;
   #isFinal = false;
+  /** The starts of the promises that are left to the actor's next host. */
+  #unstarted: StepTransaction['effects'] | undefined;
 
   constructor(
     { host, cells }: { readonly host: CellHost; readonly cells: CellRegistry },
@@ -112,7 +111,9 @@ export class JournaledCell extends ActorCell {
 
   /** The actors of the promises that run, or will once their step is stored. */
   get promises(): object[] {
-    return [...(this.live?.living ?? [])].filter((actor) => isPromise(actor) && !unstarted.has(actor));
+    return [...(this.live?.living ?? [])].filter(
+      (actor) => isPromise(actor) && !this.#unstarted?.some((each) => each.actor === actor),
+    );
   }
 
   /**
@@ -139,6 +140,7 @@ export class JournaledCell extends ActorCell {
 
   dispatch(event: Message, receipt: DurabilityWaiter): void {
     if (this.phase === 'backingOff' && this.#restarting) return receipt.reject(this.#restarting);
+    if (this.#unstarted) this.post({ kind: 'task', run: () => this.#startPromises() });
     const { host, address: to } = this;
     const from = this.#sender;
     // The router's lookups are slow with many actors. It is needed only to trace the event or to refuse it.
@@ -194,7 +196,6 @@ export class JournaledCell extends ActorCell {
   protected override changesOf(step: StepTransaction, { entry, start }: StepCause, followsEffects: boolean) {
     // The journal must record a request or a message even if the machine has not changed.
     step.isDirty ||= (entry?.receipt !== undefined && !followsEffects) || step.emitted.length > 0;
-    if (this.#journal.isLeaving) leavePromises(step);
     if (!step.hasChanged) {
       this.#entry = undefined;
       return undefined;
@@ -210,11 +211,28 @@ export class JournaledCell extends ActorCell {
       isBusy,
       isRestore,
     });
+    if (isBusy && this.#journal.isLeaving) this.#leavePromises(step);
     if (appended) step.onKeep(appended.keep);
     this.#entry = appended;
     this.#isFinal = !start && step.effects.length === 0;
     this.#changes = appended && actorFieldChanges(record);
     return this.#changes;
+  }
+
+  /** Leaves the new promises of a step unstarted, unless another actor or a waiting event could stop them. */
+  #leavePromises({ effects, stopped }: StepTransaction): void {
+    const running = [...(this.live?.living ?? [])].filter((actor) => hasEffects(actor) && !stopped.includes(actor));
+    const starts = effects.filter(({ kind, actor }) => kind === 'start' && isPromise(actor) && running.includes(actor));
+    if (starts.length < running.length || this.mailbox.length > 0) return;
+    for (const start of starts) effects.splice(effects.indexOf(start), 1);
+    this.#unstarted = starts;
+  }
+
+  #startPromises(): void {
+    const { live } = this;
+    const starts = this.#unstarted?.filter(({ actor }) => live?.living.has(actor)) ?? [];
+    this.#unstarted = undefined;
+    if (live) this.run(() => live.transact((step) => step.effects.push(...starts)), {});
   }
 
   /** A cell writes either the step that it has just taken, or the state before that step. */
@@ -225,14 +243,5 @@ export class JournaledCell extends ActorCell {
     // The entry holds the earlier state and the request, which must not stay in memory until the next step.
     if (this.#isFinal) this.#entry = undefined;
     return changes === this.#changes ? entry.written : entry.undo();
-  }
-}
-
-function leavePromises({ effects, stopped }: StepTransaction): void {
-  for (const effect of effects.filter(
-    ({ kind, actor }) => kind === 'start' && isPromise(actor) && !stopped.includes(actor),
-  )) {
-    unstarted.add(effect.actor);
-    effects.splice(effects.indexOf(effect), 1);
   }
 }

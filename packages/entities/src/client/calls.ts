@@ -44,6 +44,7 @@ export class EntityCalls {
   #timer: Timer | undefined;
   #sequence = 0;
   #isClosed = false;
+  #onRefused: (() => void) | undefined;
 
   constructor(settings: EntitySettings, send: SendBatch) {
     this.#settings = settings;
@@ -63,6 +64,7 @@ export class EntityCalls {
   ): Promise<StoredSnapshots> {
     const { clock, maxPending } = this.#settings;
     const kind = kindOf(operation);
+    if (kind !== 'messages') this.#onRefused?.();
     if (this.#isClosed) return Promise.reject(entitiesClosedError());
     if (this.#pending[kind].size >= maxPending)
       return Promise.reject(entityBusyError(`${maxPending} open ${kind} (maxPending)`));
@@ -90,12 +92,13 @@ export class EntityCalls {
     await Promise.all(Array.from(this.#pending.requests, ended));
   }
 
-  refuseNew(): void {
+  refuseNew(onRefused: () => void): void {
+    this.#onRefused = onRefused;
     this.#isClosed = true;
   }
 
   close(): void {
-    this.refuseNew();
+    this.#isClosed = true;
     for (const calls of Object.values(this.#pending))
       for (const call of calls) this.#settle(call, { error: entitiesClosedError() });
   }

@@ -107,7 +107,7 @@ export class EntityRouter {
       .map(({ node }) => node);
   }
 
-  /** Of two members with one node name, the one that takes shards is dialled. */
+  /** If two members have one node name, the one that takes shards is dialled. */
   #learnAddresses(hosts: readonly OwnershipMember[]): void {
     const { system } = this.#settings;
     const { transport } = internalsOf(system);

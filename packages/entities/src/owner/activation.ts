@@ -90,17 +90,10 @@ export class EntityActivation {
     return this.#inTurn(() => this.row.verify());
   }
 
-  /** Finishes the queued requests. From then on, promises are left to the next owner. */
-  leave(): Promise<unknown> {
+  /** Finishes the queued requests, stores the last steps, and closes. */
+  async drain(): Promise<void> {
     // Nothing runs before the load, which may hang.
     if (!this.#isLoaded) this.close();
-    return this.#inTurn(() => {
-      this.entity.machine.isLeaving = true;
-    });
-  }
-
-  /** Stores the last steps, and closes. */
-  async drain(): Promise<void> {
     await this.#inTurn(async () => {
       await this.entity.machine.stop();
       this.entity.attempt?.clear();

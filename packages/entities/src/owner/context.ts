@@ -36,6 +36,8 @@ export interface EntityHost {
   readonly context: OwnerContext;
   /** The undos that are not stored yet, by row id. */
   readonly undos: Map<string, StepUndo>;
+  /** Whether new promises of a shard are left to its next owner. */
+  isLeaving(shard: number): boolean;
   /** Returns an id that no instance has used. */
   nextId(): string;
   /** Makes sure that the store is scanned for rows with this `wakeAt`. */

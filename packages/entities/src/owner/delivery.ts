@@ -125,7 +125,8 @@ export class OutboxDelivery {
     } catch (error) {
       const isFinal = isSynodError(error) && FINAL_REJECTIONS.includes(error.code);
       const text = `A message from ${row.label} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
-      if (isFinal || pauseMs > MAX_RETRY_MS) warn('ENTITY_UNDELIVERED', `${text}: ${describeError(error)}`);
+      if (isFinal || pauseMs > MAX_RETRY_MS || isSynodError(error, 'ENTITY_TIMEOUT'))
+        warn('ENTITY_UNDELIVERED', `${text}: ${describeError(error)}`);
       return isFinal && this.#notify(message, error.code, isLoaded);
     } finally {
       this.#slots.release();

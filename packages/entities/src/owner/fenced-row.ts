@@ -24,6 +24,8 @@ export abstract class FencedRow implements PendingWrite {
   /** Resolves when all changes so far are stored. */
   stored = STORED;
   isClosed = false;
+  /** The clock time at which the store last had this copy's revision. */
+  confirmedAt = -Infinity;
   readonly #onFailure: (error: unknown) => void;
   #needsFence: boolean;
   #revision = 0;
@@ -80,6 +82,7 @@ export abstract class FencedRow implements PendingWrite {
   async verify(): Promise<void> {
     const least = this.#revision;
     const revision = (await this.host.context.table.load(this.id))?.revision ?? 0;
+    this.confirmedAt = this.host.context.clock.now();
     if (revision >= least) return this.verifyReached(revision);
     this.host.revalidate();
     throw outdated();
@@ -125,6 +128,7 @@ export abstract class FencedRow implements PendingWrite {
     this.#writing = undefined;
     if (!isStored || this.isClosed) return this.failed(outdated());
     this.#needsFence = false;
+    this.confirmedAt = this.host.context.clock.now();
     this.#revision = data ? revision : 0;
     if (wakeAt) this.host.wakeBy(wakeAt);
     this.#resolveCurrent?.();

@@ -23,33 +23,32 @@ async function allWithin(clock: Clock, ms: number, work: readonly Promise<unknow
   for (const timer of timers) timer.cancel();
 }
 
+/** The promises that a hand-over has waited for. */
+const awaited = new WeakSet<object>();
+
 /**
- * The first stage of a hand-over: waits for the promises that run now, and returns them. The entities keep serving,
- * so that a long promise delays no request.
+ * Waits for the promises that run now, for each at most once. The entities keep serving, because a promise may call
+ * them. A hand-over waits twice, and leaves new promises to the next owner during the second wait.
  */
 export async function finishPromises(
   { clock, handOverMs }: OwnerContext,
   serving: readonly EntityActivation[],
-): Promise<ReadonlySet<object>> {
-  const busy = serving.map(({ entity }) => entity.machine).filter(({ promises }) => promises.length > 0);
-  const earlier = new Set(busy.flatMap(({ promises }) => promises));
-  const finished = busy.map((machine) => machine.settled((promise) => earlier.has(promise)));
-  if (finished.length > 0) await allWithin(clock, handOverMs, finished);
-  return earlier;
+): Promise<void> {
+  const finished = serving.flatMap(({ entity: { machine } }) => {
+    const promises = machine.promises.filter((promise) => !awaited.has(promise));
+    return promises.length > 0 ? { promises, ended: machine.settled((promise) => promises.includes(promise)) } : [];
+  });
+  if (finished.length > 0)
+    await allWithin(
+      clock,
+      handOverMs,
+      finished.map(({ ended }) => ended),
+    );
+  for (const promise of finished.flatMap(({ promises }) => promises)) awaited.add(promise);
 }
 
-/** The second stage, without new requests: waits for the promises that began after `earlier`, and closes the entities. */
-export async function unloadEntities(
-  { clock, handOverMs }: OwnerContext,
-  leaving: readonly EntityActivation[],
-  earlier: ReadonlySet<object>,
-): Promise<void> {
-  const unloaded = leaving.map(async (activation) => {
-    await activation.leave();
-    await activation.entity.machine.settled((promise) => !earlier.has(promise));
-    await activation.drain();
-  });
-  await allWithin(clock, handOverMs, unloaded);
+/** Finishes the queued requests of entities that get no new ones, and closes them. */
+export async function unloadEntities({ clock }: OwnerContext, leaving: readonly EntityActivation[]): Promise<void> {
   const drained = leaving.map((activation) => activation.drain());
   const closeAll = () => {
     for (const activation of leaving) activation.close();

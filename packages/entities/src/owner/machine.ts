@@ -69,7 +69,6 @@ class StepEntry implements JournalEntry {
 /** Runs the machine of one entity in a cell of the runtime, and writes its steps to the entity's row. */
 export class EntityMachine implements ActorJournal {
   readonly ownAddress = ENTITY_OUTBOX;
-  isLeaving = false;
   readonly #row: CachedRow;
   readonly #listener: StateListener;
   #cell: JournaledCell | undefined;
@@ -175,6 +174,14 @@ export class EntityMachine implements ActorJournal {
 
   read(): ActorRecord | undefined {
     return this.#row.state.actor ?? undefined;
+  }
+
+  /** A promise with a near deadline must start now. */
+  get isLeaving(): boolean {
+    const { host, location, state } = this.#row;
+    return (
+      host.isLeaving(location.shard) && firstTimerOf(state) > wallTime(host.context.clock) + 3 * host.context.handOverMs
+    );
   }
 
   matches({ snapshot }: ActorRecord): boolean {

@@ -28,6 +28,9 @@ const CONGESTED_WEIGHT = 4 * 1_048_576;
 /** An entity that throws on `entity.undelivered` this often in a row is parked. The event may stand for a refund, so it is never dropped. */
 const MAX_REFUSED_REPORTS = 10;
 
+/** For this many milliseconds after a commit, a repeated answer counts as that commit's own. */
+const CONFIRMED_MS = 250;
+
 /** Resolves with the request's own snapshot, or with undefined if it changes nothing and gets the current one. */
 type Performed = Promise<StoredSnapshot | null | undefined> | undefined;
 
@@ -71,7 +74,8 @@ async function earlierAnswer(row: CachedRow, { caller, sequence }: NumberedReque
   const isLatest = record.revision === state.revision && record.applied.at(-1) === sequence;
   const kept = answers.find((each) => each.caller === caller && each.sequence === sequence)?.snapshot;
   if (!isLatest && !kept) throw entityAnswerLostError(row.label);
-  await row.verify();
+  // Large answers are fetched in several tries, which need not each check that the store still has their step.
+  if (row.host.context.clock.now() > row.confirmedAt + CONFIRMED_MS) await row.verify();
   return kept ?? storedSnapshotOf(state);
 }
 

@@ -55,6 +55,7 @@ export class CachedRow extends FencedRow {
       const blank = { ...ABSENT_ENTITY, expiresAt: this.#expiry };
       return { status: null, states: [], wakeAt: blank.expiresAt, data: packTransient(blank) };
     }, skipsFence);
+    if (!row) this.answers = NO_ANSWERS;
     if (!row) return;
     try {
       await this.#decode(stateOfRow(row, this.label));
@@ -145,7 +146,8 @@ export class CachedRow extends FencedRow {
     // The messages of 0.3.0 have no revision.
     if (content.outbox.length > 0)
       this.addMessages(content.outbox.map((each) => ({ revision: state.actor ? state.revision : 0, ...each })));
-    this.answers = unpackAnswers(answers, state);
+    const inherited = this.answers.filter(({ snapshot }) => snapshot.revision < state.revision);
+    this.answers = inherited.length > 0 ? inherited : unpackAnswers(answers, state);
     this.state = state;
   }
 

@@ -33,8 +33,8 @@ export class EntityServer implements ShardServer, ActivationHost {
   readonly #failures: StoreFailures;
   /** The number of each caller's oldest open request. */
   readonly #oldestOpen = new Map<string, number>();
-  /** The promises that `prepareToLeave` has waited for. */
-  #awaited: ReadonlySet<object> | undefined;
+  /** The shards whose new promises are left to their next owner. */
+  readonly #leaving = new Set<number>();
   #revalidations = 0;
   #count = 0;
 
@@ -111,22 +111,34 @@ export class EntityServer implements ShardServer, ActivationHost {
   acquire(shard: number, token: number): void {
     if ((this.#tokens.get(shard) ?? token) !== token) this.lose([shard]);
     this.#tokens.set(shard, token);
+    this.#leaving.delete(shard);
     for (const id of this.undos.keys())
       if (shardOfRow(id, this.context.shards) === shard) void this.wake({ id, shard, revision: 0 }, false);
     this.#waker.rescan();
   }
 
-  /** Does the first stage of `drain` for all shards. */
-  async prepareToLeave(): Promise<void> {
-    this.#awaited = await finishPromises(this.context, this.#active.inShards(this.shards));
+  /** One of the two waits of a hand-over. */
+  finishPromises(stage: 'first' | 'last', shards = this.shards): Promise<void> {
+    if (stage === 'last') for (const shard of shards) this.#leaving.add(shard);
+    return finishPromises(this.context, this.#active.inShards(shards));
+  }
+
+  /** Leaves the running promises to the next owner. */
+  abandonPromises(): void {
+    for (const each of this.#active.byRowId.values()) if (each.entity.machine.promises.length > 0) each.close();
+  }
+
+  isLeaving(shard: number): boolean {
+    return this.#leaving.has(shard);
   }
 
   async drain(shards: readonly number[]): Promise<void> {
     const tokens = new Map(this.#tokens);
-    const earlier = this.#awaited ?? (await finishPromises(this.context, this.#active.inShards(shards)));
     // A shard may be lost and acquired again during the wait.
-    const leaving = this.#release(shards.filter((shard) => this.#tokens.get(shard) === tokens.get(shard)));
-    await unloadEntities(this.context, leaving, earlier);
+    const held = () => shards.filter((shard) => this.#tokens.get(shard) === tokens.get(shard));
+    if (!shards.every((shard) => this.#leaving.has(shard)))
+      for (const stage of ['first', 'last'] as const) await this.finishPromises(stage, held());
+    await unloadEntities(this.context, this.#release(held()));
   }
 
   lose(shards: readonly number[]): void {
@@ -201,6 +213,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     if (!this.#active.makeRoom(limit)) return undefined;
     const location = { id, shard, token: this.#tokens.get(shard) as number };
     const activation = new EntityActivation(this, location, this.#failures.takeFence(location));
+    activation.row.answers = this.#failures.takeAnswers(location);
     this.#active.add(activation);
     return activation;
   }

@@ -2,7 +2,8 @@ import { isSynodError, type SynodError } from '@synod/protocol';
 import type { Clock, Timer } from '@synod/runtime';
 import { isFullError } from '../batcher.ts';
 import type { EntityResult } from '../requests.ts';
-import type { FencedRow } from './fenced-row.ts';
+import { type KeptAnswer, NO_ANSWERS } from './answers.ts';
+import type { CachedRow } from './row.ts';
 import type { RowLocation } from './side-rows.ts';
 
 /** The longest pause after a failure, and how long an entity may keep failing before its callers get the error. In milliseconds. */
@@ -17,6 +18,7 @@ interface Failure {
   readonly retryAt: number;
   needsFence: boolean;
   needsWake: boolean;
+  answers: readonly KeptAnswer[];
 }
 
 /**
@@ -36,12 +38,12 @@ export class StoreFailures {
     this.#wake = wake;
   }
 
-  add({ id, location, isInDoubt }: FencedRow, cause: unknown): void {
+  add({ id, location, isInDoubt, answers }: CachedRow, cause: unknown): void {
     const now = this.#clock.now();
     const since = this.#failures.get(id)?.since ?? now;
     const retryAt = now + Math.min(MAX_PAUSE_MS, 2 * (now - since));
     const error = isSynodError(cause, 'ENTITY_STORE_UNAVAILABLE') ? cause : undefined;
-    this.#failures.set(id, { location, error, since, retryAt, needsFence: isInDoubt, needsWake: true });
+    this.#failures.set(id, { location, error, since, retryAt, needsFence: isInDoubt, needsWake: true, answers });
     this.#timer ??= this.#clock.setTimer(() => this.#retry(), MAX_PAUSE_MS);
   }
 
@@ -60,6 +62,15 @@ export class StoreFailures {
     if (!failure?.needsFence) return false;
     failure.needsFence = false;
     return failure.location.token === token;
+  }
+
+  /** Returns the answers of the last copy of a row, of which the store may have only the newest. */
+  takeAnswers({ id, token }: RowLocation): readonly KeptAnswer[] {
+    const failure = this.#failures.get(id);
+    if (failure?.location.token !== token) return NO_ANSWERS;
+    const { answers } = failure;
+    failure.answers = NO_ANSWERS;
+    return answers;
   }
 
   /** The result for a request that arrives during a pause. */

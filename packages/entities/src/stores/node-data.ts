@@ -1,4 +1,4 @@
-// What a node's storage holds for one name of entities: a table of the local store, a Raft log of the replicated one, or both.
+// The contents of a node's storage for one name of entities: a table of the local store, a Raft log of the replicated one, or both.
 
 import type { RaftDurableState } from '@synod/machines/raft';
 import { SynodError } from '@synod/protocol';

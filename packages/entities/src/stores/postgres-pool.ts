@@ -19,7 +19,7 @@ export interface PostgresPool {
 
 type PoolOptions = Record<string, unknown>;
 
-/** What a real `pg.Pool` has beyond `PostgresPool`. An app's wrapper may lack it. */
+/** The further members of a real `pg.Pool`. An app's wrapper may lack them. */
 interface DriverPool extends EventEmitter, Pick<PostgresPool, 'connect' | 'totalCount'> {
   readonly options: PoolOptions;
   readonly idleCount: number;

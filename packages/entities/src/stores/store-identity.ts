@@ -24,7 +24,7 @@ const profileSchema = v.object({
   members: v.array(v.string()),
 });
 
-/** What a node tells others about its replica. `isPartial`: it runs 0.3.0, which tells neither `identity` nor `members`. */
+/** A node's report about its replica. `isPartial`: it runs 0.3.0, which tells neither `identity` nor `members`. */
 export type ReplicaProfile = v.InferOutput<typeof profileSchema> & { readonly isPartial?: true };
 
 type Configurations = Pick<RaftContext, 'configurations'>;

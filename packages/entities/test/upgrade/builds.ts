@@ -13,7 +13,7 @@ export const lacksOldBuild = !process.env.CI && !hasOldCommit(RELEASE);
 
 export const NEW_BUILD = { runtime, xstate, entities, sendToEntity, postgresSchema, postgresStore, replicatedStore };
 
-/** What an app imports. */
+/** The exports that an app uses. */
 export type Build = typeof NEW_BUILD;
 
 /** Loads release 0.3.0 into this process, with its own dependencies. */

@@ -2,7 +2,7 @@ import type { EventObject, InspectionEvent } from 'xstate';
 import type { TimerHost } from './scheduler.ts';
 import type { StepTransaction } from './transaction.ts';
 
-/** What a `HostedActor` needs from the code that runs it. */
+/** The code that runs a `HostedActor`. */
 export interface ActorHost extends TimerHost {
   /** Whether effects wait for `runEffects`. Otherwise they run during their step, as under `createActor`. */
   readonly defersEffects: boolean;

@@ -27,7 +27,7 @@ const REPEATED_BYTES = 1_000;
 
 /** Selects the storable parts of one error. A part that loses nothing is not copied, so that it stays shared. */
 export class ErrorSalvage {
-  /** What is left out or changed, such as `request` or `the class AxiosError`. */
+  /** The parts that are left out or changed, such as `request` or `the class AxiosError`. */
   readonly lost: string[] = [];
   /** The selected parts of the error, and of each error within it. */
   readonly errors = new Map<unknown, StoredError>();
