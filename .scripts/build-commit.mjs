@@ -1,7 +1,7 @@
 // Builds an earlier commit in `.synod/builds`, for the upgrade tests. Concurrent callers wait for the first one.
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withLock } from './bootstrap.mjs';
 import { root } from './run.mjs';
@@ -9,6 +9,21 @@ import { root } from './run.mjs';
 const [commit] = process.argv.slice(2);
 const folder = join(root, '.synod/builds', commit);
 const archive = join(folder, 'source.tar');
+
+/**
+ * Replaces pnpm's hard links to LMDB's addon with copies. A process loads a file only once, and the addon has a single read
+ * buffer. A test that imports both builds would otherwise read wrong bytes in the build that it loaded first.
+ */
+async function unshareAddons() {
+  const store = join(folder, 'node_modules/.pnpm');
+  for (const name of (await readdir(store)).filter((each) => each.startsWith('@lmdb+')))
+    for (const file of await readdir(join(store, name), { recursive: true })) {
+      const path = join(store, name, file);
+      if (!file.endsWith('.node') || (await stat(path)).nlink === 1) continue;
+      await copyFile(path, `${path}.copy`);
+      await rename(`${path}.copy`, path);
+    }
+}
 
 await withLock(`${commit}.lock`, async () => {
   // The archive is removed last, so it is still there after an interrupted run.
@@ -20,4 +35,5 @@ await withLock(`${commit}.lock`, async () => {
   }
   // Run for its side effect: the script installs and builds if necessary.
   execFileSync(process.execPath, ['.scripts/synod.mjs', '--version'], { cwd: folder });
+  await unshareAddons();
 });
