@@ -51,6 +51,11 @@ async function others(
     );
 }
 
+async function orders(host: SnippetHost): Promise<SnippetScope> {
+  const { entities } = await importInApp<typeof import('@synod/entities')>('synod/entities');
+  return { orders: await entities({ system: await host.system('n1'), name: 'order', machine }) };
+}
+
 /** Matches the pages and snippets that need real time, because they wait for sockets or files. */
 export const REAL_TIME =
   /^(inspector|machines\/src|packages\/(entities|kv|nats|ntp|rpc|trace|testgen))\/(?!.*changeMembers)|^README|Broadcast|wss:/s;
@@ -82,11 +87,9 @@ export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Pr
   }),
   'packages/kv/README.md': store,
   'packages/kv/OBSERVE.md': store,
-  'packages/entities/DEPLOY.md': () => ({ machine, store: undefined }),
-  async 'packages/entities/OBSERVE.md'(host) {
-    const { entities } = await importInApp<typeof import('@synod/entities')>('synod/entities');
-    return { orders: await entities({ system: await host.system('n1'), name: 'order', machine }) };
-  },
+  'packages/entities/DEPLOY.md': async (host, code) =>
+    code.includes('migrateAll') ? orders(host) : { machine, store: undefined },
+  'packages/entities/OBSERVE.md': orders,
   async 'packages/kv/TRANSACTIONS.md'(host) {
     const kv = await host.own.createKvNode({ system: await host.system('n1'), peers: [] });
     for (const name of ['ann', 'bob']) await kv.put(`account/${name}`, '100');
