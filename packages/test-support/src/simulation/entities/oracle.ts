@@ -81,7 +81,8 @@ export class JournalOracle {
     if (task.job) this.expectTask(id, task.job, write, 'promise', expected);
     for (const { to, task: next } of task.messages ?? []) {
       const message = this.expectTask(to, next, write, 'message', expected);
-      message.alternative = this.expectTask(id, { note: bounceOf(next.note) }, write, 'bounce', expected);
+      const bounce: Task = { note: bounceOf(next.note), throws: next.throws && 'action' };
+      message.alternative = this.expectTask(id, bounce, write, 'bounce', expected);
       message.alternative.alternative = message;
     }
     return expected;
