@@ -106,3 +106,36 @@ it('a new entity does not hear of the messages of a deleted one with its id', as
   await test.clock.advance(1_000);
   expect((await test.settle(journal.getSnapshot()))?.context.notes).toEqual(['x', 'ENTITY_NOT_FOUND new']);
 });
+
+it.each(['the same instance', 'the next instance'])(
+  'a message that waited while the clock was a day ahead is delivered by %s',
+  async (owner) => {
+    const test = new TestInstances();
+    const wall = vi.spyOn(test.clock, 'wall').mockImplementation(() => test.clock.now() + 86_400_000);
+    const open = () => test.open('a', relay('user'), { idleMs: 1_000 });
+    const user = (await open()).get('ann');
+    await test.settle(Promise.all([user.create(), user.send(post(1, 0, () => ['archive/main']))]));
+    await test.clock.advance(10_000);
+    wall.mockImplementation(() => test.clock.now());
+    if (owner === 'the next instance') await test.kill('a').then(open);
+    const archive = (await test.open('a', relay('archive'))).get('main');
+    await test.clock.advance(40_000);
+    expect((await test.settle(archive.getSnapshot()))?.context.got).toEqual([0]);
+  },
+);
+
+it.each([1_000, 600_000])('a timer is on time while a message waits, with an idleMs of %i', async (idleMs) => {
+  const test = new TestInstances();
+  const rings: number[] = [];
+  const machine = createMachine({
+    id: 'alarm',
+    entry: sendToEntity('absent', '1', { type: 'PING' }),
+    after: { 50000: { actions: () => rings.push(test.clock.now()) } },
+  });
+  const open = () => test.open('a', machine, { idleMs });
+  await test.settle((await open()).get('1').create());
+  const dueAt = test.clock.now() + 50_000;
+  await test.kill('a').then(open);
+  await test.clock.advance(60_000);
+  expect(rings).toEqual([expect.closeTo(dueAt, -3)]);
+});

@@ -55,20 +55,23 @@ export class EntityActivation {
     this.entity = new LoadedEntity(this.row, this);
   }
 
-  /** When this instance has work for the entity. Unlike the row's column, it omits work for other versions. */
+  get isStalled(): boolean {
+    return this.#delivery?.isStalled ?? false;
+  }
+
+  /** When this instance has work for the entity. Unlike the row's column, it omits stalled messages and work for other versions. */
   get wakeAt(): number | null {
     const { state, unsent, exists, damage } = this.row;
     if (!exists || damage) return null;
-    if (!state.actor || this.entity.canRun) return wakeTimeOf(state, unsent);
-    return unsent > 0 ? (state.retryAt ?? 0) : null;
+    if (unsent > 0 && !this.isStalled) return 0;
+    return (state.actor ? this.entity.canRun : unsent === 0) ? wakeTimeOf(state, 0) : null;
   }
 
   /** Whether the entity has no work until the wall-clock time `time`, and so can be evicted. */
   isIdleUntil(time: number): boolean {
-    const { isStored, state, unsent } = this.row;
+    const { isStored, state } = this.row;
     if (this.#turn || !isStored || this.#feed?.isWatched || this.entity.attempt?.isOver === false) return false;
-    if (unsent > 0 && !this.#delivery?.isStalled) return false;
-    return (this.wakeAt ?? Infinity) > (state.actor || unsent > 0 ? time : 0);
+    return (this.wakeAt ?? Infinity) > (state.actor ? time : 0);
   }
 
   request(request: NumberedRequest, settle: (result: EntityResult) => void): void {
@@ -119,6 +122,8 @@ export class EntityActivation {
 
   admitted(): void {
     void this.#inTurn(() => this.entity.start());
+    // A waiting `entity.undelivered` may be the harmful work, so it must run while the entity is watched.
+    this.#delivery?.retryNow();
   }
 
   publish(state: EntityState, messages: readonly OutboxMessage[]): void {

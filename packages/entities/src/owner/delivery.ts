@@ -1,6 +1,5 @@
 import { type ActorOutput, describeError, isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/hosting';
 import { entityLabel, entityTooLargeError } from '../errors.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../ids.ts';
 import type { EntityOperation } from '../requests.ts';
@@ -10,7 +9,6 @@ import type { EntityHost } from './context.ts';
 import type { CachedRow } from './row.ts';
 import { Slots } from './slots.ts';
 import { type OutboxMessage, versionOf } from './state.ts';
-import { WAKE_AHEAD_MS } from './waker.ts';
 
 /** The errors with which a receiver rejects a message for good. It stores them, so that a late copy of the message is rejected too. */
 export const FINAL_REJECTIONS = ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED'];
@@ -18,9 +16,6 @@ export const FINAL_REJECTIONS = ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUS
 /** The first and the longest pause between two tries, in milliseconds. */
 const RETRY_MS = 100;
 const MAX_RETRY_MS = 5_000;
-
-/** How long an entity may be out of memory while none of its messages can be delivered, in milliseconds. */
-const STALLED_MS = 30_000;
 
 /** The most messages of one entity that are on their way at once. */
 const MAX_IN_FLIGHT = 256;
@@ -56,7 +51,8 @@ export class OutboxDelivery {
   /** The receivers whose last try has failed. */
   readonly #failing = new Set<string>();
   readonly #slots = new Slots(MAX_IN_FLIGHT);
-  readonly #timers = new Set<Timer>();
+  /** The timer of each pause, with the function that ends it. */
+  readonly #pauses = new Map<Timer, () => void>();
 
   constructor(row: CachedRow, notify: NotifySender) {
     this.#row = row;
@@ -65,7 +61,7 @@ export class OutboxDelivery {
 
   /** Whether the last try to each receiver has failed. The entity may then leave memory. */
   get isStalled(): boolean {
-    return this.#failing.size === this.#queues.size;
+    return this.#failing.size > 0 && this.#failing.size === this.#queues.size;
   }
 
   /** Adds a message whose step is stored, and can no longer be undone. `isLoaded`: an earlier owner may have tried it. */
@@ -76,8 +72,12 @@ export class OutboxDelivery {
     if (queue.size === 1) void this.#deliverAll(receiver, queue, isLoaded);
   }
 
+  retryNow(): void {
+    for (const end of this.#pauses.values()) end();
+  }
+
   close(): void {
-    for (const timer of this.#timers) timer.cancel();
+    for (const timer of this.#pauses.keys()) timer.cancel();
   }
 
   async #deliverAll(receiver: string, queue: Set<OutboxMessage>, isLoaded: boolean): Promise<void> {
@@ -85,7 +85,6 @@ export class OutboxDelivery {
       for (let pauseMs = RETRY_MS; !(await this.#deliver(message, pauseMs, isLoaded)); pauseMs *= 2) {
         if (this.#row.isClosed) return;
         this.#failing.add(receiver);
-        this.#postpone();
         await this.#pause(Math.min(pauseMs, MAX_RETRY_MS));
       }
       this.#failing.delete(receiver);
@@ -93,15 +92,6 @@ export class OutboxDelivery {
       this.#row.removeMessages([message]);
     }
     this.#queues.delete(receiver);
-  }
-
-  /** Stores when a stalled entity must be loaded again. */
-  #postpone(): void {
-    const row = this.#row;
-    const now = wallTime(row.host.context.clock);
-    const leftMs = (row.state.retryAt ?? 0) - now;
-    if (this.isStalled && (leftMs <= WAKE_AHEAD_MS || leftMs > STALLED_MS))
-      void row.update({ retryAt: now + STALLED_MS });
   }
 
   /** Returns whether the message has taken effect, or was rejected for good. */
@@ -135,8 +125,12 @@ export class OutboxDelivery {
 
   #pause(ms: number): Promise<unknown> {
     return new Promise((resolve) => {
-      const timer = this.#row.host.context.clock.setTimer(() => resolve(this.#timers.delete(timer)), ms);
-      this.#timers.add(timer);
+      const end = () => {
+        timer.cancel();
+        resolve(this.#pauses.delete(timer));
+      };
+      const timer = this.#row.host.context.clock.setTimer(end, ms);
+      this.#pauses.set(timer, end);
     });
   }
 }

@@ -79,7 +79,9 @@ export class LoadedEntity {
   /** Starts the machine if its row has work in progress, or a timer that is due soon. */
   async startIfDue(): Promise<void> {
     const isDue = () => this.canRun && firstTimerOf(this.row.state) <= this.#now + WAKE_AHEAD_MS;
-    if (isDue() || this.row.state.isBusy) await this.start();
+    // While a row has unsent messages, its `wakeAt` does not show its timers.
+    const hasHiddenTimer = this.canRun && this.row.unsent > 0 && firstTimerOf(this.row.state) < Infinity;
+    if (isDue() || hasHiddenTimer || this.row.state.isBusy) await this.start();
     // A migration may have moved the timer, and the row must not stay due.
     if (isDue()) await this.machine.storeRestored();
   }

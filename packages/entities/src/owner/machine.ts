@@ -208,7 +208,6 @@ export class EntityMachine implements ActorJournal {
     state.actor = record;
     state.isBusy = isBusy;
     const messages = outputs.length > 0 ? outboxMessagesOf(outputs, row.host, state.revision) : NO_MESSAGES;
-    if (messages.length > 0 && state.retryAt) state.retryAt = 0;
     if (pending?.request) recordRequest(state, pending.request, now, isFirst);
     const written = row.step(state, messages);
     if (isFirst) row.answers = answersAfter(row.answers, before, row.host, now);

@@ -90,7 +90,7 @@ export class CachedRow extends FencedRow {
 
   removeMessages(messages: readonly OutboxMessage[]): void {
     for (const message of messages) this.outbox?.remove(message);
-    void (this.state.retryAt ? this.update({ retryAt: 0 }) : this.write());
+    void this.write();
   }
 
   delete(): Promise<void> {

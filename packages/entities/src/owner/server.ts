@@ -9,6 +9,7 @@ import { type ActivationHost, EntityActivation } from './activation.ts';
 import { ActiveEntities } from './active-entities.ts';
 import type { OwnerContext, StepUndo } from './context.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
+import { StalledSenders } from './stalled-senders.ts';
 import { StoreFailures } from './store-failures.ts';
 import { EntityWaker, WAKE_SCAN_MS } from './waker.ts';
 
@@ -31,6 +32,7 @@ export class EntityServer implements ShardServer, ActivationHost {
   readonly #waker: EntityWaker;
   readonly #pending = { requests: 0, polls: 0 };
   readonly #failures: StoreFailures;
+  readonly #stalled: StalledSenders;
   /** The number of each caller's oldest open request. */
   readonly #oldestOpen = new Map<string, number>();
   /** The shards whose new promises are left to their next owner. */
@@ -42,6 +44,10 @@ export class EntityServer implements ShardServer, ActivationHost {
     this.context = context;
     this.#active = new ActiveEntities(context);
     this.#failures = new StoreFailures(context.clock, (row) => this.wake({ ...row, revision: 0 }, false) !== undefined);
+    this.#stalled = new StalledSenders(
+      context.clock,
+      (row) => this.wake({ ...row, revision: 0 }, false) ?? this.wakeBy(0),
+    );
     this.#waker = new EntityWaker(context, this);
   }
 
@@ -87,7 +93,7 @@ export class EntityServer implements ShardServer, ActivationHost {
   }
 
   wake({ id, shard, revision }: Omit<DueRow, 'wakeAt'>, isBacklog: boolean): Promise<unknown> | undefined {
-    if (!this.serves(shard)) return Promise.resolve();
+    if (!this.serves(shard) || (this.#stalled.has(id) && !this.#active.byRowId.has(id))) return Promise.resolve();
     const activation = this.#active.byRowId.get(id) ?? this.#activate(id, shard, this.context.maxActive);
     const woken = activation?.wake(revision);
     return isBacklog && activation ? woken?.then(() => this.#awaitPromises(activation)) : woken;
@@ -100,6 +106,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     const checks = [...this.#active.byRowId.values()].map((each) =>
       each.isIdleUntil(until) ? each.close() : each.verify(),
     );
+    this.#stalled.clear();
     this.#waker.rescan();
     void Promise.all(checks).then(() => {
       const isRepeated = this.#revalidations > 1;
@@ -112,6 +119,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     if ((this.#tokens.get(shard) ?? token) !== token) this.lose([shard]);
     this.#tokens.set(shard, token);
     this.#leaving.delete(shard);
+    this.#stalled.clear();
     for (const id of this.undos.keys())
       if (shardOfRow(id, this.context.shards) === shard) void this.wake({ id, shard, revision: 0 }, false);
     this.#waker.rescan();
@@ -150,6 +158,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     this.#active.close();
     this.#waker.close();
     this.#failures.close();
+    this.#stalled.clear();
   }
 
   nextId(): string {
@@ -173,11 +182,13 @@ export class EntityServer implements ShardServer, ActivationHost {
     return this.#failures.isFullFor(rowId);
   }
 
-  closed({ row, wakeAt }: EntityActivation, failure: unknown): void {
+  closed({ row, wakeAt, isStalled }: EntityActivation, failure: unknown): void {
     this.#active.byRowId.delete(row.id);
+    this.#stalled.delete(row.id);
     if (this.serves(row.location.shard)) {
-      if (failure === undefined && !row.isInDoubt) this.wakeBy(wakeAt);
-      else this.#failures.add(row, failure);
+      if (failure !== undefined || row.isInDoubt) this.#failures.add(row, failure);
+      else if (isStalled) this.#stalled.add(row.location, wakeAt);
+      else this.wakeBy(wakeAt);
     }
     if (isSynodError(failure)) this.context.warn(failure.code, failure.message);
     else if (failure !== undefined) this.context.system.failed(`The entity ${row.label}`, failure);

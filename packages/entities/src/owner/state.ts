@@ -99,8 +99,6 @@ export interface EntityState {
   readonly expiresAt: number;
   /** The revision of the last deletion. */
   readonly deletedAt?: number;
-  /** When to load the entity for its messages, while none of them can be delivered. */
-  readonly retryAt?: number;
   /** The version that has parked the entity without migrating it. An older version resumes it. */
   readonly parkedBy?: number | undefined;
   readonly attempts?: AttemptsRecord | undefined;
@@ -176,11 +174,10 @@ export function firstTimerOf({ actor }: EntityState): number {
 
 /** The column `wakeAt` of a row with `unsent` messages. */
 export function wakeTimeOf(state: EntityState, unsent: number): number | null {
-  const { actor, isBusy, expiresAt, retryAt, error, parkedBy } = state;
+  const { actor, isBusy, expiresAt, error, parkedBy } = state;
   const isActive = actor?.snapshot.status === 'active' && (error === null || parkedBy !== undefined);
-  if ((isActive && isBusy) || (unsent > 0 && !retryAt)) return 0;
-  const other = unsent > 0 ? (retryAt as number) : actor ? Infinity : expiresAt;
-  const time = isActive ? Math.min(other, firstTimerOf(state)) : other;
+  if ((isActive && isBusy) || unsent > 0) return 0;
+  const time = isActive ? firstTimerOf(state) : actor ? Infinity : expiresAt;
   return time > Number.MAX_SAFE_INTEGER ? null : Math.max(1, Math.ceil(time));
 }
 
