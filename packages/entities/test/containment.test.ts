@@ -41,17 +41,17 @@ it.each([
 ] as const)('an entity whose %s ends each process after %i ms is parked, and its neighbours run', async (cause, ms) => {
   const test = new TestInstances();
   const running = new Set<string>();
-  let isDead = false;
+  let [isDead, isRepaired] = [false, false];
   const die = () => {
     isDead = true;
     test.storeFault = () => 'hangs';
   };
   const work = fromPromise<void, string>(({ input: id }) => {
-    if (id !== 'bad') running.add(id);
+    if (id !== 'bad' || isRepaired) running.add(id);
     else test.clock.setTimer(die, ms);
     return never();
   });
-  const machine = job(work, (id) => id !== 'bad' || cause === 'promise' || die());
+  const machine = job(work, (id) => id !== 'bad' || cause === 'promise' || isRepaired || die());
   let jobs = await test.open('a', machine);
   const neighbours = range(20).map((id) => jobs.get(`${id}`));
   await test.settle(Promise.all(neighbours.map((each) => each.create({ id: each.id, ms: 1 }))));
@@ -70,6 +70,12 @@ it.each([
   expect([await test.ids(jobs.list({ status: 'parked' })), running.size]).toEqual([['bad'], 20]);
   expect(deaths).toBeLessThanOrEqual(ms === 0 ? 7 : 10);
   expect((await test.settle(jobs.get('bad').getSnapshot()))?.error).toContain('its process ended or was blocked');
+  isRepaired = true;
+  await test.settle(jobs.get('bad').resume());
+  await test.clock.advance(40_000);
+  expect((await test.settle(jobs.get('bad').getSnapshot()))?.value).toBe(
+    cause.startsWith('undelivered') ? 'finished' : 'running',
+  );
 });
 
 it.each([500, 3_000, 9_000])('processes that end every %i ms for other reasons park no entity', async (ms) => {
@@ -83,6 +89,39 @@ it.each([500, 3_000, 9_000])('processes that end every %i ms for other reasons p
     jobs = await test.open('a', machine);
   }
   expect(await test.ids(jobs.list({ status: 'active' }))).toEqual(['1']);
+});
+
+it('an entity whose promises keep finishing is no suspect, however often its process ends', async () => {
+  const test = new TestInstances();
+  const machine = createMachine({
+    id: 'worker',
+    initial: 'working',
+    states: {
+      working: { invoke: { src: fromPromise(() => test.sleep(300)), onDone: { target: 'working', reenter: true } } },
+    },
+  });
+  await test.settle((await test.open('a', machine)).get('1').create());
+  for (const ms of [...Array(7).fill(70_000), ...Array(5).fill(9_000)]) {
+    await test.clock.advance(ms);
+    await test.kill('a');
+    const worker = (await test.open('a', machine)).get('1');
+    expect((await test.settle(worker.send({ type: 'PING' }, { timeoutMs: 1_000 }))).status).toBe('active');
+  }
+});
+
+it('a backlog of messages does not lengthen the watch of their receiver', async () => {
+  const test = new TestInstances();
+  const machine = job(fromPromise(never));
+  let jobs = await test.open('a', machine);
+  await test.settle(Promise.all(['from', 'to'].map((id) => jobs.get(id).create({ id, ms: 1 }))));
+  test.storeFault = (_, method) => (method === 'commit' ? 'slow' : undefined);
+  await test.settle(Promise.all(range(500).map(() => jobs.get('from').send({ type: 'TELL', to: 'to' }))));
+  for (const ms of [0, 70_000, 9_000, 9_000]) {
+    await test.clock.advance(ms);
+    await test.kill('a');
+    jobs = await test.open('a', machine);
+  }
+  expect((await test.settle(jobs.get('to').send({ type: 'RUN' }, { timeoutMs: 10_000 }))).status).toBe('active');
 });
 
 it('a callback that throws during a restore is started again', async () => {

@@ -109,6 +109,11 @@ export class JournaledCell extends ActorCell {
     this.#cells = cells;
   }
 
+  /** The actors of its promises, callbacks and observables. */
+  get effects(): object[] {
+    return [...(this.live?.living ?? [])].filter(hasEffects);
+  }
+
   /** The actors of the promises that run, or will once their step is stored. */
   get promises(): object[] {
     return [...(this.live?.living ?? [])].filter(

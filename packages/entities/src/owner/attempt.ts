@@ -11,7 +11,8 @@ const PARKING_DEATHS = 3;
 
 /**
  * How long a process must outlive a start to clear the entity, in milliseconds. If processes keep dying later than
- * that, the time doubles up to a limit. The limit is lower without a promise, because a callback never finishes.
+ * that while the repeated work still runs, the time doubles up to a limit. The limit is lower without a promise,
+ * because a callback never finishes.
  */
 const WATCH_MS = 2_000;
 const MAX_PROMISE_WATCH_MS = 64_000;
@@ -35,6 +36,8 @@ export class Attempt implements Suspect {
   /** `watchMs` before its lower limit. It starts below that, so that two failovers in a row change nothing. */
   readonly #growingMs: number;
   readonly #deathsAlone: number;
+  /** False for a message to a running machine, which is no sign of a further death. */
+  readonly #isRestore: boolean;
   #isAlone = false;
   #phase: 'waiting' | 'admitted' | 'counted' = 'admitted';
   #mayEndEarly: boolean;
@@ -46,6 +49,7 @@ export class Attempt implements Suspect {
     this.#row = row;
     this.#machine = machine;
     this.#onAdmitted = onAdmitted;
+    this.#isRestore = !machine.isRunning;
     this.#quarantine = Quarantine.of(system, clock);
     // This process has outlived its own attempt, which a failure of the store has ended.
     const forgiven = Number(by === instance && !this.#quarantine.wasBlockedSince(at));
@@ -81,7 +85,7 @@ export class Attempt implements Suspect {
     }
     this.#phase = 'counted';
     await this.#store(this.deaths + 1, this.#deathsAlone + Number(this.#isAlone), this.#growingMs);
-    if (!this.isOver) this.#watch();
+    if (!this.isOver) this.#watch(this.watchMs);
   }
 
   /** Call it after each step. A first attempt ends as soon as its work is done. */
@@ -113,15 +117,19 @@ export class Attempt implements Suspect {
     return this.#row.update({ attempts: { deaths, deathsAlone, watchMs, at: wallTime(clock), by: instance } });
   }
 
-  #watch(): void {
+  #watch(leftMs: number): void {
     const { clock } = this.#row.host.context;
-    this.#quarantine.watch(this.watchMs);
+    this.#quarantine.watch(leftMs);
     const begunAt = wallTime(clock);
     this.#timer = clock.setTimer(() => {
       // A blocked process may have lost its lease without knowing it yet.
-      if (this.#quarantine.wasBlockedSince(begunAt)) return this.#watch();
-      const maxMs = this.#machine.promises.length > 0 ? MAX_PROMISE_WATCH_MS : MAX_CALLBACK_WATCH_MS;
-      this.clear(this.#row.state.isBusy ? Math.min(2 * this.#growingMs, maxMs) : undefined);
-    }, this.watchMs);
+      if (this.#quarantine.wasBlockedSince(begunAt)) return this.#watch(this.watchMs);
+      const { repeatedEffects, promises } = this.#machine;
+      if (repeatedEffects.length === 0) return this.clear();
+      if (leftMs > WATCH_MS) return this.#watch(leftMs - WATCH_MS);
+      const hasPromise = repeatedEffects.some((actor) => promises.includes(actor));
+      const maxMs = hasPromise ? MAX_PROMISE_WATCH_MS : MAX_CALLBACK_WATCH_MS;
+      this.clear(Math.min((this.#isRestore ? 2 : 1) * this.#growingMs, maxMs));
+    }, WATCH_MS);
   }
 }

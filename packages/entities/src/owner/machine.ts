@@ -75,6 +75,7 @@ export class EntityMachine implements ActorJournal {
   #starting: PendingStep | undefined;
   /** The migrated record, while the row still has the old one. */
   #unstored: ActorRecord | undefined;
+  #restoredEffects: WeakSet<object> | undefined;
   #waiters: Set<() => void> | undefined;
 
   constructor(row: CachedRow, listener: StateListener) {
@@ -89,6 +90,11 @@ export class EntityMachine implements ActorJournal {
   /** The actors of its running promises. */
   get promises(): readonly object[] {
     return this.#cell?.promises ?? [];
+  }
+
+  /** The actors of the promises and callbacks that have run since the restore. */
+  get repeatedEffects(): readonly object[] {
+    return this.#cell?.effects.filter((actor) => this.#restoredEffects?.has(actor)) ?? [];
   }
 
   /** Resolves when no promise that passes `test` runs any more. */
@@ -121,6 +127,7 @@ export class EntityMachine implements ActorJournal {
     });
     // A read must see the steps of overdue timers.
     if (isOverdue) await new Promise<void>((resolve) => internalsOf(system).host.later(resolve));
+    if (this.#row.state.isBusy) this.#restoredEffects = new WeakSet(this.#cell?.effects);
   }
 
   /** Stores the result of a restore, if no step has done so. */
