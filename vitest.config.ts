@@ -81,7 +81,7 @@ export default defineConfig({
     ],
     include: ['{packages/*,machines,runtime,inspector}/{test,src/**/test}/**/*.test.ts'],
     exclude: [...NO_TESTS, ...RELEASE_ONLY],
-    ...(process.env.CI && { reporters: ['./.scripts/slowest-files.mjs', 'default'] }),
+    reporters: [...(process.env.CI ? ['./.scripts/slowest-files.mjs'] : []), 'default', './.scripts/skipped-tests.mjs'],
     server: { deps: { external: [/\/dist\/.*\.js$/] } },
     pool: 'forks',
     // Test files share modules, a browser and a process for commands: to load them again for each file costs a minute.

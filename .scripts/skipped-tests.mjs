@@ -1,0 +1,27 @@
+// A reporter for Vitest that says why `npm test` has skipped tests, and which command runs them.
+const were = (count) => `${count.toLocaleString('en-US')} ${count === 1 ? 'test was' : 'tests were'}`;
+
+export default class SkippedTests {
+  #isQuickRun = false;
+
+  /** @param {import('vitest/node').Vitest} vitest */
+  onInit({ config }) {
+    this.#isQuickRun = config.tagsFilter?.join() === '!exhaustive' && !config.testNamePattern;
+  }
+
+  /** @param {readonly import('vitest/node').TestModule[]} modules */
+  onTestRunEnd(modules, _errors, result) {
+    // A failed hook or an interrupt skips tests too.
+    if (!this.#isQuickRun || result !== 'passed') return;
+    const skipped = modules.flatMap(({ children }) => [...children.allTests('skipped')]);
+    const slow = skipped.filter(({ tags }) => tags.includes('exhaustive')).length;
+    if (slow > 0)
+      process.stdout.write(
+        `${were(slow)} skipped as slow (tag "exhaustive"). \`npm run test:all\` runs the slow tests.\n`,
+      );
+    if (skipped.length > slow)
+      process.stdout.write(
+        `${were(skipped.length - slow)} skipped for lack of a program, platform or user account. See "CI" in CONTRIBUTING.md.\n`,
+      );
+  }
+}
