@@ -151,7 +151,7 @@ catalogs:
       specifier: ^3.3.1
       version: 3.3.1
     lmdb:
-      specifier: ^3.5.6
+      specifier: 3.5.6
       version: 3.5.6
     magic-bytes.js:
       specifier: ^1.13.1
@@ -284,7 +284,7 @@ importers:
         specifier: ^2.7.0
         version: 2.7.0
       lmdb:
-        specifier: ^3.5.6
+        specifier: 3.5.6
         version: 3.5.6
       magic-bytes.js:
         specifier: ^1.13.1

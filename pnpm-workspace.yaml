@@ -72,7 +72,8 @@ catalog:
   immutable: ^5.2.1
   jiti: ^2.7.0
   jsonc-parser: ^3.3.1
-  lmdb: ^3.5.6
+  # Exact, because `runtime/src/storage` reads the pages of its data file.
+  lmdb: 3.5.6
   magic-bytes.js: ^1.13.1
   msgpackr: ^2.1.3
   pg: ^8.16.0
