@@ -28,7 +28,9 @@ export async function allCharts(): Promise<ReadonlyMap<string, Chart>> {
 }
 
 const protocols = (): string[] =>
-  readdirSync(url('machines/src')).filter((folder) => existsSync(url(`machines/src/${folder}/specification.ts`)));
+  readdirSync(url('machines/src')).filter((folder) =>
+    existsSync(url(`machines/src/${folder}/verify/specification.ts`)),
+  );
 
 const isMachine = (value: unknown): value is AnyStateMachine =>
   typeof value === 'object' && value !== null && 'root' in value && 'implementations' in value;

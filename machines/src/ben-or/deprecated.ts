@@ -1,5 +1,5 @@
-import { consensusCluster, splitInitialValues } from './cluster.ts';
-import { deterministicConfiguration } from './model.ts';
+import { consensusCluster, splitInitialValues } from './verify/cluster.ts';
+import { deterministicConfiguration } from './verify/model.ts';
 
 /** @deprecated Use `splitInitialValues`. */
 export const split = splitInitialValues;

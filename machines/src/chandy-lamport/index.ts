@@ -4,4 +4,4 @@ export type { ProcessEvent, RecorderRequest, Transfer } from './messages.ts';
 export { type ChandyLamportOptions, chandyLamport } from './recipe.ts';
 export { recorder } from './recorder.ts';
 export type { RecorderContext, SnapshotRecording } from './rules.ts';
-export { specification } from './specification.ts';
+export { specification } from './verify/specification.ts';

@@ -2,4 +2,4 @@ export type { ChordContext, ChordEmitted, ChordInput, KeyFailed, KeyFound } from
 export { type Identifier, identifierOf, inRange } from './identifiers.ts';
 export { chord } from './machine.ts';
 export type { ChordEvent, ChordMessage, Item } from './messages.ts';
-export { specification } from './specification.ts';
+export { specification } from './verify/specification.ts';

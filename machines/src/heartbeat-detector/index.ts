@@ -4,5 +4,5 @@ export { detectorMachine } from './machine.ts';
 export type { DetectorMessage, Heartbeat } from './messages.ts';
 export { detectorProtocol } from './protocol.ts';
 export type { DetectorEmitted } from './rules.ts';
-export { specification } from './specification.ts';
 export { LATE_MS } from './standstill.ts';
+export { specification } from './verify/specification.ts';

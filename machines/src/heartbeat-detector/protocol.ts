@@ -1,8 +1,8 @@
 import { defineProtocol } from '@synod/protocol';
 import { detectorMachine } from './machine.ts';
 import * as messages from './messages.ts';
-import { detectorProperties } from './properties.ts';
 import { detectorStory } from './story.ts';
+import { detectorProperties } from './verify/properties.ts';
 
 /** The heartbeat failure detector. It has no durable state: after a restart it trusts the process and learns again. */
 export const detectorProtocol = defineProtocol({

@@ -4,5 +4,5 @@ export type { ClientEmitted, ClientInput, ClientRequest } from './client-context
 export { type Key, stringToKey } from './crypto.ts';
 export type { ErrorCode } from './errors.ts';
 export { type Accepted, type ServiceInput, service } from './service.ts';
-export { specification } from './specification.ts';
 export { type TicketGrantingServerInput, ticketGrantingServer } from './ticket-granting-server.ts';
+export { specification } from './verify/specification.ts';

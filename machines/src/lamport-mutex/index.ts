@@ -1,3 +1,3 @@
 export { type Granted, type MutexContext, type MutexInput, mutex } from './machine.ts';
 export type { MutexEvent, MutexMessage } from './messages.ts';
-export { specification } from './specification.ts';
+export { specification } from './verify/specification.ts';

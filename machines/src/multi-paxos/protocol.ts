@@ -2,8 +2,8 @@ import { defineProtocol } from '@synod/protocol';
 import { clientRequest, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
 import { replicaMachine } from './machine.ts';
 import * as messages from './messages.ts';
-import { multiPaxosProperties } from './properties.ts';
 import { story } from './story.ts';
+import { multiPaxosProperties } from './verify/properties.ts';
 
 /** Creates the multi-Paxos protocol for a state machine to replicate. */
 export const multiPaxos = <State, Command, Response>(stateMachine: StateMachine<State, Command, Response>) =>

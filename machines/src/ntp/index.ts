@@ -4,4 +4,4 @@ export * from './deprecated.ts';
 export { type FilterResult, filterClockSamples } from './filter.ts';
 export { ntp } from './machine.ts';
 export type { NtpEvent, NtpMessage, Request, Response } from './messages.ts';
-export { specification } from './specification.ts';
+export { specification } from './verify/specification.ts';

@@ -12,7 +12,7 @@ export type {
 } from './context.ts';
 export { learnerMachine } from './learner.ts';
 export type { ChosenKnown, PaxosMessage, Proposal, ProposerRequest, Value } from './messages.ts';
-export { paxosProperties } from './properties.ts';
 export { proposerMachine } from './proposer.ts';
 export { acceptor, learner, proposer } from './protocol.ts';
-export { specification } from './specification.ts';
+export { paxosProperties } from './verify/properties.ts';
+export { specification } from './verify/specification.ts';

@@ -4,4 +4,4 @@ export { phiMachine } from './machine.ts';
 export { deviationsUntil, estimateOf, type IntervalEstimate, phiOf, silenceOf, type TailDistribution } from './phi.ts';
 export { phiProtocol } from './protocol.ts';
 export type { PhiEmitted } from './rules.ts';
-export { specification } from './specification.ts';
+export { specification } from './verify/specification.ts';

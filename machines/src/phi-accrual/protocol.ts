@@ -1,8 +1,8 @@
 import { defineProtocol } from '@synod/protocol';
 import { phiMachine } from './machine.ts';
 import { heartbeat } from './messages.ts';
-import { phiProperties } from './properties.ts';
 import { story } from './story.ts';
+import { phiProperties } from './verify/properties.ts';
 
 /** The φ accrual failure detector. It has no durable state, so a restart discards the sampled intervals. */
 export const phiProtocol = defineProtocol({

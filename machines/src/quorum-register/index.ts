@@ -2,4 +2,4 @@ export type { StoreReply, StoreRequest, StoreValue } from '../_shared/store/mess
 export type { CoordinatorContext, CoordinatorInput, QuorumSettings } from './context.ts';
 export { coordinator } from './coordinator.ts';
 export { type ReplicaContext, replica } from './replica.ts';
-export { specification } from './specification.ts';
+export { specification } from './verify/specification.ts';

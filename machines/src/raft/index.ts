@@ -15,8 +15,8 @@ export { type FoundingState, foundingState, survivingState } from './founding.ts
 export type { Log } from './log.ts';
 export { raftMachine } from './machine.ts';
 export type { ChangeMembersReply, Entry, RaftMessage, ReadReply, ReadRequest } from './messages.ts';
-export { raftProperties } from './properties.ts';
 export { raft } from './protocol.ts';
 export type { AppliedEntry, RaftEmitted } from './rules.ts';
 export type { RaftSettings } from './settings.ts';
-export { protocol, specification } from './specification.ts';
+export { raftProperties } from './verify/properties.ts';
+export { protocol, specification } from './verify/specification.ts';

@@ -4,8 +4,8 @@ import { clientRequest, clientRequests, registerClient, type StateMachine } from
 import { figure2Machine } from './figure2.ts';
 import { raftMachine } from './machine.ts';
 import * as messages from './messages.ts';
-import { raftProperties } from './properties.ts';
 import { story } from './story.ts';
+import { raftProperties } from './verify/properties.ts';
 
 /** Creates the Raft protocol for a state machine to replicate. */
 export const raft = <State, Command, Response>(stateMachine: StateMachine<State, Command, Response>) =>

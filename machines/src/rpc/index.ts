@@ -27,4 +27,4 @@ export {
   toCallee,
   toCaller,
 } from './messages.ts';
-export { specification } from './specification.ts';
+export { specification } from './verify/specification.ts';

@@ -1,10 +1,10 @@
 import { type Address, address, type Member, nodeOf, type Roles } from '@synod/protocol';
 import { addressesOnNodes } from '../_shared/store/world.ts';
-import { specification as causal, replicaMembers } from '../causal-store/specification.ts';
+import { specification as causal, replicaMembers } from '../causal-store/verify/specification.ts';
 import { specification as primaryBackup, type ServerSettings } from '../primary-backup/index.ts';
-import { primaryBackupMembers } from '../primary-backup/model.ts';
+import { primaryBackupMembers } from '../primary-backup/verify/model.ts';
 import { type QuorumSettings, specification as quorum } from '../quorum-register/index.ts';
-import { quorumMembers } from '../quorum-register/model.ts';
+import { quorumMembers } from '../quorum-register/verify/model.ts';
 import { gossipStore } from './gossip-store.ts';
 import { raftSession } from './raft-session.ts';
 import { raftStore } from './raft-store.ts';

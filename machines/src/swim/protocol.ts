@@ -1,9 +1,9 @@
 import { defineProtocol } from '@synod/protocol';
 import { swimMachine } from './machine.ts';
 import * as messages from './messages.ts';
-import { swimProperties } from './properties.ts';
 import { statusMachine } from './status.ts';
 import { story } from './story.ts';
+import { swimProperties } from './verify/properties.ts';
 
 /** The SWIM membership protocol. */
 export const swimProtocol = defineProtocol({

@@ -1,5 +1,5 @@
 import { messengersFor } from './machine.ts';
-import { attackConfiguration } from './specification.ts';
+import { attackConfiguration } from './verify/specification.ts';
 
 /** @deprecated Use `messengersFor`. */
 export const meantFor = messengersFor;

@@ -9,11 +9,11 @@ export type {
 } from './context.ts';
 export { coordinatorMachine } from './coordinator.ts';
 export type * from './deprecated.ts';
-export { resourceManager, transactionManager } from './gray-lamport.ts';
 export type { CommitEvent, CommitMessage, CoordinatorRequest, Operations } from './messages.ts';
 export { participantMachine } from './participant.ts';
 export type { CommitEmitted } from './participant-rules.ts';
-export { blocked, commitProperties } from './properties.ts';
 export { coordinator, participant } from './protocol.ts';
 export { type ResourceContext, type ResourceInput, resource } from './resource.ts';
-export { specification } from './specification.ts';
+export { resourceManager, transactionManager } from './verify/gray-lamport.ts';
+export { blocked, commitProperties } from './verify/properties.ts';
+export { specification } from './verify/specification.ts';

@@ -8,9 +8,9 @@ import { type Output, paint } from '@synod/terminal/output';
 
 const FOLDERS = join(dirname(createRequire(import.meta.url).resolve('@synod/machines/raft')), '../../src');
 
-/** The built-in protocols: the folders with a `specification.ts`. Each one is loaded on demand. */
+/** The built-in protocols: the folders with a `verify/specification.ts`. Each one is loaded on demand. */
 const NAMES = readdirSync(FOLDERS)
-  .filter((name) => existsSync(join(FOLDERS, name, 'specification.ts')))
+  .filter((name) => existsSync(join(FOLDERS, name, 'verify/specification.ts')))
   .sort();
 
 /** Finds a built-in protocol by its name, or by the short name in its `short-name.txt`. */

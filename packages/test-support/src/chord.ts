@@ -2,8 +2,8 @@ import { type ChordContext, type ChordEmitted, identifierOf, specification } fro
 import { address, type NodeView, type TraceRecord, upTo } from '@synod/protocol';
 import { type Schedule, simulate } from '@synod/simulator';
 import { expect } from 'vitest';
-import { hasIdealFingers, idealRing, ringMembers } from '../../../machines/src/chord/properties.ts';
-import { churn } from '../../../machines/src/chord/simulation.ts';
+import { hasIdealFingers, idealRing, ringMembers } from '../../../machines/src/chord/verify/properties.ts';
+import { churn } from '../../../machines/src/chord/verify/simulation.ts';
 
 /** The ring of the paper's figures. */
 export const PAPER_RING = [1, 8, 14, 21, 32, 38, 42, 48, 51, 56];

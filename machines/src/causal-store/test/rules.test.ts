@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Store } from '../../_shared/store/test/support.ts';
-import { replicaMembers, specification } from '../specification.ts';
+import { replicaMembers, specification } from '../verify/specification.ts';
 
 const [P1, P2, P3] = ['store@n1', 'store@n2', 'store@n3'] as const;
 const three = (conflicts: Parameters<typeof replicaMembers>[1] = 'lastDelivered') =>

@@ -6,8 +6,8 @@ import { keyAt, n, PAPER_RING, RING_INPUT, simulateRing } from '@synod/test-supp
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ScriptedProcesses } from '../../../test/support/processes.ts';
 import { type ChordContext, chord, identifierOf, specification } from '../index.ts';
-import { ringMembers } from '../properties.ts';
 import { initialContext } from '../start.ts';
+import { ringMembers } from '../verify/properties.ts';
 
 const item = (id: number, version = 1) => ({ key: keyAt(id), value: `value ${version}`, version });
 const crash = (forMs: number, ...ids: number[]) => ({

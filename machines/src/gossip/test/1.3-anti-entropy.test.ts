@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { convergence } from '../epidemic.ts';
+import { convergence } from '../verify/epidemic.ts';
 import { at, compiled, exchange, Replica } from './support.ts';
 
 /** Two replicas, each with a fact of its own. */

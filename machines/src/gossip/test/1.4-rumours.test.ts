@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import { describe, expect, it } from 'vitest';
-import { type EpidemicOptions, epidemic } from '../epidemic.ts';
+import { type EpidemicOptions, epidemic } from '../verify/epidemic.ts';
 import { at, compiled, RumorSite } from './support.ts';
 
 const rumor = { type: 'Rumor', update: 'x' };

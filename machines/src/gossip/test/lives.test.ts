@@ -4,7 +4,7 @@ import { replicaContext } from '../context.ts';
 import { HALF_EPOCH_RANGE } from '../epochs.ts';
 import { MAX_COUNT } from '../limits.ts';
 import type { Delta } from '../messages.ts';
-import { areReplicasEqual } from '../properties.ts';
+import { areReplicasEqual } from '../verify/properties.ts';
 import { at, exchange, Replica } from './support.ts';
 
 const delta = (owner: string, epoch: number, value: string, version = 1): Delta => ({

@@ -1,6 +1,6 @@
 import { simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { specification } from '../specification.ts';
+import { specification } from '../verify/specification.ts';
 
 describe('in simulated time, under every fault', () => {
   const table = specification.simulations.flatMap(({ name }) => [1, 2, 3].map((seed) => [name, seed] as const));

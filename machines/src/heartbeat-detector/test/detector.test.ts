@@ -1,9 +1,9 @@
 import { type Address, createEngine } from '@synod/protocol';
 import { type Schedule, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { MONITORED_ADDRESS } from '../cluster.ts';
 import { detectorMachine } from '../machine.ts';
-import { specification } from '../specification.ts';
+import { MONITORED_ADDRESS } from '../verify/cluster.ts';
+import { specification } from '../verify/specification.ts';
 import { DetectorGroup, q1, q2, q3 } from './support.ts';
 
 const alive = ['alive', 'alive', 'alive'];

@@ -1,8 +1,8 @@
 import { type Address, inRole, type Protocol } from '@synod/protocol';
 import { ScriptedProcesses } from '../../../test/support/processes.ts';
-import { detectorCluster, MONITORED_ADDRESS } from '../cluster.ts';
 import type { DetectorContext, DetectorInput } from '../context.ts';
-import { specification } from '../specification.ts';
+import { detectorCluster, MONITORED_ADDRESS } from '../verify/cluster.ts';
+import { specification } from '../verify/specification.ts';
 
 export const [q1, q2, q3]: readonly Address[] = ['detector@q1', 'detector@q2', 'detector@q3'];
 

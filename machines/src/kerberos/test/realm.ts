@@ -19,7 +19,7 @@ import {
   loginRequest,
   modelKeysFor,
   serviceMember,
-} from '../realm.ts';
+} from '../verify/realm.ts';
 
 export const ALICE = clientAddress('alice');
 

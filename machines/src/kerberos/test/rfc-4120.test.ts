@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { drawKey, seal, stringToKey, unseal } from '../crypto.ts';
 import type { Ticket } from '../messages.ts';
 import { AP_AUTHENTICATOR, TGS_AUTHENTICATOR } from '../parts.ts';
+import { HOUR_MS, SKEW_MS } from '../settings.ts';
 import {
   AS_ADDRESS,
   authenticateRequest,
@@ -11,8 +12,7 @@ import {
   renewRequest,
   serviceAddress,
   TGS_ADDRESS,
-} from '../realm.ts';
-import { HOUR_MS, SKEW_MS } from '../settings.ts';
+} from '../verify/realm.ts';
 import { ALICE, Realm } from './realm.ts';
 
 const FILES = serviceAddress('files');

@@ -1,7 +1,7 @@
 import { AssertionError, type Protocol } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
-import { mutantsOf } from '../mutants.ts';
+import { mutantsOf } from '../verify/mutants.ts';
 import { PaxosTestCluster } from './cluster.ts';
 import { play } from './random-schedules.ts';
 import { at, journal, protocol } from './support.ts';

@@ -3,7 +3,7 @@
 import { simulate } from '@synod/simulator';
 import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
-import { specification } from '../specification.ts';
+import { specification } from '../verify/specification.ts';
 
 describe('in simulated time, under every fault', () => {
   const table = few(specification.simulations.filter(({ swarm }) => !swarm)).flatMap(({ name }) =>

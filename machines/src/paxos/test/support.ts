@@ -1,6 +1,6 @@
 import type { Address, Message, Protocol } from '@synod/protocol';
 import { ScriptedProcesses } from '../../../test/support/processes.ts';
-import { specification } from '../specification.ts';
+import { specification } from '../verify/specification.ts';
 
 export const [p1, p2] = ['proposer@p1', 'proposer@p2'] as const satisfies readonly Address[];
 export const [a1, a2, a3] = ['acceptor@a1', 'acceptor@a2', 'acceptor@a3'] as const satisfies readonly Address[];

@@ -1,6 +1,6 @@
 import { type Schedule, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { specification } from '../specification.ts';
+import { specification } from '../verify/specification.ts';
 
 it.each([1, 2, 3, 4, 5, 6, 7, 8])(
   'seed %i: all properties hold under faults, and afterwards all detectors trust the process',

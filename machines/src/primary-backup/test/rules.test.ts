@@ -2,8 +2,8 @@ import { type Address, upTo } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { Store } from '../../_shared/store/test/support.ts';
 import { type ServerContext, type ServerSettings, specification } from '../index.ts';
-import { primaryBackupMembers } from '../model.ts';
-import { latestView } from '../properties.ts';
+import { primaryBackupMembers } from '../verify/model.ts';
+import { latestView } from '../verify/properties.ts';
 
 const [S1, S2, S3] = ['store@n1', 'store@n2', 'store@n3'] as const;
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type StoreTable, storedValue } from '../../_shared/store/table.ts';
 import { Store } from '../../_shared/store/test/support.ts';
 import { type QuorumSettings, specification } from '../index.ts';
-import { quorumMembers } from '../model.ts';
+import { quorumMembers } from '../verify/model.ts';
 
 const [A, B] = ['coordinator@a', 'coordinator@b'] as const;
 const [R1, R2, R3] = ['replica@n1', 'replica@n2', 'replica@n3'] as const;

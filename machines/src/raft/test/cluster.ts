@@ -2,8 +2,8 @@ import { AssertionError, durableState, type NodeView, nodeOf } from '@synod/prot
 import { type ScriptedEnvelope as LetterOf, ScriptedCluster } from '../../../test/support/scripted-cluster.ts';
 import type { RaftContext, RaftDurableState } from '../context.ts';
 import type { Entry } from '../messages.ts';
-import { raftProperties } from '../properties.ts';
 import { raft } from '../protocol.ts';
+import { raftProperties } from '../verify/properties.ts';
 import { type IncomingMessage, request } from './builders.ts';
 import {
   at,

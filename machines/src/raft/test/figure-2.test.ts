@@ -4,11 +4,11 @@ import { simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
 import { client, keyValue, keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';
 import type { RaftContext } from '../context.ts';
-import { figure2Model } from '../model.ts';
-import { raftMutants } from '../mutants.ts';
-import { serverProperties } from '../properties.ts';
 import { figure2 } from '../protocol.ts';
-import { specification } from '../specification.ts';
+import { figure2Model } from '../verify/model.ts';
+import { raftMutants } from '../verify/mutants.ts';
+import { serverProperties } from '../verify/properties.ts';
+import { specification } from '../verify/specification.ts';
 
 const servers = ['n1', 'n2', 'n3'].map((node) => address('raft', node));
 

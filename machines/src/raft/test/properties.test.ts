@@ -2,7 +2,7 @@ import { type NodeView, Sequence } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import type { RaftContext } from '../context.ts';
 import type { Entry } from '../messages.ts';
-import { raftProperties } from '../properties.ts';
+import { raftProperties } from '../verify/properties.ts';
 import { entries, word } from './builders.ts';
 import { HistoryChecker, RaftTestCluster } from './cluster.ts';
 import { at, follower, type Role } from './support.ts';

@@ -2,7 +2,7 @@
 
 import { BUSIEST, type Fault, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { specification } from '../specification.ts';
+import { specification } from '../verify/specification.ts';
 
 describe('five servers in simulated time, under every fault', () => {
   const table = specification.simulations

@@ -1,7 +1,7 @@
 import { runSeeds } from '@synod/simulator';
 import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
-import { specification } from '../specification.ts';
+import { specification } from '../verify/specification.ts';
 
 const [SEEDS] = few([20, 300], 1).slice(-1) as [number];
 

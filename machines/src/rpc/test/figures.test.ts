@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ScriptedProcesses } from '../../../test/support/processes.ts';
 import { callee, caller } from '../index.ts';
-import { CANCEL_EVENT, callEvent } from '../model.ts';
+import { CANCEL_EVENT, callEvent } from '../verify/model.ts';
 
 const [CALLER, CALLEE] = ['caller@c1', 'callee@n1'] as const;
 

@@ -1,7 +1,7 @@
 import { check } from '@synod/checker';
 import { describe, expect, it } from 'vitest';
-import { atomicCommitment } from '../properties.ts';
-import { specification } from '../specification.ts';
+import { atomicCommitment } from '../verify/properties.ts';
+import { specification } from '../verify/specification.ts';
 import { coordinator, type InFlightMessage, Transaction } from './support.ts';
 
 const agreement = atomicCommitment.find(({ name }) => name === 'Agreement');

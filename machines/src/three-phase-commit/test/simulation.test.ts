@@ -1,6 +1,6 @@
 import { simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
-import { specification } from '../specification.ts';
+import { specification } from '../verify/specification.ts';
 
 describe('in simulated time', () => {
   const faultsOf = (name: string) => (name === 'crashes' ? ['crash'] : undefined);

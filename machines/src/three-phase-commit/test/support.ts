@@ -1,6 +1,6 @@
 import { type Address, nodeOf, type Protocol } from '@synod/protocol';
 import { ScriptedProcesses } from '../../../test/support/processes.ts';
-import { specification } from '../specification.ts';
+import { specification } from '../verify/specification.ts';
 
 export type { InFlightMessage } from '../../../test/support/processes.ts';
 

@@ -1,7 +1,7 @@
 import { check } from '@synod/checker';
 import { resourceManager, transactionManager } from '@synod/machines/two-phase-commit';
 import { describe, expect, it } from 'vitest';
-import { grayLamportModel } from '../gray-lamport-model.ts';
+import { grayLamportModel } from '../verify/gray-lamport-model.ts';
 
 const roles = { transactionManager, resourceManager };
 

@@ -23,7 +23,7 @@ const folder = new URL('../../../../machines/src/', import.meta.url);
 
 const specifications = await Promise.all(
   readdirSync(folder)
-    .filter((name) => existsSync(new URL(`${name}/specification.ts`, folder)))
+    .filter((name) => existsSync(new URL(`${name}/verify/specification.ts`, folder)))
     .map(
       async (name): Promise<Specification> => (await import(new URL(`${name}/index.ts`, folder).href)).specification,
     ),

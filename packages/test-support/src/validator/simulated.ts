@@ -25,7 +25,7 @@ export const simulatedTrace = (specification: Specification, seed: number, secon
 
 export const specificationOf = async (name: string): Promise<Specification> =>
   (
-    (await import(new URL(`../../../../machines/src/${name}/specification.ts`, import.meta.url).href)) as {
+    (await import(new URL(`../../../../machines/src/${name}/verify/specification.ts`, import.meta.url).href)) as {
       specification: Specification;
     }
   ).specification;

@@ -1,0 +1,16 @@
+import { defineSpecification } from '@synod/protocol';
+import { chord } from '../machine.ts';
+import { nodeCases } from './cases.ts';
+import { models } from './model.ts';
+import { mutants } from './mutants.ts';
+import { churn } from './simulation.ts';
+
+export const specification = defineSpecification({
+  name: 'chord',
+  title: 'Chord',
+  roles: { node: chord },
+  models,
+  simulations: [churn],
+  mutants,
+  cases: { node: nodeCases },
+});

@@ -1,0 +1,17 @@
+import { defineSpecification } from '@synod/protocol';
+import { replicaProtocol, rumorProtocol } from '../protocol.ts';
+import { replicaCases } from './cases.ts';
+import { gossipModels } from './model.ts';
+import { gossipMutants } from './mutants.ts';
+import { gossipSimulations } from './simulation.ts';
+
+/** The specification of gossip: rumour mongering and anti-entropy. */
+export const specification = defineSpecification({
+  name: 'gossip',
+  title: 'Gossip',
+  roles: { rumor: rumorProtocol, replica: replicaProtocol },
+  models: gossipModels,
+  simulations: gossipSimulations,
+  mutants: gossipMutants,
+  cases: { replica: replicaCases },
+});

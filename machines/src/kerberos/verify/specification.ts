@@ -1,0 +1,20 @@
+import { defineSpecification } from '@synod/protocol';
+import { authenticationServer } from '../authentication-server.ts';
+import { client } from '../client.ts';
+import { service } from '../service.ts';
+import { ticketGrantingServer } from '../ticket-granting-server.ts';
+import { cases } from './cases.ts';
+import { intruder } from './intruder.ts';
+import { models } from './model.ts';
+import { mutants } from './mutants.ts';
+import { simulations } from './simulation.ts';
+
+export const specification = defineSpecification({
+  name: 'kerberos',
+  title: 'Kerberos',
+  roles: { client, authenticationServer, ticketGrantingServer, service, intruder },
+  models,
+  simulations,
+  mutants,
+  cases,
+});

@@ -1,0 +1,16 @@
+import { defineSpecification, type Protocol } from '@synod/protocol';
+import { heartProtocol } from '../../heartbeat-detector/index.ts';
+import { phiProtocol } from '../protocol.ts';
+import { phiModels } from './model.ts';
+import { phiMutants } from './mutants.ts';
+import { phiSimulations } from './simulation.ts';
+
+/** The specification of the φ accrual failure detector. It monitors the same `heart` role as the heartbeat detector. */
+export const specification = defineSpecification({
+  name: 'phi-accrual',
+  title: 'φ accrual detector',
+  roles: { detector: phiProtocol as unknown as Protocol, heart: heartProtocol as unknown as Protocol },
+  models: phiModels,
+  simulations: phiSimulations,
+  mutants: phiMutants,
+});

@@ -1,0 +1,38 @@
+import { defineSpecification, type Protocol } from '@synod/protocol';
+import { client, keyValue, register } from '../../_shared/replicated/index.ts';
+import { progressMachine } from '../progress.ts';
+import { figure2, raft } from '../protocol.ts';
+import { administrator } from './administrator.ts';
+import { figure2Cases, serverCases } from './cases.ts';
+import { diskModels } from './disk-models.ts';
+import { diskMutants } from './disk-mutants.ts';
+import { extensionMutants } from './extension-mutants.ts';
+import { featureModels } from './feature-models.ts';
+import { featureMutants } from './feature-mutants.ts';
+import { linkMutants } from './link-mutants.ts';
+import { figure2Model, raftModels } from './model.ts';
+import { raftMutants } from './mutants.ts';
+import { reader } from './reader.ts';
+import { raftSimulations } from './simulation.ts';
+import { swarm } from './swarm.ts';
+
+/** Raft with a register, for tools that need a protocol without choosing a state machine. */
+export const protocol = raft(register);
+
+/** The specification of Raft, with a key-value store as state machine. */
+export const specification = defineSpecification({
+  name: 'raft',
+  title: 'Raft',
+  roles: {
+    server: raft(keyValue) as unknown as Protocol,
+    client: client as unknown as Protocol,
+    administrator: administrator as unknown as Protocol,
+    reader: reader as unknown as Protocol,
+    figure2: figure2(keyValue) as unknown as Protocol,
+  },
+  models: [...raftModels, ...featureModels, ...diskModels, figure2Model],
+  simulations: [...raftSimulations, swarm],
+  mutants: [...raftMutants, ...extensionMutants, ...featureMutants, ...diskMutants, ...linkMutants],
+  cases: { server: serverCases, figure2: figure2Cases },
+  charts: { progress: progressMachine },
+});

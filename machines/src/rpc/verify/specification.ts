@@ -1,0 +1,15 @@
+import { defineSpecification } from '@synod/protocol';
+import { callee } from '../callee.ts';
+import { caller } from '../caller.ts';
+import { models } from './model.ts';
+import { mutants } from './mutants.ts';
+import { simulations } from './simulation.ts';
+
+export const specification = defineSpecification({
+  name: 'rpc',
+  title: 'Remote procedure call',
+  roles: { caller, callee },
+  models,
+  simulations,
+  mutants,
+});

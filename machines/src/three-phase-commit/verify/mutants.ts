@@ -1,0 +1,83 @@
+import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import * as coordinator from '../coordinator-rules.ts';
+import * as participant from '../participant-rules.ts';
+
+// Mutants for mistakes that the papers warn about, each in one guard or one list of fields.
+
+export const commitMutants: readonly Mutant[] = [
+  {
+    name: 'aborts-though-committable',
+    mistake:
+      'An elected coordinator applies rule TR3 and aborts, although a process has reported that it is committable.',
+    source: 'BHG §7.5, termination rules: TR3 needs all to be uncertain',
+    role: 'participant',
+    mutate: replacing({ areAllUncertain: () => true }),
+    violates: ['Agreement', 'Nonblocking 1', 'No Reversal'],
+    check: { model: 'crashes', nodes: 2 },
+  },
+  {
+    name: 'commits-though-uncertain',
+    mistake: 'An elected coordinator commits although all processes are uncertain.',
+    source: 'BHG §7.5, termination rules: TR4 needs a committable one; the coordinator may have aborted',
+    role: 'participant',
+    mutate: replacing({ areAllUncertain: () => false }),
+    violates: ['Agreement', 'Nonblocking 1', 'Nonblocking 2', 'Unanimity'],
+    check: { model: 'crashes', nodes: 2 },
+  },
+  {
+    name: 'one-vote-is-enough',
+    mistake: 'The coordinator starts to commit after the first yes vote.',
+    source: 'BHG §7.3, AC3',
+    role: 'coordinator',
+    mutate: replacing({ haveAllVoted: coordinator.guard(({ votes }) => votes.length > 0) }),
+    violates: ['Unanimity', 'Agreement', 'Nonblocking 2', 'Nonblocking 1'],
+    check: { model: 'crashes', nodes: 2 },
+  },
+  {
+    name: 'forgets-its-vote',
+    mistake: 'A participant loses its yes vote in a crash, and aborts on its own after recovery.',
+    source: 'BHG §7.5, recovery: the yes record is forced before the vote is sent',
+    role: 'participant',
+    mutate: forgetting('voted'),
+    violates: ['Agreement', 'Unanimity', 'Nonblocking 1', 'Nonblocking 2'],
+    check: { model: 'recovery', nodes: 2 },
+  },
+  {
+    name: 'forgets-that-it-was-committable',
+    mistake: 'A coordinator that crashes after PreCommit considers itself uncertain after recovery, and aborts.',
+    source: 'Skeen 1981: the state is written before the messages of a transition are sent',
+    role: 'coordinator',
+    mutate: forgetting('prepared'),
+    violates: ['Agreement', 'Nonblocking 1', 'Recovery'],
+    check: { model: 'recovery', nodes: 2 },
+  },
+  {
+    name: 'commits-without-a-quorum',
+    mistake: 'The coordinator commits after the first acknowledgement.',
+    source: 'Skeen 1982: only a commit quorum that is prepared to commit may commit',
+    role: 'quorumCoordinator',
+    mutate: replacing({ hasCommitQuorum: coordinator.guard(({ acks }) => acks.length > 0) }),
+    violates: ['Agreement'],
+    check: { model: 'quorum-partition', nodes: 2 },
+    simulate: { simulation: 'quorums', faults: ['all'], seeds: 50, seconds: 30 },
+  },
+  {
+    name: 'quorums-that-do-not-meet',
+    mistake:
+      'A surrogate coordinator commits as soon as it is prepared itself, so its quorum need not intersect with one that aborts.',
+    source: 'Skeen 1982: Vc + Va > V',
+    role: 'quorumParticipant',
+    mutate: replacing({ isCommitQuorumPrepared: participant.guard(({ prepared }) => prepared === 'preCommit') }),
+    violates: ['Agreement'],
+    check: { model: 'quorum-partition', nodes: 2 },
+  },
+  {
+    name: 'forgets-what-it-is-prepared-for',
+    mistake: 'A participant loses its acknowledgement of PreCommit in a crash, and may then agree to abort.',
+    source: 'Skeen 1982: nobody is ever prepared for both outcomes',
+    role: 'quorumParticipant',
+    mutate: forgetting('prepared'),
+    violates: ['Agreement'],
+    check: { model: 'quorum-failures', nodes: 2 },
+  },
+];

@@ -1,0 +1,151 @@
+import type { NodeView, Property, StateProperty } from '@synod/protocol';
+import { describeFirst, describeFirstPair, describeSplitDecision, namesOf } from '../../_shared/evidence.ts';
+import type { CoordinatorContext, ParticipantContext } from '../context.ts';
+
+type Process = NodeView<CoordinatorContext | ParticipantContext>;
+
+/** The name of the top-level state, such as `wait` for `{ wait: 'following' }`. */
+export const stateName = ({ value }: NodeView): string =>
+  typeof value === 'string' ? value : (Object.keys(value)[0] ?? '');
+
+/** Whether a process has crashed before it decided, and waits for the decision of the others. */
+export const isRecovering = ({ value }: NodeView): boolean =>
+  typeof value === 'object' && Object.values(value).includes('recovering');
+
+/** Whether a process is up and not recovering. */
+const isOperational = (process: NodeView): boolean => process.up && !isRecovering(process);
+
+const transactionOf = ({ context }: Process): string => ('coordinator' in context ? context.coordinator : context.self);
+
+/** The processes by transaction: a cluster may run several. A transaction is identified by its coordinator. */
+export function processesByTransaction(nodes: readonly NodeView[]): Iterable<readonly Process[]> {
+  const found = new Map<string, Process[]>();
+  for (const process of nodes as readonly Process[]) {
+    const own = found.get(transactionOf(process));
+    if (own) own.push(process);
+    else found.set(transactionOf(process), [process]);
+  }
+  return found.values();
+}
+
+const inEach = (holds: (processes: readonly Process[]) => boolean) => (nodes: readonly NodeView[]) => {
+  for (const processes of processesByTransaction(nodes)) if (!holds(processes)) return false;
+  return true;
+};
+
+const decisionOf = ({ context }: Process) => context.decision;
+const someDecided = (processes: readonly Process[], decision: 'commit' | 'abort') =>
+  processes.some((each) => decisionOf(each) === decision);
+
+/** The safety properties of atomic commitment: BHG §7.3. */
+export const atomicCommitment: readonly Property[] = [
+  {
+    name: 'Agreement',
+    about: 'No process commits a transaction that another aborts.',
+    source: 'AC1: BHG §7.3; Skeen 1981',
+    kind: 'always',
+    holds: inEach((processes) => !(someDecided(processes, 'commit') && someDecided(processes, 'abort'))),
+    evidence: (nodes) =>
+      describeFirst(processesByTransaction(nodes), (all) =>
+        describeSplitDecision(all.map((each) => ({ actor: each.actor, decision: decisionOf(each) }))),
+      ),
+  },
+  {
+    name: 'No Reversal',
+    about: 'A process never changes its decision.',
+    source: 'AC2: BHG §7.3',
+    kind: 'step',
+    holds: (before, after) => {
+      const [was, is] = [decisionOf(before as Process), decisionOf(after as Process)];
+      return was === null || was === is;
+    },
+  },
+  {
+    name: 'Unanimity',
+    about: 'A transaction commits only if every participant has voted yes.',
+    source: 'AC3: BHG §7.3: commit only if all voted yes',
+    kind: 'always',
+    holds: inEach(
+      (processes) =>
+        !someDecided(processes, 'commit') || processes.every(({ context }) => !('voted' in context) || context.voted),
+    ),
+    evidence: (nodes) =>
+      describeFirst(processesByTransaction(nodes), (all) =>
+        describeFirstPair(
+          all,
+          (one, { actor, context }) =>
+            decisionOf(one) === 'commit' &&
+            'voted' in context &&
+            !context.voted &&
+            `${one.actor} has committed, but ${actor} has no record of a yes vote.`,
+        ),
+      ),
+  },
+];
+
+/** No operational process is in `state` while another has decided `decision`. */
+const never = (state: readonly string[], decision: 'commit' | 'abort') =>
+  inEach(
+    (processes) =>
+      !someDecided(processes, decision) ||
+      !processes.some((each) => isOperational(each) && state.includes(stateName(each))),
+  );
+
+/**
+ * The conditions of the fundamental nonblocking theorem (Skeen 1981), as far as one state of the whole system shows
+ * them. The second condition keeps commit out of the concurrency sets of init and wait. The first keeps abort out of
+ * preCommit's set. So no set has both.
+ */
+export const nonblocking: readonly Property[] = [
+  {
+    name: 'Nonblocking 1',
+    about: 'No running process is prepared to commit while another has aborted.',
+    source: 'Skeen 1981: no concurrency set contains both an abort and a commit state',
+    kind: 'always',
+    holds: never(['preCommit'], 'abort'),
+  },
+  {
+    name: 'Nonblocking 2',
+    about: 'No running process is still uncertain while another has committed.',
+    source: 'Skeen 1981: no noncommittable state is concurrent with a commit state',
+    kind: 'always',
+    holds: never(['init', 'wait'], 'commit'),
+  },
+];
+
+const describeUndecided = (nodes: readonly NodeView[]): string =>
+  `No decision ever reaches ${namesOf((nodes as readonly Process[]).filter((each) => decisionOf(each) === null))}.`;
+
+/** AC5: all running processes decide. Each model specifies the failures. */
+export const termination: StateProperty = {
+  name: 'Termination',
+  about: 'Every running process decides in the end.',
+  source: 'AC5: BHG §7.3',
+  kind: 'eventually',
+  holds: inEach((processes) => processes.every((each) => decisionOf(each) !== null || !each.up)),
+  evidence: (nodes) => describeUndecided(nodes.filter(({ up }) => up)),
+};
+
+/** All processes decide if all crashed ones restart. */
+export const recovery: StateProperty = {
+  name: 'Recovery',
+  about: 'Every process decides in the end, once all crashed ones have restarted.',
+  source: 'AC5: BHG §7.3, with all failures repaired',
+  kind: 'eventually',
+  holds: inEach((processes) => processes.every((each) => decisionOf(each) !== null)),
+  evidence: describeUndecided,
+};
+
+const everybody = (name: string, decision: 'commit' | 'abort'): StateProperty => ({
+  name,
+  about: `In some run, all participants ${decision}.`,
+  source: 'BHG §7.3: without failures and with yes of all, commit',
+  kind: 'sometimes',
+  holds: (nodes) => (nodes as readonly Process[]).every((each) => decisionOf(each) === decision),
+});
+
+/** Both commit and abort are reachable. */
+export const outcomeProperties: readonly StateProperty[] = [
+  everybody('Commit is possible', 'commit'),
+  everybody('Abort is possible', 'abort'),
+];

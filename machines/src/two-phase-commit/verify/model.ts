@@ -1,0 +1,114 @@
+import {
+  type Address,
+  address,
+  type CheckConfiguration,
+  type Member,
+  type Model,
+  type Property,
+  upTo,
+} from '@synod/protocol';
+import type { Operations } from '../messages.ts';
+import { grayLamportModel } from './gray-lamport-model.ts';
+import {
+  balancesConserved,
+  blocked,
+  blockedOrDecided,
+  commitProperties,
+  outcomeProperties,
+  recovery,
+  termination,
+} from './properties.ts';
+
+const resourceAt = (node: number): Address => address('resource', `n${node}`);
+
+/** The actors of a transaction on the nodes 1 to `count`. The coordinator runs on a separate node. */
+function transaction(name: string, count: number, operations: Operations): readonly Member[] {
+  const coordinator = address('coordinator', name);
+  const nodes = upTo(count);
+  const participants = nodes.map((node) => address(`participant-${name}`, `n${node}`));
+  return [
+    { address: coordinator, role: 'coordinator', input: { participants } },
+    ...nodes.map((node, index) => ({
+      address: participants[index] as Address,
+      role: 'participant',
+      input: { participants, coordinator, resource: resourceAt(node), operations },
+    })),
+  ];
+}
+
+const resources = (count: number): readonly Member[] =>
+  upTo(count).map((node) => ({ address: resourceAt(node), role: 'resource', input: { balances: { a: 1 } } }));
+
+const start = (name: string) => ({ to: address('coordinator', name), event: { type: 'coordinator.commit' } });
+
+/** Messages are faster than timeouts: one expires only when nothing can arrive any more. */
+const quiet: CheckConfiguration['timerMayFire'] = (_, __, { inFlight }) => inFlight.length === 0;
+
+const single = (count: number, properties: readonly Property[]): CheckConfiguration => ({
+  members: [...transaction('c', count, { a: -1 }), ...resources(count)],
+  requests: [start('c')],
+  network: { order: 'fifo' },
+  timerMayFire: quiet,
+  properties: [...commitProperties, ...properties, ...outcomeProperties],
+});
+
+const size = { default: 2, min: 1, max: 4 };
+
+export const commitModels: readonly Model[] = [
+  grayLamportModel,
+  {
+    name: 'blocking',
+    about:
+      'The coordinator may crash permanently at any time. A crash between Prepare and the sending of its decision blocks the participants.',
+    nodes: { ...size, min: 2 },
+    configure: (count) => {
+      const { members, ...rest } = single(count, [blocked, blockedOrDecided, termination]);
+      const stable = members.map((member) => (member.role === 'coordinator' ? member : { ...member, stable: true }));
+      return { ...rest, members: stable, faults: { crashes: 1, restarts: false } };
+    },
+    expected: [
+      { nodes: 2, distinct: 909, depth: 19, violates: ['Termination'] },
+      { nodes: 3, distinct: 19_462, depth: 35, violates: ['Termination'] },
+    ],
+  },
+  {
+    name: 'recovery',
+    about:
+      'Any two nodes may crash, possibly in the middle of a step, and recover from their logs. All processes decide and release their locks.',
+    nodes: size,
+    configure: (count) => ({ ...single(count, [recovery]), faults: { crashes: 2 } }),
+    expected: [{ nodes: 2, distinct: 65_713, depth: 30 }],
+  },
+  {
+    name: 'loss',
+    about: 'Any two messages may be lost, and timeouts may fire at any time.',
+    nodes: size,
+    configure: (count) => {
+      const { timerMayFire: _, ...rest } = single(count, []);
+      return { ...rest, network: { order: 'fifo', lossy: true, capacity: 1 } };
+    },
+    expected: [{ nodes: 2, distinct: 43_960, depth: 26 }],
+  },
+  {
+    name: 'locks',
+    about:
+      'Two concurrent transactions transfer money between the same two accounts. At least one of them is aborted, and no money is lost.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure: (count) => ({
+      members: [...transfer('c', count, -1), ...transfer('d', count, 1), ...resources(count)],
+      requests: [start('c'), start('d')],
+      network: { order: 'fifo' },
+      timerMayFire: quiet,
+      properties: [...commitProperties, balancesConserved(count), ...outcomeProperties.slice(1)],
+    }),
+    expected: [{ nodes: 2, distinct: 115_556, depth: 35 }],
+  },
+];
+
+/** A transfer between the accounts of two nodes. */
+const transfer = (name: string, count: number, amount: number): readonly Member[] =>
+  transaction(name, count, {}).map((member, index) =>
+    member.role === 'participant'
+      ? { ...member, input: { ...member.input, operations: { a: index === 1 ? amount : -amount } } }
+      : member,
+  );
