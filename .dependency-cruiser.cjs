@@ -152,6 +152,16 @@ module.exports = {
       to: { path: ON_NODE, dependencyTypesNot: ['aliased-subpath-import'] },
     },
     {
+      name: 'protocols-do-not-import-verify',
+      comment: "a protocol's charts and rules import no models, mutants or simulations",
+      severity: 'error',
+      from: {
+        path: '^machines/src/',
+        pathNot: '/(verify|test|store-comparison)/|/(index|internal|deprecated|compat)[.]ts$',
+      },
+      to: { path: '^machines/src/[^/]+/verify/(?!properties[.]ts)' },
+    },
+    {
       name: 'page-code-is-pure',
       comment: "the inspector's pure code runs in the page, so it does not import the server",
       severity: 'error',

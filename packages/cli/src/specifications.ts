@@ -47,11 +47,16 @@ export function locateSpecification(name: string): SpecificationReference {
   );
 }
 
+/** The specification in a protocol's folder, or else in its `verify` folder. */
+export const specificationIn = (folder: string): string | undefined =>
+  ['.', 'verify']
+    .flatMap((place) => ['ts', 'js', 'mjs'].map((type) => join(folder, place, `specification.${type}`)))
+    .find(existsSync);
+
 /** The module of a user's protocol: a file, or the specification in a folder such as `synod new` creates. */
 function moduleOf(name: string): string | undefined {
   const path = resolve(name);
-  const specification = ['ts', 'js', 'mjs'].map((type) => join(path, `specification.${type}`)).find(existsSync);
-  return specification ?? (/[./\\]/.test(name) && existsSync(path) ? path : undefined);
+  return specificationIn(path) ?? (/[./\\]/.test(name) && existsSync(path) ? path : undefined);
 }
 
 /**

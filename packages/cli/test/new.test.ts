@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { synod, synodJson } from '@synod/test-support/command/synod';
@@ -18,6 +18,18 @@ it('synod new creates a protocol that passes check and sim', async () => {
   const { code, out } = await synod('sim', lease, '--seed', '1', '--seconds', '10');
   expect([code, out]).toEqual([0, expect.stringContaining('no property was violated')]);
   expect((await synod('mutants', lease)).err).toContain('There are no mutants in lease');
+});
+
+it('a folder of 0.3.0, whose specification is beside the charts, still loads', async () => {
+  const lease = join(await folderForProtocols(), 'lease');
+  await synod('new', lease);
+  const specification = await readFile(join(lease, 'verify/specification.ts'), 'utf8');
+  await writeFile(join(lease, 'specification.ts'), specification.replaceAll("'../", "'./"));
+  await rm(join(lease, 'verify'), { recursive: true });
+  expect((await synod('check', lease)).out).toMatch(/✓ always +Mutual Exclusion: holds/);
+
+  for (const file of ['messages.ts', 'server.ts', 'client.ts']) await rm(join(lease, file));
+  expect((await synod('new', lease)).err).toContain('specification.ts already exists');
 });
 
 it('synod new never overwrites files, and explains each refusal', async () => {

@@ -6,6 +6,7 @@ import { isSystemError, unwritable } from '@synod/files';
 import { SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
+import { specificationIn } from '../specifications.ts';
 
 const TEMPLATE = new URL('../../template/', import.meta.url);
 
@@ -16,8 +17,8 @@ const FILES: Readonly<Record<string, string>> = {
   'messages.ts': 'what the actors say to each other',
   'server.ts': 'the statechart of the server',
   'client.ts': 'the statechart of the clients',
-  'specification.ts': 'what must hold, and where to look for a violation',
-  'specification.test.ts': 'the same search as a test',
+  'verify/specification.ts': 'what must hold, and where to look for a violation',
+  'verify/specification.test.ts': 'the same search as a test',
 };
 
 /** The packages that the template imports besides Synod, by npm flag. */
@@ -35,10 +36,11 @@ export async function createProtocol(path: string, output: Output): Promise<void
       `A protocol cannot be called "${name}"; use lower-case letters, digits and dashes, such as lease.`,
     );
   const files = Object.keys(FILES).map((file) => ({ file, to: join(folder, file) }));
-  const existing = files.find(({ to }) => existsSync(to));
-  if (existing) throw exists(existing.to);
+  // A specification outside `verify` would be loaded instead of the new one.
+  const existing = files.find(({ to }) => existsSync(to))?.to ?? specificationIn(folder);
+  if (existing) throw exists(existing);
   try {
-    await mkdir(folder, { recursive: true });
+    await mkdir(join(folder, 'verify'), { recursive: true });
     for (const { file, to } of files) {
       const text = await readFile(new URL(file, TEMPLATE), 'utf8');
       await writeFile(to, text.replaceAll(PLACEHOLDER, name), { flag: 'wx' });
@@ -57,7 +59,7 @@ export async function createProtocol(path: string, output: Output): Promise<void
 }
 
 const created = (place: string): readonly string[] =>
-  Object.entries(FILES).map(([file, about]) => `${join(place, file).padEnd(place.length + 24)} ${about}`);
+  Object.entries(FILES).map(([file, about]) => `${join(place, file).padEnd(place.length + 31)} ${about}`);
 
 const next = (place: string, install: readonly string[]): readonly string[] => [
   'Next:',

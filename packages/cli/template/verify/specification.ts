@@ -1,6 +1,6 @@
 import { address, defineSpecification, type Property, upTo } from '@synod/protocol';
-import { client } from './client.js';
-import { server } from './server.js';
+import { client } from '../client.js';
+import { server } from '../server.js';
 
 const SERVER = address('server', 'n0');
 
