@@ -1,5 +1,6 @@
-// Fills the generated parts of the protocols' readmes and their table in machines/README.md: `node .scripts/docs.mjs` writes, `--check` compares and fails.
+// Fills the generated parts of the protocols' readmes and their tables in machines/README.md: `node .scripts/docs.mjs` writes, `--check` compares and fails.
 import { readFile, writeFile } from 'node:fs/promises';
+import { posix } from 'node:path';
 import { parseArgs } from 'node:util';
 import { mermaidChart } from '../inspector/dist/export/index.js';
 import { specificationNames } from '../packages/cli/dist/specifications.js';
@@ -20,7 +21,7 @@ for (const name of specificationNames()) {
   });
   protocols.push({ name, title: specification.title, readme });
 }
-await write(new URL('README.md', machines), { protocols: protocolTable(protocols) });
+await write(new URL('README.md', machines), protocolTables(protocols));
 if (check && stale > 0) process.exitCode = 1;
 
 /** Updates the generated parts of a readme (with `--check`, reports that they are stale). Returns the updated text. */
@@ -37,21 +38,31 @@ async function write(readme, parts) {
   return after;
 }
 
-/**
- * Builds the table of protocols from each readme's "Problem" paragraph, cut at its first colon. Throws if a readme
- * names no paper.
- */
-function protocolTable(protocols) {
-  const rows = protocols.map(({ name, title, readme }) => {
-    const [, problem] = readme.match(/\*\*Problem\.\*\* (.+?)(?::\s|\.\n\n)/s) ?? [];
-    const [, paper] = readme.match(/\*\*Papers?\.\*\* .*?(_.+?_)/s) ?? [];
-    if (!problem || !paper)
-      throw new Error(`${name}/README.md: begin with "**Problem.** …" and "**Paper.** …, _title_"`);
-    const linked = problem.replaceAll('](../', '](src/');
-    const cells = [`[${title}](src/${name}/README.md)`, `\`synod/machines/${name}\``, linked];
-    return `| ${cells.join(' | ').replaceAll('\n', ' ')} |`;
-  });
-  return ['| protocol | import | problem |', '| --- | --- | --- |', ...rows].join('\n');
+/** Builds the tables of protocols for production and for study. */
+function protocolTables(protocols) {
+  const rows = protocols.map(protocolRow);
+  const table = (purpose, heading) =>
+    [
+      `| protocol | name | problem | ${heading} |`,
+      '| --- | --- | --- | --- |',
+      ...rows.filter((row) => row.purpose === purpose).map((row) => row.text),
+    ].join('\n');
+  return { production: table('production', 'use in Synod'), study: table('study', 'why not for production') };
+}
+
+/** Reads a protocol's row from the first paragraphs of its readme. The problem is cut at its first colon. */
+function protocolRow({ name, title, readme }) {
+  const [, problem] = readme.match(/\*\*Problem\.\*\* (.+?)(?::\s|\.\n\n)/s) ?? [];
+  const [, purpose, reason] = readme.match(/\*\*For (production|study)\.\*\* (.+?)\.\n\n/s) ?? [];
+  const [, paper] = readme.match(/\*\*Papers?\.\*\* .*?(_.+?_)/s) ?? [];
+  if (!problem || !purpose || !paper)
+    throw new Error(
+      `${name}/README.md: begin with "**Problem.** …", "**For study.** …" or "**For production.** …", and "**Paper.** …, _title_"`,
+    );
+  const text = `| [${title}](./README.md) | \`${name}\` | ${problem} | ${reason} |`
+    .replaceAll('\n', ' ')
+    .replace(/(?<=\]\()\.[^)]+/g, (link) => posix.join('src', name, link));
+  return { purpose, text };
 }
 
 /** Mermaid diagrams of the machines, keyed by the name of the generated part. */
