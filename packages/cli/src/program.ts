@@ -4,52 +4,44 @@ import { EXIT_HELP, exitCode, Output } from '@synod/terminal/output';
 import { withUserModules, writeOut } from '@synod/terminal/stdout';
 import { VERSION } from '@synod/terminal/version';
 import { Command, CommanderError } from 'commander';
-import { addBackupCommands } from './commands/backup.ts';
 import { addCheckCommand } from './commands/check.ts';
 import { addClusterCommands } from './commands/cluster.ts';
-import { addDoctorCommand } from './commands/doctor.ts';
 import { addExperimentCommand } from './commands/experiment.ts';
 import { addExplainCommand } from './commands/explain.ts';
-import { addFaultCommands } from './commands/faults.ts';
+import { addFaultCommand } from './commands/faults.ts';
 import { addGenerateCommand } from './commands/generate.ts';
 import { addHistoryCommand } from './commands/history.ts';
 import { addInspectCommand } from './commands/inspect.ts';
-import { addKeyCommands } from './commands/keys.ts';
-import { addMemberCommands } from './commands/member.ts';
+import { addKvCommand } from './commands/kv.ts';
 import { addMutantsCommand } from './commands/mutants.ts';
 import { addMutateCommand } from './commands/mutate.ts';
 import { addNewCommand } from './commands/new.ts';
-import { addNodeCommands } from './commands/node.ts';
 import { addPropertyCommand } from './commands/property.ts';
 import { addReplayCommand } from './commands/replay.ts';
 import { addRunCommand } from './commands/run.ts';
-import { addShardCommands } from './commands/shard.ts';
 import { addSimCommand } from './commands/sim.ts';
 import { addTortureCommand } from './commands/torture.ts';
 import { addValidateCommand } from './commands/validate.ts';
 import { addWorkerCommand } from './commands/worker.ts';
+import { formatOverview, helpWidthOf } from './help.ts';
 
 /** The `synod` command with all its subcommands. It throws on invalid arguments and prints nothing itself. */
 export function createProgram(): Command {
   const program = new Command('synod')
-    .description('Run, inspect, simulate, check and test distributed algorithms written as statecharts')
     .version(VERSION)
-    .configureHelp({ showGlobalOptions: true })
-    .configureOutput({ writeOut: (text) => writeOut(text), outputError: () => {} })
-    .addHelpText('after', `\nExamples:\n  synod run kv\n  synod put greeting hello\n  synod status\n${EXIT_HELP}`)
+    .configureHelp({ showGlobalOptions: true, subcommandTerm: (command) => command.name() })
+    .configureOutput({
+      writeOut: (text) => writeOut(text),
+      outputError: () => {},
+      getOutHelpWidth: () => helpWidthOf(process.stdout),
+      getErrHelpWidth: () => helpWidthOf(process.stderr),
+    })
     .exitOverride();
   addRunCommand(program);
-  addKeyCommands(program);
-  addBackupCommands(program);
   addClusterCommands(program);
-  addMemberCommands(program);
-  addShardCommands(program);
   addInspectCommand(program);
-  addFaultCommands(program);
   for (const command of program.commands) command.addHelpText('after', EXIT_HELP);
   // The commands below document exit statuses of their own.
-  addNodeCommands(program);
-  addDoctorCommand(program);
   addNewCommand(program);
   addCheckCommand(program);
   addSimCommand(program);
@@ -64,7 +56,10 @@ export function createProgram(): Command {
   addValidateCommand(program);
   addExperimentCommand(program);
   addExplainCommand(program);
-  return program;
+  addKvCommand(program);
+  addFaultCommand(program);
+  // Set last, so that no subcommand inherits it. The overview omits the short forms, but typos of them get suggestions.
+  return program.configureHelp({ formatHelp: formatOverview });
 }
 
 const RUNNING_MODULES = [
@@ -90,7 +85,7 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
     await (runsModules(args) ? withUserModules(run) : run());
   } catch (thrown) {
     let error = thrown;
-    if (thrown instanceof CommanderError) error = usageOf(thrown);
+    if (thrown instanceof CommanderError) error = usageOf(thrown, args);
     else if (runsModules(args)) error = (await import('@synod/files/modules')).withUserCause(thrown);
     if (!error && thrown instanceof CommanderError) return;
     new Output(args.includes('--json')).error(error);
@@ -98,10 +93,24 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
   }
 }
 
+/** Commands that users look for under `synod kv`, but that serve other kinds of cluster too. */
+const OUTSIDE_KV = new Map([
+  ['run', 'run kv'],
+  ['start', 'run kv'],
+  ['status', 'status'],
+  ['stop', 'stop'],
+  ['torture', 'torture kv'],
+]);
+
 /** Converts an error of commander to a `SynodError`; undefined for `--help` and `--version`, which are no errors. */
-function usageOf({ code, exitCode, message }: CommanderError): SynodError | undefined {
+function usageOf(
+  { code, exitCode, message }: CommanderError,
+  [group, name = '']: readonly string[],
+): SynodError | undefined {
   if (exitCode === 0) return undefined;
   if (code === 'commander.help') return usageError('No command given; run "synod --help" for a list.');
+  if (group === 'kv' && OUTSIDE_KV.has(name))
+    return usageError(`Unknown command 'kv ${name}'; use "synod ${OUTSIDE_KV.get(name)}".`);
   const text = message
     .replace(/^error: /, '')
     .replace(/\s+/g, ' ')

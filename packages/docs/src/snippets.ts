@@ -28,9 +28,8 @@ function isPlayed(file: string, { info, text }: FencedBlock): boolean {
 
 const FOR_CLUSTER = /^(secrets|otel\.mjs)$/;
 const WITH_CLUSTER = [
-  /^synod (run|init|node|stop|status|doctor|member|shard|kill|restart|pause|partition|delay|torture)\b/,
-  /^synod (put|get|list|delete|watch|txn|lease|backup|restore|history|validate traces)\b/,
-  /^(curl|nats-server) |nats:\/\/| synod node /,
+  /^synod (run|stop|status|kv|fault|torture|history|validate traces)\b/,
+  /^(curl|nats-server) |nats:\/\/| synod kv node /,
 ];
 
 /** The commands of a script, each on one line, without comments, and with `synod` for all ways to call it. */

@@ -19,15 +19,15 @@ const STORE = 'synod run kv --nodes 1';
 const NODE = '--name n1 --data n1 --listen 127.0.0.1:0 --api 10.0.0.1:7401 --certificates certs --users users.json';
 const SECURE_STORE = [
   `${manualBlock('secrets')} cp certs/ca.pem .; export SYNOD_TOKEN=$(cat admin.token)`,
-  `synod init ${NODE}`,
-  `synod node ${NODE}`,
+  `synod kv init ${NODE}`,
+  `synod kv node ${NODE}`,
 ];
 
 /** Setup commands that a page assumes have run. */
 const BEFORE: Record<string, readonly string[]> = {
   'packages/kv/API.md': [STORE],
   'packages/kv/README.md': [STORE],
-  'packages/kv/OBSERVE.md': [...SECURE_STORE, 'synod init --name traced --data traced', STORE],
+  'packages/kv/OBSERVE.md': [...SECURE_STORE, 'synod kv init --name traced --data traced', STORE],
 };
 
 interface Treatment {
@@ -47,15 +47,15 @@ const TREATMENTS: readonly (readonly [RegExp, Treatment])[] = [
   [/^synod run kv(?!.* --nodes)/, { more: '--nodes 3 --no-inspector', sign: /^Write a key/m, alone: true }],
   [/^synod run/, { more: '--no-inspector', sign: /^Write a key/m, alone: true }],
   [
-    /synod node …/,
+    /synod kv node …/,
     { more: '--name traced --data traced --listen 127.0.0.1:0 --api 127.0.0.1:0', sign: /NODE_STARTED/ },
   ],
-  [/^synod node/, { sign: /NODE_STARTED/ }],
+  [/^synod kv node/, { sign: /NODE_STARTED/ }],
   [/^synod torture/, { more: '--seed 1 --seconds 2 --nodes 3 --faults kill', alone: true }],
   [/^synod validate/, { alone: true }],
-  [/^synod watch/, { more: '--after 0', sign: /config\/color = red/, long: true }],
-  [/^synod partition/, { undo: 'synod heal' }],
-  [/^synod delay/, { undo: 'synod clear' }],
+  [/^synod kv watch/, { more: '--after 0', sign: /config\/color = red/, long: true }],
+  [/^synod fault partition/, { undo: 'synod fault heal' }],
+  [/^synod fault delay/, { undo: 'synod fault clear' }],
   [/^(nats-server|prometheus)/, { sign: /Server is ready/ }],
   [/^synod worker/, { more: '--threads 1', sign: /waits for jobs/ }],
   [/^synod check/, { more: '--max-states 300', sign: /\b300 distinct|is done/, long: true }],

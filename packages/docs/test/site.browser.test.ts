@@ -53,7 +53,7 @@ describe('the built site', () => {
 
   it('includes the generated API and CLI references', async () => {
     expect(await built('reference/api/runtime.html')).toMatch(/createSystem\(options: SystemOptions/);
-    expect(await built('reference/cli.html')).toMatch(/id="synod-shard-move".*--from/s);
+    expect(await built('reference/cli.html')).toMatch(/id="synod-kv-shard-move".*--from/s);
   });
 });
 

@@ -149,7 +149,7 @@ export const SHARD_FAULTS: Readonly<Record<string, FaultKind>> = {
     },
   },
   upgrade: {
-    about: 'stops and starts all nodes in good order, one after the other, as a rolling upgrade does',
+    about: 'restarts all nodes gracefully, one after the other, as a rolling upgrade does',
     draw(draw, nodes) {
       const order = draw.shuffled(nodes);
       return { what: `upgrade ${order.join(', ')}`, begin: (to) => to.upgrade(order) };

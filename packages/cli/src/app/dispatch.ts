@@ -10,25 +10,13 @@ const SHARED = 'setup dom crashes drops maxDepth maxStates maxSeconds first trac
 /** Adds the options with which `check` and `sim` take an ordinary machine. */
 export const withAppOptions = (command: Command): Command =>
   withSetupOption(command)
-    .option(
-      '--properties <module>',
-      'for a machine: MODULE#EXPORT of its properties; default: the export "properties"',
-      parseFilePath,
-    )
+    .option('--properties <module>', 'MODULE#EXPORT of its properties; default: the export "properties"', parseFilePath)
     .addOption(casesOption)
-    .option('--outside <types>', 'for a machine: the events that come from outside, separated by commas', (text) =>
+    .option('--outside <types>', 'the events that come from outside, separated by commas', (text) =>
       text.split(',').filter(Boolean),
     )
-    .option(
-      '--max-events <count>',
-      'for a machine: events from outside or from callbacks in one run',
-      wholeNumber(0, 1_000_000),
-    )
-    .option(
-      '--max-values <count>',
-      'for a machine: values to try per event without cases; default: 3',
-      wholeNumber(1, 10_000),
-    );
+    .option('--max-events <count>', 'events from outside or from callbacks in one run', wholeNumber(0, 1_000_000))
+    .option('--max-values <count>', 'values to try per event without cases; default: 3', wholeNumber(1, 10_000));
 
 /** Runs `check` or `sim` if the argument names an ordinary machine. Returns false for a protocol. */
 export async function runIfMachine(reference: string, command: Command, output: Output): Promise<boolean> {

@@ -19,7 +19,7 @@ interface RestoreOptions {
   readonly json?: boolean;
 }
 
-/** Adds `synod backup` and `synod restore`. */
+/** Adds `synod kv backup` and `synod kv restore`. */
 export function addBackupCommands(program: Command): void {
   withStoreOptions(
     program.command('backup').argument('<file>', 'the file to write; "-" writes to standard output', parseFilePath),
@@ -27,7 +27,7 @@ export function addBackupCommands(program: Command): void {
     .description('save all keys of the running key-value store, as they are at one moment')
     .option('--prefix <prefix>', 'save only the keys with this prefix')
     .option('--overwrite', 'replace the file if it exists')
-    .addHelpText('after', '\nExamples:\n  synod backup kv.jsonl\n  synod backup - | gzip > kv.jsonl.gz')
+    .addHelpText('after', '\nExamples:\n  synod kv backup kv.jsonl\n  synod kv backup - | gzip > kv.jsonl.gz')
     .action((path: string, options: BackupOptions) =>
       untilInterrupted(new Output(options.json === true), async (output, signal) => {
         const { saveBackup } = await import('@synod/cluster/backup/backup');
@@ -39,7 +39,7 @@ export function addBackupCommands(program: Command): void {
 
   program
     .command('restore')
-    .argument('<file>', 'a file that synod backup wrote; "-" reads standard input', parseFilePath)
+    .argument('<file>', 'a file that synod kv backup wrote; "-" reads standard input', parseFilePath)
     .description('found a new key-value store with the keys of a backup')
     .option('--data <directory>', 'data directory of the new store', parseDirectory, DEFAULT_DATA.kv)
     .option('--nodes <count>', 'number of nodes, 1 to 9', wholeNumber(1, 9), DEFAULT_NODES)
@@ -48,7 +48,7 @@ export function addBackupCommands(program: Command): void {
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
-      '\nExamples:\n  synod restore kv.jsonl --data restored --nodes 3\n  synod restore kv.jsonl.gz --data restored',
+      '\nExamples:\n  synod kv restore kv.jsonl --data restored --nodes 3\n  synod kv restore kv.jsonl.gz --data restored',
     )
     .action((path: string, { data, nodes, shards, cluster, json }: RestoreOptions) =>
       untilInterrupted(new Output(json === true), async (output, signal) => {

@@ -3,41 +3,64 @@ import { Output, verdictHelp } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
 import { runIfMachine, withAppOptions } from '../app/dispatch.ts';
 import type { CheckCommandOptions } from '../check/run.ts';
+import { groupFlags } from '../help.ts';
 import { listSpecifications } from '../specifications.ts';
 import { NATS_EXIT_STATUS_HELP } from './worker.ts';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
 
 const EXAMPLES = `
+For a search that is too large, use synod sim. For many different values, use synod property.
+
 Examples:
+  synod check ./shop.ts --max-events 4    (an ordinary XState machine)
   synod check two-phase-commit --model gray-lamport --nodes 5
   synod check 3pc --partition --save counterexample.json
   synod check raft --crashes 2 --max-seconds 60
   synod check raft --search walk --seed 7 --json
   synod check raft --all-models --workers nats://10.0.0.1:4222    (see synod worker --help)
-  synod check ./lease.ts --model small
-  synod check ./shop.ts --max-events 4    (an ordinary XState machine)`;
+  synod check ./lease.ts --model small`;
+
+const FLAG_GROUPS = {
+  'For a machine:': '--properties --cases --outside --max-events --max-values',
+  'Faults and limits, for a machine or a protocol:': '--crashes --drops --max-depth --max-states --max-seconds --first',
+  'Results:': '--save --no-save --no-trace --json',
+  'For a protocol:': '--model --all-models --nodes --mutant --partition --duplicates --property',
+  'Search, for a protocol:': '--search --seed --workers --max-memory --exact --no-memo --no-symmetry --no-reduction',
+  'Browser globals:': '--dom --setup',
+};
 
 export function addCheckCommand(program: Command): void {
-  const command = program
-    .command('check')
+  const command = groupFlags(program.command('check'), FLAG_GROUPS)
     .argument(
-      '[protocol]',
-      'name of a protocol, or path of a module with a protocol or an XState machine; without it, list all protocols and their models',
+      '[machine|protocol]',
+      'a module with an XState machine or a protocol, or the name of a built-in protocol; without it, list all protocols and their models',
     )
-    .description('model-check a protocol or an app: explore every schedule of a model and check its properties')
+    .description('model checking: try every order of events, replies, timers and faults, and check the properties')
     .option('--model <name>', "model to check; default: the protocol's first")
     .addOption(new Option('--all-models', 'check each model of the protocol').conflicts(['model', 'save', 'property']))
     .option('--workers <url>', 'URL of a NATS server with workers; each model runs on one of them')
     .option('--nodes <count>', "number of nodes; default: the model's", wholeNumber(1, 64))
     .option('--mutant <name>', 'check this mutant instead of the original protocol')
     .option('--partition', 'allow a partition at any time; without --model, select the first model that has one')
-    .option('--crashes <count>', "maximum number of node crashes; default: the model's", wholeNumber(0, 100))
-    .option('--drops <count>', "maximum number of lost messages; default: the model's", wholeNumber(0, 100))
+    .option(
+      '--crashes <count>',
+      "maximum number of crashes; default: the model's, or 1 for an app with deploy",
+      wholeNumber(0, 100),
+    )
+    .option(
+      '--drops <count>',
+      "maximum number of lost messages; default: the model's, or 1 for an app with deploy",
+      wholeNumber(0, 100),
+    )
     .option('--duplicates <count>', "maximum number of duplicated messages; default: the model's", wholeNumber(0, 100));
   withAppOptions(addSearchOptions(command))
     .option('--no-trace', 'do not print counterexamples')
-    .option('--save <file>', 'save the first counterexample, for synod replay and synod inspect', parseFilePath)
+    .option(
+      '--save <file>',
+      'file for synod replay: the first counterexample of a protocol, or each violation of a machine',
+      parseFilePath,
+    )
     .option('--no-save', 'for a machine: do not save each violation as synod-check-MACHINE.json')
     .option(
       '--property <name>',

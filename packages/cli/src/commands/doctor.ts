@@ -5,8 +5,8 @@ import { withApiOptions } from './cluster.ts';
 
 const HELP = `
 Examples:
-  synod doctor
-  synod doctor --endpoint https://10.0.0.1:7401 --cacert ca.pem --strict --json
+  synod kv doctor
+  synod kv doctor --endpoint https://10.0.0.1:7401 --cacert ca.pem --strict --json
 
 Exit status:
   0  no error found; with --strict, no warning either

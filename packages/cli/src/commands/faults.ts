@@ -8,15 +8,41 @@ import { fetchNodeStatuses } from '@synod/cluster/client/status';
 import { askControl } from '@synod/cluster/launcher/control-client';
 import { readGroups } from '@synod/cluster/launcher/groups';
 import { SynodError } from '@synod/protocol';
-import { Output } from '@synod/terminal/output';
+import { EXIT_HELP, Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
 import { withClusterOptions } from './cluster.ts';
 import { addLinkCommands } from './link-faults.ts';
 
-export function addFaultCommands(program: Command): void {
+const HELP = `
+You can leave out "fault": "synod kill" is "synod fault kill".
+For random faults with a verdict, use synod torture.
+
+Examples:
+  synod fault kill leader
+  synod fault restart all
+  synod fault partition n1,n2
+  synod fault clear`;
+
+/** Adds `synod fault`, and the short form of each of its commands. */
+export function addFaultCommand(program: Command): void {
+  const fault = program
+    .command('fault')
+    .description('inject a fault into the cluster that "synod run" has started')
+    .addHelpText('after', `${HELP}\n${EXIT_HELP}`);
+  for (const parent of [fault, program]) {
+    const first = parent.commands.length;
+    addProcessCommands(parent.commandsGroup('Nodes:'));
+    addPartitionCommands(parent.commandsGroup('Network and clocks:'));
+    addLinkCommands(parent);
+    for (const command of parent.commands.slice(first)) command.addHelpText('after', EXIT_HELP);
+  }
+  fault.commandsGroup('Help:').helpCommand(true);
+}
+
+function addProcessCommands(program: Command): void {
   withClusterOptions(program.command('kill').argument('<node>', 'a node, or "leader"'))
     .description('kill a node without a shutdown, like kill -9')
-    .addHelpText('after', '\nExamples:\n  synod kill n2\n  synod kill leader')
+    .addHelpText('after', '\nExamples:\n  synod fault kill n2\n  synod fault kill leader')
     .action(async (which: string, options: ClusterLocation) => {
       const running = await runningCluster(options);
       const node = which === 'leader' && running.kind === 'kv' ? await leaderOf(running) : which;
@@ -26,7 +52,7 @@ export function addFaultCommands(program: Command): void {
 
   withClusterOptions(program.command('restart').argument('<node>', 'a node, or "all" for every node that is down'))
     .description('start a node; stop it first if it is running')
-    .addHelpText('after', '\nExamples:\n  synod restart n2\n  synod restart all')
+    .addHelpText('after', '\nExamples:\n  synod fault restart n2\n  synod fault restart all')
     .action(async (which: string, options: ClusterLocation) => {
       const running = await runningCluster(options);
       const down = async () => (await fetchLauncherNodes(running)).filter(({ up }) => !up).map(({ node }) => node);
@@ -39,7 +65,7 @@ export function addFaultCommands(program: Command): void {
 
   withClusterOptions(program.command('pause').argument('<node>'))
     .description('pause a node, like SIGSTOP: it neither receives nor sends messages')
-    .addHelpText('after', '\nExample:\n  synod pause n2')
+    .addHelpText('after', '\nExample:\n  synod fault pause n2')
     .action(async (node: string, options: ClusterLocation) => {
       await askNode(await runningCluster(options), 'pause', node);
       new Output(options.json === true).result(`${node} paused; "synod resume ${node}" resumes it`, { node });
@@ -47,19 +73,21 @@ export function addFaultCommands(program: Command): void {
 
   withClusterOptions(program.command('resume').argument('<node>'))
     .description('resume a paused node')
-    .addHelpText('after', '\nExample:\n  synod resume n2')
+    .addHelpText('after', '\nExample:\n  synod fault resume n2')
     .action(async (node: string, options: ClusterLocation) => {
       await askNode(await runningCluster(options), 'resume', node);
       new Output(options.json === true).result(`${node} resumed`, { node });
     });
+}
 
+function addPartitionCommands(program: Command): void {
   withClusterOptions(
     program.command('partition').argument('<groups...>', 'nodes separated by commas, groups by "|" or spaces'),
   )
     .description('partition the network into groups that cannot reach each other; all other nodes form one more group')
     .addHelpText(
       'after',
-      "\nExamples:\n  synod partition n1,n2                  separates these two from all others\n  synod partition n1..n25 n26..n40       creates three groups; the third has all other nodes\n  synod partition 'n1,n2|n3'",
+      "\nExamples:\n  synod fault partition n1,n2              separates these two from all others\n  synod fault partition n1..n25 n26..n40   creates three groups; the third has all other nodes\n  synod fault partition 'n1,n2|n3'",
     )
     .action(async (texts: string[], options: ClusterLocation) => {
       const groups = readGroups(texts);
@@ -74,7 +102,6 @@ export function addFaultCommands(program: Command): void {
       await askControl((await runningCluster(options)).control, 'POST', '/heal');
       new Output(options.json === true).result('network healed', {});
     });
-  addLinkCommands(program);
 }
 
 const askNode = (

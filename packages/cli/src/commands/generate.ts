@@ -4,38 +4,44 @@ import { ADAPTER_COVERAGE, COVERAGE_KINDS, type CoverageKind, DEFAULT_COVERAGE }
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ClusterCommandOptions } from '../generate/cluster.ts';
 import type { GenerateCommandOptions } from '../generate/options.ts';
+import { groupFlags } from '../help.ts';
 import { casesOption, childrenOption, valuesOption, withSetupOption } from './machine-options.ts';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
 
 const HELP = `
-Kinds of coverage: ${COVERAGE_KINDS.join(', ')}, or all.
+The tests record what the machine does today. To look for bugs in it, use synod property or
+synod check. To score the tests, use synod mutate.
+
+Kinds of coverage:
   states       every state is entered
   transitions  every transition is taken
-  pairs        every pair of transitions that can follow each other; includes transitions and effects
+  pairs        every possible pair of successive transitions; includes transitions and effects
   effects      every effect that a step can have: a changed field, an action, a message
-  guards       every guard is true once and false once, and so is every condition of a combined guard
+  guards       every guard is true once and false once, as is each condition of a combined guard
   regions      every combination of the states of parallel regions
-  delays       every delayed transition is taken when its delay is over, and not a millisecond earlier
+  delays       every delayed transition is taken after its delay, and not a millisecond earlier
   sometimes    every "sometimes" property of the protocol is reached
   refusals     every event that a state does not handle, or that a guard refuses, changes nothing
   boundaries   both sides of every comparison in a guard, and every given case
   history      steps after different earlier transitions, and repeated cycles
 
-With --adapter, the default is ${ADAPTER_COVERAGE.join(', ')}.
+With --adapter, the default is:
+  ${ADAPTER_COVERAGE.join(', ')}
 
 A world is a complete state of the machine: its active states, context, actors and timers.
 
-With --cluster, runs of the model checker become tests of several actors over real WebSockets. Synod selects the smallest set of runs that
-takes every transition of every machine, delivers every message in every state in which it can arrive, and restores every durable field
-after a crash. --max-worlds then applies to each model; its default is 50,000.
+With --cluster, runs of the model checker become tests of several actors over real WebSockets. Synod
+selects the smallest set of runs that takes every transition of every machine, delivers every
+message in every state in which it can arrive, and restores every durable field after a crash.
+--max-worlds then applies to each model; its default is 50,000.
 
 Examples:
-  synod generate ./checkout.ts#checkoutMachine --coverage transitions --out checkout.generated.test.ts
-  synod generate ./checkout.ts#checkoutMachine --coverage pairs,guards --cases ./cases.ts#cases --out checkout.generated.test.ts
+  synod generate ./checkout.ts --coverage transitions --out checkout.generated.test.ts
+  synod generate ./checkout.ts#checkoutMachine --coverage pairs,guards --cases ./cases.ts#cases
   synod generate ./checkout.ts#checkoutMachine --out checkout.generated.test.ts --check
   synod generate ./checkout.ts --adapter ./page.ts --runner playwright --out checkout.spec.ts
-  synod generate './retry.ts#createRetryMachine({ "attempts": 3 })' --runner node --out retry.test.mjs
+  synod generate './retry.ts#createRetry({ "attempts": 3 })' --runner node --out retry.test.mjs
   synod generate raft --role server --coverage transitions --json
   synod generate raft --cluster --model election --nodes 3 --out raft.generated.test.ts
 
@@ -43,20 +49,28 @@ Exit status:
   0  tests were generated; targets that they do not cover are listed with the reason
   1  the file would change (with --check), or the machine threw an error
   2  invalid input: flags, arguments, files, a module without such a machine, invalid cases
-  3  stopped by Ctrl-C (the tests found so far are written), --check ran out of time, or the file has no tests`;
+  3  stopped by Ctrl-C (the tests found so far are written), --check ran out of time,
+     or the file has no tests`;
+
+const FLAG_GROUPS = {
+  'The test file:': '--out --coverage --runner --adapter --check',
+  'Events and their values:': '--cases --values --seed --no-send-to-children',
+  'Limits:': '--max-worlds --max-depth --max-seconds --patience',
+  'For a protocol:': '--role --cluster --model --nodes',
+  'Browser globals:': '--dom --setup',
+};
 
 export function addGenerateCommand(program: Command): void {
-  withSetupOption(program.command('generate'))
+  withSetupOption(groupFlags(program.command('generate'), FLAG_GROUPS))
     .argument(
       '<machine>',
       'MODULE#EXPORT of an XState v5 machine, its factory or its config; a JSON chart; or a protocol',
     )
     .description('generate tests that cover the states, transitions, guards and delays of a machine')
-    .option(
-      '--coverage <kinds>',
-      'kinds of coverage, separated by commas, or all',
-      parseCoverageKinds,
-      DEFAULT_COVERAGE,
+    .addOption(
+      new Option('--coverage <kinds>', 'kinds of coverage, separated by commas, or all')
+        .argParser(parseCoverageKinds)
+        .default(DEFAULT_COVERAGE, DEFAULT_COVERAGE.join(',')),
     )
     .option(
       '--out <file>',

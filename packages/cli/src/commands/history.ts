@@ -7,7 +7,7 @@ import type { HistoryOptions } from '../history/run.ts';
 const HELP = `
 Levels:
   linearizable  one order of all operations gives their answers, and respects real time
-  sequential    one order of all operations gives their answers, and respects the order of each client
+  sequential    one order of all operations gives their answers, and respects each client's order
   causal        each client sees causes before their effects
   pram          each client sees the writes of every client in the order in which that one made them
   session       read your writes, monotonic reads, monotonic writes, writes follow reads

@@ -6,6 +6,7 @@ import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
 import { EXPORT_FORMATS } from '../export/formats.ts';
 import { type ExportOptions, parseDate, parseRunPosition } from '../export/options.ts';
+import { groupFlags } from '../help.ts';
 import type { LabModelOptions } from '../inspect/labs.ts';
 import type { InspectOptions } from '../inspect/run.ts';
 import { isSpecification } from '../specifications.ts';
@@ -38,8 +39,17 @@ Examples:
   synod inspect trace.jsonl --actor raft@n1 --to 1.5s --export svg --out raft.svg
   synod inspect trace.jsonl --export svg-spacetime --to 120 --out election.svg`;
 
+const FLAG_GROUPS = {
+  'The inspector:': '--port --module',
+  'For a running cluster:': '--data --look',
+  'For a model of a protocol:': '--model --nodes --mutant --partition --crashes --drops --duplicates',
+  'Export:': '--export --out --by --axis --theme --epoch',
+  'The part to export:': '--actor --node --role --from --to',
+  'Browser globals:': '--dom --setup',
+};
+
 export function addInspectCommand(program: Command): void {
-  const command = withSetupOption(program.command('inspect')).argument(
+  const command = withSetupOption(groupFlags(program.command('inspect'), FLAG_GROUPS)).argument(
     '[run]',
     'file of a saved run, or a protocol to step through: its name, or path of its module; to export a chart, MODULE#EXPORT works too',
     parseFilePath,
@@ -48,7 +58,7 @@ export function addInspectCommand(program: Command): void {
     .description(
       'print a one-time URL of the inspector, for the running cluster, a saved run or a model; without any of these, start an inspector that apps can connect to',
     )
-    .option('--look', 'for a running cluster: the URL gives read-only access; without it, the page can inject faults')
+    .option('--look', 'the URL gives read-only access; without it, the page can inject faults')
     .option(
       '--port <port>',
       'port of the inspector, unless a cluster is running; 0: chosen by the system',
@@ -64,7 +74,7 @@ export function addInspectCommand(program: Command): void {
     .addHelpText('after', HELP)
     .addHelpText(
       'after',
-      '\nThe URL for apps is kept in .synod/inspector-url, and stays the same between runs. To choose the tokens, set SYNOD_APP_TOKEN and SYNOD_RECEIVER_TOKEN.',
+      '\nThe URL for apps is kept in .synod/inspector-url, and stays the same between runs.\nTo choose the tokens, set SYNOD_APP_TOKEN and SYNOD_RECEIVER_TOKEN.',
     )
     .action(async (named: string | undefined, options: InspectCommandOptions) => {
       const output = new Output(options.json === true);
@@ -78,24 +88,12 @@ export function addInspectCommand(program: Command): void {
 const withModel = (command: Command): Command =>
   command
     .option('--model <name>', "model to step through; default: the protocol's first")
-    .option('--nodes <count>', "for a model: number of nodes; default: the model's", wholeNumber(1, 64))
-    .option('--mutant <name>', 'for a model: use this mutant instead of the original protocol')
-    .option('--partition', 'for a model: allow a partition at any time')
-    .option(
-      '--crashes <count>',
-      "for a model: maximum number of node crashes; default: the model's",
-      wholeNumber(0, 100),
-    )
-    .option(
-      '--drops <count>',
-      "for a model: maximum number of lost messages; default: the model's",
-      wholeNumber(0, 100),
-    )
-    .option(
-      '--duplicates <count>',
-      "for a model: maximum number of duplicated messages; default: the model's",
-      wholeNumber(0, 100),
-    );
+    .option('--nodes <count>', "number of nodes; default: the model's", wholeNumber(1, 64))
+    .option('--mutant <name>', 'use this mutant instead of the original protocol')
+    .option('--partition', 'allow a partition at any time')
+    .option('--crashes <count>', "maximum number of node crashes; default: the model's", wholeNumber(0, 100))
+    .option('--drops <count>', "maximum number of lost messages; default: the model's", wholeNumber(0, 100))
+    .option('--duplicates <count>', "maximum number of duplicated messages; default: the model's", wholeNumber(0, 100));
 
 const withExport = (command: Command): Command =>
   command

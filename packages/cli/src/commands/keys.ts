@@ -44,7 +44,7 @@ function addPut(program: Command): void {
     .option('--lease <id>', 'delete the key when this lease ends', parseLeaseId)
     .addHelpText(
       'after',
-      '\nExamples:\n  synod put greeting hello\n  synod put greeting hi --if-revision 7\n  synod put code 4711 --ttl 5m\n  synod put config - < config.json',
+      '\nExamples:\n  synod kv put greeting hello\n  synod kv put greeting hi --if-revision 7\n  synod kv put code 4711 --ttl 5m\n  synod kv put config - < config.json',
     )
     .action(async (key: string, value: string, options: KeyOptions & { ttl?: number; lease?: number }) => {
       const client = await kvClient(options, options.timeout);
@@ -59,7 +59,7 @@ function addPut(program: Command): void {
 function addGet(program: Command): void {
   withStaleness(withStoreOptions(program.command('get').argument('<key>')))
     .description('read a key (linearizable)')
-    .addHelpText('after', '\nExample:\n  synod get greeting')
+    .addHelpText('after', '\nExample:\n  synod kv get greeting')
     .action(async (key: string, options: KeyOptions) => {
       const entry = await (await kvClient(options, options.timeout)).get(key, stalenessOf(options));
       if (!entry) throw new SynodError('KV_KEY_NOT_FOUND', `There is no key "${key}".`);
@@ -99,7 +99,7 @@ function addWatch(program: Command): void {
       'print changes after this revision, or after the position of a change; default: only new changes',
       position,
     )
-    .addHelpText('after', '\nExamples:\n  synod watch greeting\n  synod watch --prefix "" --json')
+    .addHelpText('after', '\nExamples:\n  synod kv watch greeting\n  synod kv watch --prefix "" --json')
     .action(async (key: string | undefined, options: KeyOptions & { prefix?: string; after?: string }) => {
       const filter = filterOf(key, options.prefix);
       const client = await kvClient(options, options.timeout);

@@ -13,20 +13,20 @@ const MAX_MS = 60_000;
 export function addLinkCommands(program: Command): void {
   withLink(program, 'drop', 'drop messages on links with a probability; 0 ends the fault')
     .argument('<chance>', '0 to 1', decimalParser(0, 1))
-    .addHelpText('after', '\nExamples:\n  synod drop n1 n2 0.3\n  synod drop n1..n3 all 0.05')
+    .addHelpText('after', '\nExamples:\n  synod fault drop n1 n2 0.3\n  synod fault drop n1..n3 all 0.05')
     .action((from: string, to: string, chance: number, options: ClusterLocation) =>
       disturb({ kind: 'drop', ...links(from, to), chance }, options),
     );
   withLink(program, 'delay', 'delay messages on links without reordering them; 0 ends the fault')
     .argument('<milliseconds>', 'delay, or minimum delay', decimalParser(0, MAX_MS))
     .argument('[most]', 'maximum delay; the delay of each message is random', decimalParser(0, MAX_MS))
-    .addHelpText('after', '\nExamples:\n  synod delay n1 all 200\n  synod delay all n2 10 100')
+    .addHelpText('after', '\nExamples:\n  synod fault delay n1 all 200\n  synod fault delay all n2 10 100')
     .action((from: string, to: string, least: number, most: number | undefined, options: ClusterLocation) =>
       disturb({ kind: 'delay', ...links(from, to), addMs: [least, most ?? least] }, options),
     );
   withLink(program, 'duplicate', 'duplicate messages on links with a probability; 0 ends the fault')
     .argument('<chance>', '0 to 1', decimalParser(0, 1))
-    .addHelpText('after', '\nExample:\n  synod duplicate n1 n2 0.5')
+    .addHelpText('after', '\nExample:\n  synod fault duplicate n1 n2 0.5')
     .action((from: string, to: string, chance: number, options: ClusterLocation) =>
       disturb({ kind: 'duplicate', ...links(from, to), chance }, options),
     );
@@ -35,7 +35,7 @@ export function addLinkCommands(program: Command): void {
     .description("make a node's clock run fast or slow; 1 restores its normal speed")
     .argument('<rate>', 'speed of the clock, 0.1 to 10 times normal', decimalParser(0.1, 10))
     .option('--jump <milliseconds>', 'also move the clock forward by this much', decimalParser(0, MAX_MS), 0)
-    .addHelpText('after', '\nExamples:\n  synod skew n2 1.5\n  synod skew n2 1 --jump 2000')
+    .addHelpText('after', '\nExamples:\n  synod fault skew n2 1.5\n  synod fault skew n2 1 --jump 2000')
     .action(async (node: string, rate: number, options: ClusterLocation & { readonly jump: number }) => {
       const content = { rate, jumpMs: options.jump };
       await post(await runningCluster(options), `/skew/${encodeURIComponent(node)}`, content);

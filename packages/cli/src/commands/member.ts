@@ -21,11 +21,11 @@ export function addMemberCommands(program: Command): void {
   const member = program
     .command('member')
     .description('show and change the members of the running key-value store')
-    .addHelpText('after', `\nExamples:\n  synod member list\n  synod member add\n  synod member remove n2`);
+    .addHelpText('after', `\nExamples:\n  synod kv member list\n  synod kv member add\n  synod kv member remove n2`);
 
   withApiOptions(member.command('list'))
     .description('list the members: who votes, and who still gets the data')
-    .addHelpText('after', `\nExamples:\n  synod member list\n  synod member list --json\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExamples:\n  synod kv member list\n  synod kv member list --json\n${EXIT_HELP}`)
     .action(async (options: ClusterLocation) => {
       if (options.endpoint) return listMembers(options);
       const nodes = (await fetchLauncherNodes(await runningStore(options))).map(
@@ -42,7 +42,7 @@ export function addMemberCommands(program: Command): void {
 
   withChange(member.command('add').argument('[node]', 'its name, such as n6 (default: the next one)', parseName))
     .description('start one more node, or with --endpoint add one that runs; ends when it has all data and votes')
-    .addHelpText('after', `\nExamples:\n  synod member add\n  synod member add n4\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExamples:\n  synod kv member add\n  synod kv member add n4\n${EXIT_HELP}`)
     .action((node: string | undefined, options: ApiOptions) => {
       if (options.endpoint) {
         if (node === undefined) throw usageError('Name the node, and start it with "synod node --join".');
@@ -55,7 +55,7 @@ export function addMemberCommands(program: Command): void {
 
   withChange(member.command('remove').argument('<node>'))
     .description('remove a node from the members; without --endpoint, also stop it and set its data aside')
-    .addHelpText('after', `\nExample:\n  synod member remove n2\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExample:\n  synod kv member remove n2\n${EXIT_HELP}`)
     .action((node: string, options: ApiOptions) =>
       options.endpoint
         ? runMemberChange({ remove: node }, options)
@@ -66,7 +66,7 @@ export function addMemberCommands(program: Command): void {
 }
 
 function addReplace(member: Command): void {
-  const examples = 'synod member replace n2\n  synod member replace n2 n4 --endpoint https://10.0.0.1:7401';
+  const examples = 'synod kv member replace n2\n  synod kv member replace n2 n4 --endpoint https://10.0.0.1:7401';
   withChange(
     member.command('replace').argument('<node>').argument('[new]', 'with --endpoint: its successor', parseName),
   )

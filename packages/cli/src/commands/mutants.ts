@@ -8,6 +8,9 @@ import { NATS_EXIT_STATUS_HELP, parseThreadsOrUrl } from './worker.ts';
 const DEFAULT_OUT = '.synod/mutants';
 
 const EXAMPLES = `
+A mutant is a copy of a protocol with a hand-written bug, which its specification lists.
+To score the generated tests of an XState machine, use synod mutate.
+
 Examples:
   synod mutants
   synod mutants raft --only forgets-vote

@@ -1,7 +1,8 @@
 import { parseName, wholeNumber } from '@synod/terminal/options';
 import { Output } from '@synod/terminal/output';
 import { COVERAGE_KINDS } from '@synod/testgen/coverage';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
+import { groupFlags } from '../help.ts';
 import type { MutateCommandOptions } from '../mutate/options.ts';
 import { parseCoverageKinds } from './generate.ts';
 import { casesOption, childrenOption, valuesOption, withSetupOption } from './machine-options.ts';
@@ -9,14 +10,15 @@ import { casesOption, childrenOption, valuesOption, withSetupOption } from './ma
 const LARGEST = Number.MAX_SAFE_INTEGER;
 
 const HELP = `
-Each mutant is the machine with one change: a transition is removed, added or leads to a sibling of its target state; a guard is negated,
-removed or off by one; an action is removed; or a delay is 10 % longer. Synod generates the tests of each kind of coverage from the original
-machine, which must pass them, and runs them against every mutant. If no test kills a mutant, Synod explores both machines side by side until it
-finds a difference or has seen everything.
+Each mutant is the machine with one change: a transition is removed, added or leads to a sibling of
+its target state; a guard is negated, removed or off by one; an action is removed; or a delay is 10
+% longer. Synod generates the tests of each kind of coverage from the original machine, which must
+pass them, and runs them against every mutant. If no test kills a mutant, Synod explores both
+machines side by side until it finds a difference or has seen everything.
 (To test the hand-written mutants of the built-in protocols, use synod mutants.)
 
---at-least without --together judges each kind on its own. It leaves out the added transitions and the removed or shifted guards,
-because no single kind kills all of them.
+--at-least without --together judges each kind on its own. It leaves out the added transitions and
+the removed or shifted guards, because no single kind kills all of them.
 
 Examples:
   synod mutate ./checkout.ts#checkoutMachine
@@ -25,19 +27,25 @@ Examples:
 
 Exit status:
   0  the tests were scored
-  1  the original machine fails some of its tests, or with --at-least: the score of a kind of coverage is lower
+  1  the original machine fails some of its tests, or a score is below --at-least
   2  invalid input: flags, arguments, files, a module without such a machine, invalid cases
   3  stopped by Ctrl-C, or there was nothing to score`;
 
+const FLAG_GROUPS = {
+  'The score:': '--coverage --at-least --together',
+  'Events and their values:': '--cases --values --seed --no-send-to-children',
+  'Limits:': '--max-worlds --pairs',
+  'Browser globals:': '--dom --setup',
+};
+
 export function addMutateCommand(program: Command): void {
-  withSetupOption(program.command('mutate'))
+  withSetupOption(groupFlags(program.command('mutate'), FLAG_GROUPS))
     .argument('<machine>', 'MODULE#EXPORT of an XState v5 machine, or the name of a protocol')
     .description('mutation testing: measure how many mutants of a machine its generated tests kill')
-    .option(
-      '--coverage <kinds>',
-      'kinds of coverage to score, separated by commas, or all',
-      parseCoverageKinds,
-      COVERAGE_KINDS,
+    .addOption(
+      new Option('--coverage <kinds>', 'kinds of coverage to score, separated by commas, or all')
+        .argParser(parseCoverageKinds)
+        .default(COVERAGE_KINDS, 'all'),
     )
     .option('--at-least <per cent>', 'fail if the score of a kind of coverage is lower', wholeNumber(0, 100))
     .option('--together', 'apply --at-least to the tests of all chosen kinds as one suite, with all mutants')

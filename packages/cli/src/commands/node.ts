@@ -4,17 +4,19 @@ import { interruptible } from '@synod/terminal/interrupt';
 import { parseFilePath, usageError } from '@synod/terminal/options';
 import { countWithNoun, EXIT, exitCode, Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
+import { groupFlags } from '../help.ts';
 
 const SOURCES = `
-Each option can also stand in the JSON file of --config, as "cluster-key", or in the environment, as SYNOD_NODE_CLUSTER_KEY. A flag
-goes before the environment, and that before the file. Lists have commas between their values.`;
+Each option can also stand in the JSON file of --config, as "cluster-key", or in the environment, as
+SYNOD_NODE_CLUSTER_KEY. A flag goes before the environment, and that before the file. Lists have
+commas between their values.`;
 
 const NODE_HELP = `${SOURCES}
 
 Examples:
-  synod init --name n1 && synod node --name n1
-  synod node --name n2 --listen 127.0.0.1:7302 --api 127.0.0.1:7402 --join 127.0.0.1:7300
-  synod node --config /etc/synod/node.json
+  synod kv init --name n1 && synod kv node --name n1
+  synod kv node --name n2 --listen 127.0.0.1:7302 --api 127.0.0.1:7402 --join 127.0.0.1:7300
+  synod kv node --config /etc/synod/node.json
 
 Exit status:
   0  stopped by SIGTERM or Ctrl-C
@@ -24,8 +26,8 @@ Exit status:
 const INIT_HELP = `${SOURCES}
 
 Examples:
-  synod init --name n1 --shards 8
-  synod init --config /etc/synod/node.json --restore kv.jsonl
+  synod kv init --name n1 --shards 8
+  synod kv init --config /etc/synod/node.json --restore kv.jsonl
 
 Exit status:
   0  the cluster is founded
@@ -37,8 +39,16 @@ const PASSING = /^(PORT_IN_USE|HOST_UNAVAILABLE)$/;
 /** Errors other than invalid input that a restart cannot fix. */
 const LASTING = /^(HANDSHAKE_|TLS_|TRUST_|KV_USERS_|NODE_WITHOUT_|STORAGE_(BINARY_MISSING|CORRUPT|VERSION)$)/;
 
+const FLAG_GROUPS = {
+  'The node:': '--config --name --data',
+  'The store:': '--cluster --shards --quota',
+  'Addresses:': '--listen --advertise --join --api --advertise-api --allowed-hosts',
+  'Security:': '--certificates --cluster-key --users',
+  'Log:': '--log-format --log-level',
+};
+
 export function addNodeCommands(program: Command): void {
-  withNodeOptions(program.command('node'))
+  withNodeOptions(groupFlags(program.command('node'), FLAG_GROUPS))
     .description('run one node of a key-value store that spans several machines')
     .allowExcessArguments()
     .addHelpText('after', NODE_HELP)
@@ -47,7 +57,7 @@ export function addNodeCommands(program: Command): void {
       return runInForeground(command);
     });
 
-  withNodeOptions(program.command('init'))
+  withNodeOptions(groupFlags(program.command('init'), FLAG_GROUPS))
     .description('found a key-value store in the data directory of its first node; the other nodes join it')
     .option('--restore <file>', 'begin with the keys of a backup; "-" reads standard input', parseFilePath)
     .option('--json', 'print JSON')

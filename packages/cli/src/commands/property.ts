@@ -1,6 +1,7 @@
 import { parseFilePath, parseName, wholeNumber } from '@synod/terminal/options';
 import { Output, verdictHelp } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
+import { groupFlags } from '../help.ts';
 import type { PropertyCommandOptions } from '../property/options.ts';
 import { casesOption, withSetupOption } from './machine-options.ts';
 
@@ -11,19 +12,24 @@ Every run checks that:
   - no event causes an endless loop
   - the machine can be persisted as JSON and restored in every visited state
 
-With --adapter, the machine is the model of a page or service. The runs drive that system, also with events that the model refuses and
-with values at the boundaries of guards, and compare after each step. Only your own properties are then checked on the model.
+With --adapter, the machine is the model of a page or service. The runs drive that system, also with
+events that the model refuses and with values at the boundaries of guards, and compare after each
+step. Only your own properties are then checked on the model.
 
 Properties are a list of { name, kind, holds }. Kinds:
   always      holds in every state; a single state can violate it
   step        holds for every step; a single step can violate it
-  leadsTo     whenever "when" holds, "holds" must hold withinSteps or withinMs; violated when that bound has passed
-  eventually  holds at some point of every run; violated only by a run that has ended, undecided for one that was cut off
+  leadsTo     whenever "when" holds, "holds" must hold withinSteps or withinMs;
+              violated when that bound has passed
+  eventually  holds at some point of every run; violated only by a run that has ended,
+              undecided for one that was cut off
   sometimes   holds in at least one run; never violated, but reported if no run reaches it
+
+To try every order of events, replies and timers, use synod check.
 
 Examples:
   synod property ./checkout.ts#checkoutMachine
-  synod property ./checkout.ts#checkoutMachine --properties ./promises.ts#properties --runs 1000 --length 100 --seed 42
+  synod property ./checkout.ts --properties ./rules.ts#rules --runs 1000 --length 100 --seed 42
   synod property ./checkout.ts#checkoutMachine --real --json
   synod property ./model.ts --adapter ./adapter.ts
   synod replay synod-property-checkout-42.json`;
@@ -35,8 +41,16 @@ export const deadlineOption = new Option(
   "how long a real system may take to show a result; default: the adapter's deadlineMs, or 1000",
 ).argParser(wholeNumber(0, 3_600_000));
 
+const FLAG_GROUPS = {
+  'What to check:': '--properties --real --no-round-trip --no-errors',
+  'Runs:': '--runs --length --cases --seed --path',
+  'For a real page or service:': '--adapter --deadline',
+  'Results:': '--save --no-save --json',
+  'Browser globals:': '--dom --setup',
+};
+
 export function addPropertyCommand(program: Command): void {
-  withSetupOption(program.command('property'))
+  withSetupOption(groupFlags(program.command('property'), FLAG_GROUPS))
     .argument('<machine>', 'MODULE#EXPORT of an XState v5 machine, or the name of a protocol')
     .description(
       'property-based testing: run a machine at random, check its properties, and shrink a failing run for each violated one',

@@ -1,6 +1,7 @@
 import { parseFilePath, wholeNumber } from '@synod/terminal/options';
 import { Output, verdictHelp } from '@synod/terminal/output';
 import type { Command } from 'commander';
+import { groupFlags } from '../help.ts';
 import type { ReplayOptions } from '../replay/run.ts';
 import { withSetupOption } from './machine-options.ts';
 import { deadlineOption } from './property.ts';
@@ -12,8 +13,14 @@ Examples:
   synod replay synod-raft-42.json --as-test seed-42.test.ts
   synod check raft --mutant forgets-vote --save found.json; synod replay found.json`;
 
+const FLAG_GROUPS = {
+  'Results:': '--inspect --port --as-test --last --all --json',
+  'The code to run:': '--module --adapter --deadline',
+  'Browser globals:': '--dom --setup',
+};
+
 export function addReplayCommand(program: Command): void {
-  withSetupOption(program.command('replay'))
+  withSetupOption(groupFlags(program.command('replay'), FLAG_GROUPS))
     .argument(
       '<file>',
       'a replay file of synod sim or synod property, a counterexample of synod check, or a trace',

@@ -16,6 +16,7 @@ import {
 } from '@synod/terminal/options';
 import { EXIT_HELP, failureLine, formatCount, Output, paint, shellQuote, successLine } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
+import { groupFlags } from '../help.ts';
 
 interface RunOptions {
   readonly nodes: number;
@@ -51,8 +52,9 @@ interface MutexRunOptions extends RunOptions {
 }
 
 const KV_HELP = `
-The directory of --certificates has ca.pem, and n1.pem with n1-key.pem for each node. It may also have crl.pem, and for client
-certificates clients-ca.pem and clients-crl.pem. The nodes notice within a second when certificates, keys or users change.
+The directory of --certificates has ca.pem, and n1.pem with n1-key.pem for each node. It may also
+have crl.pem, and for client certificates clients-ca.pem and clients-crl.pem. The nodes notice
+within a second when certificates, keys or users change.
 
 Examples:
   synod run kv
@@ -60,6 +62,17 @@ Examples:
   synod run kv --shards 8
   synod run kv --host 10.0.0.1 --no-inspector --certificates certs --users users.json
   synod run kv --nats nats://127.0.0.1:4222`;
+
+const KV_FLAG_GROUPS = {
+  'The store:': '--nodes --shards --quota --data --cluster',
+  'Network:': '--port --host --nats',
+  'Security:': '--certificates --cluster-key --users',
+};
+
+const MUTEX_FLAG_GROUPS = {
+  'The resource:': '--algorithm --hold',
+  'The cluster:': '--nodes --processes --data --cluster --port --host',
+};
 
 export function addRunCommand(program: Command): void {
   const run = program
@@ -80,7 +93,7 @@ export function addRunCommand(program: Command): void {
 }
 
 function addKv(run: Command): void {
-  withRun(run.command('kv'), DEFAULT_DATA.kv, 'kv')
+  withRun(groupFlags(run.command('kv'), KV_FLAG_GROUPS), DEFAULT_DATA.kv, 'kv')
     .description('run a replicated key-value store, with one process per node')
     .option(
       '--nodes <count>',
@@ -142,7 +155,7 @@ function addSwim(run: Command): void {
 }
 
 function addMutex(run: Command): void {
-  withRun(run.command('mutex'), DEFAULT_DATA.mutex, 'mutex')
+  withRun(groupFlags(run.command('mutex'), MUTEX_FLAG_GROUPS), DEFAULT_DATA.mutex, 'mutex')
     .description('run members that share one resource by an algorithm for mutual exclusion, over real sockets')
     .addOption(new Option('--algorithm <name>', 'how they agree').choices(MUTEX_ALGORITHMS).default('ricart-agrawala'))
     .option('--nodes <count>', 'number of members, 1 to 50', wholeNumber(1, 50), 7)

@@ -18,11 +18,11 @@ export function addShardCommands(program: Command): void {
   const shard = program
     .command('shard')
     .description('show and move the shards of the running key-value store')
-    .addHelpText('after', '\nExamples:\n  synod shard list\n  synod shard move 3 --from n1 --to n4');
+    .addHelpText('after', '\nExamples:\n  synod kv shard list\n  synod kv shard move 3 --from n1 --to n4');
 
   withApiOptions(shard.command('list'))
     .description('list the shards: which nodes have each, and which one leads')
-    .addHelpText('after', `\nExamples:\n  synod shard list\n  synod shard list --json\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExamples:\n  synod kv shard list\n  synod kv shard list --json\n${EXIT_HELP}`)
     .action(async (options: ClusterLocation) => {
       const { shardsOf } = await import('@synod/kv');
       const status = await (await kvClient(options, LIST_MS)).status();
@@ -43,7 +43,7 @@ export function addShardCommands(program: Command): void {
     .description('move the replica of a shard to another node, while writes go on')
     .option('--from <node>', 'a node that has the shard', parseName)
     .option('--to <node>', 'a member that does not have it', parseName)
-    .addHelpText('after', `\nExample:\n  synod shard move 3 --from n1 --to n4\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExample:\n  synod kv shard move 3 --from n1 --to n4\n${EXIT_HELP}`)
     .action(async (number: number, options: MoveOptions) => {
       const { from, to } = options;
       if (from === undefined || to === undefined)

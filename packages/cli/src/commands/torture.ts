@@ -8,6 +8,7 @@ import type { EntityTortureOptions } from '@synod/torture/entities/run';
 import { FAULTS, SHARD_FAULTS } from '@synod/torture/faults';
 import type { TortureOptions } from '@synod/torture/options';
 import { type Command, Option } from 'commander';
+import { groupFlags } from '../help.ts';
 
 const listed = (
   faults: Readonly<Record<string, { readonly about: string }>>,
@@ -21,8 +22,8 @@ ${listed(FAULTS)}
 With --shards, "all" also has:
 ${listed(SHARD_FAULTS)}
 
-The seed decides the faults and what the clients ask for, but not how fast processes and disks are. A failure may need several runs to
-occur again.
+The seed decides the faults and what the clients ask for, but not how fast processes and disks are.
+A failure may need several runs to occur again.
 
 Examples:
   synod torture kv --minutes 10
@@ -41,12 +42,19 @@ const ENTITIES_HELP = `
 Faults:
 ${listed(ENTITY_FAULTS)}
 
---store postgres starts a temporary database. It needs the PostgreSQL server and the package pg, and adds:
+--store postgres starts a temporary database. It needs the PostgreSQL server and the package pg, and
+adds:
 ${listed(DATABASE_FAULTS)}
 
 Examples:
   synod torture entities --minutes 20
   synod torture entities --store postgres --faults kill,deploy,db-failover`;
+
+const KV_FLAG_GROUPS = {
+  'The run:': '--faults --minutes --seconds --seed',
+  'The cluster:': '--nodes --shards --clients --data --nats',
+  'Results:': '--out --judge --trace --json',
+};
 
 export function addTortureCommand(program: Command): void {
   const torture = program
@@ -58,8 +66,7 @@ export function addTortureCommand(program: Command): void {
       throw usageError(`"${what}" cannot be tortured; use kv, elect or entities.`);
     });
 
-  torture
-    .command('kv')
+  groupFlags(torture.command('kv'), KV_FLAG_GROUPS)
     .description(
       'start a key-value store, disturb its processes, network and clocks, and check its reads, writes, watches, leases and backups',
     )

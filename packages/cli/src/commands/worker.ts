@@ -24,11 +24,11 @@ Examples:
   synod sim raft --seeds 1..1000000 --workers nats://10.0.0.1:4222
   synod worker tls://nats.example:4222 raft ./lease.ts --threads 8
 
-A worker runs only the protocols that you give it, and only for a command with the same code of Synod and of the protocol.
-If it ends or dies, other workers get its tasks.
+A worker runs only the protocols that you give it, and only for a command with the same code of
+Synod and of the protocol. If it ends or dies, other workers get its tasks.
 
-Keys and certificates come from the variables of the nats command: NATS_CREDS, NATS_NKEY, NATS_TOKEN, NATS_USER,
-NATS_PASSWORD, NATS_CA, NATS_CERT and NATS_KEY.
+Keys and certificates come from the variables of the nats command: NATS_CREDS, NATS_NKEY,
+NATS_TOKEN, NATS_USER, NATS_PASSWORD, NATS_CA, NATS_CERT and NATS_KEY.
 
 Exit status:
   0  stopped by Ctrl-C

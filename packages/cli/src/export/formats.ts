@@ -48,7 +48,7 @@ export const EXPORT_FORMATS: Readonly<Record<string, ExportFormat>> = {
   },
   svg: {
     of: 'chart',
-    about: 'a chart as an image; for a run, with the current state of its actor and the transitions taken',
+    about: 'a chart as an image; for a run, with the current state and the transitions taken',
     async write(_, { chart, actors }, { theme = 'light' }, remark) {
       const { chartStyles, drawChart, chartHighlightsOf, formatStateValue, svgOf } = await import(
         '@synod/inspector/chart'

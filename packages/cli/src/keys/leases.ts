@@ -7,9 +7,9 @@ import { type KeyOptions, parseDuration, parseLeaseId, withStoreOptions } from '
 
 const EXAMPLE = `
 Example:
-  id=$(synod lease grant 10s)
-  synod put services/web 10.0.0.7 --lease $id
-  synod lease keep-alive $id`;
+  id=$(synod kv lease grant 10s)
+  synod kv put services/web 10.0.0.7 --lease $id
+  synod kv lease keep-alive $id`;
 
 const seconds = (ms: number): string => `${Number((ms / 1_000).toFixed(1))} s`;
 

@@ -22,7 +22,7 @@ export function addListCommand(program: Command): void {
     .option('--after <key>', 'begin after this key')
     .addHelpText(
       'after',
-      '\nExamples:\n  synod list config/\n  synod list --keys-only --limit 20\n  synod list jobs/ --count',
+      '\nExamples:\n  synod kv list config/\n  synod kv list --keys-only --limit 20\n  synod kv list jobs/ --count',
     )
     .action(async (prefix: string, options: ListOptions) => {
       const client = await kvClient(options, options.timeout);

@@ -7,13 +7,17 @@ import { type KeyOptions, withStoreOptions } from './options.ts';
 import { readInput } from './read-input.ts';
 
 const HELP = `
-If all compares hold, the operations of "success" are done, otherwise those of "failure", and the exit status is 1.
+If all compares hold, the operations of "success" are done.
+Otherwise those of "failure" are done, and the exit status is 1.
 
 Example:
-  synod txn - <<'END'
+  synod kv txn - <<'END'
   {
     "compare": [{ "key": "owner", "exists": false }],
-    "success": [{ "type": "put", "key": "owner", "value": "ada" }, { "type": "delete", "key": "vacant" }],
+    "success": [
+      { "type": "put", "key": "owner", "value": "ada" },
+      { "type": "delete", "key": "vacant" }
+    ],
     "failure": [{ "type": "get", "key": "owner" }]
   }
   END`;

@@ -11,10 +11,15 @@ What \`--help\` prints for each command. The command is \`npx synod\` in your ap
 /** The page of the command line, from the built command's own help. */
 export async function cliPage(): Promise<string> {
   const { createProgram } = await import(join(ROOT, 'packages/cli/dist/program.js'));
-  return [INTRODUCTION, ...sections(createProgram(), [])].join('\n\n');
+  const { OVERVIEW } = await import(join(ROOT, 'packages/cli/dist/help.js'));
+  const program: Command = createProgram();
+  const listed = Object.values<object>(OVERVIEW)
+    .flatMap(Object.keys)
+    .flatMap((name) => program.commands.filter((command) => command.name() === name));
+  return [INTRODUCTION, ...sections(program, [], listed)].join('\n\n');
 }
 
-function sections(command: Command, above: readonly string[]): string[] {
+function sections(command: Command, above: readonly string[], below = command.commands): string[] {
   const words = [...above, command.name()];
   let help = '';
   command.configureOutput({
@@ -23,10 +28,6 @@ function sections(command: Command, above: readonly string[]): string[] {
     getOutHasColors: () => false,
   });
   command.outputHelp();
-  const below = command
-    .createHelp()
-    .visibleCommands(command)
-    .filter((each) => each.name() !== 'help');
   return [
     `${words.length > 2 ? '###' : '##'} ${words.join(' ')}`,
     codeBlock('text', help),

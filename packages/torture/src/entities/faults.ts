@@ -61,7 +61,7 @@ export const DATABASE_FAULTS: FleetFaults = {
     }),
   },
   'db-failover': {
-    about: 'cuts the synchronous standby off beyond statement_timeout, kills the primary, and promotes the standby',
+    about: 'isolates the standby beyond statement_timeout, kills the primary, promotes the standby',
     draw: () => ({
       what: 'cut the standby off before a failover',
       begin: async (to) => to.database?.cutStandby(2 * STATEMENT_TIMEOUT_MS),

@@ -1,0 +1,87 @@
+import { assert } from '@synod/protocol';
+import type { Command, Help } from 'commander';
+
+/** The width of help in a pipe, and its largest width in a terminal. */
+const HELP_WIDTH = 100;
+
+export const helpWidthOf = ({ columns }: NodeJS.WriteStream): number => Math.min(columns || HELP_WIDTH, HELP_WIDTH);
+
+/** The commands that `synod --help` lists, by heading. It must fit in 40 lines. */
+export const OVERVIEW = {
+  'Test and debug your XState machines:': {
+    generate: 'write a test file that covers the states, transitions and guards of a machine',
+    property: 'send random events to a machine, and check its rules or compare your real app with it',
+    check: 'find races and deadlocks: try every order of events, replies and timers',
+    sim: 'try random orders and longer runs, where check has too many states',
+    mutate: 'score the generated tests: put small bugs into a machine, and count those they catch',
+    replay: 'repeat a failing run that property, check or sim has saved',
+    inspect: 'show a live app, a cluster or a saved run in the browser, or export a diagram',
+    validate: 'check that a log or a recorded trace follows the machines',
+  },
+  'Write and study distributed protocols (the commands above also take a protocol):': {
+    new: 'create a small working protocol to start from',
+    mutants: "confirm that check and sim find a protocol's hand-written bugs",
+    worker: 'lend this computer to check, sim and mutants, through NATS',
+    experiment: 'demonstrate CAP, PACELC, FLP or the two generals',
+  },
+  'Run real clusters:': {
+    run: 'start a cluster on this computer: kv (the key-value store), swim or mutex',
+    status: 'show the nodes of the running cluster',
+    stop: 'stop the running cluster, and keep its data',
+    kv: 'use and operate the key-value store: put, get, watch, backup, member, node, doctor, …',
+    fault: 'inject a fault into the running cluster: kill, pause, partition, delay, …',
+    torture: 'test the store, elections or entities under random faults',
+    history: 'check a history of reads and writes for linearizability and weaker consistency',
+  },
+  'Get help:': {
+    explain: 'say what an error code means, and what to do',
+    help: 'show the flags and examples of a command, as "synod COMMAND --help" does',
+  },
+};
+
+const EXAMPLES = `Examples:
+  synod generate ./checkout.ts --out checkout.test.ts
+  synod property ./checkout.ts --runs 1000
+  synod check ./checkout.ts`;
+
+const FOOTER = `Exit status: 0 success, 1 failure or violation, 2 invalid input, 3 undecided, 4 unreachable.
+Manual: packages/cli/README.md in Synod's repository; "npm run site:serve" there serves all docs.`;
+
+/** Formats `synod --help`. */
+export function formatOverview(_program: Command, help: Help): string {
+  const names = Object.values(OVERVIEW).flatMap(Object.keys);
+  const width = Math.max(...names.map((name) => name.length));
+  const [machines, ...others] = Object.entries(OVERVIEW).map(([heading, commands]) =>
+    [heading, ...Object.entries(commands).map(([name, about]) => help.formatItem(name, width, about, help))].join('\n'),
+  );
+  const usage = 'Usage: synod [--version] [--help] <command> [options]';
+  return `${[usage, machines, EXAMPLES, ...others, FOOTER].join('\n\n')}\n`;
+}
+
+/**
+ * Groups the flags in the help of a command without subcommands. `groups` maps a heading to flags with spaces between
+ * them; all other flags come last. Commander's own groups are stored in the options, which several commands share.
+ */
+export function groupFlags(command: Command, groups: Readonly<Record<string, string>>): Command {
+  const optionOf = (flag: string): unknown => {
+    const option = command.options.find(({ long }) => long === flag);
+    assert(option, `synod ${command.name()} has no flag ${flag}`);
+    return option;
+  };
+  return command.configureHelp({
+    ...command.configureHelp(),
+    groupItems<T>(_all: T[], visible: T[]) {
+      const grouped = new Map<string, T[]>();
+      for (const [heading, flags] of Object.entries(groups)) {
+        const options = flags.split(' ').map(optionOf);
+        grouped.set(
+          heading,
+          options.flatMap((option) => visible.filter((item) => item === option)),
+        );
+      }
+      const listed = [...grouped.values()].flat();
+      const others = visible.filter((item) => !listed.includes(item));
+      return grouped.set('Other options:', others);
+    },
+  });
+}

@@ -1,0 +1,108 @@
+import { readFileSync } from 'node:fs';
+import { runInOwnProcess, synod } from '@synod/test-support/command/synod';
+import type { Command } from 'commander';
+import { describe, expect, it } from 'vitest';
+import { createProgram } from '../src/program.ts';
+
+function helpOf(command: Command): string {
+  let help = '';
+  command.configureOutput({ writeOut: (text) => (help += text), getOutHelpWidth: () => 100 }).outputHelp();
+  return help;
+}
+
+const treeOf = (command: Command, path: string): { path: string; command: Command; help: string }[] => [
+  { path, command, help: helpOf(command) },
+  ...command.commands.flatMap((each) => treeOf(each, `${path} ${each.name()}`)),
+];
+
+const program = createProgram();
+const all = treeOf(program, 'synod');
+const find = (path: string) => all.find((each) => each.path === path) ?? expect.unreachable(`${path} is missing`);
+const grouped = all.filter(({ path }) => /^synod (kv|fault) /.test(path));
+const shortForm = (text: string) => text.replace(/synod (kv|fault) /, 'synod ');
+const wideLines = (help: string) => help.split('\n').filter((line) => line.length > 100);
+const flagsIn = (help: string): string[] => help.match(/(?<=^ {2})--[\w-]+/gm) ?? [];
+
+describe('synod --help', () => {
+  it('fits in 40 lines of 100 columns in a pipe', async () => {
+    const { code, out } = await runInOwnProcess('--help');
+    expect(code).toBe(0);
+    expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(40);
+    expect(wideLines(out)).toEqual([]);
+    expect(out).toMatch(/^Usage: .*\n\n.*your XState machines:\n {2}generate /);
+    expect(out).toMatch(/^Manual: packages\/cli\/README\.md/m);
+  });
+
+  it('lists every command except the short forms', () => {
+    const short = grouped.map(({ path }) => shortForm(path));
+    const names = program.commands.map((each) => each.name()).filter((name) => !short.includes(`synod ${name}`));
+    const listed = find('synod').help.match(/(?<=^ {2})\w+(?= {2})/gm);
+    expect(listed?.sort()).toEqual([...names, 'help'].sort());
+  });
+});
+
+describe('the help of each command', () => {
+  it('fits in 100 columns', () => {
+    expect(all.flatMap(({ help }) => wideLines(help))).toEqual([]);
+  });
+
+  it('lists each flag once, in groups of at most nine', () => {
+    expect.hasAssertions();
+    for (const { path, command, help } of all.slice(1)) {
+      expect(flagsIn(help).sort(), path).toEqual(command.options.map(({ long }) => long).sort());
+      for (const group of help.split('\n\n')) expect(flagsIn(group).length, path).toBeLessThanOrEqual(9);
+    }
+  });
+});
+
+describe('released spellings', () => {
+  it('keep their arguments, their flags and their own help', () => {
+    const lines = readFileSync(new URL('fixtures/released/commands.txt', import.meta.url), 'utf8')
+      .trim()
+      .split('\n');
+    expect(lines.length).toBeGreaterThan(60);
+    for (const line of lines) {
+      const [path = '', ...words] = line.split(/ (?=[-<[])/);
+      const { command, help } = find(path);
+      expect(help).toMatch(new RegExp(`^Usage: ${path} `));
+      const flags = command.options.map(({ long, required }) => `${long}${required ? '=' : ''}`);
+      expect(flags, path).toEqual(expect.arrayContaining(words.filter((word) => word.startsWith('-'))));
+      const given = words.filter((word) => !word.startsWith('-'));
+      expect(command.registeredArguments.length, path).toBeGreaterThanOrEqual(given.length);
+      for (const [at, { required }] of command.registeredArguments.entries())
+        if (required) expect(given[at], path).toMatch(/^</);
+    }
+  });
+
+  it('have the help of the commands under kv and fault', () => {
+    expect.hasAssertions();
+    for (const { path, help } of grouped) expect(find(shortForm(path)).help).toBe(shortForm(help));
+  });
+
+  it.each([
+    ['kv get a --data no-such-directory --json', 4],
+    ['kv member list --data no-such-directory', 4],
+    ['kv put a', 2],
+    ['fault kill n1 --data no-such-directory', 4],
+    ['fault drop n1 n2 7', 2],
+  ])('fail as "synod %s" does', async (line, code) => {
+    const args = line.split(' ');
+    const result = await synod(...args);
+    expect(result.code).toBe(code);
+    expect(await synod(...args.slice(1))).toEqual(result);
+  });
+});
+
+it.each([
+  ['genrate', 'Did you mean generate?'],
+  ['bakup', 'Did you mean backup?'],
+  ['kv bakup', 'Did you mean backup?'],
+  ['faults kill', 'Did you mean fault?'],
+  ['fault partiton', 'Did you mean partition?'],
+  ['check --max-evnts', 'Did you mean --max-events?'],
+  ['--verison', 'Did you mean --version?'],
+  ['kv status', 'use "synod status"'],
+  ['kv run --nodes 3', 'use "synod run kv"'],
+])('"synod %s" gets a suggestion', async (line, suggestion) => {
+  expect(await synod(...line.split(' '))).toMatchObject({ code: 2, err: expect.stringContaining(suggestion) });
+});
