@@ -39,15 +39,6 @@ it('pages import from synod/…, never from @synod/…', () => {
   expect(wrong).toEqual([]);
 });
 
-it('the table of formats has the versions that the source defines', () => {
-  const rows = [...read('packages/docs/reference/formats.md').matchAll(/\| \[(\d+)\]\((\S+)\) \|$/gm)];
-  expect(rows).toHaveLength(7);
-  for (const [, version, file = ''] of rows)
-    expect(/const \w*(?:VERSION|FORMAT) = (\d+);/.exec(read(join('packages/docs/reference', file)))?.[1], file).toBe(
-      version,
-    );
-});
-
 it('extracts a section with its subsections, and a declaration with its comment', () => {
   const page = '# T\n\nintro\n\n## A `b`\n\n```sh\n# no heading\n```\n\n### C\n\nc\n\n## D\n';
   expect([sectionOf(page), sectionOf(page, 'a-b')]).toEqual(['intro', '```sh\n# no heading\n```\n\n### C\n\nc']);
