@@ -800,9 +800,6 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
-      '@xstate/inspect':
-        specifier: 'catalog:'
-        version: 0.8.0(@types/ws@8.18.2)(ws@8.23.0)
       commander:
         specifier: 'catalog:'
         version: 14.0.3

@@ -18,6 +18,7 @@ export const BLOCKS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [/tutorials\/lease/, ALL, 'packages/cli/test/lease-tutorial.test.ts'],
   [/^machines\/ADD-A-PROTOCOL/, /^ts|mutex\.mjs/, 'packages/cli/test/add-a-protocol.test.ts'],
   [/^packages\/experiments\/(?!README)/, /^text|^sh \n.*\.svg\n$/, 'packages/cli/test/experiment.test.ts'],
+  [/^inspector\//, /@xstate\/inspect|receiver\.mjs/, 'packages/docs/test/receiver.test.ts'],
   [/^inspector\//, /^html|^tsx|defineSynodElements/, 'inspector/test/elements.browser.test.ts'],
   [/^packages\/docs\//, /npm run site/, 'packages/docs/test/site.browser.test.ts'],
   [/^packages\/examples\/apps\/shop/, /curl/, 'packages/docs/test/entities.test.ts'],

@@ -69,7 +69,7 @@ export const installedSynod = async (...args: string[]) => (await sharedInstalla
 
 /** Adds the packages and commands that the pages assume. `main` is the script of the `synod` command. */
 async function addTools(folder: string, main: string): Promise<void> {
-  for (const name of ['xstate', 'valibot', 'jiti', 'ws', 'msgpackr', '@opentelemetry', '@statelyai', '@xstate'])
+  for (const name of ['xstate', 'valibot', 'jiti', 'ws', 'msgpackr', '@opentelemetry', '@statelyai'])
     await link(folder, name, join(MODULES, name));
   for (const name of ['pg', '@types/pg', 'hono', '@hono']) await link(folder, name, join(MODULES, name));
   for (const name of ['vitest', 'typescript', '@types/node'])

@@ -6,8 +6,7 @@ import { collectRecords } from '@synod/test-support/inspector';
 import { startNatsServer } from '@synod/test-support/nats-server';
 import { createAuthority } from '@synod/test-support/transport/authority';
 import * as v from 'valibot';
-import { expect, type TestContext, vi } from 'vitest';
-import WebSocket from 'ws';
+import { expect, type TestContext } from 'vitest';
 import { createActor, createMachine } from 'xstate';
 import type { SnippetHost, SnippetScope } from './evaluate.ts';
 import { importInApp } from './project.ts';
@@ -47,18 +46,6 @@ async function inspected(host: SnippetHost): Promise<SnippetScope> {
     createWebSocketInspector: (options: never) =>
       host.withCleanup(createWebSocketInspector(options), (it) => it.stop()),
   };
-}
-
-async function received(host: SnippetHost): Promise<SnippetScope> {
-  // Node 20 has no global WebSocket.
-  host.withCleanup(vi.stubGlobal('WebSocket', WebSocket), () => vi.unstubAllGlobals());
-  const inspector = await host.own.startInspector({});
-  host.addresses.set('127.0.0.1:7500/xstate-inspect?token=…', inspector.receiverServer);
-  createActor(machine, {
-    inspect: host.withCleanup(createSynodInspector({ url: inspector.appUrl }), (it) => it.stop()),
-  }).start();
-  host.outcome = () => expect(host.printed).toContain('service.register');
-  return {};
 }
 
 async function members(host: SnippetHost): Promise<SnippetScope> {
@@ -123,7 +110,6 @@ export const REMOTE_SETUPS: readonly (readonly [
   (host: SnippetHost, context: TestContext) => Promise<SnippetScope>,
 ])[] = [
   [/7500\/(publish|stately)/, inspected],
-  [/7500\/xstate-inspect/, received],
   [/changeMembers/, members],
   [/kv\.example/, users],
   [/nats\.example/, nats],
