@@ -145,7 +145,7 @@ it("records the example's bugs with their source lines, also under a base path",
   expect(complaints).toEqual([]);
 });
 
-it('the tutorial has the code of the example, and the test that its steps give', async (context) => {
+it("the tutorial's code and copied test match the example", async (context) => {
   const { root, url, records, shop, edit } = await serveExample();
   const tutorial = (await readFile(join(INSPECTOR, '../packages/docs/tutorials/debug-your-app.md'), 'utf8'))
     .replace("'synod/vite", "'synod/inspector/vite")

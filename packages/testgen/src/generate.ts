@@ -100,7 +100,7 @@ function* generating(
     const progress = { worlds: searched.worlds, covered: coverage.coveredCount, targets: coverage.targets.length };
     for (const work of [
       survey.explore(searched.witnesses.values()),
-      conformance.draft(survey, wanted, options.seed ?? 1),
+      conformance.collect(survey, wanted, options.seed ?? 1),
     ]) {
       // Each phase has the time limit to itself, so that a long search leaves time for these tests.
       const deadline = deadlineOf(bounds);

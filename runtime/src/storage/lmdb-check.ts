@@ -29,7 +29,7 @@ const NO_SUBDIRECTORY = 0x4000;
 /** The number of pages to read before yielding to the event loop. */
 const TURN_PAGES = 2_000;
 
-/** Leaves are deferred only after this many pages, so a small file is checked completely. */
+/** Pages to check at opening before checks of leaf pages are postponed. A small file is checked completely. */
 const EAGER_PAGES = 1_000;
 
 export interface DataFileCheck {

@@ -49,6 +49,6 @@ export interface Shards<State, Command, Response> {
   execute(shard: number, command: Command, options?: KvOptions): Promise<Response>;
   /** The replica of a shard, if this node holds one. */
   local(shard: number): Replica<State, Command, Response> | undefined;
-  /** The replicas that run on this node, then each one that starts. When a replica ends, its `leader$` completes. */
+  /** Emits each running replica of this node, then each new one. When a replica ends, its `leader$` completes. */
   readonly started$: Observable<LocalReplica<State, Command, Response>>;
 }

@@ -9,7 +9,7 @@ import type { GeneratedTest } from '../suite/suite.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import type { CoverageTracker, TransitionPredecessors } from '../targets/tracker.ts';
 import type { Stimulus } from '../test-case.ts';
-import { DRAFTS_BY_KIND, type TestDraft } from './drafts.ts';
+import { CANDIDATE_RUNS_BY_COVERAGE, type CandidateRun } from './candidate-runs.ts';
 import { stimuliOfPath } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 
@@ -32,12 +32,12 @@ export function recordModelRun(subject: TestSubject, input: unknown, stimuli: re
 /** Collects the tests of refusals, boundaries and history. */
 export class ConformanceSuite {
   readonly unreached: UncoveredTarget[] = [];
-  readonly #drafts = new Map<string, TestDraft>();
+  readonly #candidates = new Map<string, CandidateRun>();
 
   /** Yields after each unit of work. */
-  *draft(survey: ModelSurvey, kinds: readonly ConformanceKind[], seed: number): Generator<void> {
+  *collect(survey: ModelSurvey, kinds: readonly ConformanceKind[], seed: number): Generator<void> {
     for (const kind of kinds)
-      for (const found of DRAFTS_BY_KIND[kind](survey, seed)) {
+      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed)) {
         if (found && 'path' in found) this.#add(found);
         else if (found) this.unreached.push(found);
         yield;
@@ -45,7 +45,7 @@ export class ConformanceSuite {
   }
 
   get covered(): readonly CoverageTarget[] {
-    return [...this.#drafts.values()].flatMap(({ targets }) => targets);
+    return [...this.#candidates.values()].flatMap(({ targets }) => targets);
   }
 
   /** Returns `others`, followed by this suite's tests with names that differ from theirs. Adds what they cover to `coverage`. */
@@ -54,7 +54,7 @@ export class ConformanceSuite {
     subject: TestSubject,
     coverage: CoverageTracker,
   ): readonly GeneratedTest[] {
-    const own = [...this.#drafts.values()].map(({ path, targets: [target, ...also], name }) => {
+    const own = [...this.#candidates.values()].map(({ path, targets: [target, ...also], name }) => {
       const { start, steps, test } = recordModelRun(subject, path.input, stimuliOfPath(path));
       let trail: TransitionPredecessors = new Map();
       for (const { stimulus, taken } of [{ stimulus: undefined, taken: start }, ...steps]) {
@@ -73,9 +73,9 @@ export class ConformanceSuite {
     return [...others, ...own.map(({ test }, at) => ({ name: names[at] ?? '', ...test }))];
   }
 
-  #add(draft: TestDraft): void {
-    const key = canonical([draft.path.input, stimuliOfPath(draft.path)]);
-    const same = this.#drafts.get(key);
-    this.#drafts.set(key, same ? { ...same, targets: [...same.targets, ...draft.targets] } : draft);
+  #add(candidate: CandidateRun): void {
+    const key = canonical([candidate.path.input, stimuliOfPath(candidate.path)]);
+    const same = this.#candidates.get(key);
+    this.#candidates.set(key, same ? { ...same, targets: [...same.targets, ...candidate.targets] } : candidate);
   }
 }

@@ -12,7 +12,7 @@ import { keepShortest, type ModelSurvey } from './survey.ts';
 import { BiasedWalker } from './walker.ts';
 
 /** A run that becomes a test. */
-export interface TestDraft {
+export interface CandidateRun {
   readonly path: ModelPath;
   readonly targets: readonly CoverageTarget[];
   /** Default: a description of the steps. */
@@ -20,7 +20,7 @@ export interface TestDraft {
 }
 
 /** Yields the tests of one kind of coverage, the targets that it missed, and `undefined` between units of work. */
-type Drafting = Generator<TestDraft | UncoveredTarget | undefined>;
+type CandidateSearch = Generator<CandidateRun | UncoveredTarget | undefined>;
 
 const targetOf = (kind: ConformanceKind, id: string, title: string): CoverageTarget => ({
   kind,
@@ -30,7 +30,7 @@ const targetOf = (kind: ConformanceKind, id: string, title: string): CoverageTar
 });
 
 /** In each state, sends every event that the state does not handle or that a guard refuses. */
-function* refusals(survey: ModelSurvey): Drafting {
+function* refusals(survey: ModelSurvey): CandidateSearch {
   const { graph } = survey;
   const index = new ChartIndex(chartOf(graph.subject.machine));
   const places = new Map<string, ModelPath>();
@@ -84,7 +84,7 @@ function withNextTransition(survey: ModelSurvey, path: ModelPath): ModelPath {
 }
 
 /** Tests both sides of each comparison, values near valid ones, and each of the user's cases. */
-function* boundaries(survey: ModelSurvey): Drafting {
+function* boundaries(survey: ModelSurvey): CandidateSearch {
   for (const { comparison, outcome, witness, nearest, masked } of survey.boundaries.sides) {
     const gap = witness?.offset ? `, ${Math.abs(witness.offset)} from the boundary` : '';
     const target = targetOf(
@@ -104,7 +104,7 @@ function* boundaries(survey: ModelSurvey): Drafting {
         : { target, code: 'unasked', reason: 'no step evaluated the comparison' };
   }
   // Refused values change nothing, so all that follow the same steps share a test.
-  const near = new Map<unknown, TestDraft>();
+  const near = new Map<unknown, CandidateRun>();
   for (const [at, path] of survey.nearValues.entries()) {
     const edge = path.edges.at(-1) as ModelEdge;
     const key = edge.isRefused ? edge.from.key : edge;
@@ -137,7 +137,7 @@ const HISTORY_LENGTH = 40;
 const HISTORY_REPETITIONS = 4;
 
 /** Takes each step after different earlier transitions, and several times in one run. The targets are those that biased runs reach. */
-function* history(survey: ModelSurvey, seed: number): Drafting {
+function* history(survey: ModelSurvey, seed: number): CandidateSearch {
   for (const [at, { path, cause, isTimed }] of survey.dependencies.entries()) {
     const title = `${titleOf(path.edges.at(-1) as ModelEdge)}, ${isTimed ? 'after a wait and' : 'with data from'} ${titleOf(cause)}`;
     yield { path, targets: [targetOf('history', `dependency ${at}`, title)] };
@@ -175,7 +175,9 @@ function historyTargets(edge: ModelEdge, before: readonly ModelEdge[]): readonly
   ];
 }
 
-export const DRAFTS_BY_KIND: Readonly<Record<ConformanceKind, (survey: ModelSurvey, seed: number) => Drafting>> = {
+export const CANDIDATE_RUNS_BY_COVERAGE: Readonly<
+  Record<ConformanceKind, (survey: ModelSurvey, seed: number) => CandidateSearch>
+> = {
   refusals,
   boundaries,
   history,
