@@ -87,6 +87,7 @@ export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Pr
   }),
   'packages/kv/README.md': store,
   'packages/kv/OBSERVE.md': store,
+  'packages/entities/README.md': async (host) => ({ system: await host.system('n1'), chargeCard: async () => {} }),
   'packages/entities/DEPLOY.md': async (host, code) =>
     code.includes('migrateAll') ? orders(host) : { machine, store: undefined },
   'packages/entities/OBSERVE.md': orders,
@@ -137,7 +138,6 @@ export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Pr
   'packages/testgen/README.md': (host) => ({
     ...testgen,
     checkoutMachine,
-    properties: [],
     specification: raft.specification,
     generateClusterTests(specification: never, options: object) {
       const generated = testgen.generateClusterTests(specification, { ...options, maxWorlds: 300 });
@@ -185,7 +185,7 @@ async function store(host: SnippetHost, code: string): Promise<SnippetScope> {
 async function actors(host: SnippetHost, code: string): Promise<SnippetScope> {
   const snapshots = () => chandyLamport({ nodes: ['n1', 'n2', 'n3'] });
   const b = await host.system('b');
-  for (const name of ['stock', 'order']) await b.spawn(name, answering);
+  for (const name of ['stock', 'checkout']) await b.spawn(name, answering);
   const n2 = await host.system('n2', { snapshots: snapshots() });
   await host.system('n3', { snapshots: snapshots() });
   await n2.spawn('account', machine);
@@ -208,9 +208,9 @@ async function actors(host: SnippetHost, code: string): Promise<SnippetScope> {
       address: protocol.address,
     },
     ...{
-      setup,
-      pay: fromPromise(async () => {}),
-      orderMachine: machine,
+      copyFiles: async () => {},
+      backup: createMachine({ initial: 'waiting', states: { waiting: {} } }),
+      checkoutMachine: machine,
       account: machine,
       cart: [],
       useSelector: nothing,
