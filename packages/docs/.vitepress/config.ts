@@ -28,10 +28,10 @@ export default defineConfig({
   metaChunk: true,
   // `src/links.ts` checks the built site, with anchors.
   ignoreDeadLinks: true,
-  // Hide the outline where players and code need the full width.
+  // Hide the outline where players, code and tables need the full width.
   transformPageData({ relativePath, frontmatter }) {
     if (relativePath.startsWith('algorithms/')) Object.assign(frontmatter, { aside: false, pageClass: 'algorithms' });
-    if (relativePath.startsWith('guides/')) frontmatter.aside = false;
+    if (/^(guides\/|reference\/formats)/.test(relativePath)) frontmatter.aside = false;
   },
   transformHead: ({ siteData }) => [['link', { rel: 'icon', href: `${siteData.base}logo.svg` }]],
   markdown: {
