@@ -5,7 +5,7 @@ import { parseReplay, type ReplayFile } from '@synod/simulator';
 import { type CounterexampleFile, parseCounterexample } from './counterexample-file.ts';
 import { openTraceFile, traceRecords } from './trace-file.ts';
 
-/** A replay file of `synod property`. It has no trace and is parsed by @synod/testgen. */
+/** A replay file of a machine, from `property`, `check` or `sim`. It has no trace and is parsed by @synod/testgen. */
 export interface PropertyFile {
   readonly kind: 'property';
   readonly path: string;
@@ -27,7 +27,7 @@ export function readRunFile(path: string): RunFile {
   if (run.kind !== 'property') return run;
   throw new SynodError(
     'RUN_FILE_UNKNOWN',
-    `${path} was written by synod property and has no trace; open it with synod replay.`,
+    `${path} is the replay file of a machine and has no trace; open it with synod replay --inspect.`,
   );
 }
 
