@@ -37,7 +37,7 @@ export function endOnClosedPipe(): void {
         writeErr(`error FILE_UNWRITABLE: Cannot write the output (${error.code}).\n`);
         exitCommand(INVALID);
       }
-      // A closed pipe, as in `synod watch … | head`, is not an error. Emit SIGHUP so that the command can clean up.
+      // A closed pipe, as in `synod kv watch … | head`, is not an error. Emit SIGHUP so that the command can clean up.
       isClosed = true;
       if (!process.emit('SIGHUP', 'SIGHUP')) exitCommand(0);
     });

@@ -5,7 +5,7 @@ import { parseReplay, type ReplayFile } from '@synod/simulator';
 import { type CounterexampleFile, parseCounterexample } from './counterexample-file.ts';
 import { openTraceFile, traceRecords } from './trace-file.ts';
 
-/** A replay file of a machine, from `property`, `check` or `sim`. It has no trace and is parsed by @synod/testgen. */
+/** The replay file of a machine. It has no trace and is parsed by @synod/testgen. */
 export interface PropertyFile {
   readonly kind: 'property';
   readonly path: string;

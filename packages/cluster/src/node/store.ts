@@ -60,7 +60,7 @@ export function startKv({ system, peers, join = false, clock, shards, quotaBytes
   return shards === 1 ? createKvNode(options) : createShardedKvNode({ ...options, shards });
 }
 
-/** Starts a node of the store, for `synod node` and for `synod run kv`. After a failure, shut the system down. */
+/** Starts a node of the store, for `synod kv node` and for `synod run kv`. After a failure, shut the system down. */
 export async function startStore(config: StoreConfig): Promise<RunningStore> {
   const { system, transport, directory, clock, secrets, cluster, log, tell } = config;
   const { host, port, allowedHosts = [] } = config.api;

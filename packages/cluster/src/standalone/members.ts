@@ -7,7 +7,7 @@ import type { ApiOptions, ClusterLocation } from '../client/connect.ts';
 import { kvAdmin, safeApiUrlOf } from '../client/nodes.ts';
 import { nodeUnknown } from '../launcher/errors.ts';
 
-// Implements `synod member` through a node's HTTP API, without a launcher.
+// Implements `synod kv member` through a node's HTTP API, without a launcher.
 
 /** How long a node may take from its start until the others know it, and the polling interval, in milliseconds. */
 const START_MS = 30_000;

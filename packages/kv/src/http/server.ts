@@ -30,7 +30,7 @@ export interface KvServerOptions {
   readonly tls?: KvCertificates | undefined;
   /** Logs requests that `users` refuses: the 1st, 10th, 100th … of each code. Default: the console. */
   readonly log?: Log | false;
-  /** Additional data sources for metrics, spans, the log and `synod doctor`. */
+  /** Additional data sources for metrics, spans, the log and `synod kv doctor`. */
   readonly observe?: KvObserveOptions;
   /** The addresses and states of the other nodes. If set, admins may change the members through the API. */
   readonly cluster?: KvCluster | undefined;

@@ -9,7 +9,7 @@ export interface CertificateExpiry {
   readonly expires: number;
 }
 
-/** The data that a node reports to `synod doctor`. */
+/** The data that a node reports to `synod kv doctor`. */
 export interface KvDiagnostics {
   readonly version: string | null;
   /** The node's wall-clock time, in milliseconds since 1970. */

@@ -13,7 +13,7 @@ export interface KvObserveOptions {
   readonly directory?: string;
   /** Logs changes of leaders, members, disk and quota. */
   readonly log?: KvLog;
-  /** The program's version. `synod doctor` compares those of all nodes. */
+  /** The program's version. `synod kv doctor` compares those of all nodes. */
   readonly version?: string;
   /** The contents of the PEM files in use, for the times at which they expire. */
   readonly certificates?: () => readonly (string | Buffer | undefined)[];
