@@ -26,7 +26,7 @@ const PARTS = {
   },
   package: {
     include: [
-      'packages/cli/test/{install,released-names,*tutorial}.test.ts',
+      'packages/cli/test/{install,*tutorial}.test.ts',
       'packages/docs/test/*.test.ts',
       'packages/examples/test/apps.test.ts',
     ],

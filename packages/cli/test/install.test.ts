@@ -6,6 +6,7 @@ import { emptyDirectory, LONG_TIMEOUT_ARGS, startCommand } from '@synod/test-sup
 import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { isRelease } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
+import { missingValues, releasedNames, typeErrors } from './support/released-names.ts';
 
 // Installs Synod in an empty folder, as a user would. Needs the registry, and uses the npm and Node that run this test.
 
@@ -94,6 +95,18 @@ async function bundles(folder: string): Promise<void> {
   expect(page.match(/node_modules\/immutable\/.*|function defineProtocol/g)).toBeNull();
 }
 
+async function importsReleasedNames(folder: string): Promise<void> {
+  // The declarations of the WebSocket servers import these types.
+  await runInCleanShell(folder, 'npm', 'install', '--no-audit', '@types/ws@8');
+  const released = await releasedNames();
+  for (const condition of ['node', 'browser']) {
+    const lines = released.filter((line) => line.condition === condition);
+    expect(lines).not.toEqual([]);
+    expect.soft(await typeErrors(folder, condition, lines), `types in ${condition}`).toBe('');
+    expect.soft(await missingValues(folder, condition, lines), `missing values in ${condition}`).toBe('');
+  }
+}
+
 describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
   const works = async (folder: string) => {
     expect(JSON.parse(await runInCleanShell(folder, 'npx', 'synod', 'check', '2pc', '--json'))).toMatchObject({
@@ -145,10 +158,11 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await runInCleanShell(folder, 'npx', 'synod', 'stop');
   };
 
-  it('installs the packed package, runs the command and the documented examples, and bundles a server', async () => {
+  it('installs the packed package, runs the command and the examples, bundles a server, and imports every name of every release', async () => {
     const folder = await app(await packTarball());
     await works(folder);
     await bundles(folder);
+    await importsReleasedNames(folder);
   });
 
   it.runIf(isRelease && isRepository)(

@@ -6,27 +6,30 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
+import { releasedNames } from './support/released-names.ts';
 
 const run = promisify(execFile);
 const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** Builds a module that imports each listed name. A line of the list is `PACKAGE type|value NAME…`. */
-const importing = (lines: readonly string[]): string =>
-  lines
-    .map((line, index) => {
-      const [from, kind, ...names] = line.split(' ');
-      const renamed = names.map((name) => `${name} as ${name}${index}`);
-      return `export ${kind === 'type' ? 'type ' : ''}{ ${renamed.join(', ')} } from '${from}';\n`;
+/** A module that imports the names of 0.1.0 by the workspace's paths, because that release ran only in a checkout. */
+async function importingAll(): Promise<string> {
+  // The inspector's elements are built only for the package, where install.test.ts imports them.
+  const lines = (await releasedNames('0.1.0')).filter(({ path }) => !/inspector\/(elements|react)/.test(path));
+  expect(lines).not.toEqual([]);
+  return lines
+    .map(({ path, kind, names }, index) => {
+      const renamed = new Set(names.map((name) => name.replace(/([^<]+).*/, `$1 as $1_${index}`)));
+      return `export ${kind === 'type' ? 'type ' : ''}{ ${[...renamed]} } from '@${path === 'synod' ? 'synod/protocol' : path}';\n`;
     })
     .join('');
+}
 
 it('a program written against an earlier version compiles and runs, and no exported name is gone', async () => {
   // Place the program beside the built packages, so that it resolves them as a user's program would.
   const directory = file(`../dist/released-${process.pid}`);
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
   await mkdir(directory);
-  const names = (await readFile(file('fixtures/released/names.txt'), 'utf8')).trimEnd().split('\n');
-  await writeFile(join(directory, 'names.ts'), importing(names));
+  await writeFile(join(directory, 'names.ts'), await importingAll());
   await writeFile(join(directory, 'program.ts'), await readFile(file('fixtures/released/program.ts')));
   const compilerOptions = {
     composite: false,
