@@ -22,6 +22,7 @@ catalog:
   "@grpc/proto-loader": ^0.8.1
   "@hono/node-server": ^2.1.8
   "@mermaid-js/tiny": ^11.17.2
+  "@microsoft/api-extractor": ^7.61.0
   "@standard-schema/spec": ^1.1.0
   "@statelyai/inspect": 0.7.2
   # Later versions, or what they depend on, need Node 22.

@@ -45,5 +45,5 @@ export const COMMANDS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [ALL, /^(npm run release|git push) /m, 'packages/docs/test/release.test.ts'],
   [ALL, /^npm run site$/m, 'packages/docs/test/site.browser.test.ts'],
   [ALL, /^npm (test|run test:all)$/m, '.ci/run'],
-  [ALL, /^npm (test|run (test:all|check|fuzz|format|docs|examples))\b/m, CHECKOUT_TEST],
+  [ALL, /^npm (test|run (test:all|check|fuzz|format|docs|examples|api))\b/m, CHECKOUT_TEST],
 ];

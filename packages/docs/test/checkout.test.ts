@@ -23,6 +23,7 @@ const TESTS = [
 const DAMAGE: Record<string, [file: string, from: string, to: string]> = {
   'npm run format': ['vitest.setup.ts', ' = ', '='],
   'npm run docs': ['machines/src/raft/README.md', '| RequestVote |', '| Vote |'],
+  'npm run api': ['packages/docs/api-report/names.txt', 'defineProtocol', 'defineOther'],
   'npm run examples': ['packages/examples/test/tic-tac-toe.generated.test.ts', "state: 'playing'", "state: 'won'"],
 };
 
