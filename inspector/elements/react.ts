@@ -11,6 +11,7 @@ interface Common {
 
 type Own<T, Names extends keyof T> = { readonly [Name in Names]?: T[Name] | undefined };
 
+/** The props of `SynodChart`. */
 export interface SynodChartProps
   extends Common,
     Own<
@@ -32,6 +33,7 @@ export interface SynodChartProps
   readonly onError?: ((error: ErrorOf<'synod-chart'>) => void) | undefined;
 }
 
+/** The props of `SynodSpaceTime`. */
 export interface SynodSpaceTimeProps
   extends Common,
     Own<

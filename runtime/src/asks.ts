@@ -2,6 +2,7 @@ import { type Address, actorOf, address, type Message, nodeOf, SynodError } from
 import type { Clock, Timer } from './clock.ts';
 import { RequestDelivery } from './transport/delivery.ts';
 
+/** The options of `system.ask`. */
 export interface AskOptions {
   /** Milliseconds until the request fails with `ASK_TIMEOUT`. `Infinity`: never. Default 5,000. */
   readonly timeoutMs?: number;

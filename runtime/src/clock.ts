@@ -15,6 +15,7 @@ export interface Clock {
 /** The time of day of a clock. */
 export const wallTime = (clock: Clock): number => clock.wall?.() ?? Date.now();
 
+/** A pending callback of a `Clock`. */
 export interface Timer {
   cancel(): void;
 }

@@ -34,6 +34,7 @@ export interface MailboxTask {
 /** What to do with a message for a full mailbox: drop it, or drop the oldest waiting message. */
 export type OverflowPolicy = 'drop-newest' | 'drop-oldest';
 
+/** The size of an actor's mailbox, and what happens when it is full. */
 export interface MailboxOptions {
   /** Maximum number of waiting messages. Timers do not count and are never dropped. Default 10,000. */
   readonly capacity?: number;

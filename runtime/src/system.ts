@@ -20,6 +20,7 @@ import type { Transport } from './transport/transport.ts';
 import type { AnyMessage, SpawnArguments, UntypedInput, UntypedLogic } from './typing.ts';
 import type { Terminated } from './watches.ts';
 
+/** The options of `createSystem`. */
 export interface SystemOptions {
   /** The node's name. It must be unique in the cluster. */
   readonly node: string;

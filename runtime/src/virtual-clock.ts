@@ -13,6 +13,7 @@ export interface VirtualClock extends Clock {
   readonly pending: number;
 }
 
+/** Creates a clock for tests. Its time begins at `start`, and passes only when the test advances it. */
 export function createVirtualClock(start = 0): VirtualClock {
   const timers = new VirtualTimers();
   timers.now = start;

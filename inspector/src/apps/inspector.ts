@@ -12,6 +12,7 @@ import type { RecordingOptions } from './options.ts';
 
 export type { RecordingOptions, ValueLimits } from './options.ts';
 
+/** The options of `createSynodInspector`. */
 export interface SynodInspectorOptions extends RecordingOptions {
   /** The inspector's `appUrl`, which may include the token. The Vite plugin supplies it. Without it, nothing is recorded. */
   readonly url?: string;

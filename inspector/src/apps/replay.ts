@@ -11,6 +11,7 @@ import type {
 } from 'xstate';
 import * as xstate from 'xstate';
 
+/** The options of `replayMachine`. */
 export interface ReplayOptions {
   readonly input?: unknown;
   /** A persisted snapshot to start from. */

@@ -2,6 +2,7 @@ import { encodeTrace, type TraceHeader, type TraceRecord } from '@synod/protocol
 import { readWatchFrame } from '../apps/back-channel.ts';
 import { LineStream, type PublisherSocket } from './stream.ts';
 
+/** The connection that `publishTrace` opens to an inspector. */
 export interface Publisher {
   /** Flushes pending records and disconnects. */
   stop(): Promise<void>;

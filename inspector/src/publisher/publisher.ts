@@ -7,6 +7,7 @@ import type { PublisherSocket } from './stream.ts';
 
 export type { Publisher, TraceSource } from './connection.ts';
 
+/** The options of `publishTrace`. */
 export interface PublishOptions {
   /** The inspector's `publishUrl`. */
   readonly url: string;

@@ -8,6 +8,7 @@ import type { Lab } from './lab.ts';
 import type { DeliverEvent } from './receivers/deliver.ts';
 import type { Recording } from './recording.ts';
 
+/** The options of `startInspector`. */
 export interface InspectorOptions {
   /** Default 127.0.0.1: reachable from this machine only. */
   readonly host?: string;

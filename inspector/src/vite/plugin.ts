@@ -2,6 +2,7 @@ import type { Plugin } from 'vite';
 import { INSPECTOR_PATH, mountInspector } from './mount.ts';
 import { registerMachines } from './register-machines.ts';
 
+/** The options of the Vite plugin. */
 export interface SynodPluginOptions {
   /** The number of records kept for an inspector page that opens later. Default: 50,000. */
   readonly maxRecords?: number;

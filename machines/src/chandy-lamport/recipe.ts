@@ -1,6 +1,7 @@
 import { assert, isName, type SnapshotRecipe } from '@synod/protocol';
 import { recorder } from './recorder.ts';
 
+/** The options of `chandyLamport`. */
 export interface ChandyLamportOptions {
   /**
    * The participating nodes. The list must be the same on each. Not needed in a cluster, where all members take part.

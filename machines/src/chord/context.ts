@@ -64,6 +64,7 @@ export interface ChordContext extends ChordSettings {
   readonly nextRequest: number;
 }
 
+/** The input of a Chord node. */
 export interface ChordInput extends HostInput<ChordContext>, Partial<ChordSettings> {
   /** The names of the nodes that start the ring; the same on all of them. Every other node joins. */
   readonly founders: readonly string[];

@@ -4,6 +4,7 @@ import { setup } from 'xstate';
 import * as messages from './messages.ts';
 import { story } from './story.ts';
 
+/** The state of one process. */
 export interface MutexContext {
   readonly self: Address;
   readonly peers: readonly Address[];
@@ -15,6 +16,7 @@ export interface MutexContext {
   readonly heard: Readonly<Record<Address, LamportTimestamp>>;
 }
 
+/** The input of one process. */
 export interface MutexInput extends HostInput {
   /** The names of all other nodes. */
   readonly peers: readonly string[];

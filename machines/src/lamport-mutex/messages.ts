@@ -14,6 +14,7 @@ export const acknowledge = v.strictObject({ type: v.literal('Acknowledge'), time
 /** Release: process → all others (rule 3). It has left its critical section. */
 export const release = v.strictObject({ type: v.literal('Release'), timestamp: count });
 
+/** A message between two processes. */
 export type MutexMessage = v.InferOutput<typeof request | typeof acknowledge | typeof release>;
 
 /** The embedder's requests: to acquire the resource, and to release it. */
@@ -22,4 +23,5 @@ export interface MutexRequest {
   readonly at: number;
 }
 
+/** A message of a peer, or a request of the app. */
 export type MutexEvent = Received<MutexMessage> | MutexRequest;

@@ -85,6 +85,7 @@ export interface ReplicaContext extends MultiPaxosDurableState {
   readonly settings: ReplicaSettings;
 }
 
+/** The timeouts and limits of a Multi-Paxos replica. */
 export interface ReplicaSettings {
   /** Range of the leader timeout, drawn uniformly, in milliseconds. Default 150 to 300. */
   readonly leaderTimeoutMs: readonly [min: number, max: number];

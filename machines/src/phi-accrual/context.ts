@@ -1,6 +1,7 @@
 import { type Address, assert, type HostInput } from '@synod/protocol';
 import { deviationsUntil, estimateOf, type IntervalEstimate, phiOf, silenceOf, type TailDistribution } from './phi.ts';
 
+/** The thresholds of the φ detector, and how it estimates the intervals of heartbeats. */
 export interface PhiSettings {
   /** The process is suspected when φ reaches this value. Default 8: one false suspicion in 10⁸ intervals, if they are normally distributed. */
   readonly threshold: number;

@@ -68,6 +68,7 @@ export interface RaftDurableState extends PersistentState, DurableExtensionState
 /** The state of a server. */
 export interface RaftContext extends PersistentState, VolatileState, ImpliedState, ExtensionState {}
 
+/** The input of a Raft server: its peers, and the settings that differ from the defaults. */
 export interface RaftInput extends HostInput<RaftDurableState>, Partial<RaftSettings> {
   /** The names of the other initial members. Ignored once the log has a configuration. */
   readonly peers: readonly string[];

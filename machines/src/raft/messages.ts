@@ -205,11 +205,13 @@ export const changeMembersReply = v.variant('status', [
 
 export type LeaseGranted = v.InferOutput<typeof leaseGranted>;
 export type ReadRequest = v.InferOutput<typeof readRequest>;
+/** The answer to a `ReadRequest`. */
 export type ReadReply = v.InferOutput<typeof readReply>;
 export type ReadIndex = v.InferOutput<typeof readIndex>;
 export type ReadIndexReply = v.InferOutput<typeof readIndexReply>;
 export type IdentityRefused = v.InferOutput<typeof identityRefused>;
 export type ChangeMembers = v.InferOutput<typeof changeMembers>;
+/** The answer to a request that changes the cluster's members. */
 export type ChangeMembersReply = v.InferOutput<typeof changeMembersReply>;
 export type InstallSnapshot = v.InferOutput<ReturnType<typeof installSnapshot>>;
 export type InstallSnapshotReply = v.InferOutput<typeof installSnapshotReply>;

@@ -196,6 +196,7 @@ export const coordinatorMachine = setup({
   },
 });
 
+/** The role that collects the votes on a transaction and decides its outcome. */
 export const coordinator = defineProtocol({
   name: 'replicated-commit-coordinator',
   machine: coordinatorMachine,

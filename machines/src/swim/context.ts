@@ -91,6 +91,7 @@ export interface SwimContext extends SwimDurableState {
   readonly settings: SwimSettings;
 }
 
+/** The timing of SWIM's probes, and the limits of its gossip. */
 export interface SwimSettings {
   /** The protocol period T′ in milliseconds (§3.1). Default 1,000. */
   readonly periodMs: number;

@@ -3,6 +3,7 @@ import { type GossipOptions, gossipRecipe } from '../gossip/index.ts';
 import { DEFAULT_PERIOD_MS, type SwimSettings } from './context.ts';
 import { swimProtocol } from './protocol.ts';
 
+/** The options of `swim`. */
 export interface SwimOptions extends Partial<Omit<SwimSettings, 'lifeguard'>> {
   /**
    * Nodes through which this one joins, tried in this order: names that the transport knows, or names with their URLs. The node ignores itself in

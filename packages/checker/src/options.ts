@@ -1,5 +1,6 @@
 import type { Engine, Protocol } from '@synod/protocol';
 
+/** The options of `check`. */
 export interface CheckOptions {
   /**
    * `breadth` (default) finds the shortest counterexamples. `depth` needs less memory for its frontier. `walk` executes random runs, for

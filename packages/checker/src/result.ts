@@ -17,6 +17,7 @@ export interface PropertyResult {
   readonly trace?: Counterexample;
 }
 
+/** The result of `check`: the size of the search, and the verdict on each property. */
 export interface CheckResult {
   /** Number of steps, including those to known states. */
   readonly states: number;

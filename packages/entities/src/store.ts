@@ -4,6 +4,7 @@ import type { System } from '@synod/runtime';
 /** The largest `data` of a row, in bytes. */
 export const MAX_ROW_BYTES = 1_048_576;
 
+/** Whether an entity accepts events, has reached a final state, or is parked after a failure. */
 export type EntityStatus = 'active' | 'done' | 'parked';
 
 /** The columns of a row that lists return. */
@@ -16,6 +17,7 @@ export interface EntitySummary {
   readonly states: readonly string[];
 }
 
+/** An entity as a store keeps it. */
 export interface EntityRow extends EntitySummary {
   /** It never changes for an id. */
   readonly shard: number;
@@ -33,6 +35,7 @@ export interface EntityWrite extends Omit<EntityRow, 'data'> {
   readonly data: Uint8Array | null;
 }
 
+/** A row that its owner must load at `wakeAt`. */
 export type DueRow = Pick<EntityRow, 'id' | 'shard' | 'revision'> & { readonly wakeAt: number };
 
 /** Selects the rows of some shards whose `wakeAt` lies in `[from, until]`. */
@@ -45,6 +48,7 @@ export interface DueQuery {
   readonly limit: number;
 }
 
+/** Selects one page of the summaries in a store. */
 export interface SummaryQuery {
   readonly state?: string | undefined;
   readonly status?: EntityStatus | undefined;

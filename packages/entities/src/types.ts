@@ -4,6 +4,7 @@ import type { Observable } from 'rxjs';
 import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom, OutputFrom, SnapshotFrom } from 'xstate';
 import type { EntityStatus, EntityStore } from './store.ts';
 
+/** The options of `entities`. */
 export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMachine> {
   readonly system: System;
   /** Names the entities in the store and in `sendToEntity`: 1 to 48 letters, digits, `-` or `_`. */
@@ -39,10 +40,12 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly url?: string | null | undefined;
 }
 
+/** The options of any request to an entity. */
 export interface EntityRequestOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+/** The options of a request that changes an entity. */
 export interface EntityWriteOptions extends EntityRequestOptions {
   /** An idempotency key of at most 256 characters. A later request with the same key changes nothing, and gets the current snapshot. */
   readonly key?: string | undefined;
@@ -106,6 +109,7 @@ type StatePaths<TValue> = string extends TValue
     ? TValue
     : { [Key in keyof TValue & string]: Key | `${Key}.${StatePaths<NonNullable<TValue[Key]>>}` }[keyof TValue & string];
 
+/** Selects the entities that `list` returns. */
 export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMachine> {
   /** The path of an active state, such as `paying` or `paying.card`. */
   readonly state?: (SnapshotFrom<TMachine> extends { readonly value: infer V } ? StatePaths<V> : string) | undefined;
@@ -114,6 +118,7 @@ export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMach
   readonly after?: string | undefined;
 }
 
+/** An entity in the result of `list`. */
 export interface ListedEntity {
   readonly id: string;
   readonly status: EntityStatus;
@@ -129,6 +134,7 @@ export interface MigrationProgress {
   readonly failed: number;
 }
 
+/** The options of `migrateAll`. */
 export interface MigrateAllOptions {
   /** Called after each page of at most 100 entities. */
   readonly onProgress?: ((progress: MigrationProgress) => void) | undefined;

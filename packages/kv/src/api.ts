@@ -14,6 +14,7 @@ export interface KvOptions {
   readonly session?: Session;
 }
 
+/** How old the answer to a read may be. */
 export interface KvStaleness {
   /** The maximum age of the answer, in milliseconds. By default, it reflects every acknowledged write. */
   readonly maxStaleMs?: number;
@@ -21,6 +22,7 @@ export interface KvStaleness {
 
 export interface KvReadOptions extends KvOptions, KvStaleness {}
 
+/** The options of a client's `get`. */
 export interface KvGetOptions extends KvStaleness {
   /** Receives the position to watch the key from, also if the key does not exist. */
   readonly onPosition?: (position: string) => void;
@@ -41,6 +43,7 @@ export interface KvLifetime {
 
 export interface KvPutOptions extends KvWriteOptions, KvLifetime {}
 
+/** Selects one page of keys. */
 export interface KvListQuery {
   /** Default: all keys. */
   readonly prefix?: string;
@@ -51,6 +54,7 @@ export interface KvListQuery {
   readonly keysOnly?: boolean;
 }
 
+/** One page of a list of keys. */
 export interface KvPage {
   /** The entries, sorted by key. */
   readonly entries: readonly KvListed[];
@@ -72,6 +76,7 @@ export interface KvTransaction {
   readonly failure?: readonly KvOperation[];
 }
 
+/** Whether a transaction's comparisons held, and the results of the operations that ran. */
 export interface KvTransactionResult {
   /** Whether all compares held. */
   readonly succeeded: boolean;
@@ -79,12 +84,14 @@ export interface KvTransactionResult {
   readonly results: readonly KvResult[];
 }
 
+/** A renewable lifetime of keys. Its keys are deleted when it ends. */
 export interface KvLease {
   readonly id: number;
   /** The lease lasts at least this many milliseconds from when its grant or last renewal was sent. */
   readonly ttlMs: number;
 }
 
+/** A lease with its remaining time and its keys. */
 export interface KvLeaseState extends KvLease {
   /** The remaining time, as estimated by the responding node. */
   readonly remainingMs: number;

@@ -15,6 +15,7 @@ export const kvCompare = v.union(
   ],
   'a compare has a key and one of revision, value and exists; "is" is one of =, !=, < and >',
 );
+/** A condition of a transaction. */
 export type KvCompare = v.InferOutput<typeof kvCompare>;
 
 const get = v.strictObject({ type: v.literal('get'), key });
@@ -22,6 +23,7 @@ const put = v.strictObject({ type: v.literal('put'), key, value, ...lifetimeFiel
 const remove = v.strictObject({ type: v.literal('delete'), key });
 
 export const kvOperation = v.variant('type', [get, put, remove]);
+/** An operation of a transaction. */
 export type KvOperation = v.InferOutput<typeof kvOperation>;
 
 const several = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.maxLength(MAX_OPERATIONS));
@@ -67,10 +69,12 @@ export const kvResult = v.variant('type', [
   v.strictObject({ type: v.literal('put'), key: v.string(), revision, created: v.boolean() }),
   v.strictObject({ type: v.literal('delete'), key: v.string(), revision: v.nullable(revision) }),
 ]);
+/** The result of one operation of a transaction. */
 export type KvResult = v.InferOutput<typeof kvResult>;
 
 /** A key in a list. It has no value if only keys were asked for. */
 export const kvListedSchema = v.strictObject({ key: v.string(), ...entry.entries, value: v.exactOptional(v.string()) });
+/** An entry in a list of keys. */
 export type KvListed = v.InferOutput<typeof kvListedSchema>;
 
 const found = v.strictObject({ type: v.literal('value'), ...entry.entries });

@@ -32,6 +32,7 @@ import { answerPoll } from './watch/poll.ts';
 
 export type { KvOptions, KvWriteOptions } from './api.ts';
 
+/** The options of `createKvNode`. */
 export interface KvNodeOptions extends Omit<ReplicaOptions, 'errors'> {
   /** Changes kept for watches that begin at an earlier revision. Default 4,096. */
   readonly maxChanges?: number;

@@ -8,6 +8,7 @@ export interface ServerAddress {
   readonly port: number;
 }
 
+/** The options of `disciplinedClock`. */
 export interface ClockOptions {
   /** The servers to follow: `time.example.org`, `10.0.0.1:11123` or `[::1]:123`. Three or more outvote one that is wrong. */
   readonly servers?: readonly string[];

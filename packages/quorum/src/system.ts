@@ -38,10 +38,16 @@ export interface Joint {
 /** Defines which sets of nodes are quorums. Every superset of a quorum is a quorum. It is plain data that can be sent and stored. */
 export type QuorumSystem = Majority | Weighted | Grid | Joint;
 
-/** @throws QuorumError `QUORUM_INVALID` when the list is empty or contains a member twice. */
+/**
+ * Creates a system whose quorums have more than half of the members.
+ * @throws QuorumError `QUORUM_INVALID` when the list is empty or contains a member twice.
+ */
 export const majority = (members: readonly Node[]): Majority => validate({ kind: 'majority', members });
 
-/** @throws QuorumError `QUORUM_INVALID` when a vote or `need` is out of range. */
+/**
+ * Creates a system whose quorums have at least `need` votes.
+ * @throws QuorumError `QUORUM_INVALID` when a vote or `need` is out of range.
+ */
 export const weighted = (votes: Readonly<Record<Node, number>>, need: number): Weighted =>
   validate({ kind: 'weighted', votes, need });
 
@@ -54,7 +60,10 @@ export const anyOf = (members: readonly Node[], count: number): Weighted => {
   return weighted(Object.fromEntries(members.map((member) => [member, 1])), count);
 };
 
-/** @throws QuorumError `QUORUM_INVALID` when the rows do not form a grid. */
+/**
+ * Creates a system whose quorums are a row, a column, or by default both.
+ * @throws QuorumError `QUORUM_INVALID` when the rows do not form a grid.
+ */
 export const grid = (rows: readonly (readonly Node[])[], take: Grid['take'] = 'cross'): Grid =>
   validate({ kind: 'grid', rows, take });
 
@@ -71,7 +80,10 @@ export function squareGrid(members: readonly Node[], take: Grid['take'] = 'cross
   );
 }
 
-/** @throws QuorumError `QUORUM_INVALID` when there is no system. */
+/**
+ * Creates a system whose quorums contain a quorum of each of `systems`.
+ * @throws QuorumError `QUORUM_INVALID` when there is no system.
+ */
 export const joint = (...systems: readonly QuorumSystem[]): Joint => validate({ kind: 'joint', systems });
 
 /** All members, sorted, without duplicates. */

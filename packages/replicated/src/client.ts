@@ -21,11 +21,13 @@ export interface ClientOptions {
   readonly errors?: RequestErrors;
 }
 
+/** The options of any request to a replicated state machine. */
 export interface RequestOptions {
   /** Milliseconds until the request fails. */
   readonly timeoutMs?: number;
 }
 
+/** The options of a command to a replicated state machine. */
 export interface CommandOptions extends RequestOptions {
   /** The client's own session and number; default: a session of the node. */
   readonly session?: Session;

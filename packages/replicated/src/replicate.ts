@@ -15,6 +15,7 @@ import {
 import { type CommandOutcome, MAX_PAYLOAD_BYTES, type StateMachine, toRaftStateMachine } from './state-machine.ts';
 import type { ReplicaStatus } from './status.ts';
 
+/** The options of `replicate`. */
 export interface ReplicateOptions<State, Command, Answer> extends Omit<ReplicaOptions, 'errors'> {
   readonly stateMachine: StateMachine<State, Command, Answer>;
   /** Distinguishes several replicated state machines in one system. Must be the same on all nodes. Default `replicated`. */

@@ -24,11 +24,13 @@ export interface Procedure {
 
 export type Procedures = Readonly<Record<string, Procedure>>;
 
+/** A named set of procedures that a server and its clients share. `defineInterface` creates it. */
 export interface Interface<P extends Procedures = Procedures> {
   readonly name: string;
   readonly procedures: P;
 }
 
+/** The options of one call. */
 export interface CallOptions {
   /** The time until the deadline; `Infinity` for none. Default: the client's; none for a stream. */
   readonly timeoutMs?: number | undefined;
@@ -68,6 +70,7 @@ export type Stubs<P extends Procedures> = {
 export type StreamSource<T> = AsyncIterable<T> | Iterable<T> | Observable<T>;
 type Soon<T> = T | PromiseLike<T>;
 
+/** The functions that a server runs: one for each procedure of its interface. */
 export type Implementation<P extends Procedures> = {
   readonly [Name in keyof P]: (
     input: Of<P[Name], 'input', 'output'>,

@@ -125,6 +125,7 @@ const disk = v.strictObject({
 const faultSchema = v.variant('kind', [drop, delay, duplicate, reorder, partition, crash, pause, skew, disk]);
 const scheduleSchema = v.array(faultSchema);
 
+/** One fault in the schedule of a simulated run. */
 export type Fault = v.InferOutput<typeof faultSchema>;
 export type FaultOf<K extends FaultName> = Extract<Fault, { kind: K }>;
 /** A fault that affects links. */

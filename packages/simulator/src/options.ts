@@ -21,6 +21,7 @@ import { drawSchedule } from './nemesis.ts';
 import type { NetworkOptions } from './network.ts';
 import { drawClusterSize, drawFaultPace, drawNetworkAndDiskOptions } from './variation.ts';
 
+/** The options of `simulate`. */
 export interface SimulateOptions {
   /** An integer. The same seed gives the same run. Default 1. */
   readonly seed?: number;

@@ -6,6 +6,7 @@ import type { SpecificationReference } from './load/specification.ts';
 import { checkSeeds, mergeSeedsResults, type SeedRange, type SeedsResult } from './seeds.ts';
 import type { SeedTask, SeedTaskOptions, SeedTaskResult } from './worker.ts';
 
+/** The options of `swarm`. */
 export interface SwarmOptions extends SeedTaskOptions {
   readonly seeds: SeedRange;
   /** Number of worker threads. Default: the number of processors. */
@@ -24,6 +25,7 @@ export interface SwarmProgress extends SeedsResult {
   readonly wallSeconds: number;
 }
 
+/** The result of `swarm`. */
 export interface SwarmResult extends SwarmProgress {
   /** False if the swarm was stopped early. */
   readonly complete: boolean;

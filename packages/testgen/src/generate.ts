@@ -15,6 +15,7 @@ import { CONFORMANCE_KINDS, COVERAGE_KINDS, type CoverageKind, DEFAULT_COVERAGE 
 import { CoverageTracker, type ReachabilityGoal } from './targets/tracker.ts';
 import { toTestSubject } from './world/subject.ts';
 
+/** The options of `generateTests`. */
 export interface GenerateOptions {
   /** Default: `DEFAULT_COVERAGE`. For a separate system, use `ADAPTER_COVERAGE`. */
   readonly coverage?: readonly CoverageKind[];

@@ -43,6 +43,7 @@ export interface UpgradeOptions extends Versions, PayloadOptions {
   readonly unreachable?: readonly string[];
 }
 
+/** What `checkUpgrade` has covered. */
 export interface UpgradeReport {
   /** How many distinct snapshots of the old machine were restored. */
   readonly snapshots: number;

@@ -22,6 +22,7 @@ export type ValidationEvent =
   /** The final result, at the end of the stream or of the validation. */
   | { readonly type: 'verdict'; readonly verdict: TraceVerdict };
 
+/** The options of `validate`. */
 export interface ValidateOptions extends Omit<ValidatorOptions, 'header'> {
   /** Maximum number of records that wait for validation. Default 20,000. */
   readonly maxBacklog?: number;

@@ -34,6 +34,7 @@ export interface ValidationSummary {
   readonly withSecrets?: readonly Address[];
 }
 
+/** Whether the machines allow a trace. If they do not, `misfit` is the first record that they refuse. */
 export interface TraceVerdict {
   readonly valid: boolean;
   readonly misfit?: Misfit;

@@ -1,6 +1,7 @@
 import { assert, isName } from '@synod/protocol';
 import type { Storage } from './storage.ts';
 
+/** The options of `createLmdbStorage`. */
 export interface LmdbStorageOptions {
   /** The data directory of one node, on a local disk. It is created if missing, with access only for its owner. */
   readonly directory: string;

@@ -14,6 +14,7 @@ export interface BoundAddress {
   readonly port: number;
 }
 
+/** The options of `createWebSocketTransport`. */
 export interface WebSocketTransportOptions extends ConnectOptions {
   /**
    * Distinguishes this cluster from others of the same name, for example one that was created again by mistake. Nodes

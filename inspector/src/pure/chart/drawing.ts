@@ -86,6 +86,7 @@ export interface InitialDot extends Point {
   readonly of: string;
 }
 
+/** A chart with the positions of its states and edges. `drawChart` returns it, and `svgOf` renders it. */
 export interface Drawing {
   readonly width: number;
   readonly height: number;

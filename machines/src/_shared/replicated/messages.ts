@@ -123,9 +123,12 @@ export const clientReplies = v.variant('status', [
 ]);
 
 export type RegisterClient = v.InferOutput<typeof registerClient>;
+/** The answer to `RegisterClient`, which opens a client's session. */
 export type RegisterClientReply = v.InferOutput<typeof registerClientReply>;
 export type ClientReplies = v.InferOutput<typeof clientReplies>;
+/** The answer to a `ClientRequest`. */
 export type ClientReply = v.InferOutput<typeof clientReply>;
+/** A client's command. Its session and sequence number let the servers apply it only once. */
 export interface ClientRequest<C = unknown> {
   readonly type: 'ClientRequest';
   readonly clientId: number;

@@ -28,6 +28,7 @@ const series: Simulation = {
 
 const common = { role: 'process', violates: ['Agreement'] };
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'ben-or',
   title: "Ben-Or's randomised consensus",

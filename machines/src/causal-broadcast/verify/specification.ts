@@ -94,6 +94,7 @@ const group = (count: number, input: object = {}): readonly Member[] =>
 
 const broadcast = (to: Member['address'], value: unknown) => ({ to, event: { type: 'causal.broadcast', value } });
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'causal-broadcast',
   title: 'Causal broadcast',

@@ -96,6 +96,7 @@ const simulation = (name: string, about: string, conflicts: Conflicts): Simulati
   }),
 });
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'causal-store',
   title: 'Causal store',

@@ -158,6 +158,7 @@ function tenSeconds(count: number, period: number) {
   return [...payments, ...snapshots];
 }
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'chandy-lamport',
   title: "Chandy and Lamport's snapshots",

@@ -29,6 +29,7 @@ const boundedRing = (count: number, maxCounter: number): CheckConfiguration => (
     ),
 });
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'ewd998',
   title: 'Termination detection (EWD998)',

@@ -9,6 +9,7 @@ import { models } from './model.ts';
 import { mutants } from './mutants.ts';
 import { simulations } from './simulation.ts';
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'kerberos',
   title: 'Kerberos',

@@ -73,6 +73,7 @@ const modelConfiguration = (count: number, times: 'once' | 'always') => ({
   network: { order: 'fifo' as const },
 });
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'lamport-mutex',
   title: "Lamport's mutual exclusion",

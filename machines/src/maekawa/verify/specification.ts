@@ -80,6 +80,7 @@ const modelConfiguration = (count: number, times: ExternalRequest['times']) => (
   properties: [mutualExclusion],
 });
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'maekawa',
   title: "Maekawa's mutual exclusion",

@@ -128,6 +128,7 @@ function network(primary: number, count: number, input: object): readonly Member
   ];
 }
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'ntp',
   title: 'Network Time Protocol',

@@ -24,6 +24,7 @@ const simulation = (mode: ServerSettings['mode'], about: string): Simulation => 
   }),
 });
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'primary-backup',
   title: 'Primary and backups',

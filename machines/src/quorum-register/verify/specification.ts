@@ -28,6 +28,7 @@ const simulation = (name: string, about: string, settings: Partial<QuorumSetting
   },
 });
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'quorum-register',
   title: 'Quorum register',

@@ -92,6 +92,7 @@ const modelConfiguration = (count: number, times: ExternalRequest['times']) => (
   requestMayCome: isReleased,
 });
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'ricart-agrawala',
   title: "Ricart and Agrawala's mutual exclusion",

@@ -6,6 +6,7 @@ import { mutants } from './mutants.ts';
 import { shardServer } from './server.ts';
 import { swarm } from './swarm.ts';
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'shard-ownership',
   title: 'Shard ownership',

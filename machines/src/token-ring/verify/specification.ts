@@ -76,6 +76,7 @@ const isReleased = (asked: ExternalRequest, nodes: readonly NodeView[]) =>
 const isLast = ({ to, event }: ExternalRequest, { inFlight }: NetworkView) =>
   !('peer' in event && inFlight.some((message) => message.from === event.peer && message.to === to));
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'token-ring',
   title: 'Token ring',

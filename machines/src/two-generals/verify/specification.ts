@@ -60,6 +60,7 @@ export const attackConfiguration = (plan: AttackPlan, captures: number): CheckCo
 const TWO = { default: 2, min: 2, max: 2 };
 const PLAN = { messengers: 4 };
 
+/** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
   name: 'two-generals',
   title: 'Two generals',

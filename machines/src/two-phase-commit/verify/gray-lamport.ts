@@ -100,12 +100,14 @@ const resourceManagerMachine = setup({
   },
 });
 
+/** The transaction manager of Gray and Lamport's abstract two-phase commit. */
 export const transactionManager = defineProtocol({
   name: 'transaction-manager',
   machine: transactionManagerMachine,
   messages: { Prepared: prepared },
 });
 
+/** The resource manager of Gray and Lamport's abstract two-phase commit. */
 export const resourceManager = defineProtocol({
   name: 'resource-manager',
   machine: resourceManagerMachine,

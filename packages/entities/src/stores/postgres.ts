@@ -13,6 +13,7 @@ import { PostgresSet } from './postgres-set.ts';
 export type { PostgresClient, PostgresPool } from './postgres-pool.ts';
 export { postgresSchema };
 
+/** The options of `postgresStore`. */
 export interface PostgresStoreOptions {
   /** The schema of the store's tables and routines. It is created if missing. Default `synod`. */
   readonly schema?: string;

@@ -10,6 +10,7 @@ import { type EntityTableState, entityTableMachine } from './replicated-state.ts
 import { NO_LAYERS } from './row-layers.ts';
 import { FIRST_ROW_KEY, RowTable, RowTables } from './row-tables.ts';
 
+/** The options of `recoverStore`. */
 export interface RecoverStoreOptions {
   /** A system with the node's name and storage. It needs no transport. */
   readonly system: System;

@@ -25,6 +25,7 @@ import { openStoreMembers } from './store-members.ts';
 
 export { type RecoverStoreOptions, recoverStore } from './recover.ts';
 
+/** The options of `replicatedStore`. */
 export interface ReplicatedStoreOptions {
   /** The names of the other founding nodes. Ignored once the members are stored. */
   readonly peers: readonly string[];

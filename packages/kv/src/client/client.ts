@@ -35,7 +35,10 @@ const BACKUP_IDLE_MS = 45_000;
 
 const stream = v.custom<ReadableStream<Uint8Array>>((body) => typeof body === 'object' && body !== null);
 
-/** @throws SynodError `KV_ENDPOINT_INVALID`, `TOKEN_INVALID`. */
+/**
+ * Creates a client of the store's HTTP API. It retries a request on the other `endpoints` until its timeout.
+ * @throws SynodError `KV_ENDPOINT_INVALID`, `TOKEN_INVALID`.
+ */
 export function createKvClient(options: KvClientOptions): KvClient {
   const { timeoutMs = 10_000, tryTimeoutMs = 3_000, idleTimeoutMs, followLeaders = true } = options;
   const fetch = withHeaders(options.fetch ?? globalThis.fetch, options);

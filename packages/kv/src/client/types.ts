@@ -17,6 +17,7 @@ import type { KvPosition, Positioned } from '../position.ts';
 import type { KvEntry } from '../state.ts';
 import type { KvStatus } from '../status.ts';
 
+/** The options of `createKvClient`. */
 export interface KvClientOptions {
   /** The nodes' URLs, for example `http://127.0.0.1:7001`; one is enough, and more allow failover. */
   readonly endpoints: readonly string[];
@@ -39,6 +40,7 @@ export interface KvClientOptions {
   readonly fetch?: typeof globalThis.fetch;
 }
 
+/** The condition of a client's write. */
 export interface KvClientWrite {
   /** Write only if the key has this revision; 0: only if it does not exist. */
   readonly expected?: number;

@@ -17,6 +17,7 @@ import { withObservability } from './observed.ts';
 import type { KvCertificates } from './tls.ts';
 import type { KvUsers } from './users.ts';
 
+/** The options of `createKvServer`. */
 export interface KvServerOptions {
   readonly node: KvNode;
   /** The address at which to listen. Default `127.0.0.1`. */
@@ -82,7 +83,10 @@ const STALLED_MS = 45_000;
 /** How long `stop` waits for requests in progress, in milliseconds. */
 const GRACE_MS = 1_000;
 
-/** @throws SynodError `KV_USERS_INVALID` or `TLS_INVALID`. */
+/**
+ * Creates the HTTP server of a node of the store. It listens after `start`.
+ * @throws SynodError `KV_USERS_INVALID` or `TLS_INVALID`.
+ */
 export function createKvServer(options: KvServerOptions): KvServer {
   const { node, host = '127.0.0.1', port = 0, allowedHosts = [], requestTimeoutMs = 10_000 } = options;
   const { maxRequests = 256, maxWatches = 1_024, heartbeatMs = 2_000, onError = () => {} } = options;

@@ -4,6 +4,7 @@ import type { Observable } from 'rxjs';
 import type { KvNode, KvNodeOptions, KvOptions } from '../node.ts';
 import type { Routes } from './status.ts';
 
+/** The options of `createShardedKvNode`. */
 export interface ShardedKvNodeOptions extends KvNodeOptions {
   /** The number of shards, from 2 to 256. It is fixed when the store is created. */
   readonly shards: number;

@@ -11,6 +11,7 @@ import type { Lock, LockOptions } from './locks.ts';
 import { type LeaseAnswer, type LeaseCommand, type LeaseTable, leaseTableMachine } from './names.ts';
 import { type Singleton, singleton } from './singletons.ts';
 
+/** The options of `coordinate`. */
 export interface CoordinateOptions
   extends Pick<
     ReplicateOptions<LeaseTable, LeaseCommand, LeaseAnswer>,

@@ -6,6 +6,7 @@ import { type JobRun, MAX_RUNS } from './names.ts';
 import { earliestServingRun, wallTimeOf } from './times.ts';
 import { anySignal } from './waiting.ts';
 
+/** The options of `elect`. */
 export interface ElectOptions {
   /** Cancels the wait and aborts the job. */
   readonly signal?: AbortSignal;
@@ -26,6 +27,7 @@ export interface Leadership {
   readonly signal: AbortSignal;
 }
 
+/** The work that a node does while it leads. */
 export type LeaderJob<T> = (leadership: Leadership) => T | Promise<T>;
 
 interface ElectionParts {

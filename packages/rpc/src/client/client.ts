@@ -17,6 +17,7 @@ export interface PortableConnectOptions extends CallerPoolOptions {
   readonly token?: TokenSource;
 }
 
+/** A connection to a server. `call` has a typed function for each procedure. */
 export interface Client<P extends Procedures = Procedures> {
   /** A function for each procedure. */
   readonly call: Stubs<P>;

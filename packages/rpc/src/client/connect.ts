@@ -9,6 +9,7 @@ import { FRAME_OVERHEAD, MAX_RPC_VALUE_BYTES } from '../wire.ts';
 import { type Client, dialerFor, openClient, type PortableConnectOptions, type PortableTarget } from './client.ts';
 import { dialThread } from './dial-thread.ts';
 
+/** The options of `connect`. */
 export interface ConnectOptions extends PortableConnectOptions {
   /** Whether calls bypass the socket if the URL leads to this process. Default true. */
   readonly local?: boolean;
@@ -16,6 +17,7 @@ export interface ConnectOptions extends PortableConnectOptions {
   readonly tls?: ConnectionOptions;
 }
 
+/** The server that `connect` connects to. */
 export type ConnectTarget = PortableTarget | Thread;
 
 /**

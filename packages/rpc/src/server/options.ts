@@ -21,6 +21,7 @@ export interface ListenOptions {
   readonly maxConnections?: number;
 }
 
+/** The options of `serve`. */
 export interface ServeOptions extends PortableServeOptions, ListenOptions {
   /** Accepts calls from the thread at the other end; usually `parentPort`. */
   readonly thread?: Thread | null;

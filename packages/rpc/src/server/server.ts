@@ -10,6 +10,7 @@ export interface PortableServeOptions extends CalleeTableOptions {
   readonly system?: System;
 }
 
+/** A running server, which `serve` returns. */
 export interface Server {
   /** The server's URL, if it has a `port`. */
   readonly url: string | undefined;

@@ -44,6 +44,7 @@ export type DeployedMachine = {
   readonly cases?: PayloadOptions;
 } & ({ readonly address: string; readonly persist?: boolean } | { readonly entity: string; readonly id?: string });
 
+/** The options of `checkMachine`. */
 export interface AppOptions<TContext = unknown, TShared = unknown> {
   readonly properties?: readonly AppProperty<TContext, NoInfer<TShared>>[];
   /** Values for events, inputs and actors. Missing values are inferred. */

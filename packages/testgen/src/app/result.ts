@@ -24,6 +24,7 @@ export interface AppFailure extends MachineViolation, PropertyExplanation, AppRu
   readonly seed?: number;
 }
 
+/** The verdict of the check of an app, with its failing runs and its coverage. */
 export interface AppResult {
   /** `holds` applies within `bounds`, and with `seeds` only to the runs taken. */
   readonly verdict: 'holds' | 'violated' | 'unknown';

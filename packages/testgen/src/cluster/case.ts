@@ -39,6 +39,7 @@ export interface ClusterExpectation {
   readonly holds?: readonly string[];
 }
 
+/** One step of a cluster's test: an action, and what must follow from it. */
 export type ClusterStep = ClusterAction & ClusterExpectation;
 
 /** The expected initial state and output of a member. */

@@ -15,6 +15,7 @@ import { type DistinguishOptions, distinguishMutant } from './distinguish.ts';
 import { killedBy, recordTests, type TestRecording } from './killed.ts';
 import { type MachineMutant, type MutantOptions, mutantsOf } from './mutants.ts';
 
+/** The options of `mutationScore`. */
 export interface MutationOptions extends Omit<GenerateOptions, 'coverage'>, MutantOptions {
   /** The kinds of coverage to score separately. Default: all. Kinds without targets in the machine are skipped. */
   readonly coverage?: readonly CoverageKind[];
@@ -54,6 +55,7 @@ export interface SurvivingMutant {
   readonly pairs?: number;
 }
 
+/** The result of `mutationScore`: which mutants the tests detect, and which survive. */
 export interface MutationReport {
   readonly mutants: number;
   /** Mutants that were reached but behave like the original for all values tried. They are excluded from the scores. */

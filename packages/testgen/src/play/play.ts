@@ -12,6 +12,7 @@ import { StepObserver, type SystemLag } from './observer.ts';
 /** A test case without its name. */
 export type UnnamedTestCase = Omit<TestCase, 'name'>;
 
+/** The options of `play`. */
 export interface PlayOptions {
   /** The test runner's fixtures, which the adapter receives. It may declare only some of them, or none. */
   readonly fixtures?: object;

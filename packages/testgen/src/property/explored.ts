@@ -4,6 +4,7 @@ import type { Payloads } from '../subject.ts';
 import type { TestStep } from '../test-case.ts';
 import type { MachineProperty, MachineViolation, PropertyExplanation } from './property.ts';
 
+/** The options of `explore`. */
 export interface ExploreOptions {
   /** A real system to compare with the machine after each step. `errors` and `roundTrip` then default to false. */
   readonly adapter?: AnyAdapter;
@@ -55,6 +56,7 @@ export interface PropertyFailure extends MachineViolation, PropertyExplanation {
   readonly path: string;
 }
 
+/** The result of the random runs of `explore`. */
 export interface ExploreResult {
   readonly seed: number;
   readonly runs: number;

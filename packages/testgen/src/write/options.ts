@@ -17,6 +17,7 @@ export interface MachineImport {
   readonly recipe?: MachineRecipe;
 }
 
+/** The options of `writeTests`. */
 export interface FileOptions extends MachineImport {
   /** Default: `vitest`. */
   readonly runner?: TestRunner;

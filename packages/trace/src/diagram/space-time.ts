@@ -5,6 +5,7 @@ import { RowRenderer } from './drawing.ts';
 import { actorsOf, type DiagramColourRole, type DiagramRow, diagramRows, type RowOptions } from './rows.ts';
 import { type VisibleRowsOptions, visibleRows, withMessageNumbers, withoutRedundantSendRows } from './window.ts';
 
+/** The options of `spaceTime`. */
 export interface SpaceTimeOptions extends RowOptions, VisibleRowsOptions {
   /** Characters per line, at least 40. Default 100. */
   readonly width?: number;

@@ -7,6 +7,7 @@ import { CandidateStates, type InferBounds, type MatchFailure } from './candidat
 import type { Observation } from './observation.ts';
 import { invalidMappingError } from './template.ts';
 
+/** The options of `LogValidator`. */
 export interface LogOptions extends Partial<InferBounds> {}
 
 /** The first observation of a log that does not match the machine. */
@@ -29,6 +30,7 @@ export interface InferredEvent {
   readonly what: string;
 }
 
+/** Whether a machine allows an app's log, and how much of the log was checked. */
 export interface LogVerdict {
   /** False if a line does not match, or if no event, state or field was compared. */
   readonly valid: boolean;
