@@ -114,7 +114,7 @@ const forbidden = Object.entries(ALLOWED_IMPORTS).map(([folder, allowed]) => ({
 
 /** The runtime's modules that need Node. Its browser entry point is `runtime/src/browser.ts`. */
 const ON_NODE =
-  '^runtime/src/(index|wire-node|platform/node|faults/faulty-storage|storage/(?!(memory|memory-table|sorted-pages|storable|storage|storage-errors)[.])[^/]+|transport/(admission|app-server|guarded-transport|hosts|name-owners|server-tls|certificates|cluster-key|credentials|dial|identify|listener|opening-connections|mutual-tls|options|trust|websocket|ws-frame|ws-socket)[.])';
+  '^runtime/src/(index|internal|node-deprecated|wire-node|platform/node|faults/faulty-storage|storage/(?!(memory|memory-table|sorted-pages|storable|storage|storage-errors)[.])[^/]+|transport/(admission|app-server|guarded-transport|hosts|name-owners|server-tls|certificates|cluster-key|credentials|dial|identify|listener|opening-connections|mutual-tls|options|trust|websocket|ws-frame|ws-socket)[.])';
 
 module.exports = {
   forbidden: [
@@ -127,6 +127,13 @@ module.exports = {
       // This holds for tests too. They reach internals through packages/test-support.
       from: { path: '^((?:packages/)?[^/]+)/', pathNot: '^packages/test-support/' },
       to: { path: pattern(all), pathNot: '^$1/', dependencyTypes: ['local'] },
+    },
+    {
+      name: 'no-compatibility-files',
+      comment: "deprecated names are for users' programs; an entry re-exports them, and nothing imports them",
+      severity: 'error',
+      from: { pathNot: '/fixtures/released/|/src/(.*/)?(index|portable|browser|publisher|deprecated)[.]ts$' },
+      to: { path: 'deprecated[.]ts$' },
     },
     {
       name: 'runs-in-browsers',

@@ -466,9 +466,6 @@ importers:
       '@synod/cluster':
         specifier: workspace:^
         version: link:../cluster
-      '@synod/compiler':
-        specifier: workspace:^
-        version: link:../compiler
       '@synod/entities':
         specifier: workspace:^
         version: link:../entities
@@ -499,6 +496,9 @@ importers:
       '@synod/simulator':
         specifier: workspace:^
         version: link:../simulator
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       '@synod/testgen':
         specifier: workspace:^
         version: link:../testgen

@@ -16,6 +16,19 @@ const publicName = (text) =>
     .replaceAll('@synod/inspector/vite', 'synod/vite')
     .replaceAll('@synod/', 'synod/');
 
+/** Whether a key of a package's `exports` is only for the other packages. */
+const isUnpublished = (path) => /^\.\/internal(\/|$)/.test(path);
+
+/** Rewrites the imports of unpublished entries in `file` to relative paths, because `synod` has no subpaths for them. */
+const withRelativeInternals = (text, file, all) =>
+  text.replace(/(?<=['"])(@synod\/[\w-]+)\/internal(\/[\w/-]+)?(?=['"])/g, (_, name, rest = '') => {
+    const { to, manifest } = all.find((part) => part.manifest.name === name);
+    const target = manifest.exports[`./internal${rest}`] ?? manifest.exports['./internal/*'];
+    return relative(dirname(file), join(to, target.default.replace('/*', rest)))
+      .replaceAll('\\', '/')
+      .replace(/^(?!\.)/, './');
+  });
+
 /** The published packages, with their folders in the workspace and in `.package`. */
 const parts = async () =>
   (await publishedPackages()).map((part) => ({ ...part, to: `${OUT}/${part.manifest.name.slice('@synod/'.length)}` }));
@@ -26,15 +39,19 @@ export async function assemble() {
   // Tests leave temporary files in `dist`: `elements-…`, `readme-example-…`.
   const isWanted = (path) =>
     !/\.(map|tsbuildinfo)$|^test$|^(elements|readme-example)-/.test(basename(path)) && !isBundled(path);
-  for (const { from, to, manifest } of await parts())
+  const all = await parts();
+  for (const { from, to, manifest } of all)
     for (const file of manifest.files.filter((each) => each !== 'src' || from === 'machines'))
       await cp(join(root, from, file), join(root, to, file), { recursive: true, filter: isWanted });
   const { bundle } = await import('./bundle/build.mjs');
-  await bundle(await parts(), { forApps: true });
+  await bundle(all, { forApps: true });
   for (const file of await filesBelow(OUT)) {
     if (!/\.(js|ts)$/.test(file)) continue;
     const text = await readFile(join(root, file), 'utf8');
-    const changed = publicName(text).replace(/^\/\/# sourceMappingURL=.*\.d\.ts\.map\n?/m, '');
+    const changed = publicName(withRelativeInternals(text, file, all)).replace(
+      /^\/\/# sourceMappingURL=.*\.d\.ts\.map\n?/m,
+      '',
+    );
     if (changed !== text) await writeFile(join(root, file), changed);
   }
   await shareElk(join(root, OUT, 'inspector/dist'));
@@ -95,7 +112,7 @@ export async function mergedManifest() {
   );
   const exported = all.flatMap(({ to, manifest: { name, exports = {} } }) =>
     Object.entries(exports)
-      .filter(([path, target]) => path !== './package.json' && !isInternal(target))
+      .filter(([path, target]) => path !== './package.json' && !isUnpublished(path) && !isInternal(target))
       .map(([path, target]) => [publicName(name + path.slice(1)).replace(/^synod/, '.'), located(target, to)]),
   );
   const command = all.find(({ manifest }) => manifest.bin);

@@ -19,6 +19,9 @@ export const readsOwnPath = ({ code }) => /import\.meta\.(url|dirname|filename)/
  */
 const hasStatement = ({ code }) => /^(if|for|try) |^[\w.]+\(/m.test(code);
 
+/** The entries of one folder count as one. They list names of the same modules, and would only split their chunks. */
+const mainEntryOf = (id) => id.replace(/\/(internal|deprecated)\.ts$/, '/index.ts');
+
 /** A plugin that reads the graph of modules, and `nameOf`, which then gives each module's chunk as a path without extension. */
 export function chunksOf({ entries, partOf, distPathOf }) {
   const names = new Map();
@@ -30,7 +33,7 @@ export function chunksOf({ entries, partOf, distPathOf }) {
     for (const [id, importers] of entriesByModule(entries, modules, partOf)) {
       // A module that nothing imports stays in its own entry.
       if (modules.get(id).importers.length === 0) continue;
-      const key = JSON.stringify([importers, needsOf(id)]);
+      const key = JSON.stringify([[...new Set(importers.map(mainEntryOf))].sort(), needsOf(id)]);
       chunks.set(key, [...(chunks.get(key) ?? []), id]);
     }
     for (const ids of chunks.values()) {

@@ -1,4 +1,5 @@
-import { type Chart, chartOf, type GuardOutcome, SynodError, type TransitionRef } from '@synod/protocol';
+import { type Chart, chartOf, SynodError } from '@synod/protocol';
+import type { GuardOutcome, TransitionRef } from '@synod/protocol/internal';
 import type { AnyActorRef, AnyStateMachine, StateValue } from 'xstate';
 import { measureByCanvas } from '../page/chart/measure.ts';
 import { foldTargetOf, makeChartAccessible } from '../page/views/charts/accessibility.ts';

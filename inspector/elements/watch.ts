@@ -1,4 +1,4 @@
-import type { GuardOutcome, TransitionRef } from '@synod/protocol';
+import type { GuardOutcome, TransitionRef } from '@synod/protocol/internal';
 import {
   type ActorLike,
   asInspectionEvent,
@@ -6,8 +6,8 @@ import {
   type LogicDescription,
   ReportedGuards,
   type SnapshotLike,
-} from '@synod/protocol';
-import { timersOf, transitionsOf } from '@synod/statechart';
+} from '@synod/protocol/internal';
+import { timersOf, transitionsOf } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import type { ChartTimers } from './types.ts';
 

@@ -6,7 +6,8 @@ import { untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished, type TestContext } from 'vitest';
-import { type Recording, startInspector } from '../src/index.ts';
+import { startInspector } from '../src/index.ts';
+import type { Recording } from '../src/server/recording.ts';
 import { traces } from './export/traces.ts';
 import { lab } from './support/labs.ts';
 

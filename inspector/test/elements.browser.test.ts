@@ -3,7 +3,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Chart, chartOf, encodeTrace, type TraceRecord, traceHeader } from '@synod/protocol';
+import { type Chart, chartOf, encodeTrace, type TraceRecord } from '@synod/protocol';
+import { traceHeader } from '@synod/protocol/internal';
 import { recordElements, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import type { Locator, Page } from 'playwright-core';

@@ -4,7 +4,7 @@ import { gameMachine } from '@synod/examples/game';
 import { mediaPlayerMachine } from '@synod/examples/media-player';
 import { trafficLightMachine } from '@synod/examples/traffic-light';
 import type { TraceRecord } from '@synod/protocol';
-import { asInspectionEvent } from '@synod/protocol';
+import { asInspectionEvent } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, createActor, SimulatedClock } from 'xstate';

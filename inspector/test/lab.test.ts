@@ -1,8 +1,8 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
 import { fakeNote } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
-import type { Lab, LabRun } from '../src/index.ts';
 import type { LabServerFrame } from '../src/pure/system/lab.ts';
+import type { Lab, LabRun } from '../src/server/lab.ts';
 import { LabSession } from '../src/server/lab-session.ts';
 
 /** A fake lab in which each choice appends a record with its letter. */

@@ -1,5 +1,6 @@
 import { protocol as raft } from '@synod/machines/raft';
-import { chartOf, type ProtocolView, type TraceRecord } from '@synod/protocol';
+import { chartOf, type TraceRecord } from '@synod/protocol';
+import type { ProtocolView } from '@synod/protocol/internal';
 import { useBrowser } from '@synod/test-support/browser';
 import { connectPublisher } from '@synod/test-support/inspector';
 import { expect, it, onTestFinished } from 'vitest';

@@ -3,7 +3,8 @@
 import { useBrowser } from '@synod/test-support/browser';
 import { connectPublisher, fakeMemberReport, fakeSpawn } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type Controls, type InspectorOptions, type InspectorServer, startInspector } from '../src/index.ts';
+import { type InspectorOptions, type InspectorServer, startInspector } from '../src/index.ts';
+import type { Controls } from '../src/server/controls.ts';
 
 const open = useBrowser();
 const NODES = ['n1', 'n2', 'n3', 'n4'];

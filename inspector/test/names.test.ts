@@ -1,4 +1,4 @@
-import { ActorAddresses, isAddress } from '@synod/protocol';
+import { ActorAddresses, isAddress } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 

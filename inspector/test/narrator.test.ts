@@ -1,4 +1,5 @@
-import { chartOf, encodeTrace, faultBegins, faultEnds, type ProtocolView, type TraceRecord } from '@synod/protocol';
+import { chartOf, encodeTrace, type TraceRecord } from '@synod/protocol';
+import { faultBegins, faultEnds, type ProtocolView } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { Storyteller } from '../src/index.ts';

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { traceHeader } from '@synod/protocol';
+import { traceHeader } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { streamRunFile } from '../page/open/read-run.ts';
 

@@ -10,7 +10,9 @@ import { few } from '@synod/test-support/few';
 import type { Locator, Page } from 'playwright-core';
 import { SaxesParser } from 'saxes';
 import { expect, it, onTestFinished } from 'vitest';
-import { type Lab, type Recording, startInspector } from '../src/index.ts';
+import { startInspector } from '../src/index.ts';
+import type { Lab } from '../src/server/lab.ts';
+import type { Recording } from '../src/server/recording.ts';
 import { run, traces } from './export/traces.ts';
 import { lab } from './support/labs.ts';
 

@@ -1,6 +1,7 @@
 import { connectPage, fakeSpawn, fakeStep, httpGet, login, openTestSocket } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type Recording, startInspector } from '../src/index.ts';
+import { startInspector } from '../src/index.ts';
+import type { Recording } from '../src/server/recording.ts';
 
 const recording: Recording = {
   records: [fakeSpawn('n1'), ...Array.from({ length: 4_500 }, (_, index) => fakeStep('n1', 'green', index))],

@@ -1,4 +1,5 @@
-import { encodeTrace, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
+import { encodeTrace, type TraceRecord } from '@synod/protocol';
+import { VIEWER_LIMITS } from '@synod/protocol/internal';
 import { untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { ShardedTestCluster } from '@synod/test-support/kv/sharded-cluster';
 import { expect, it, onTestFinished } from 'vitest';

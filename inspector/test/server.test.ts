@@ -1,4 +1,5 @@
-import { describeFault, isSynodError, type TraceRecord, traceHeader } from '@synod/protocol';
+import { describeFault, isSynodError, type TraceRecord } from '@synod/protocol';
+import { traceHeader } from '@synod/protocol/internal';
 import {
   connectPage,
   connectPublisher,

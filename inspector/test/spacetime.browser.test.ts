@@ -1,7 +1,8 @@
 /** @module-tag exhaustive */
 
 import { readFile } from 'node:fs/promises';
-import { faultBegins, faultEnds, type TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import { faultBegins, faultEnds } from '@synod/protocol/internal';
 import { savePicture, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { connectPublisher, fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import type { Page } from 'playwright-core';

@@ -2,7 +2,8 @@
 
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { SourcePosition, TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import type { SourcePosition } from '@synod/protocol/internal';
 import { useBrowser } from '@synod/test-support/browser';
 import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { httpGet, openTestSocket, summariseRecord } from '@synod/test-support/inspector';

@@ -10,7 +10,7 @@ import { serveControl } from '@synod/cluster/launcher/control';
 import { createKvNode, createKvServer } from '@synod/kv';
 import { defineInterface, serve } from '@synod/rpc';
 import { createSystem, type WebSocketTransportOptions } from '@synod/runtime';
-import { packValue } from '@synod/runtime/wire';
+import { packValue } from '@synod/runtime/internal/wire';
 import { startNginx } from '@synod/test-support/nginx';
 import { createAuthority } from '@synod/test-support/transport/authority';
 import { afterTest, rawFrame, startNode } from '@synod/test-support/transport/support';

@@ -1,5 +1,6 @@
 import { upTo } from '@synod/protocol';
-import { mergeCoverage, simulate } from '@synod/simulator';
+import { simulate } from '@synod/simulator';
+import { mergeCoverage } from '@synod/simulator/internal';
 import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
 import { specification as chandyLamport } from '../src/chandy-lamport/index.ts';

@@ -1,5 +1,5 @@
 import { type Address, actorOf, type Message } from '@synod/protocol';
-import { DELIVER } from '@synod/statechart/host';
+import { DELIVER } from '@synod/statechart/internal/host';
 import type { Observable, Subscription } from 'rxjs';
 import type {
   AnyActorRef,

@@ -1,15 +1,5 @@
-import {
-  type Address,
-  actorOf,
-  assert,
-  type DurableState,
-  describeError,
-  type Message,
-  type MessageValidation,
-  type Protocol,
-  type SynodError,
-  type TraceEvent,
-} from '@synod/protocol';
+import { type Address, actorOf, assert, type Message, type Protocol, type SynodError } from '@synod/protocol';
+import { type DurableState, describeError, type MessageValidation, type TraceEvent } from '@synod/protocol/internal';
 import type { Observable } from 'rxjs';
 import type { EventObject } from 'xstate';
 import type { RecordedActor } from './cells/recorded-actor.ts';

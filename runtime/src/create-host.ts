@@ -1,4 +1,5 @@
-import { describeError, nodeOf, seedFrom } from '@synod/protocol';
+import { nodeOf } from '@synod/protocol';
+import { describeError, seedFrom } from '@synod/protocol/internal';
 import type { CellRegistry } from './cells/cells.ts';
 import type { CellHost } from './host.ts';
 import type { Reporter } from './log.ts';

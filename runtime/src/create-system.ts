@@ -1,4 +1,4 @@
-import { isName } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 import { checkClusterOptions } from './cluster/options.ts';
 import { NodeSystem } from './node-system.ts';
 import { readRules } from './rules.ts';

@@ -1,4 +1,5 @@
-import { type Address, actorOf, type DropReason, describeError, isSynodError } from '@synod/protocol';
+import { type Address, actorOf, isSynodError } from '@synod/protocol';
+import { type DropReason, describeError } from '@synod/protocol/internal';
 import type { Clock } from './clock.ts';
 import type { Directive } from './supervision.ts';
 import { printable } from './transport/text.ts';

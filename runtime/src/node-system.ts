@@ -1,5 +1,7 @@
-import type { Address, Envelope, FaultEvent, Message, Protocol, SnapshotRecipe, TraceRecord } from '@synod/protocol';
-import { address, assert, describeError, isActorName, isSynodError, type SnapshotEvent } from '@synod/protocol';
+import type { Address, Envelope, Message, Protocol, TraceRecord } from '@synod/protocol';
+import { address, assert, isSynodError } from '@synod/protocol';
+import type { FaultEvent, SnapshotEvent, SnapshotRecipe } from '@synod/protocol/internal';
+import { describeError, isActorName } from '@synod/protocol/internal';
 import type { Observable } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { type Actor, actorHandle } from './actor.ts';
@@ -149,18 +151,17 @@ export class NodeSystem implements System {
 
   /** Starts to join the cluster. The system keeps trying until it stops. */
   enter(options: ClusterOptions): Promise<void> {
-    const { clock, send } = this.#host;
     this.#member = address(options.membership.member.name, this.node);
     this.#cluster = new NodeCluster(options, {
       node: this.node,
       incarnationId: this.#incarnationId,
-      clock,
+      clock: this.#host.clock,
       transport: this.#transport,
       spawn: async ({ name, protocol }, input, emitted, restarted) => {
         const cell = await this.#start(name, protocol, { input: { ...input } }, emitted);
         cell.service = { owner: this.#embedder, restarted };
       },
-      send: (to, message) => send(this.#embedder, to, message),
+      send: (to, message) => this.#host.send(this.#embedder, to, message),
       deliver: (envelope) => this.post.deliver(envelope),
       isAlive: (actor) => this.#cells.has(actor),
       nodeEnded: (node, reason) => this.#watches.nodeEnded(node, reason),

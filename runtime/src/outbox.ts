@@ -1,4 +1,4 @@
-import type { ActorOutput } from '@synod/protocol';
+import type { ActorOutput } from '@synod/protocol/internal';
 
 const NONE: readonly ActorOutput[] = [];
 

@@ -1,4 +1,5 @@
-import { type Address, actorOf, address, isName, type Message, nodeOf, SynodError } from '@synod/protocol';
+import { type Address, actorOf, address, type Message, nodeOf, SynodError } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { isAskName, type PendingAsks } from './asks.ts';
 import { SYSTEM_ACTOR } from './watches.ts';

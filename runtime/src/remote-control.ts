@@ -1,4 +1,4 @@
-import { isActorName } from '@synod/protocol';
+import { isActorName } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 const name = v.pipe(v.string(), v.check(isActorName));

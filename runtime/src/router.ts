@@ -1,13 +1,5 @@
-import {
-  type Address,
-  actorOf,
-  address,
-  type DropReason,
-  type Envelope,
-  type Message,
-  nodeOf,
-  SynodError,
-} from '@synod/protocol';
+import { type Address, actorOf, address, type Envelope, type Message, nodeOf, SynodError } from '@synod/protocol';
+import type { DropReason } from '@synod/protocol/internal';
 import { isAskName, type PendingAsks } from './asks.ts';
 import type { Cell } from './cell.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';

@@ -1,4 +1,5 @@
-import { actorOf, type Envelope, isActorName, nodeOf, SynodError } from '@synod/protocol';
+import { actorOf, type Envelope, nodeOf, SynodError } from '@synod/protocol';
+import { isActorName } from '@synod/protocol/internal';
 import type { PendingAsks } from './asks.ts';
 import { printable } from './transport/text.ts';
 import { SYSTEM_ACTOR } from './watches.ts';

@@ -1,4 +1,5 @@
-import { type Address, describeError, withoutSecrets } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { describeError, withoutSecrets } from '@synod/protocol/internal';
 import type { Subscription } from 'rxjs';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { Cell } from './cell.ts';

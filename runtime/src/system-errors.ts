@@ -1,4 +1,5 @@
-import { type Address, describeError, SynodError } from '@synod/protocol';
+import { type Address, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 
 export const nameInvalidError = (what: 'a node' | 'an actor', name: string) => {
   const advice =

@@ -1,4 +1,5 @@
-import type { Address, FaultEvent, Message, Protocol, SnapshotRecipe, TraceRecord } from '@synod/protocol';
+import type { Address, Message, Protocol, TraceRecord } from '@synod/protocol';
+import type { FaultEvent, SnapshotRecipe } from '@synod/protocol/internal';
 import type { Observable } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import type { Actor } from './actor.ts';

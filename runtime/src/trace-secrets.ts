@@ -1,4 +1,5 @@
-import { type Address, actorOf, areThereSecrets, nodeOf, redactRecord, type TraceEvent } from '@synod/protocol';
+import { type Address, actorOf, nodeOf } from '@synod/protocol';
+import { areThereSecrets, redactRecord, type TraceEvent } from '@synod/protocol/internal';
 
 type SecretsByActor = ReadonlyMap<string, { readonly secrets: readonly string[] | undefined }>;
 

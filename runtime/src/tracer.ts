@@ -1,5 +1,6 @@
 import { type VectorClock, vectorMerge } from '@synod/clocks';
-import { type Address, nodeOf, type TraceBase, type TraceEvent, type TraceRecord } from '@synod/protocol';
+import { type Address, nodeOf, type TraceRecord } from '@synod/protocol';
+import type { TraceBase, TraceEvent } from '@synod/protocol/internal';
 import { map, Observable, Subject } from 'rxjs';
 import type { Clock } from './clock.ts';
 import { ClockPruner } from './clock-pruner.ts';

@@ -1,4 +1,5 @@
-import { assert, VirtualTimers } from '@synod/protocol';
+import { assert } from '@synod/protocol';
+import { VirtualTimers } from '@synod/protocol/internal';
 import { afterMicrotasks } from '#platform';
 import type { Clock } from './clock.ts';
 

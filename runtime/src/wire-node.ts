@@ -1,8 +1,4 @@
 // The Node-only counterpart of `wire.ts`: transport internals for other packages of Synod.
-
-import type { CertificateCheck } from './transport/certificates.ts';
-import { WS_CLOSE_OPTIONS } from './transport/ws-socket.ts';
-
 export { Reporter } from './log.ts';
 export { copyInto } from './platform/node.ts';
 export { type CertificateCheck, type Certificates, certifiedBy, readCertificates } from './transport/certificates.ts';
@@ -13,9 +9,3 @@ export { endsOf } from './transport/opening-connections.ts';
 export { readOptions } from './transport/options.ts';
 export { printable } from './transport/text.ts';
 export { WS_CLOSE_OPTIONS, WsSocket } from './transport/ws-socket.ts';
-
-/** @deprecated Use `CertificateCheck`. */
-export type Certified = CertificateCheck;
-
-/** @deprecated Use `WS_CLOSE_OPTIONS`. */
-export const CLOSING = WS_CLOSE_OPTIONS;

@@ -1,8 +1,6 @@
 // The parts of the transports that other packages of Synod build on, without the actor system. They may change in any release.
 export type { TrackedAskOptions } from './asks.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
-export type { Line, Settings } from './deprecated.ts';
-export { MAX_TOKEN } from './deprecated.ts';
 export { Tracer } from './tracer.ts';
 export { Backoff, DEFAULT_BACKOFF } from './transport/backoff.ts';
 export { ANYBODY } from './transport/broadcast.ts';

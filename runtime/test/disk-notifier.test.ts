@@ -1,7 +1,8 @@
 import { BehaviorSubject } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
-import { createMemoryStorage, createSystem, createVirtualClock, type StorageCondition } from '../src/index.ts';
+import { createMemoryStorage, createSystem, createVirtualClock } from '../src/index.ts';
+import type { StorageCondition } from '../src/storage/storage.ts';
 
 const careful = createMachine({
   initial: 'free',

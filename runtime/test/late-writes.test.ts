@@ -2,7 +2,8 @@ import { emptyDirectory } from '@synod/test-support/command/synod';
 import { Subject } from 'rxjs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { createLmdbStorage, createMemoryStorage, type MemoryStorage } from '../src/index.ts';
+import { createLmdbStorage, createMemoryStorage } from '../src/index.ts';
+import type { MemoryStorage } from '../src/storage/memory.ts';
 import { crashable, throws } from './support.ts';
 
 const persist = { persist: true };

@@ -1,13 +1,8 @@
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { setup } from 'xstate';
-import {
-  createMemoryNetwork,
-  createMemoryStorage,
-  createVirtualClock,
-  type RemoteSnapshot,
-  type System,
-} from '../src/index.ts';
+import { createMemoryNetwork, createMemoryStorage, createVirtualClock, type System } from '../src/index.ts';
+import type { RemoteSnapshot } from '../src/remote.ts';
 import { counter, type counterMachine, ofType, traced } from './support.ts';
 
 /** Two nodes: `b` runs actors, `a` looks at them. */

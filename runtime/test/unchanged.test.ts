@@ -1,4 +1,5 @@
-import { nodeOf, perform, receivedAt, senderOf, sendToActor, withSender } from '@synod/protocol';
+import { nodeOf, receivedAt, senderOf, sendToActor, withSender } from '@synod/protocol';
+import { perform } from '@synod/protocol/internal';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 import {

@@ -1,5 +1,6 @@
-import { SynodError, TRACE_VERSION } from '@synod/protocol';
-import { FILE_LIMITS, type FileLimit, formatOf, LineReader, parseJson } from '@synod/trace';
+import { SynodError } from '@synod/protocol';
+import { TRACE_VERSION } from '@synod/protocol/internal';
+import { FILE_LIMITS, type FileLimit, formatOf, LineReader, parseJson } from '@synod/trace/internal';
 
 /** Size limit in bytes for replay files and counterexamples, which are parsed at once. Traces are streamed and have no limit. */
 const MAX_WHOLE_BYTES = 256 * 1024 * 1024;

@@ -1,4 +1,5 @@
-import type { Chart, ChartState } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState } from '@synod/protocol/internal';
 import { isRecordObject } from '../../src/pure/lists.ts';
 import { noTimers, noTransitionCounts } from '../../src/pure/system/activity.ts';
 import type { SeenMember } from '../../src/pure/system/members.ts';

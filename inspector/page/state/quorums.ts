@@ -1,4 +1,4 @@
-import { affectsLink, isPartitioned, type QuorumView } from '@synod/protocol';
+import { affectsLink, isPartitioned, type QuorumView } from '@synod/protocol/internal';
 import { topLevelStateText } from '../../src/pure/chart/active.ts';
 import { isRecordObject, readTraceList, stringsOf } from '../../src/pure/lists.ts';
 import { byName } from '../../src/pure/system/by-name.ts';

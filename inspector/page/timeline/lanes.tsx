@@ -1,5 +1,5 @@
 import { computed, effect } from '@preact/signals';
-import { isStatusChart } from '@synod/protocol';
+import { isStatusChart } from '@synod/protocol/internal';
 import { useEffect, useRef } from 'preact/hooks';
 import { topStateKey, topStateValue } from '../../src/pure/spacetime/hues.ts';
 import { FONT_FAMILY } from '../../src/pure/spacetime/pen.ts';

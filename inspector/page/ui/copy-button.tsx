@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import { describeError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import { notice } from '../state/store.ts';
 
 const CONFIRMATION_MS = 1_500;

@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import { describeError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import { type OmittedValue, omittedValueUrl } from '../../src/pure/app/values.ts';
 import { notice, recording } from '../state/store.ts';
 import { type LoadedParts, withLoadedParts } from './omitted.ts';

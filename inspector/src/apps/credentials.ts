@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER } from '@synod/protocol';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 
 const NAME =
   /(token|secret|password([-_]?(confirm(ation)?|repeat|\d))?|passwd|passphrase|authorization|cookie|credential|(api|access|private|secret)[-_]?key|card[-_]?number|cv[vc]|^(pin|otp|jwt))s?$/i;

@@ -1,4 +1,5 @@
-import { isObject, SECRET_PLACEHOLDER, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { isObject, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 import { decodeFieldName, isTaggedValue } from '../pure/app/values.ts';
 
 /** Restores a recorded value that the page sends again. @throws SynodError `EVENT_REFUSED` if the record lacks a part of it. */

@@ -4,7 +4,7 @@ import {
   isPlainObject,
   type SourcePosition,
   type TracedGuard,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import { callerOf } from './stack.ts';
 
 /** A read whose value is not yet encoded. `holders` has the object that holds each key of the path. */

@@ -1,4 +1,5 @@
-import { asInspectionEvent, assert, describeError, isName, SynodError, traceHeader } from '@synod/protocol';
+import { assert, SynodError } from '@synod/protocol';
+import { asInspectionEvent, describeError, isName, traceHeader } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { EventObject, InspectionEvent } from 'xstate';
 import { openSocket } from '#socket';

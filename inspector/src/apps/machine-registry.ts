@@ -1,4 +1,4 @@
-import type { MachineExport, NamedAction } from '@synod/protocol';
+import type { MachineExport, NamedAction } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 
 /** The name of the global symbol under which the Vite plugin registers machines, by their `config`. */

@@ -1,13 +1,13 @@
+import type { TraceRecord } from '@synod/protocol';
 import {
   type ActorLike,
   ActorObserver,
   describeLogic,
   preferredActorName,
   type TraceEvent,
-  type TraceRecord,
   type XStateInspectionEvent,
-} from '@synod/protocol';
-import { relayFunctionOf } from '@synod/statechart';
+} from '@synod/protocol/internal';
+import { relayFunctionOf } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
 import { explainGuard } from './guard-reads.ts';
 import { machineExportOf, namedActionsOf } from './machine-registry.ts';

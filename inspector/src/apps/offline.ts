@@ -1,4 +1,5 @@
-import type { TraceRecord, XStateInspectionEvent } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import type { XStateInspectionEvent } from '@synod/protocol/internal';
 import type { InspectionEvent } from 'xstate';
 import { connectionRecord } from '../pure/system/state.ts';
 import { AppObserver } from './observer.ts';

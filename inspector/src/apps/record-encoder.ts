@@ -1,4 +1,4 @@
-import type { TracedGuard, TraceEvent } from '@synod/protocol';
+import type { TracedGuard, TraceEvent } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { withoutCredentials } from './credentials.ts';
 import type { RawRead } from './guard-reads.ts';

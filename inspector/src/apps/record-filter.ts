@@ -1,4 +1,5 @@
-import { type Address, actorOf, type TraceEvent } from '@synod/protocol';
+import { type Address, actorOf } from '@synod/protocol';
+import type { TraceEvent } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { EVENTS_FILTERED } from '../pure/app/run.ts';
 import type { RecordingOptions } from './options.ts';

@@ -1,4 +1,5 @@
-import type { TraceEvent, TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import type { TraceEvent } from '@synod/protocol/internal';
 
 /** Creates an app's trace records. The app is one process, so its vector clock is just the record count. */
 export class AppRecorder {

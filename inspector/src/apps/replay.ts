@@ -1,5 +1,6 @@
-import { type ActorLike, logicKindOf, preferredActorName, SynodError, timersOf } from '@synod/protocol';
-import { filterActorActions } from '@synod/statechart';
+import { SynodError } from '@synod/protocol';
+import { type ActorLike, logicKindOf, preferredActorName, timersOf } from '@synod/protocol/internal';
+import { filterActorActions } from '@synod/statechart/internal';
 import type {
   AnyActor,
   AnyActorLogic,

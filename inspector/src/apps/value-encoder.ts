@@ -1,4 +1,4 @@
-import { describeError, isPlainObject, SECRET_PLACEHOLDER } from '@synod/protocol';
+import { describeError, isPlainObject, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 import * as xstate from 'xstate';
 import {
   type EncodedFields,

@@ -1,18 +1,16 @@
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import type { Chart } from '@synod/protocol';
-import type { ChartDetail, Drawing } from '../pure/chart/drawing.ts';
+import type { Drawing } from '../pure/chart/drawing.ts';
 import type { Elk } from '../pure/chart/elk.ts';
 import { type ChartLayoutOptions, layoutChart } from '../pure/chart/layout.ts';
-import type { ChartHighlights } from '../pure/chart/picture.ts';
-import type { ChartSvgOptions } from '../pure/chart/svg.ts';
 import { estimateTextWidth } from '../pure/chart/text.ts';
 
-export { activeStates, formatStateValue } from '../pure/chart/active.ts';
-export type { ChartDetail, Drawing } from '../pure/chart/drawing.ts';
+export { formatStateValue } from '../pure/chart/active.ts';
+export type { Drawing } from '../pure/chart/drawing.ts';
 export { chartHighlightsOf } from '../pure/chart/marks.ts';
-export type { ChartHighlights } from '../pure/chart/picture.ts';
 export { type ChartSvgOptions, svgOf } from '../pure/chart/svg.ts';
+export * from './deprecated.ts';
 
 /** The page's style sheets, for `svgOf`. */
 export async function chartStyles(): Promise<string> {
@@ -36,11 +34,3 @@ export async function drawChart(
   elk ??= loadElk();
   return layoutChart(chart, { elk, measure: estimateTextWidth, detail, ...options });
 }
-
-/** @deprecated Use `ChartDetail`. */
-export type Detail = ChartDetail;
-/** @deprecated Use `ChartHighlights`. */
-export type Marks = ChartHighlights;
-/** @deprecated Use `ChartSvgOptions`. */
-export type Look = ChartSvgOptions;
-export * from './deprecated.ts';

@@ -1,4 +1,5 @@
-import type { Chart, ChartState, ChartTransition } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState, ChartTransition } from '@synod/protocol/internal';
 import { descendantsOf, historyKind, invokesOf } from './chart-parts.ts';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';
 import { triggerText } from './text.ts';

@@ -1,4 +1,5 @@
-import { describeFault, describeState, SynodError, type TraceRecord, truncateText } from '@synod/protocol';
+import { describeFault, SynodError, type TraceRecord } from '@synod/protocol';
+import { describeState, truncateText } from '@synod/protocol/internal';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';
 import { eventName, eventWithFields, lostMessageText } from './text.ts';
 

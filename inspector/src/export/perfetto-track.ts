@@ -1,4 +1,4 @@
-import { describeState } from '@synod/protocol';
+import { describeState } from '@synod/protocol/internal';
 
 /** A slice on a thread's track. Times are in microseconds. */
 export interface PerfettoSlice {

@@ -1,4 +1,5 @@
-import { type DropReason, describeFault, plainJson, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
+import { describeFault, type TraceRecord } from '@synod/protocol';
+import { type DropReason, plainJson, VIEWER_LIMITS } from '@synod/protocol/internal';
 import { hashToNumberId } from './hash.ts';
 import { type PerfettoSlice, PerfettoTrack } from './perfetto-track.ts';
 import { eventName, lostMessageText } from './text.ts';

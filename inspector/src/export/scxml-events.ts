@@ -1,4 +1,4 @@
-import type { ChartTransition } from '@synod/protocol';
+import type { ChartTransition } from '@synod/protocol/internal';
 
 // Event names in SCXML: names are dot-separated tokens, and a descriptor matches by prefix.
 

@@ -1,4 +1,5 @@
-import type { Chart, ChartState, ChartTransition } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState, ChartTransition } from '@synod/protocol/internal';
 import { historyKind, invokesOf, statesOf } from './chart-parts.ts';
 import { prefixMatches, scxmlEventName, sortedForScxml } from './scxml-events.ts';
 import { XmlIds, xmlComment, xmlElement } from './xml.ts';

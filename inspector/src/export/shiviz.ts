@@ -1,4 +1,5 @@
-import { SynodError, type VectorTimestamp } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import type { VectorTimestamp } from '@synod/protocol/internal';
 import { partitionPoint } from '../pure/partition-point.ts';
 import { assertReiterable, type Records } from './records.ts';
 import { recordSentence } from './text.ts';

@@ -1,4 +1,5 @@
-import { type ChartTransition, describeEvent, describeFault, describeState, type TraceRecord } from '@synod/protocol';
+import { describeFault, type TraceRecord } from '@synod/protocol';
+import { type ChartTransition, describeEvent, describeState } from '@synod/protocol/internal';
 
 // Text formatting shared by all export formats.
 

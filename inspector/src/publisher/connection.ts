@@ -1,4 +1,5 @@
-import { encodeTrace, type TraceHeader, type TraceRecord } from '@synod/protocol';
+import { encodeTrace, type TraceRecord } from '@synod/protocol';
+import type { TraceHeader } from '@synod/protocol/internal';
 import { readWatchFrame } from '../apps/back-channel.ts';
 import { LineStream, type PublisherSocket } from './stream.ts';
 

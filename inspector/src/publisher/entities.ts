@@ -1,4 +1,5 @@
-import { type Address, actorOf, describeError, type TraceRecord } from '@synod/protocol';
+import { type Address, actorOf, type TraceRecord } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { tryParseJson } from '../json.ts';
 import {

@@ -1,11 +1,12 @@
-import { traceHeader } from '@synod/protocol';
+import { traceHeader } from '@synod/protocol/internal';
 import { WebSocket } from 'ws';
 import { ON_DEMAND_FIELD } from '../apps/back-channel.ts';
 import { type Publisher, publish, type TraceSource } from './connection.ts';
 import { EntityPublisher } from './entities.ts';
 import type { PublisherSocket } from './stream.ts';
 
-export type { Publisher, TraceSource } from './connection.ts';
+export type { Publisher } from './connection.ts';
+export * from './deprecated.ts';
 
 /** The options of `publishTrace`. */
 export interface PublishOptions {
@@ -37,6 +38,3 @@ export function publishTrace({ url, token, node, about = {}, trace$, entities = 
     waits: true,
   });
 }
-
-/** @deprecated Use `TraceSource`. */
-export type Traced = TraceSource;

@@ -1,4 +1,5 @@
-import { encodeTrace, type TraceHeader, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
+import { encodeTrace, type TraceRecord } from '@synod/protocol';
+import { type TraceHeader, VIEWER_LIMITS } from '@synod/protocol/internal';
 
 /** The subset of the WebSocket API that a publisher needs, in browsers and Node. */
 export interface PublisherSocket {

@@ -1,4 +1,5 @@
-import type { SourcePosition, TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import type { SourcePosition } from '@synod/protocol/internal';
 import type { AppRun } from '../pure/app/run.ts';
 
 /** What a dev server knows about an app's source files. */

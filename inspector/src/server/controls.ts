@@ -1,4 +1,5 @@
-import { type FaultEvent, faultBegins, faultEnds, type LinkFault, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { type FaultEvent, faultBegins, faultEnds, type LinkFault } from '@synod/protocol/internal';
 import type { ControlFrame } from '../pure/system/control-frame.ts';
 import {
   CONTROLS,

@@ -1,4 +1,5 @@
-import { describeError, isSynodError, SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import {
   type LabBranch,

@@ -1,4 +1,5 @@
-import { describeError, isSynodError, nodeOf, SynodError } from '@synod/protocol';
+import { isSynodError, nodeOf, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import { tryParseJson } from '../json.ts';

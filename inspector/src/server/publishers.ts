@@ -1,15 +1,5 @@
-import {
-  type Address,
-  assert,
-  decodeTrace,
-  describeError,
-  isName,
-  isSynodError,
-  nodeOf,
-  SynodError,
-  type TraceHeader,
-  type TraceRecord,
-} from '@synod/protocol';
+import { type Address, assert, decodeTrace, isSynodError, nodeOf, SynodError, type TraceRecord } from '@synod/protocol';
+import { describeError, isName, type TraceHeader } from '@synod/protocol/internal';
 import type { RawData, WebSocket } from 'ws';
 import type { EventObject } from 'xstate';
 import { encodeEventFrame, encodeWatchFrame, ON_DEMAND_FIELD } from '../apps/back-channel.ts';

@@ -1,4 +1,5 @@
-import { encodeTrace, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
+import { encodeTrace, type TraceRecord } from '@synod/protocol';
+import { VIEWER_LIMITS } from '@synod/protocol/internal';
 import { tryParseJson } from '../json.ts';
 import { isAppStart } from '../pure/app/run.ts';
 import type { Verdicts } from '../pure/system/verdicts.ts';

@@ -1,7 +1,8 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { type Address, assert, type FaultEvent } from '@synod/protocol';
+import { type Address, assert } from '@synod/protocol';
+import type { FaultEvent } from '@synod/protocol/internal';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { EventObject } from 'xstate';
 import { type FaultState, noFaults } from '../pure/system/controls.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { describeError, isName } from '@synod/protocol';
+import { describeError, isName } from '@synod/protocol/internal';
 import type { RawData, WebSocket } from 'ws';
 import { readStatelyFrame } from '../apps/stately/frames.ts';
 import { StatelyTranslator } from '../apps/stately/translator.ts';

@@ -1,7 +1,8 @@
 import type { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { describeError, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { ViteDevServer } from 'vite';
 import { AccessControl, hasOwnHostName, hostOf, isOurOrigin, type Session } from '../server/access.ts';
 import { sendText } from '../server/http.ts';

@@ -3,7 +3,8 @@
 import type { TraceRecord } from '@synod/protocol';
 import { isRelease } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
-import { otel, perfetto, type Records, shiviz } from '../../src/export/index.ts';
+import { otel, perfetto, shiviz } from '../../src/export/index.ts';
+import type { Records } from '../../src/export/records.ts';
 
 // Release runs use a million records, to check that an export's memory does not grow with them.
 const RECORDS = isRelease ? 1_000_000 : 40_000;

@@ -1,8 +1,10 @@
 /** @module-tag exhaustive */
 
-import { AssertionError, type TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import { AssertionError } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { SHIVIZ_PATTERN, select, shiviz } from '../../src/export/index.ts';
+import { select, shiviz } from '../../src/export/index.ts';
+import { SHIVIZ_PATTERN } from '../../src/export/shiviz.ts';
 import { groupBy, NAMES, traceOfNames, traces } from './traces.ts';
 
 interface Event {

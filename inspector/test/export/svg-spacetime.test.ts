@@ -2,7 +2,8 @@ import { isSynodError, type TraceRecord } from '@synod/protocol';
 import { SaxesParser } from 'saxes';
 import { describe, expect, it } from 'vitest';
 import { chartStyles } from '../../src/chart/index.ts';
-import { type SvgSpacetimeOptions, select, svgSpacetime } from '../../src/export/index.ts';
+import { select, svgSpacetime } from '../../src/export/index.ts';
+import type { SvgSpacetimeOptions } from '../../src/export/svg-spacetime.ts';
 import { themeValues } from '../../src/pure/theme.ts';
 import { NAMES, traceOfNames, traces } from './traces.ts';
 

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { Lab } from '../../src/index.ts';
+import type { Lab } from '../../src/server/lab.ts';
 
 /** A fake lab with three fixed states, just enough to render the views. */
 export function lab(records: readonly TraceRecord[], text = 'or not'): Lab {

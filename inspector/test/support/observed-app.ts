@@ -1,4 +1,5 @@
-import { asInspectionEvent, decodeTrace, type TraceRecord } from '@synod/protocol';
+import { decodeTrace, type TraceRecord } from '@synod/protocol';
+import { asInspectionEvent } from '@synod/protocol/internal';
 import { type ActorOptions, type AnyActorRef, type AnyStateMachine, createActor } from 'xstate';
 import { AppObserver } from '../../src/apps/observer.ts';
 import type { RecordingOptions } from '../../src/apps/options.ts';

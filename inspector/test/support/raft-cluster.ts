@@ -1,5 +1,6 @@
 import { protocol as raft } from '@synod/machines/raft';
-import { addLinkFault, type LinkFault, type TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import { addLinkFault, type LinkFault } from '@synod/protocol/internal';
 import {
   createFaultyTransport,
   createSkewedClock,
@@ -10,8 +11,10 @@ import {
 } from '@synod/runtime';
 import { onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
-import { type Controls, type InspectorServer, type PartitionGroups, startInspector } from '../../src/index.ts';
+import { type InspectorServer, startInspector } from '../../src/index.ts';
 import { publishTrace } from '../../src/publisher/publisher.ts';
+import type { PartitionGroups } from '../../src/pure/system/controls.ts';
+import type { Controls } from '../../src/server/controls.ts';
 
 /** A Raft cluster in this process, over real sockets, that accepts faults from the inspector's page. */
 export async function raftCluster(names: readonly string[]) {

@@ -1,4 +1,3 @@
-export type { CausalContext, CausalInput, Delivered } from './context.ts';
+export * from './deprecated.ts';
 export { causal } from './machine.ts';
-export type { CausalEvent, CausalMessage } from './messages.ts';
 export { specification } from './verify/specification.ts';

@@ -1,4 +1,5 @@
-import { type Address, isAddress, type Received } from '@synod/protocol';
+import type { Address, Received } from '@synod/protocol';
+import { isAddress } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 const member = v.custom<Address>((value) => typeof value === 'string' && isAddress(value));

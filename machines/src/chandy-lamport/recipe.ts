@@ -1,4 +1,5 @@
-import { assert, isName, type SnapshotRecipe } from '@synod/protocol';
+import { assert } from '@synod/protocol';
+import { isName, type SnapshotRecipe } from '@synod/protocol/internal';
 import { recorder } from './recorder.ts';
 
 /** The options of `chandyLamport`. */

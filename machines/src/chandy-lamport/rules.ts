@@ -1,4 +1,5 @@
-import { type Address, type ChannelMessage, type HostInput, rulesFor, type SnapshotEvent } from '@synod/protocol';
+import { type Address, type HostInput, rulesFor } from '@synod/protocol';
+import type { ChannelMessage, SnapshotEvent } from '@synod/protocol/internal';
 import type { Marker, ProcessEvent, Transfer } from './messages.ts';
 
 /** A process's recording for one snapshot. */

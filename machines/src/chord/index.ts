@@ -1,5 +1,4 @@
-export type { ChordContext, ChordEmitted, ChordInput, KeyFailed, KeyFound } from './context.ts';
-export { type Identifier, identifierOf, inRange } from './identifiers.ts';
+export type { ChordInput } from './context.ts';
+export * from './deprecated.ts';
 export { chord } from './machine.ts';
-export type { ChordEvent, ChordMessage, Item } from './messages.ts';
 export { specification } from './verify/specification.ts';

@@ -1,3 +1,3 @@
-export { type SafraContext, type SafraInput, safra, type Terminated } from './machine.ts';
-export type { SafraEvent, SafraMessage } from './messages.ts';
+export * from './deprecated.ts';
+export { safra } from './machine.ts';
 export { specification } from './verify/specification.ts';

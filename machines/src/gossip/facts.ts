@@ -248,6 +248,3 @@ export function ageFacts(life: OwnerFacts): OwnerFacts | undefined {
   if (life.forgotten === 0) return withoutOldCertificates(life);
   return life.forgotten === 1 ? undefined : { ...life, forgotten: life.forgotten - 1 };
 }
-
-/** @deprecated Use `OwnerFacts`. */
-export type Life = OwnerFacts;

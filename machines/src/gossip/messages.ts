@@ -1,4 +1,5 @@
-import { type GossipRequest, isName, type Received } from '@synod/protocol';
+import type { Received } from '@synod/protocol';
+import { type GossipRequest, isName } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import {
   MAX_COUNT,

@@ -1,4 +1,4 @@
-import type { ServiceRecipe } from '@synod/protocol';
+import type { ServiceRecipe } from '@synod/protocol/internal';
 import type { AntiEntropySettings, ReplicaInput } from './context.ts';
 import { replicaProtocol } from './protocol.ts';
 

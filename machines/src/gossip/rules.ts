@@ -1,4 +1,5 @@
-import { type MembershipRefused, nextRandom } from '@synod/protocol';
+import { nextRandom } from '@synod/protocol';
+import type { MembershipRefused } from '@synod/protocol/internal';
 import type { ReplicaContext } from './context.ts';
 import { sendUpdate } from './deliver.ts';
 import * as facts from './facts.ts';

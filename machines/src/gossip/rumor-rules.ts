@@ -1,4 +1,5 @@
-import { type Address, type MembershipRefused, nextRandom, rulesFor } from '@synod/protocol';
+import { type Address, nextRandom, rulesFor } from '@synod/protocol';
+import type { MembershipRefused } from '@synod/protocol/internal';
 import { MAX_RUMOR_LENGTH } from './limits.ts';
 import type { RumorEvent, RumorMessage } from './messages.ts';
 import { drawPeers } from './peers.ts';

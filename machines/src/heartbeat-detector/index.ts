@@ -1,8 +1,4 @@
-export type { DetectorContext, DetectorInput } from './context.ts';
-export { type HeartContext, type HeartInput, heartMachine, heartProtocol } from './heart.ts';
-export { detectorMachine } from './machine.ts';
-export type { DetectorMessage, Heartbeat } from './messages.ts';
+export * from './deprecated.ts';
+export { heartProtocol } from './heart.ts';
 export { detectorProtocol } from './protocol.ts';
-export type { DetectorEmitted } from './rules.ts';
-export { LATE_MS } from './standstill.ts';
 export { specification } from './verify/specification.ts';

@@ -1,4 +1,5 @@
-import { type Address, type HostInput, type HostValues, isAddress, rulesFor } from '@synod/protocol';
+import { type Address, type HostInput, type HostValues, rulesFor } from '@synod/protocol';
+import { isAddress } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { WithClockOffset } from './clock.ts';
 import type { Key } from './crypto.ts';

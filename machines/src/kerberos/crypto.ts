@@ -3,7 +3,8 @@ import { bytesToHex, bytesToUtf8, hexToBytes, utf8ToBytes } from '@noble/ciphers
 import { hmac } from '@noble/hashes/hmac.js';
 import { pbkdf2 } from '@noble/hashes/pbkdf2.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { assert, canonical, SynodError } from '@synod/protocol';
+import { assert, SynodError } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 /** 256 bits as 64 lower-case hexadecimal digits. */

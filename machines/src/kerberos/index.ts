@@ -1,8 +1,7 @@
-export { type AuthenticationServerInput, authenticationServer } from './authentication-server.ts';
+export { authenticationServer } from './authentication-server.ts';
 export { client } from './client.ts';
-export type { ClientEmitted, ClientInput, ClientRequest } from './client-context.ts';
-export { type Key, stringToKey } from './crypto.ts';
-export type { ErrorCode } from './errors.ts';
-export { type Accepted, type ServiceInput, service } from './service.ts';
-export { type TicketGrantingServerInput, ticketGrantingServer } from './ticket-granting-server.ts';
+export { stringToKey } from './crypto.ts';
+export * from './deprecated.ts';
+export { service } from './service.ts';
+export { ticketGrantingServer } from './ticket-granting-server.ts';
 export { specification } from './verify/specification.ts';

@@ -1,13 +1,4 @@
-export type { AppliedEntry } from '../_shared/replicated/index.ts';
-export type { Ballot } from '../paxos/ballot.ts';
-export type { MultiPaxosDurableState, ReplicaContext, ReplicaInput, ReplicaSettings } from './context.ts';
-export type * from './deprecated.ts';
-export type { Log } from './log.ts';
-export { replicaMachine } from './machine.ts';
-export type { PaxosMessage, Proposal, ReplicaEvent, ReplicaMessage, SlotProposal } from './messages.ts';
+export type { ReplicaSettings } from './context.ts';
+export * from './deprecated.ts';
 export { multiPaxos } from './protocol.ts';
-export type { ReplicaEmitted } from './rules.ts';
-export { models } from './verify/model.ts';
-export { mutantsOf } from './verify/mutants.ts';
-export { multiPaxosProperties } from './verify/properties.ts';
 export { protocol, specification } from './verify/specification.ts';

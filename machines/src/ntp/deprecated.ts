@@ -1,15 +1,36 @@
-import type { ClockStepped, ServerAssociation } from './context.ts';
-import type { FilterResult } from './filter.ts';
-import { filterClockSamples } from './filter.ts';
+// Released names of `synod/machines/ntp` that are not public. They keep working for existing programs.
 
-/** @deprecated Use `ServerAssociation`. */
-export type Server = ServerAssociation;
-
-/** @deprecated Use `FilterResult`. */
-export type Filtered = FilterResult;
-
-/** @deprecated Use `ClockStepped`. */
-export type Stepped = ClockStepped;
-
-/** @deprecated Use `filterClockSamples`. */
-export const filter = filterClockSamples;
+export type {
+  /** @deprecated Internal. */
+  ClockStepped,
+  /** @deprecated Internal. */
+  ClockStepped as Stepped,
+  /** @deprecated Internal. */
+  NtpContext,
+  /** @deprecated Internal. */
+  NtpInput,
+  /** @deprecated Internal. */
+  ServerAssociation,
+  /** @deprecated Internal. */
+  ServerAssociation as Server,
+} from './context.ts';
+export {
+  /** @deprecated Internal. */
+  type FilterResult,
+  /** @deprecated Internal. */
+  type FilterResult as Filtered,
+  /** @deprecated Internal. */
+  filterClockSamples,
+  /** @deprecated Internal. */
+  filterClockSamples as filter,
+} from './filter.ts';
+export type {
+  /** @deprecated Internal. */
+  NtpEvent,
+  /** @deprecated Internal. */
+  NtpMessage,
+  /** @deprecated Internal. */
+  Request,
+  /** @deprecated Internal. */
+  Response,
+} from './messages.ts';

@@ -1,5 +1,5 @@
 import { type Address, rulesFor } from '@synod/protocol';
-import { LATE_MS } from '../heartbeat-detector/index.ts';
+import { LATE_MS } from '../heartbeat-detector/standstill.ts';
 import { firstIntervals, type PhiContext, type PhiInput, phi, silenceUntil, type Threshold } from './context.ts';
 import type { PhiEvent } from './messages.ts';
 import { estimateOf } from './phi.ts';

@@ -1,4 +1,5 @@
-import { type Address, isAddress } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { isAddress } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { type DiskIdentity, identity } from './identity.ts';
 

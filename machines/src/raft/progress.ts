@@ -1,4 +1,5 @@
-import { type Address, createEngine } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { createEngine } from '@synod/protocol/internal';
 import { setup } from 'xstate';
 
 type ProgressEvent =

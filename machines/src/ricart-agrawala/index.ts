@@ -1,4 +1,3 @@
-export type { Granted, MutexInput } from '../_shared/mutual-exclusion/embedder.ts';
-export { type MutexContext, mutex } from './machine.ts';
-export type { MutexEvent, MutexMessage } from './messages.ts';
+export * from './deprecated.ts';
+export { mutex } from './machine.ts';
 export { specification } from './verify/specification.ts';

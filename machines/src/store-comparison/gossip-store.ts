@@ -1,5 +1,6 @@
 import { compareLamport } from '@synod/clocks';
-import { type GossipRequest, type Received, rulesFor } from '@synod/protocol';
+import { type Received, rulesFor } from '@synod/protocol';
+import type { GossipRequest } from '@synod/protocol/internal';
 import {
   read,
   type StoreReply,
@@ -8,7 +9,8 @@ import {
   storeSuccessReply,
   write,
 } from '../_shared/store/messages.ts';
-import { type ReplicaContext, replicaProtocol } from '../gossip/index.ts';
+import type { ReplicaContext } from '../gossip/context.ts';
+import { replicaProtocol } from '../gossip/index.ts';
 import { extendProtocol } from './extend.ts';
 
 const { act } = rulesFor<{

@@ -1,9 +1,12 @@
-import { type Address, address, type Member, nodeOf, type Roles } from '@synod/protocol';
+import { type Address, address, type Member, nodeOf } from '@synod/protocol';
+import type { Roles } from '@synod/protocol/internal';
 import { addressesOnNodes } from '../_shared/store/world.ts';
 import { specification as causal, replicaMembers } from '../causal-store/verify/specification.ts';
-import { specification as primaryBackup, type ServerSettings } from '../primary-backup/index.ts';
+import type { ServerSettings } from '../primary-backup/context.ts';
+import { specification as primaryBackup } from '../primary-backup/index.ts';
 import { primaryBackupMembers } from '../primary-backup/verify/model.ts';
-import { type QuorumSettings, specification as quorum } from '../quorum-register/index.ts';
+import type { QuorumSettings } from '../quorum-register/context.ts';
+import { specification as quorum } from '../quorum-register/index.ts';
 import { quorumMembers } from '../quorum-register/verify/model.ts';
 import { gossipStore } from './gossip-store.ts';
 import { raftSession } from './raft-session.ts';

@@ -1,4 +1,10 @@
-import { canonical, type MemberChanged, type MembershipRefused, type MemberView, type Metadata } from '@synod/protocol';
+import {
+  canonical,
+  type MemberChanged,
+  type MembershipRefused,
+  type MemberView,
+  type Metadata,
+} from '@synod/protocol/internal';
 import type { SwimContext } from './context.ts';
 import { MAX_INCARNATION } from './limits.ts';
 import type { SuspectUpdate, Update } from './messages.ts';

@@ -4,12 +4,11 @@ import {
   address,
   assert,
   type HostInput,
-  isName,
-  type Metadata,
   nextRandom,
   nodeOf,
   type RandomState,
 } from '@synod/protocol';
+import { isName, type Metadata } from '@synod/protocol/internal';
 import { type List as ImmutableList, type Map as ImmutableMap, List, Map as map } from 'immutable';
 import {
   fitsMetadataLimits,

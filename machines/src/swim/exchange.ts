@@ -1,4 +1,5 @@
-import { type MembershipEvent, nodeOf } from '@synod/protocol';
+import { nodeOf } from '@synod/protocol';
+import type { MembershipEvent } from '@synod/protocol/internal';
 import { isRefutable, isUp, memberChanged, refusalEvent } from './claims.ts';
 import { memberAddress, type SwimContext } from './context.ts';
 import { drawInteger, drawMembers } from './draws.ts';

@@ -1,4 +1,4 @@
-import type { MemberChanged, MembershipRefused, Metadata } from '@synod/protocol';
+import type { MemberChanged, MembershipRefused, Metadata } from '@synod/protocol/internal';
 import {
   compareClaims,
   compareMetadata,

@@ -1,10 +1,5 @@
-export type { SwimContext, SwimInput, SwimSettings } from './context.ts';
-export { swimMachine } from './machine.ts';
-export { initialMembers } from './members.ts';
-export type { SwimMessage, Update } from './messages.ts';
+export type { SwimSettings } from './context.ts';
+export * from './deprecated.ts';
 export { swimProtocol } from './protocol.ts';
 export { type SwimOptions, swim } from './recipe.ts';
-export type { SwimEmitted, SwimEvent } from './rules.ts';
-export { suspicionTimeout } from './suspicion.ts';
-export { swimProperties } from './verify/properties.ts';
 export { specification } from './verify/specification.ts';

@@ -1,4 +1,4 @@
-import type { Metadata } from '@synod/protocol';
+import type { Metadata } from '@synod/protocol/internal';
 
 // Limits for the content of messages, so that no sender can exhaust a receiver's memory.
 

@@ -1,4 +1,5 @@
-import { assert, isName, type Membership, type Metadata } from '@synod/protocol';
+import { assert, type Membership } from '@synod/protocol';
+import { isName, type Metadata } from '@synod/protocol/internal';
 import { type GossipOptions, gossipRecipe } from '../gossip/index.ts';
 import { DEFAULT_PERIOD_MS, type SwimSettings } from './context.ts';
 import { swimProtocol } from './protocol.ts';

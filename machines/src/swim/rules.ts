@@ -1,11 +1,5 @@
-import {
-  type MembershipEvent,
-  type MembershipRequest,
-  nodeOf,
-  type Received,
-  rulesFor,
-  type SendEvent,
-} from '@synod/protocol';
+import { nodeOf, type Received, rulesFor, type SendEvent } from '@synod/protocol';
+import type { MembershipEvent, MembershipRequest } from '@synod/protocol/internal';
 import { isUp, nextIncarnation, refusalEvent, sameMetadata } from './claims.ts';
 import type { SwimContext, SwimInput } from './context.ts';
 import { processClaims, processTimeout } from './hearing.ts';

@@ -1,4 +1,4 @@
-import { engineFor, type MemberStatus } from '@synod/protocol';
+import { engineFor, type MemberStatus } from '@synod/protocol/internal';
 import type { SnapshotFrom } from 'xstate';
 import { isUp } from './claims.ts';
 import type { SwimContext } from './context.ts';

@@ -1,13 +1,5 @@
-import {
-  type Address,
-  createEngine,
-  type Effect,
-  type Engine,
-  type Message,
-  step,
-  toReceivedEvent,
-  toTimedEvent,
-} from '@synod/protocol';
+import type { Address, Message } from '@synod/protocol';
+import { createEngine, type Effect, type Engine, step, toReceivedEvent, toTimedEvent } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 
 /** The types of one protocol's machine. */

@@ -1,12 +1,5 @@
-import {
-  type Address,
-  durableState,
-  type Message,
-  type NodeView,
-  nodeOf,
-  type Protocol,
-  toReceivedEvent,
-} from '@synod/protocol';
+import { type Address, type Message, type NodeView, nodeOf, type Protocol } from '@synod/protocol';
+import { durableState, toReceivedEvent } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { DrivenMachine, type DrivenStep, engineOf } from './driven.ts';
 

@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { compile } from '@synod/compiler';
 import { protocol } from '@synod/machines/raft';
-import { type Address, createEngine, type Effect, type Engine, toReceivedEvent } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { createEngine, type Effect, type Engine, toReceivedEvent } from '@synod/protocol/internal';
+import { compile } from '@synod/statechart';
 import type { EventObject } from 'xstate';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 

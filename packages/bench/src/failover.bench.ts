@@ -1,5 +1,6 @@
 import { heartProtocol } from '@synod/machines/heartbeat-detector';
-import { type PhiContext, phiProtocol } from '@synod/machines/phi-accrual';
+import type { PhiContext } from '@synod/machines/internal/phi-accrual';
+import { phiProtocol } from '@synod/machines/phi-accrual';
 import { specification as raft } from '@synod/machines/raft';
 import {
   type Address,
@@ -13,7 +14,8 @@ import {
   rulesFor,
   type TraceRecord,
 } from '@synod/protocol';
-import { BUSIEST, simulate } from '@synod/simulator';
+import { simulate } from '@synod/simulator';
+import { BUSIEST } from '@synod/simulator/internal';
 import { max, mean, quantileSorted } from 'simple-statistics';
 import * as v from 'valibot';
 import type { EventObject } from 'xstate';

@@ -1,6 +1,7 @@
 import { specification } from '@synod/machines/raft';
 import type { SimulationConfiguration, Specification } from '@synod/protocol';
-import { parseFaults, type SimulateOptions, simulate } from '@synod/simulator';
+import { type SimulateOptions, simulate } from '@synod/simulator';
+import { parseFaults } from '@synod/simulator/internal';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 
 // Simulated time per second of real time, for a Raft cluster of five under load. Run: npm run bench -- simulator [--json]

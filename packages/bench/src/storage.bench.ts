@@ -1,7 +1,8 @@
 import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { durableChanges, Sequence } from '@synod/protocol';
+import { Sequence } from '@synod/protocol';
+import { durableChanges } from '@synod/protocol/internal';
 import { createLmdbStorage } from '@synod/runtime';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 

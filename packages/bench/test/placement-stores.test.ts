@@ -1,4 +1,4 @@
-import { STORES } from '@synod/machines/store-comparison';
+import { STORES } from '@synod/machines/internal/store-comparison';
 import { expect, it } from 'vitest';
 import { measureStores } from '../src/placement/stores.ts';
 

@@ -1,5 +1,6 @@
-import { type CheckConfiguration, type NetworkView, nextRandom, type Roles, SynodError } from '@synod/protocol';
-import type { ActorChange } from '@synod/trace';
+import { type CheckConfiguration, nextRandom, SynodError } from '@synod/protocol';
+import type { NetworkView, Roles } from '@synod/protocol/internal';
+import type { ActorChange } from '@synod/trace/internal';
 import { actorChangesOf, type Counterexample, counterexampleOf } from './counterexample.ts';
 import { describeAction, type StepDescription } from './describe.ts';
 import { type StateGraph, StateGraphCache } from './graph.ts';

@@ -1,4 +1,5 @@
-import { type CheckConfiguration, canonical, type Roles, SynodError } from '@synod/protocol';
+import { type CheckConfiguration, SynodError } from '@synod/protocol';
+import { canonical, type Roles } from '@synod/protocol/internal';
 import { counterexampleOf } from './counterexample.ts';
 import type { CheckOptions } from './options.ts';
 import { Normaliser } from './reduce/normaliser.ts';

@@ -1,15 +1,15 @@
+import type { Envelope, TraceRecord } from '@synod/protocol';
 import {
   durableChanges,
   durableRecord,
-  type Envelope,
   faultBegins,
   faultEnds,
   type GuardOutcome,
   type TraceFault,
-  type TraceRecord,
   type TransitionRef,
-} from '@synod/protocol';
-import { type ActorChange, Recorder } from '@synod/trace';
+} from '@synod/protocol/internal';
+import { Recorder } from '@synod/trace';
+import type { ActorChange } from '@synod/trace/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import { describeAction, partitionSidesOf } from './describe.ts';
 import type { ModelAction, ModelPath } from './search/path.ts';

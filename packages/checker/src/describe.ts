@@ -1,4 +1,4 @@
-import { canonical, withoutSecrets } from '@synod/protocol';
+import { canonical, withoutSecrets } from '@synod/protocol/internal';
 import type { ModelAction } from './search/path.ts';
 import type { ActionKind } from './space/action.ts';
 import type { ModelActor } from './space/actor.ts';

@@ -1,12 +1,5 @@
-import {
-  type Address,
-  type CheckConfiguration,
-  canonical,
-  type Message,
-  type NodeView,
-  type Roles,
-  type TransitionRef,
-} from '@synod/protocol';
+import type { Address, CheckConfiguration, Message, NodeView } from '@synod/protocol';
+import { canonical, type Roles, type TransitionRef } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import {
   ancestorStates,

@@ -1,4 +1,5 @@
-import type { Engine, Protocol } from '@synod/protocol';
+import type { Protocol } from '@synod/protocol';
+import type { Engine } from '@synod/protocol/internal';
 
 /** The options of `check`. */
 export interface CheckOptions {

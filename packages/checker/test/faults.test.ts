@@ -1,4 +1,5 @@
-import { type CheckFaults, inRole, type NodeView } from '@synod/protocol';
+import { inRole, type NodeView } from '@synod/protocol';
+import type { CheckFaults } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { ear, heard, mouth, property, talk, verdict } from './support.ts';
 

@@ -1,4 +1,5 @@
-import { type CheckConfiguration, defineProtocol, type NodeView, type Roles } from '@synod/protocol';
+import { type CheckConfiguration, defineProtocol, type NodeView } from '@synod/protocol';
+import type { Roles } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { check } from '../src/index.ts';

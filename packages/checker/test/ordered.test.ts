@@ -4,10 +4,10 @@ import {
   defineProtocol,
   type NodeView,
   type Received,
-  type Roles,
   type SendEvent,
   send,
 } from '@synod/protocol';
+import type { Roles } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { check } from '../src/index.ts';

@@ -1,12 +1,5 @@
-import {
-  type CheckConfiguration,
-  canonical,
-  defineProtocol,
-  type NodeView,
-  restrictToRole,
-  type StateProperty,
-  send,
-} from '@synod/protocol';
+import { type CheckConfiguration, defineProtocol, type NodeView, restrictToRole, send } from '@synod/protocol';
+import { canonical, type StateProperty } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { check, ModelBrowser } from '../src/index.ts';

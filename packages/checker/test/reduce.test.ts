@@ -1,16 +1,15 @@
 import {
   type Address,
   type CheckConfiguration,
-  canonical,
   defineProtocol,
   inRole,
   type NodeView,
   type Received,
-  type Roles,
   type SendEvent,
   Sequence,
   send,
 } from '@synod/protocol';
+import { canonical, type Roles } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { type CheckOptions, check } from '../src/index.ts';

@@ -6,13 +6,13 @@ import {
   type NodeView,
   type Property,
   type Received,
-  type Roles,
   type SendEvent,
-  type StateProperty,
   send,
 } from '@synod/protocol';
+import type { Roles, StateProperty } from '@synod/protocol/internal';
 import { assign, setup } from 'xstate';
-import { type CheckOptions, type CheckResult, check, type PropertyResult } from '../src/index.ts';
+import { type CheckOptions, type CheckResult, check } from '../src/index.ts';
+import type { PropertyResult } from '../src/result.ts';
 
 // A sender that sends 1, 2, … on request, and a receiver that stores them. The states are few enough to count by hand.
 

@@ -86,7 +86,7 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
   } catch (thrown) {
     let error = thrown;
     if (thrown instanceof CommanderError) error = usageOf(thrown, args);
-    else if (runsModules(args)) error = (await import('@synod/files/modules')).withUserCause(thrown);
+    else if (runsModules(args)) error = (await import('@synod/files/internal/modules')).withUserCause(thrown);
     if (!error && thrown instanceof CommanderError) return;
     new Output(args.includes('--json')).error(error);
     process.exitCode = exitCode(error);

@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
-import { isSynodError, type Model, type Mutant, type Specification } from '@synod/protocol';
-import type { SpecificationReference } from '@synod/simulator';
+import { isSynodError, type Specification } from '@synod/protocol';
+import type { Model, Mutant } from '@synod/protocol/internal';
+import type { SpecificationReference } from '@synod/simulator/internal';
 import { usageError } from '@synod/terminal/options';
 import { type Output, paint } from '@synod/terminal/output';
 
@@ -65,7 +66,7 @@ function moduleOf(name: string): string | undefined {
  */
 export async function loadNamedSpecification(name: string): Promise<Specification> {
   const reference = locateSpecification(name);
-  const { loadSpecification: load } = await import('@synod/simulator');
+  const { loadSpecification: load } = await import('@synod/simulator/internal');
   return load(reference);
 }
 

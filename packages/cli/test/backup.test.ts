@@ -3,7 +3,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { writeWhole } from '@synod/files';
+import { writeWhole } from '@synod/files/internal';
 import { refused } from '@synod/test-support/command/refused';
 import {
   emptyDirectory,

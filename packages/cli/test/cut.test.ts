@@ -1,11 +1,12 @@
-import { createKvNode, type KvNode, kvStore } from '@synod/kv';
+import { createKvNode, type KvNode } from '@synod/kv';
+import { kvStore } from '@synod/kv/internal';
 import { chandyLamport, recorder } from '@synod/machines/chandy-lamport';
 // Kerberos marks its field `key` as secret. Loading it must not redact the store's keys in the trace.
 import '@synod/machines/kerberos';
 import { raft } from '@synod/machines/raft';
 import type { TraceRecord } from '@synod/protocol';
 import { createMemoryNetwork, createSystem, createVirtualClock, type System } from '@synod/runtime';
-import { Validator } from '@synod/validator';
+import { Validator } from '@synod/validator/internal';
 import { expect, it, onTestFinished } from 'vitest';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];

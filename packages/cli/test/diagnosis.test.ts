@@ -1,7 +1,8 @@
 import { check } from '@synod/checker';
-import { assert, type Property, type Specification, type StateProperty, withMutant } from '@synod/protocol';
+import { assert, type Property, type Specification, withMutant } from '@synod/protocol';
+import type { StateProperty } from '@synod/protocol/internal';
 import type { Schedule } from '@synod/simulator';
-import { type AppSnapshot, replayRun } from '@synod/testgen';
+import { type AppSnapshot, replayRun } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { withDefaultEvidence } from '../src/diagnosis/app-evidence.ts';

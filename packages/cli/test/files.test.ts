@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { readJson } from '@synod/files';
-import { parseSchedule } from '@synod/simulator';
+import { readJson } from '@synod/files/internal';
+import { parseSchedule } from '@synod/simulator/internal';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { readHistory } from '@synod/torture/history';
 import { describe, expect, it } from 'vitest';

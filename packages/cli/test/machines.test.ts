@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { KvMember } from '@synod/kv';
+import type { KvMember } from '@synod/kv/internal';
 import { VERSION } from '@synod/terminal/version';
 import { ADMIN_HOST, networkLacks } from '@synod/test-support/command/network';
 import { createTestDeployment, manualBlock, type TestDeployment } from '@synod/test-support/command/site';

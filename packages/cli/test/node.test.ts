@@ -1,6 +1,6 @@
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KvMember } from '@synod/kv';
+import type { KvMember } from '@synod/kv/internal';
 import { emptyDirectory, startCommand, synod, synodJson, withLongTimeout } from '@synod/test-support/command/synod';
 import { describe, expect, it, vi } from 'vitest';
 

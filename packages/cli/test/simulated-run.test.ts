@@ -1,5 +1,6 @@
 import { specification } from '@synod/machines/raft';
-import { configurationOf, simulateUntil, type Violation } from '@synod/simulator';
+import { simulateUntil, type Violation } from '@synod/simulator';
+import { configurationOf } from '@synod/simulator/internal';
 import { expect, it } from 'vitest';
 import { verdictsOfSimulation } from '../src/inspect/simulated-run.ts';
 

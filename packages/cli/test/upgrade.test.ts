@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { type KvClient, readKvBackup } from '@synod/kv';
+import { readKvBackup } from '@synod/kv';
+import type { KvClient } from '@synod/kv/internal';
 import { createHttpCluster } from '@synod/test-support/kv/http-cluster';
 import { hasOldCommit, OLD_RELEASES, oldBuild } from '@synod/test-support/old-build';
 import { firstValueFrom, take, toArray } from 'rxjs';

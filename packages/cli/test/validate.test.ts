@@ -2,17 +2,20 @@ import { createReadStream } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { createKvClient, kvStore } from '@synod/kv';
+import { createKvClient } from '@synod/kv';
+import { kvStore } from '@synod/kv/internal';
 import { raft } from '@synod/machines/raft';
-import { type Protocol, type RecordedLine, recordingHeader } from '@synod/protocol';
-import { requestHandlerProtocol } from '@synod/replicated/replica';
+import type { Protocol } from '@synod/protocol';
+import { type RecordedLine, recordingHeader } from '@synod/protocol/internal';
+import { requestHandlerProtocol } from '@synod/replicated/internal/replica';
 import { refused } from '@synod/test-support/command/refused';
 import { emptyDirectory, runCluster, synod, WITHIN } from '@synod/test-support/command/synod';
 import { KeyWriter } from '@synod/test-support/command/writer';
 import { isRelease } from '@synod/test-support/few';
 import { alterations, renumberRecords, seededDraw, transitionRefsIn } from '@synod/test-support/validator/alter';
 import { asReadFromFile, judgeAsFile } from '@synod/test-support/validator/simulated';
-import { judgeTraces, mergeTraces, openTrace, type TraceReader } from '@synod/validator';
+import { openTrace } from '@synod/validator';
+import { judgeTraces, mergeTraces, type TraceReader } from '@synod/validator/internal';
 import { describe, expect, it } from 'vitest';
 
 // Before a release, a cluster under load for a minute, with more faults.

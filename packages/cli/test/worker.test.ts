@@ -2,7 +2,7 @@ import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { natsOptions } from '@synod/nats';
-import { runJob } from '@synod/nats/queue';
+import { runJob } from '@synod/nats/internal/queue';
 import { refused } from '@synod/test-support/command/refused';
 import { emptyDirectory, startCommand, synod } from '@synod/test-support/command/synod';
 import { startNatsServer, streamsOn } from '@synod/test-support/nats-server';

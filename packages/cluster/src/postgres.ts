@@ -10,7 +10,8 @@ import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { describeError, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 
 export interface PostgresServer {
   /** The superuser's URL, with a random password. */

@@ -1,4 +1,5 @@
-import type { KvComparison, KvStatus } from '@synod/kv';
+import type { KvStatus } from '@synod/kv';
+import type { KvComparison } from '@synod/kv/internal';
 import { describe, expect, it } from 'vitest';
 import { describeFindings } from '../src/doctor/describe.ts';
 import { diagnose } from '../src/doctor/diagnose.ts';

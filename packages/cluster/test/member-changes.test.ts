@@ -1,6 +1,6 @@
 import { access, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KvMemberChange } from '@synod/kv';
+import type { KvMemberChange } from '@synod/kv/internal';
 import { SynodError } from '@synod/protocol';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';

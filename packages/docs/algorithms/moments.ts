@@ -1,6 +1,8 @@
-import { type Recording, type StoryLine, Storyteller } from '@synod/inspector';
+import { Storyteller } from '@synod/inspector';
 import { formatStateValue } from '@synod/inspector/chart';
-import { type Chart, encodeTrace, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
+import type { Recording, StoryLine } from '@synod/inspector/internal';
+import { type Chart, encodeTrace, type TraceRecord } from '@synod/protocol';
+import { VIEWER_LIMITS } from '@synod/protocol/internal';
 import type { StateValue } from 'xstate';
 import type { Playback, PlaybackActor, PlaybackMoment } from './components/playback.ts';
 

@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { Batcher, isFullError } from './batcher.ts';
 import { storeUnavailableError } from './errors.ts';
 import type { EntitySettings } from './settings.ts';

@@ -1,4 +1,5 @@
-import { describeError, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 
 /** Names an entity in messages, as `order "17"`. */
 export const entityLabel = (name: string, id: string): string => `${name} ${JSON.stringify(id.slice(0, 100))}`;

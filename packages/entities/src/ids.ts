@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { isActorName } from '@synod/protocol';
-import { murmur3 } from '@synod/quorum';
+import { isActorName } from '@synod/protocol/internal';
+import { murmur3 } from '@synod/quorum/internal';
 import { entityInvalidError } from './errors.ts';
 
 // These functions decide where users' data is stored, so no version may change their results.

@@ -1,4 +1,27 @@
+export * from './deprecated.ts';
 export { entities } from './entities.ts';
 export { type EntityUndelivered, sendToEntity } from './send-to-entity.ts';
-export type * from './store.ts';
-export type * from './types.ts';
+export type {
+  DueQuery,
+  DueRow,
+  EntityRow,
+  EntityStatus,
+  EntityStore,
+  EntitySummary,
+  EntityTable,
+  EntityWrite,
+  SummaryQuery,
+} from './store.ts';
+export type {
+  Entities,
+  EntitiesOptions,
+  EntitiesStatus,
+  Entity,
+  EntityListQuery,
+  EntityRequestOptions,
+  EntitySnapshot,
+  EntityWriteOptions,
+  ListedEntity,
+  MigrateAllOptions,
+  MigrationProgress,
+} from './types.ts';

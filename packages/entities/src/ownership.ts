@@ -1,15 +1,15 @@
 import {
   emptyOwnershipTable,
   haveSameTokens,
-  instance,
   type OwnershipMember,
   type OwnershipTable,
   type OwnershipUpdate,
   type VersionDemand,
-} from '@synod/machines/shard-ownership';
-import { describeError } from '@synod/protocol';
+} from '@synod/machines/internal/shard-ownership';
+import { instance } from '@synod/machines/shard-ownership';
+import { describeError } from '@synod/protocol/internal';
 import type { Actor, System } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { BehaviorSubject, filter, firstValueFrom, takeUntil } from 'rxjs';
 import type { EmittedFrom } from 'xstate';
 import type { HostHealth } from './health.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import type { ValueTraits } from '@synod/statechart/host';
+import type { ValueTraits } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
 import type { StateValue } from 'xstate';
 import { isEntityId } from './ids.ts';

@@ -1,5 +1,5 @@
-import type { OwnershipUpdate } from '@synod/machines/shard-ownership';
-import { internalsOf } from '@synod/runtime/hosting';
+import type { OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { Subscription } from 'rxjs';
 import type { BatchedTable } from './batched-table.ts';
 import { ClientSender } from './client/client-sender.ts';

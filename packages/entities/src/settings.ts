@@ -1,6 +1,6 @@
 import { type Clock, randomKey } from '@synod/runtime';
-import { internalsOf, wallTime } from '@synod/runtime/hosting';
-import { checkVersions } from '@synod/statechart/host';
+import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
+import { checkVersions } from '@synod/statechart/internal/host';
 import { entityInvalidError } from './errors.ts';
 import { checkEntitiesName, instanceIdOf } from './ids.ts';
 import type { EntitiesOptions } from './types.ts';

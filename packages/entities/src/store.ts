@@ -1,4 +1,4 @@
-import type { OwnershipTable, OwnershipUpdate } from '@synod/machines/shard-ownership';
+import type { OwnershipTable, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import type { System } from '@synod/runtime';
 
 /** The largest `data` of a row, in bytes. */

@@ -1,4 +1,4 @@
-import type { OwnershipTable } from '@synod/machines/shard-ownership';
+import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Migration, System } from '@synod/runtime';
 import type { Observable } from 'rxjs';
 import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom, OutputFrom, SnapshotFrom } from 'xstate';

@@ -1,6 +1,6 @@
 import type { Message } from '@synod/protocol';
-import { unpackText } from '@synod/runtime';
-import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/host';
+import { unpackText } from '@synod/runtime/internal';
+import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/internal/host';
 import { Packr } from 'msgpackr';
 import { entityInvalidError, entityTooLargeError } from './errors.ts';
 

@@ -1,4 +1,4 @@
-import { emptyOwnershipTable, type OwnershipUpdate, updateOwnership } from '@synod/machines/shard-ownership';
+import { emptyOwnershipTable, type OwnershipUpdate, updateOwnership } from '@synod/machines/internal/shard-ownership';
 import { createSystem, createVirtualClock } from '@synod/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type OwnershipOptions, type ShardServer, startOwnership } from '../src/ownership.ts';

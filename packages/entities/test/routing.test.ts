@@ -1,5 +1,5 @@
 import { type Envelope, nodeOf } from '@synod/protocol';
-import { askRequestHandler, startRequestHandler } from '@synod/replicated/request-handler';
+import { askRequestHandler, startRequestHandler } from '@synod/replicated/internal/request-handler';
 import { describe, expect, it } from 'vitest';
 import { entityBatchSchema, packResults, unpackResults } from '../src/requests.ts';
 import type { BundleAnswer, EntityBundle } from '../src/routing/questions.ts';

@@ -1,6 +1,6 @@
 import { Socket } from 'node:net';
 import { runInNewContext } from 'node:vm';
-import { StorageEncoder } from '@synod/statechart/host';
+import { StorageEncoder } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';

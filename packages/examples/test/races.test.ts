@@ -1,7 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { few } from '@synod/test-support/few';
-import { type AppRun, checkRun, loadMachine, loadTypes, type MachineProperty, searchMachine } from '@synod/testgen';
+import { checkRun, loadMachine, loadTypes, type MachineProperty, searchMachine } from '@synod/testgen';
+import type { AppRun } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';
 
 const folder = new URL('../races/', import.meta.url);

@@ -1,4 +1,4 @@
-import { writeText } from '@synod/files';
+import { writeText } from '@synod/files/internal';
 import { Output } from '@synod/terminal/output';
 
 /**

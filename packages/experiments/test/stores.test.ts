@@ -1,5 +1,5 @@
 import type { Operation } from '@synod/checker/history';
-import { STORES } from '@synod/machines/store-comparison';
+import { STORES } from '@synod/machines/internal/store-comparison';
 import { synodJson } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
 import type { CapReport } from '../src/stores/cap.ts';

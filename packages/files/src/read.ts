@@ -1,6 +1,8 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { linesOf } from './lines.ts';
-import { FILE_LIMITS, type FileLimit, formatOf, JSON_DEPTHS, parseJson } from './text/index.ts';
+import { formatOf } from './text/formats.ts';
+import { parseJson } from './text/json.ts';
+import { FILE_LIMITS, type FileLimit, JSON_DEPTHS } from './text/limits.ts';
 
 /**
  * Reads a text file. Its line ends become line feeds.

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseJson } from '../src/text/index.ts';
+import { parseJson } from '../src/text/json.ts';
 
 const parsed = (text: string) => parseJson(text, 'The schedule a.json', 'SCHEDULE_INVALID');
 

@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { LineReader, parseJson } from '../src/text/index.ts';
+import { parseJson } from '../src/text/json.ts';
+import { LineReader } from '../src/text/line-reader.ts';
 
 const MIB = 2 ** 20;
 

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { LineReader } from '../src/text/index.ts';
+import { LineReader } from '../src/text/line-reader.ts';
 
 const LINES = ['{"name":"größe"}', '', '{"name":"\u{1f600}","separator":"\u2028"}', '{"last":1}'];
 const TEXT = LINES.join('\n');

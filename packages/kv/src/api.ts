@@ -1,4 +1,4 @@
-import type { Session } from '@synod/replicated/replica';
+import type { Session } from '@synod/replicated/internal/replica';
 import type { Observable } from 'rxjs';
 import type { KvChange, KvFilter } from './changes.ts';
 import type { KvCompare, KvListed, KvOperation, KvResult } from './commands.ts';

@@ -1,5 +1,5 @@
-import type { AppliedEntry } from '@synod/machines/raft';
-import type { Replica } from '@synod/replicated/replica';
+import type { AppliedEntry } from '@synod/machines/internal/raft';
+import type { Replica } from '@synod/replicated/internal/replica';
 import { type Clock, type System, systemClock, type Timer } from '@synod/runtime';
 import { distinctUntilChanged, map } from 'rxjs';
 import type { KvChange, KvFilter } from './changes.ts';

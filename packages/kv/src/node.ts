@@ -8,7 +8,7 @@ import {
   type Session,
   startReplica,
   startRequestHandler,
-} from '@synod/replicated/replica';
+} from '@synod/replicated/internal/replica';
 import { type Clock, systemClock } from '@synod/runtime';
 import { map, type Observable, takeUntil } from 'rxjs';
 import type { KvApi, KvOptions } from './api.ts';

@@ -1,5 +1,5 @@
 import { address, isSynodError } from '@synod/protocol';
-import { askRequestHandler } from '@synod/replicated/replica';
+import { askRequestHandler } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
 import * as v from 'valibot';
 import { isPosition } from './position.ts';

@@ -1,4 +1,4 @@
-import { createErrors, type RequestErrors } from '@synod/replicated/replica';
+import { createErrors, type RequestErrors } from '@synod/replicated/internal/replica';
 
 /** The generic errors of replicated state machines, with the store's codes and wording. */
 export const requestErrors: RequestErrors = createErrors({

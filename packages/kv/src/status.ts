@@ -1,4 +1,4 @@
-import type { ReplicaStatus } from '@synod/replicated/replica';
+import type { ReplicaStatus } from '@synod/replicated/internal/replica';
 import type { KvComparison } from './compare/comparison.ts';
 import type { ShardStatus } from './shards/status.ts';
 

@@ -1,5 +1,5 @@
 import { type Address, actorOf, address, SynodError } from '@synod/protocol';
-import type { Members } from '@synod/replicated/replica';
+import type { Members } from '@synod/replicated/internal/replica';
 import type { Clock, System } from '@synod/runtime';
 import type { KvCommand } from './commands.ts';
 import { kvStore } from './store.ts';

@@ -1,4 +1,5 @@
-import { createMemoryStorage, type MemoryStorage } from '@synod/runtime';
+import { createMemoryStorage } from '@synod/runtime';
+import type { MemoryStorage } from '@synod/runtime/internal';
 import { type DeliveryRule, VirtualCluster } from '@synod/test-support/kv/cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { readKvBackup } from '../src/backup/read.ts';

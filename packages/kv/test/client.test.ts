@@ -5,7 +5,8 @@ import { runInNewContext } from 'node:vm';
 import { isSynodError } from '@synod/protocol';
 import { createHttpCluster, type HttpCluster, until } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { createKvClient, createKvServer, type KvChange } from '../src/index.ts';
+import type { KvChange } from '../src/changes.ts';
+import { createKvClient, createKvServer } from '../src/index.ts';
 
 let http: HttpCluster;
 

@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { createMemoryStorage, type Storage, type StorageCondition } from '@synod/runtime';
+import { createMemoryStorage, type Storage } from '@synod/runtime';
+import type { StorageCondition } from '@synod/runtime/internal';
 import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { BehaviorSubject } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';

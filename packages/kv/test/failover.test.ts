@@ -1,4 +1,5 @@
-import { type SynodError, streamOf } from '@synod/protocol';
+import type { SynodError } from '@synod/protocol';
+import { streamOf } from '@synod/protocol/internal';
 import { few } from '@synod/test-support/few';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createKvClient } from '../src/index.ts';

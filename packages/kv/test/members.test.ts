@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
+import type { Members as KvMembers } from '@synod/replicated/internal/replica';
 import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { expect, it } from 'vitest';
-import type { KvMembers } from '../src/index.ts';
 
 async function virtual() {
   const made = await VirtualCluster.create();

@@ -6,9 +6,9 @@ import {
   createMemoryStorage,
   createSystem,
   createVirtualClock,
-  type MemoryStorage,
   type System,
 } from '@synod/runtime';
+import type { MemoryStorage } from '@synod/runtime/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type KvCommand, type KvState, kvStore } from '../src/store.ts';
 

@@ -1,7 +1,7 @@
 import { Subject, throwError } from 'rxjs';
 import { expect, it } from 'vitest';
+import type { KvChange } from '../src/changes.ts';
 import { eventStream } from '../src/http/sse.ts';
-import type { KvChange } from '../src/index.ts';
 
 const begin = (changes$ = new Subject<KvChange>()) => {
   const abort = new AbortController();

@@ -1,7 +1,7 @@
 import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { describe, expect, it } from 'vitest';
-import type { KvChange } from '../src/changes.ts';
-import type { KvFilter, KvNode } from '../src/index.ts';
+import type { KvChange, KvFilter } from '../src/changes.ts';
+import type { KvNode } from '../src/index.ts';
 
 /** Collects the changes of a watch, and its error or completion. */
 function watching(node: KvNode, filter: KvFilter, after?: number) {

@@ -12,8 +12,9 @@ import {
   TimeoutError,
   UserAuthenticationExpiredError,
 } from '@nats-io/transport-node';
-import { describeError, SynodError } from '@synod/protocol';
-import { printable, systemClock } from '@synod/runtime/wire';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { printable, systemClock } from '@synod/runtime/internal/wire';
 import { type NatsOptions, natsOptionsError, serverUrlsOf } from './options.ts';
 import { watchServer } from './watch-server.ts';
 

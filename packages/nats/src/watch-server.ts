@@ -1,5 +1,5 @@
 import type { NatsConnection } from '@nats-io/transport-node';
-import { type Clock, Heartbeat } from '@synod/runtime/wire';
+import { type Clock, Heartbeat } from '@synod/runtime/internal/wire';
 
 /** A silent connection is closed after two to three of these intervals, in milliseconds. */
 const PING_MS = 5_000;

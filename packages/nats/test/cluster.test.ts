@@ -6,7 +6,8 @@ import { jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { startNatsServer } from '@synod/test-support/nats-server';
 import { describe, expect, it, type TestContext, vi } from 'vitest';
-import { runJob, serveJobs } from '../src/queue/index.ts';
+import { runJob } from '../src/queue/job.ts';
+import { serveJobs } from '../src/queue/worker.ts';
 import { afterTest, upTo } from './support/nodes.ts';
 
 const WITHIN = { timeout: 60_000, interval: 200 };

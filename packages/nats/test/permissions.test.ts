@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { packValue } from '@synod/runtime/wire';
+import { packValue } from '@synod/runtime/internal/wire';
 import { encodeHello } from '@synod/test-support/internals';
 import { startNatsServer } from '@synod/test-support/nats-server';
 import { describe, expect, it, type TestContext } from 'vitest';

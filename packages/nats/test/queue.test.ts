@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { jetstreamManager } from '@nats-io/jetstream';
-import { packValue } from '@synod/runtime/wire';
+import { packValue } from '@synod/runtime/internal/wire';
 import { startNatsServer, streamsOn } from '@synod/test-support/nats-server';
 import { describe, expect, it } from 'vitest';
 import type { NatsOptions } from '../src/index.ts';
-import { type QueueJob, type QueueWorker, runJob, serveJobs } from '../src/queue/index.ts';
+import { type QueueJob, runJob } from '../src/queue/job.ts';
 import { PendingTasks } from '../src/queue/pending-tasks.ts';
 import { ensureStream } from '../src/queue/streams.ts';
+import { type QueueWorker, serveJobs } from '../src/queue/worker.ts';
 import { afterTest, eventually, plainClient, upTo } from './support/nodes.ts';
 
 const jetstream = true;

@@ -1,6 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
-import { type ClockStepped, errorBound, type Request, type Response, read } from '@synod/machines/ntp';
-import { type Address, SynodError, toReceivedEvent } from '@synod/protocol';
+import type { ClockStepped, Request, Response } from '@synod/machines/internal/ntp';
+import { errorBound, read } from '@synod/machines/ntp';
+import { type Address, SynodError } from '@synod/protocol';
+import { toReceivedEvent } from '@synod/protocol/internal';
 import { type Clock, systemClock } from '@synod/runtime';
 import { ClientSocket } from './client-socket.ts';
 import { packetToResponse, responseToPacket } from './convert.ts';

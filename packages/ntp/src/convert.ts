@@ -1,4 +1,4 @@
-import type { NtpContext, Response } from '@synod/machines/ntp';
+import type { NtpContext, Response } from '@synod/machines/internal/ntp';
 import { type Packet, SERVER_MODE, UNSYNCHRONISED } from './packet.ts';
 import { precisionMs } from './packet-checks.ts';
 import { codeOfRefid } from './refid.ts';

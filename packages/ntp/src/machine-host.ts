@@ -1,5 +1,7 @@
-import { type NtpContext, type NtpInput, ntp } from '@synod/machines/ntp';
-import { type Address, type Message, type Protocol, Stepper, toTimedEvent } from '@synod/protocol';
+import type { NtpContext, NtpInput } from '@synod/machines/internal/ntp';
+import { ntp } from '@synod/machines/ntp';
+import type { Address, Message, Protocol } from '@synod/protocol';
+import { Stepper, toTimedEvent } from '@synod/protocol/internal';
 import type { Clock, Timer } from '@synod/runtime';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 

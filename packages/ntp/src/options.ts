@@ -1,4 +1,5 @@
-import { describeIssues, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol/internal';
 import type { Clock } from '@synod/runtime';
 import * as v from 'valibot';
 

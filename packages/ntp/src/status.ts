@@ -1,4 +1,4 @@
-import { filterClockSamples, type NtpContext, type ServerAssociation } from '@synod/machines/ntp';
+import { filterClockSamples, type NtpContext, type ServerAssociation } from '@synod/machines/internal/ntp';
 
 /** The state of one configured server. */
 export interface ServerStatus {

@@ -1,8 +1,8 @@
 import { createSocket } from 'node:dgram';
 import { clockOffsetOf, fakeServer, fastClock, startTestClock, trueTime } from '@synod/test-support/ntp';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type ClockOptions, disciplinedClock, encodePacket } from '../src/index.ts';
-import { decodePacket, type Packet } from '../src/packet.ts';
+import { type ClockOptions, disciplinedClock } from '../src/index.ts';
+import { decodePacket, encodePacket, type Packet } from '../src/packet.ts';
 import { refidOfCode, refidOfServer } from '../src/refid.ts';
 import { toTimestamp } from '../src/timestamp.ts';
 

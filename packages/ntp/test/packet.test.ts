@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { decodePacket, encodePacket, fromTimestamp, toTimestamp } from '../src/index.ts';
+import { decodePacket, encodePacket } from '../src/packet.ts';
+import { fromTimestamp, toTimestamp } from '../src/timestamp.ts';
 
 const hex = (text: string) => Uint8Array.from(Buffer.from(text, 'hex'));
 

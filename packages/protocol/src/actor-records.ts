@@ -6,7 +6,7 @@ import {
   type GuardOutcome,
   receivedAt,
   type TransitionRef,
-} from '@synod/statechart';
+} from '@synod/statechart/internal';
 import type { EventObject, StateValue } from 'xstate';
 import type { DurableChange } from './durable.ts';
 import type { Protocol } from './protocol.ts';

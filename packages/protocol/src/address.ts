@@ -1,4 +1,4 @@
-import { type Address, SynodError } from '@synod/statechart';
+import { type Address, SynodError } from '@synod/statechart/internal';
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
 

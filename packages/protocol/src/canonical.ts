@@ -1,4 +1,4 @@
-import { SynodError } from '@synod/statechart';
+import { SynodError } from '@synod/statechart/internal';
 import { Sequence } from './sequence.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Address } from '@synod/statechart';
+import type { Address } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { Property } from './property.ts';
 

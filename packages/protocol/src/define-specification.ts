@@ -1,4 +1,4 @@
-import { assert } from '@synod/statechart';
+import { assert } from '@synod/statechart/internal';
 import type { ClusterConfiguration } from './cluster.ts';
 import { type Property, restrictToRole } from './property.ts';
 import type { Simulation, SimulationConfiguration, SimulationParameters } from './simulation.ts';

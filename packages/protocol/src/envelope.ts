@@ -1,4 +1,4 @@
-import type { Address, Message } from '@synod/statechart';
+import type { Address, Message } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 
 /** A vector clock (Fidge, Mattern): the number of known events by node. `@synod/clocks` has the operations. */

@@ -1,4 +1,4 @@
-import { describeError, SynodError } from '@synod/statechart';
+import { describeError, SynodError } from '@synod/statechart/internal';
 import type { ClusterConfiguration } from './cluster.ts';
 import type { NetworkView } from './property.ts';
 

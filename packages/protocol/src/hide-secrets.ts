@@ -1,4 +1,4 @@
-import { AssertionError, SynodError } from '@synod/statechart';
+import { AssertionError, SynodError } from '@synod/statechart/internal';
 import { SECRET_PLACEHOLDER } from './plain-json.ts';
 import { secretsOfEvent } from './secret-marks.ts';
 import type { TraceEvent } from './trace.ts';

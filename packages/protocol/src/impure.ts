@@ -1,4 +1,4 @@
-import { isSynodError, type LiveActorReason, liveActorReasonOf, SynodError } from '@synod/statechart';
+import { isSynodError, type LiveActorReason, liveActorReasonOf, SynodError } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { Protocol } from './protocol.ts';
 

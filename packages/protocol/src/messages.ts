@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { assert, type Message, SynodError } from '@synod/statechart';
+import { assert, type Message, SynodError } from '@synod/statechart/internal';
 import type { Protocol } from './protocol.ts';
 
 /** A valid message, or the error that explains why it is invalid. */

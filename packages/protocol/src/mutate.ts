@@ -1,4 +1,4 @@
-import { assert } from '@synod/statechart';
+import { assert } from '@synod/statechart/internal';
 import type { Protocol } from './protocol.ts';
 
 /** A mutation that replaces guards, actions or delays of a protocol's machine, by name. */

@@ -1,4 +1,4 @@
-import { type Address, SynodError } from '@synod/statechart';
+import { type Address, SynodError } from '@synod/statechart/internal';
 import { actorOf, isAddress, isName, nodeOf } from './address.ts';
 
 /** Frozen address lists that are already validated. In a simulation, thousands of actors share one list. */

@@ -1,4 +1,4 @@
-import { describeError } from '@synod/statechart';
+import { describeError } from '@synod/statechart/internal';
 
 /** Limits for a value that is written as JSON. */
 export interface TraceLimits {

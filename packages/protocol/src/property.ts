@@ -1,4 +1,4 @@
-import type { Address, Message } from '@synod/statechart';
+import type { Address, Message } from '@synod/statechart/internal';
 import type { StateValue } from 'xstate';
 import { nodeOf } from './address.ts';
 

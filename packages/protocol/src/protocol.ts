@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { type Address, assert, type ProtocolView, type RandomState } from '@synod/statechart';
+import { type Address, assert, type ProtocolView, type RandomState } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { Property } from './property.ts';
 import { declareSecrets, secretFieldsOfSchema } from './secret-marks.ts';

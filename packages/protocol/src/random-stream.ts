@@ -1,4 +1,4 @@
-import { nextRandom, type RandomState, seedFrom } from '@synod/statechart';
+import { nextRandom, type RandomState, seedFrom } from '@synod/statechart/internal';
 
 /** A stream of random numbers for one purpose. Streams of different purposes do not disturb each other. */
 export class RandomStream {

@@ -1,4 +1,4 @@
-import { applyRuleEffects } from '@synod/statechart';
+import { applyRuleEffects } from '@synod/statechart/internal';
 import type {
   ActionFunction,
   AnyEventObject,

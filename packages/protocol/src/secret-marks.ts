@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { assert } from '@synod/statechart';
+import { assert } from '@synod/statechart/internal';
 
 // Tracks which fields are secret. `hide-secrets.ts` removes them from traces, logs and errors.
 

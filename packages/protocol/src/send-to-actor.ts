@@ -1,4 +1,4 @@
-import { type Address, assert, type Message } from '@synod/statechart';
+import { type Address, assert, type Message } from '@synod/statechart/internal';
 import type { ActionFunction, EventObject, MachineContext } from 'xstate';
 import * as xstate from 'xstate';
 import { parseAddress } from './address.ts';

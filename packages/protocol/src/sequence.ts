@@ -1,4 +1,4 @@
-import { assert } from '@synod/statechart';
+import { assert } from '@synod/statechart/internal';
 
 const BITS = 5;
 const WIDTH = 1 << BITS;

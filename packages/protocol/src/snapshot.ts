@@ -1,4 +1,4 @@
-import type { Address, Message } from '@synod/statechart';
+import type { Address, Message } from '@synod/statechart/internal';
 import type { Protocol } from './protocol.ts';
 
 // The interface between a host and its snapshot protocol.

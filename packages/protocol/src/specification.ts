@@ -1,4 +1,4 @@
-import type { Address, Message } from '@synod/statechart';
+import type { Address, Message } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { ClusterConfiguration, ExternalRequest } from './cluster.ts';
 import type { SequentialObject } from './history.ts';

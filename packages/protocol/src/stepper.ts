@@ -1,12 +1,5 @@
-import {
-  type Address,
-  type Effect,
-  type Engine,
-  engineFor,
-  type GuardOutcomeListener,
-  type Message,
-  type TakenTransitions,
-} from '@synod/statechart';
+import { type Effect, type Engine, engineFor } from '@synod/statechart';
+import type { Address, GuardOutcomeListener, Message, TakenTransitions } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { type DurableChange, type DurableState, durableChanges } from './durable.ts';
 import { redactError } from './hide-secrets.ts';

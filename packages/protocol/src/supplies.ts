@@ -1,4 +1,4 @@
-import { nextRandom, seedFrom } from '@synod/statechart';
+import { nextRandom, seedFrom } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 
 /**

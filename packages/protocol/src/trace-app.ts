@@ -1,4 +1,4 @@
-import type { GuardOutcome } from '@synod/statechart';
+import type { GuardOutcome } from '@synod/statechart/internal';
 
 // The details that only the trace of a plain XState app has.
 

@@ -1,4 +1,4 @@
-import { assert, SynodError } from '@synod/statechart';
+import { assert, SynodError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { describeIssues } from './messages.ts';
 import { plainJson, type TraceLimits } from './plain-json.ts';

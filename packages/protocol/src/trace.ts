@@ -1,4 +1,4 @@
-import type { Address, Chart, Message, TransitionRef } from '@synod/statechart';
+import type { Address, Chart, Message, TransitionRef } from '@synod/statechart/internal';
 import type { EventObject, StateValue } from 'xstate';
 import type { VectorTimestamp } from './envelope.ts';
 import type { TraceLimits } from './plain-json.ts';

@@ -1,4 +1,4 @@
-import { isObject, isPlain, isPlainObject } from '@synod/protocol';
+import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal';
 import { expect, it } from 'vitest';
 
 it.each([

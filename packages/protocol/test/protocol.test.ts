@@ -1,21 +1,11 @@
+import { AssertionError, describeError, seedFrom } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import {
-  AssertionError,
-  actorOf,
-  address,
-  defineProtocol,
-  describeError,
-  isAddress,
-  nextRandom,
-  nodeOf,
-  parseAddress,
-  SynodError,
-  seedFrom,
-  toReceivedEvent,
-  validateMessage,
-} from '../src/index.ts';
+import { isAddress, parseAddress } from '../src/address.ts';
+import { toReceivedEvent } from '../src/envelope.ts';
+import { actorOf, address, defineProtocol, nextRandom, nodeOf, SynodError } from '../src/index.ts';
+import { validateMessage } from '../src/messages.ts';
 
 describe('an address', () => {
   it.each(['a@n', 'raft@n1', 'a.b-c_d@host.example'])('%s is valid', (text) => {

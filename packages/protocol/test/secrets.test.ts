@@ -1,22 +1,21 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
+import { describeEvent } from '../src/brief.ts';
+import { redactRecord, withoutSecrets } from '../src/hide-secrets.ts';
 import {
   assert,
   decodeTrace,
   defineProtocol,
-  describeEvent,
   encodeTrace,
   type ProtocolDefinition,
-  redactRecord,
   Sequence,
-  Stepper,
   SynodError,
   secret,
-  seededEntropy,
-  validateMessage,
-  withoutSecrets,
 } from '../src/index.ts';
+import { validateMessage } from '../src/messages.ts';
+import { Stepper } from '../src/stepper.ts';
+import { seededEntropy } from '../src/supplies.ts';
 
 const PIN = 'correct horse';
 

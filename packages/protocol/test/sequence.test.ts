@@ -1,8 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { AssertionError } from '@synod/statechart/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { AssertionError, applyDurable, durableChanges, Sequence } from '../src/index.ts';
+import { applyDurable, durableChanges } from '../src/durable.ts';
+import { Sequence } from '../src/index.ts';
 
 /** An operation on a sequence: append some items, or take or drop a fraction of it. */
 const operation = fc.oneof(

@@ -9,7 +9,6 @@ import {
   isQuorum,
   joint,
   majority,
-  membersOf,
   QuorumError,
   type QuorumSystem,
   quorumsOf,
@@ -18,6 +17,7 @@ import {
   validate,
   weighted,
 } from '../src/index.ts';
+import { membersOf } from '../src/system.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f'] as const;
 const members = fc.uniqueArray(fc.constantFrom(...NAMES), { minLength: 1 });

@@ -1,6 +1,6 @@
 import { type Address, isSynodError, type Message } from '@synod/protocol';
 import type { Clock, System, Timer } from '@synod/runtime';
-import { RequestDelivery, type TrackedAskOptions } from '@synod/runtime/wire';
+import { RequestDelivery, type TrackedAskOptions } from '@synod/runtime/internal/wire';
 import type { Observable } from 'rxjs';
 
 /** How long one copy of a request waits for its reply at most, in milliseconds. A request may have no deadline. */

@@ -1,4 +1,4 @@
-import type { ClientReplies, ClientRequests } from '@synod/machines/raft';
+import type { ClientReplies, ClientRequests } from '@synod/machines/internal/raft';
 import type { LeaderClient } from './leader.ts';
 import type { BatchScheduler } from './rounds.ts';
 import { type ClientSession, EXPIRED, type RequestNumber } from './session.ts';

@@ -1,4 +1,5 @@
-import type { ChangeMembersReply, RaftContext, RaftMessage } from '@synod/machines/raft';
+import type { RaftMessage } from '@synod/machines/internal/raft';
+import type { ChangeMembersReply, RaftContext } from '@synod/machines/raft';
 import { type Address, isSynodError, type Message, nodeOf, SynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
 import type { RequestOptions } from './client.ts';

@@ -1,4 +1,5 @@
-import { applyCommand, type RaftContext, type StateMachine } from '@synod/machines/raft';
+import { applyCommand } from '@synod/machines/internal/raft';
+import type { RaftContext, StateMachine } from '@synod/machines/raft';
 import { actorOf } from '@synod/protocol';
 import { type Clock, type System, systemClock } from '@synod/runtime';
 import { createErrors, type FailedDisk, type RequestErrors } from './errors.ts';

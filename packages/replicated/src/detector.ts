@@ -1,5 +1,6 @@
-import { deviationsUntil, estimateOf, silenceOf } from '@synod/machines/phi-accrual';
-import type { RaftContext, raftMachine } from '@synod/machines/raft';
+import { deviationsUntil, estimateOf, silenceOf } from '@synod/machines/internal/phi-accrual';
+import type { raftMachine } from '@synod/machines/internal/raft';
+import type { RaftContext } from '@synod/machines/raft';
 import { nodeOf } from '@synod/protocol';
 import type { Actor, Clock, Timer } from '@synod/runtime';
 import { takeUntil } from 'rxjs';

@@ -1,4 +1,5 @@
-import { assert, isPlain } from '@synod/protocol';
+import { assert } from '@synod/protocol';
+import { isPlain } from '@synod/protocol/internal';
 
 const MAX_DEPTH = 200;
 

@@ -1,4 +1,8 @@
-export * from './coordination/index.ts';
+export { type CoordinateOptions, type Coordination, coordinate } from './coordination/coordinate.ts';
+export type { ElectOptions, LeaderJob, Leadership } from './coordination/elections.ts';
+export type { Lock, LockOptions } from './coordination/locks.ts';
+export type { Singleton } from './coordination/singletons.ts';
+export * from './deprecated.ts';
 export type { MemberChange, Members } from './members.ts';
 export type { CommandOptions, LeaderState, RequestOptions } from './replica.ts';
 export { type Applied, type Replicated, type ReplicateOptions, replicate } from './replicate.ts';

@@ -1,6 +1,6 @@
 import { type Address, isSynodError, type Message } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
-import { Backoff, DEFAULT_BACKOFF } from '@synod/runtime/wire';
+import { Backoff, DEFAULT_BACKOFF } from '@synod/runtime/internal/wire';
 import type { Observable } from 'rxjs';
 import { type AttemptOutcome, type LeaderReply, RequestAttempts } from './attempts.ts';
 import type { FailedDisk } from './errors.ts';

@@ -1,4 +1,5 @@
-import type { ReadReply, ReadRequest } from '@synod/machines/raft';
+import type { ReadRequest } from '@synod/machines/internal/raft';
+import type { ReadReply } from '@synod/machines/raft';
 import type { Clock } from '@synod/runtime';
 import type { LeaderClient, RequestFailure } from './leader.ts';
 import type { BatchScheduler } from './rounds.ts';

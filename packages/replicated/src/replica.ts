@@ -1,6 +1,7 @@
 import { type RaftContext, type RaftSettings, raft, type StateMachine } from '@synod/machines/raft';
 import { nodeOf } from '@synod/protocol';
-import { type Clock, type SpawnOptions, type StorageCondition, systemClock } from '@synod/runtime';
+import { type Clock, type SpawnOptions, systemClock } from '@synod/runtime';
+import type { StorageCondition } from '@synod/runtime/internal';
 import {
   type BehaviorSubject,
   distinctUntilChanged,
@@ -182,7 +183,6 @@ export class Replica<State, Command, Response> {
 
 export { checkedMemberChanges, isMemberCheck } from './change-checks.ts';
 export { type CommandOptions, RaftGroupClient, type RequestOptions } from './client.ts';
-export * from './deprecated.ts';
 export { createErrors, type RequestErrors } from './errors.ts';
 export type { MemberChange, Members } from './members.ts';
 export { askRequestHandler, requestHandlerProtocol, startRequestHandler } from './request-handler.ts';

@@ -1,5 +1,7 @@
-import { describeIssues, SynodError } from '@synod/protocol';
-import { checkSerialisable, systemClock } from '@synod/runtime';
+import { SynodError } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol/internal';
+import { systemClock } from '@synod/runtime';
+import { checkSerialisable } from '@synod/runtime/internal';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
 import { checkedMemberChanges } from './change-checks.ts';
 import type { RaftActor } from './detector.ts';

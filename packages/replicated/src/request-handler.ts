@@ -1,6 +1,6 @@
 import { type Address, defineProtocol, isSynodError, type Received, rulesFor, SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
-import type { RequestDelivery, TrackedAskOptions } from '@synod/runtime/wire';
+import type { RequestDelivery, TrackedAskOptions } from '@synod/runtime/internal/wire';
 import * as v from 'valibot';
 import { setup } from 'xstate';
 

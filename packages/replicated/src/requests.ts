@@ -1,4 +1,5 @@
-import type { ClientReply, ClientRequest, RegisterClient, RegisterClientReply } from '@synod/machines/raft';
+import type { RegisterClient } from '@synod/machines/internal/raft';
+import type { ClientReply, ClientRequest, RegisterClientReply } from '@synod/machines/raft';
 import { isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import { CommandBatcher } from './batches.ts';

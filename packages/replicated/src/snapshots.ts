@@ -1,5 +1,5 @@
 import type { StateMachine } from '@synod/machines/raft';
-import { unpackText } from '@synod/runtime';
+import { unpackText } from '@synod/runtime/internal';
 import { Packr } from 'msgpackr';
 import * as v from 'valibot';
 

@@ -1,7 +1,9 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { type StateMachine as RaftStateMachine, sizeOf } from '@synod/machines/raft';
-import { assert, describeIssues } from '@synod/protocol';
-import { checkSerialisable } from '@synod/runtime';
+import { sizeOf } from '@synod/machines/internal/raft';
+import type { StateMachine as RaftStateMachine } from '@synod/machines/raft';
+import { assert } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol/internal';
+import { checkSerialisable } from '@synod/runtime/internal';
 import * as v from 'valibot';
 import { StateFreezer } from './freezer.ts';
 import { packedSnapshots } from './snapshots.ts';

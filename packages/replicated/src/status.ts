@@ -1,6 +1,6 @@
 import type { RaftContext } from '@synod/machines/raft';
 import { nodeOf } from '@synod/protocol';
-import type { StorageCondition } from '@synod/runtime';
+import type { StorageCondition } from '@synod/runtime/internal';
 import type { Members } from './members.ts';
 
 /** A node's view of itself and its cluster. */

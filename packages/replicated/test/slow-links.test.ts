@@ -1,4 +1,5 @@
-import { type RaftSettings, sizeOf } from '@synod/machines/raft';
+import { sizeOf } from '@synod/machines/internal/raft';
+import type { RaftSettings } from '@synod/machines/raft';
 import { nodeOf } from '@synod/protocol';
 import {
   createMemoryNetwork,

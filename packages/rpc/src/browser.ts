@@ -1,5 +1,5 @@
 // The entry point of this package in browsers: no listener, and no threads.
-import { PageSocket, systemClock } from '@synod/runtime/wire';
+import { PageSocket, systemClock } from '@synod/runtime/internal/wire';
 import {
   type Client,
   dialerFor,
@@ -11,11 +11,12 @@ import type { Implementation, Interface, Procedures } from './interface.ts';
 import { CalleeTable } from './server/exporter.ts';
 import { openServer, type PortableServeOptions, type Server } from './server/server.ts';
 
+export * from './browser-deprecated.ts';
 export * from './portable.ts';
 export type {
   PortableConnectOptions as ConnectOptions,
   PortableServeOptions as ServeOptions,
-  PortableTarget as Target,
+  PortableTarget as ConnectTarget,
 };
 
 /** Serves an interface to clients in this page and, with the option `system`, on other nodes. */

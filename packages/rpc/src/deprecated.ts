@@ -1,4 +1,30 @@
-import type { TransportKind } from './links/link.ts';
+// Released names of `synod/rpc` that are not public. They keep working for existing programs.
 
-/** @deprecated Use `TransportKind`. */
-export type Via = TransportKind;
+export type {
+  /** @deprecated Internal. */
+  Semantics,
+} from '@synod/machines/internal/rpc';
+export type {
+  /** @deprecated Internal. */
+  RpcErrorOptions,
+} from './errors.ts';
+export type {
+  /** @deprecated Internal. */
+  Procedures,
+  /** @deprecated Internal. */
+  Stubs,
+} from './interface.ts';
+export type {
+  /** @deprecated Internal. */
+  TransportKind as Via,
+  /** @deprecated Internal. */
+  TransportKind,
+} from './links/link.ts';
+export type {
+  /** @deprecated Internal. */
+  MarshallingStats,
+} from './marshaller.ts';
+export type {
+  /** @deprecated Internal. */
+  ServerStats,
+} from './server/exporter.ts';

@@ -1,4 +1,4 @@
-import type { Failure } from '@synod/machines/rpc';
+import type { Failure } from '@synod/machines/internal/rpc';
 import { SynodError } from '@synod/protocol';
 
 export interface RpcErrorOptions {

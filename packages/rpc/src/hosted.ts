@@ -1,20 +1,18 @@
-import type { CallId } from '@synod/machines/rpc';
+import type { CallId } from '@synod/machines/internal/rpc';
+import { type Address, nodeOf, type Protocol } from '@synod/protocol';
 import {
-  type Address,
   type Effect,
   type Engine,
   engineFor,
   eventRecord,
-  nodeOf,
-  type Protocol,
   spawnRecord,
   stepRecord,
   type TraceEvent,
   type TransitionRef,
   toReceivedEvent,
   toTimedEvent,
-} from '@synod/protocol';
-import type { Clock, Tracer } from '@synod/runtime/wire';
+} from '@synod/protocol/internal';
+import type { Clock, Tracer } from '@synod/runtime/internal/wire';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { PEER_ADDRESS, type RpcLink } from './links/link.ts';
 import type { Marshaller } from './marshaller.ts';

@@ -1,9 +1,5 @@
-import type { ConnectTarget } from './client/connect.ts';
-
 export { type ConnectOptions, type ConnectTarget, connect } from './client/connect.ts';
+export * from './node-deprecated.ts';
 export * from './portable.ts';
 export type { ServeOptions } from './server/options.ts';
 export { serve } from './server/serve.ts';
-
-/** @deprecated Use `ConnectTarget`. */
-export type Target = ConnectTarget;

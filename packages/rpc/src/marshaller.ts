@@ -7,7 +7,7 @@ import {
   packInto,
   type ReplaceBinary,
   unpackMessage,
-} from '@synod/runtime/wire';
+} from '@synod/runtime/internal/wire';
 
 type Fields = Record<string, unknown>;
 

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@synod/runtime/wire';
+import type { Clock, Timer } from '@synod/runtime/internal/wire';
 import type { EventObject } from 'xstate';
 
 const NEVER = Number.POSITIVE_INFINITY;

@@ -1,6 +1,7 @@
-import { type ToCallee, type ToCaller, toCallee, toCaller } from '@synod/machines/rpc';
-import { type Address, isAddress, isName, SynodError } from '@synod/protocol';
-import { MAX_TOKEN_LENGTH } from '@synod/runtime/wire';
+import { type ToCallee, type ToCaller, toCallee, toCaller } from '@synod/machines/internal/rpc';
+import { type Address, SynodError } from '@synod/protocol';
+import { isAddress, isName } from '@synod/protocol/internal';
+import { MAX_TOKEN_LENGTH } from '@synod/runtime/internal/wire';
 import * as v from 'valibot';
 import { compileFastCheck } from './accepts.ts';
 import type { FailureReason } from './errors.ts';

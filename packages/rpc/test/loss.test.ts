@@ -1,4 +1,5 @@
-import { nextRandom, seedFrom } from '@synod/protocol';
+import { nextRandom } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 import { few } from '@synod/test-support/few';
 import { take } from 'rxjs';
 import { describe, expect, it } from 'vitest';

@@ -1,7 +1,6 @@
+import { type Address, assert, type Member, nodeOf, type Protocol } from '@synod/protocol';
 import {
   type ActorOutput,
-  type Address,
-  assert,
   type DurableChange,
   type DurableState,
   durableRecord,
@@ -10,9 +9,6 @@ import {
   type HostStep,
   type HostValueSource,
   isSentBeforeDurable,
-  type Member,
-  nodeOf,
-  type Protocol,
   refuseImpure,
   Stepper,
   seededEntropy,
@@ -22,7 +18,7 @@ import {
   type TransitionRef,
   toTimedEvent,
   withHostValues,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { CoverageCallback, NodeResources, SimHost, UnsentMessage } from './host.ts';
 import type { ScheduledEvent } from './queue.ts';

@@ -1,4 +1,4 @@
-import { escapeText } from '@synod/protocol';
+import { escapeText } from '@synod/protocol/internal';
 import { optionsOfReplay, type ReplayFile } from './replay.ts';
 
 export interface AsTestOptions {

@@ -1,18 +1,14 @@
+import type { Address, Message, NodeView, SimulationConfiguration } from '@synod/protocol';
+import { nodeOf, SynodError } from '@synod/protocol';
 import {
-  type Address,
   type DropReason,
   type DurableChange,
-  type Message,
-  type NodeView,
-  nodeOf,
   type Roles,
-  type SimulationConfiguration,
   Stepper,
-  SynodError,
   toReceivedEvent,
   toTimedEvent,
   viewOf,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { SimActor } from './actor.ts';

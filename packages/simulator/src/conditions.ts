@@ -1,4 +1,5 @@
-import { describeIssues, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { DiskOptions } from './disk.ts';
 import type { NetworkOptions } from './network.ts';

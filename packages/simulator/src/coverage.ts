@@ -1,4 +1,5 @@
-import { type ChartState, chartOf, type Roles, type TransitionRef } from '@synod/protocol';
+import { chartOf } from '@synod/protocol';
+import type { ChartState, Roles, TransitionRef } from '@synod/protocol/internal';
 import type { CoverageCallback } from './host.ts';
 
 /** The coverage of one role's chart: transitions taken, sorted by name, and transitions not taken, in document order. */

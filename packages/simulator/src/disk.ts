@@ -1,4 +1,4 @@
-import { applyDurable, type DurableChange, type DurableState, type RandomStream } from '@synod/protocol';
+import { applyDurable, type DurableChange, type DurableState, type RandomStream } from '@synod/protocol/internal';
 import { type Micros, micros } from './time.ts';
 
 export interface DiskOptions {

@@ -1,4 +1,5 @@
-import { describeIssues, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 // A fault schedule is plain data. It is written by hand or drawn by the nemesis, reduced by the shrinker, and stored in replay files.

@@ -1,4 +1,5 @@
-import type { Address, DurableChange, HostStep, Message, ObservedStep, TakenTransitions } from '@synod/protocol';
+import type { Address, Message } from '@synod/protocol';
+import type { DurableChange, HostStep, ObservedStep, TakenTransitions } from '@synod/protocol/internal';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { NodeClock } from './clock.ts';

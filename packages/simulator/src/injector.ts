@@ -1,13 +1,11 @@
+import { type Address, nodeOf, type SimulationConfiguration } from '@synod/protocol';
 import {
-  type Address,
   type DurableState,
-  nodeOf,
   type RandomStream,
-  type SimulationConfiguration,
   streamOf,
   type TraceFault,
   toTimedEvent,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { SimActor } from './actor.ts';
 import type { SimCluster } from './cluster.ts';
 import type { DiskImage } from './disk.ts';

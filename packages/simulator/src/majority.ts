@@ -1,4 +1,5 @@
-import { type MajorityProgress, type NodeView, type RandomStream, seedOf, streamOf, upTo } from '@synod/protocol';
+import { type NodeView, upTo } from '@synod/protocol';
+import { type MajorityProgress, type RandomStream, seedOf, streamOf } from '@synod/protocol/internal';
 import { SimCluster, type SimClusterOptions } from './cluster.ts';
 import { PropertyMonitor } from './monitor.ts';
 import type { SimNode } from './node.ts';

@@ -1,15 +1,12 @@
+import type { Address, NodeView, Oracle, Property } from '@synod/protocol';
 import {
-  type Address,
   evaluateProperty,
   evaluateWithoutNetwork,
   type NetworkView,
-  type NodeView,
   type ObservedStep,
-  type Oracle,
-  type Property,
   type StateProperty,
   type StepProperty,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import { propertyBit, TrackedViews } from './tracked.ts';
 import type { Violation } from './violation.ts';
 

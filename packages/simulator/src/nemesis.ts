@@ -1,4 +1,5 @@
-import { type RandomStream, streamOf, upTo } from '@synod/protocol';
+import { upTo } from '@synod/protocol';
+import { type RandomStream, streamOf } from '@synod/protocol/internal';
 import {
   BUSIEST,
   FAULT_NAMES,

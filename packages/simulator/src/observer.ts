@@ -1,4 +1,5 @@
-import { type Address, type NodeView, type ObservedStep, viewOf } from '@synod/protocol';
+import type { Address, NodeView } from '@synod/protocol';
+import { type ObservedStep, viewOf } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import type { SimHost } from './host.ts';
 import type { ScheduledEvent } from './queue.ts';

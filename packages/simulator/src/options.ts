@@ -1,15 +1,13 @@
 import {
   type Address,
-  checkPropertyKinds,
-  type Mutant,
-  type Simulation,
   type SimulationConfiguration,
   type Specification,
   SynodError,
   type TraceRecord,
   withMutant,
 } from '@synod/protocol';
-import type { ActorChange } from '@synod/trace';
+import { checkPropertyKinds, type Mutant, type Simulation } from '@synod/protocol/internal';
+import type { ActorChange } from '@synod/trace/internal';
 import type { EventObject } from 'xstate';
 import { checkNetworkAndDiskOptions, type SimConditions } from './conditions.ts';
 import type { DiskOptions } from './disk.ts';

@@ -1,14 +1,7 @@
-import {
-  assert,
-  describeIssues,
-  encodeTrace,
-  faultsOfNotes,
-  type Specification,
-  SynodError,
-  type TraceRecord,
-  traceRecordSchema,
-} from '@synod/protocol';
-import { behaviourOf, firstDifference, parseJson, type TraceDifference } from '@synod/trace';
+import { assert, encodeTrace, faultsOfNotes, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
+import { describeIssues, traceRecordSchema } from '@synod/protocol/internal';
+import { behaviourOf, firstDifference } from '@synod/trace';
+import { parseJson, type TraceDifference } from '@synod/trace/internal';
 import * as v from 'valibot';
 import { diskSchema, networkSchema } from './conditions.ts';
 import type { DiskOptions } from './disk.ts';

@@ -1,5 +1,6 @@
 import { drawHistory, judgeLinearizable } from '@synod/checker/history';
-import { LINEARIZABILITY, type NetworkView, type Specification, type TraceRecord } from '@synod/protocol';
+import type { Specification, TraceRecord } from '@synod/protocol';
+import { LINEARIZABILITY, type NetworkView } from '@synod/protocol/internal';
 import { Recorder } from '@synod/trace';
 import { SimCluster } from './cluster.ts';
 import { type Coverage, TransitionCounter } from './coverage.ts';

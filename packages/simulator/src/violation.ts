@@ -1,4 +1,5 @@
-import { type Address, AssertionError, describeError } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { AssertionError, describeError } from '@synod/protocol/internal';
 
 /**
  * The kind of a violation: the kind of the property; `assertion` if a machine threw; `progress` if the cluster made no progress after all

@@ -1,7 +1,8 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
+import { DEFAULT_CHOICE_ID } from '../src/fork/choices.ts';
+import { turnAt } from '../src/fork/until.ts';
 import {
-  DEFAULT_CHOICE_ID,
   encodeReplay,
   parseReplay,
   recordReplay,
@@ -9,7 +10,6 @@ import {
   type SimulateOptions,
   simulate,
   simulateUntil,
-  turnAt,
 } from '../src/index.ts';
 import { specification as toys } from './fixtures/toys.mjs';
 

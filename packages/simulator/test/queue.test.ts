@@ -1,4 +1,4 @@
-import { streamOf } from '@synod/protocol';
+import { streamOf } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { EventQueue, ScheduledEvent } from '../src/queue.ts';
 

@@ -1,4 +1,5 @@
-import { type Address, defineProtocol, defineSpecification, nextRandom, type Protocol, perform } from '@synod/protocol';
+import { type Address, defineProtocol, defineSpecification, nextRandom, type Protocol } from '@synod/protocol';
+import { perform } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { BUSIEST, type Fault, nodesInFault } from '../src/faults.ts';
-import { drawSchedule, FAULT_NAMES, parseFaults, parseSchedule, simulate } from '../src/index.ts';
+import { BUSIEST, FAULT_NAMES, type Fault, nodesInFault, parseSchedule } from '../src/faults.ts';
+import { simulate } from '../src/index.ts';
+import { parseFaults } from '../src/intensities.ts';
+import { drawSchedule } from '../src/nemesis.ts';
 import { specification as toys } from './fixtures/toys.mjs';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];

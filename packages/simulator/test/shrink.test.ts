@@ -1,5 +1,5 @@
 import { specification as ewd998 } from '@synod/machines/ewd998';
-import type { Simulation } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { type Schedule, shrink, simulate } from '../src/index.ts';
 import { minimiseFailingItems } from '../src/minimise.ts';

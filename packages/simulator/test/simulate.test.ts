@@ -1,7 +1,9 @@
-import { AssertionError, type NodeView, type Property, type Simulation } from '@synod/protocol';
+import type { NodeView, Property } from '@synod/protocol';
+import { AssertionError, type Simulation } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
-import { mergeCoverage, type Schedule, simulate } from '../src/index.ts';
+import { mergeCoverage } from '../src/coverage.ts';
+import { type Schedule, simulate } from '../src/index.ts';
 import { specification as toys } from './fixtures/toys.mjs';
 import { only, silent, ticker } from './support.ts';
 

@@ -1,7 +1,10 @@
 /** @module-tag exhaustive */
 
 import { describe, expect, it } from 'vitest';
-import { loadSpecification, parseSeeds, runSeeds, type SwarmProgress, swarm } from '../src/index.ts';
+import { swarm } from '../src/index.ts';
+import { loadSpecification } from '../src/load/specification.ts';
+import { parseSeeds, runSeeds } from '../src/seeds.ts';
+import type { SwarmProgress } from '../src/swarm.ts';
 import { specification as toys } from './fixtures/toys.mjs';
 
 const reference = { module: new URL('./fixtures/toys.mjs', import.meta.url).href };

@@ -1,7 +1,9 @@
-import type { ObservedStep, SimulationConfiguration, Specification } from '@synod/protocol';
+import type { SimulationConfiguration, Specification } from '@synod/protocol';
+import type { ObservedStep } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { recordReplay, replay, runSeeds, type Schedule, shrink, simulate, whyNothingChecked } from '../src/index.ts';
+import { recordReplay, replay, type Schedule, shrink, simulate, whyNothingChecked } from '../src/index.ts';
+import { runSeeds } from '../src/seeds.ts';
 import { specification as toys } from './fixtures/toys.mjs';
 import { only, silent, ticker } from './support.ts';
 

@@ -1,135 +1,396 @@
-import { setParentStandIn } from './actor.ts';
-import { VIRTUAL_START_TIME, VirtualEnvironment } from './ambient/environment.ts';
-import {
+// Released names of `synod/statechart` that are not public. They keep working for existing programs.
+
+export {
+  /** @deprecated Internal. */
+  activeStates,
+} from './active-states.ts';
+export {
+  /** @deprecated Internal. */
+  ActorStandIn,
+  /** @deprecated Internal. */
+  isProcessingEvents,
+  /** @deprecated Internal. */
+  nameUnnamed,
+  /** @deprecated Internal. */
+  PARENT,
+  /** @deprecated Internal. */
+  ParentStandIn,
+  /** @deprecated Internal. */
+  parentOf,
+  /** @deprecated Internal. */
+  pathOf,
+  /** @deprecated Internal. */
+  setParentStandIn,
+  /** @deprecated Internal. */
+  setParentStandIn as giveParent,
+  /** @deprecated Internal. */
+  unnamedId,
+} from './actor.ts';
+export {
+  /** @deprecated Internal. */
+  filterActorActions,
+  /** @deprecated Internal. */
+  relayFunctionOf,
+} from './actor-hooks.ts';
+export {
+  /** @deprecated Internal. */
+  EndlessDraws,
+  /** @deprecated Internal. */
+  VIRTUAL_START_TIME,
+  /** @deprecated Internal. */
+  VIRTUAL_START_TIME as BEGINNING,
+  /** @deprecated Internal. */
+  VirtualEnvironment,
+  /** @deprecated Internal. */
+  VirtualEnvironment as Moment,
+} from './ambient/environment.ts';
+export {
+  /** @deprecated Use `inVirtualTime` of `synod/testgen/play`. */
+  inVirtualTime,
+  /** @deprecated Internal. */
   loadInVirtualTime,
+  /** @deprecated Internal. */
+  loadInVirtualTime as loaded,
+  /** @deprecated Internal. */
   withPatchedGlobals,
+  /** @deprecated Internal. */
+  withPatchedGlobals as held,
+  /** @deprecated Internal. */
   withRealEnvironment,
+  /** @deprecated Internal. */
+  withRealEnvironment as outside,
+  /** @deprecated Internal. */
   withVirtualEnvironment,
+  /** @deprecated Internal. */
+  withVirtualEnvironment as within,
 } from './ambient/within.ts';
-import { toEmitEffect } from './effects.ts';
-import type { LiveActorReason } from './live/needs-actor.ts';
-import { liveActorReasonOf } from './live/needs-actor.ts';
-import type { MachineEvaluator } from './open/functions.ts';
-import { enqueueCallbackOf, evaluatorsOn, machineAndDescendants } from './open/functions.ts';
-import { GuardReplay } from './open/guard-replay.ts';
-import type { GuardOutcomeListener } from './open/guards.ts';
-import { withTimerTimestamp } from './open/hosted.ts';
-import type { MachineCompiler } from './open/instrumented.ts';
-import { logicKindOf } from './open/logic.ts';
-import type { PureMachine, PureMachineOptions } from './open/open-machine.ts';
-import { createPureMachine } from './open/open-machine.ts';
-import type {
-  ActorTreeState,
-  PureActorRef,
-  PureActorState,
-  PureStepInput,
-  PureStepResult,
-  PureTimer,
-  RecordedCustomAction,
+export {
+  /** @deprecated Internal. */
+  AssertionError,
+  /** @deprecated Use `assert` of `synod`. */
+  assert,
+} from './assert.ts';
+export {
+  /** @deprecated Use `Chart` of `synod`. */
+  type Chart,
+  /** @deprecated Internal. */
+  type ChartInvocation,
+  /** @deprecated Internal. */
+  type ChartState,
+  /** @deprecated Internal. */
+  type ChartTransition,
+  /** @deprecated Use `chartOf` of `synod`. */
+  chartOf,
+  /** @deprecated Internal. */
+  type TransitionRef,
+  /** @deprecated Internal. */
+  transitionRefs,
+} from './chart.ts';
+export type {
+  /** @deprecated Internal. */
+  Compiled,
+} from './compile/compile.ts';
+export {
+  /** @deprecated Use `SendEvent` of `synod`. */
+  type SendEvent,
+  /** @deprecated Internal. */
+  toEmitEffect,
+  /** @deprecated Internal. */
+  toEmitEffect as emitted,
+} from './effects.ts';
+export type {
+  /** @deprecated Internal. */
+  EngineOptions,
+} from './engine-for.ts';
+export {
+  /** @deprecated Internal. */
+  describeError,
+  /** @deprecated Use `isSynodError` of `synod`. */
+  isSynodError,
+  /** @deprecated Use `SynodError` of `synod`. */
+  SynodError,
+  /** @deprecated Internal. */
+  type SynodErrorOptions,
+} from './errors.ts';
+export {
+  /** @deprecated Internal. */
+  type ActionEffect,
+  /** @deprecated Internal. */
+  effectOf,
+  /** @deprecated Internal. */
+  type RunningTimer,
+  /** @deprecated Internal. */
+  timersOf,
+  /** @deprecated Internal. */
+  transitionsOf,
+} from './inspection.ts';
+export {
+  /** @deprecated Internal. */
+  LiveActor,
+  /** @deprecated Internal. */
+  type LiveHost,
+  /** @deprecated Internal. */
+  type LiveStart,
+} from './live/live-actor.ts';
+export {
+  /** @deprecated Internal. */
+  type LiveActorReason,
+  /** @deprecated Internal. */
+  type LiveActorReason as NeedOfActor,
+  /** @deprecated Internal. */
+  liveActorReasonOf,
+  /** @deprecated Internal. */
+  liveActorReasonOf as needOfActor,
+  /** @deprecated Internal. */
+  mayNeedActor,
+} from './live/needs-actor.ts';
+export {
+  /** @deprecated Internal. */
+  ActorStore,
+  /** @deprecated Internal. */
+  type StoredActor,
+  /** @deprecated Internal. */
+  type StoredTimer,
+} from './live/stored-actor.ts';
+export type {
+  /** @deprecated Use `Address` of `synod`. */
+  Address,
+  /** @deprecated Use `Message` of `synod`. */
+  Message,
+} from './message.ts';
+export {
+  /** @deprecated Internal. */
+  guardConditions,
+  /** @deprecated Internal. */
+  guardNamesOf,
+} from './open/conditions.ts';
+export {
+  /** @deprecated Internal. */
+  assignmentOf,
+  /** @deprecated Internal. */
+  contextFactoryOf,
+  /** @deprecated Internal. */
+  enqueueCallbackOf,
+  /** @deprecated Internal. */
+  enqueueCallbackOf as collectorOf,
+  /** @deprecated Internal. */
+  evaluatorsOn,
+  /** @deprecated Internal. */
+  evaluatorsOn as asksOn,
+  /** @deprecated Internal. */
+  fitsDescriptor,
+  /** @deprecated Internal. */
+  functionsOf,
+  /** @deprecated Internal. */
+  functionsOn,
+  /** @deprecated Internal. */
+  type Invocation,
+  /** @deprecated Internal. */
+  invocationsOf,
+  /** @deprecated Internal. */
+  isMachine,
+  /** @deprecated Internal. */
+  type MachineEvaluator,
+  /** @deprecated Internal. */
+  type MachineEvaluator as Ask,
+  /** @deprecated Internal. */
+  type MachineFunction,
+  /** @deprecated Internal. */
+  machineAndDescendants,
+  /** @deprecated Internal. */
+  machineAndDescendants as familyOf,
+} from './open/functions.ts';
+export {
+  /** @deprecated Internal. */
+  GuardReplay,
+  /** @deprecated Internal. */
+  GuardReplay as GuardsAnew,
+  /** @deprecated Internal. */
+  type SeenMicrostep,
+} from './open/guard-replay.ts';
+export type {
+  /** @deprecated Internal. */
+  GuardExplainer,
+  /** @deprecated Internal. */
+  GuardOutcome,
+  /** @deprecated Internal. */
+  GuardOutcomeListener,
+  /** @deprecated Internal. */
+  GuardOutcomeListener as AskedGuards,
+} from './open/guards.ts';
+export {
+  /** @deprecated Internal. */
+  withTimerTimestamp,
+  /** @deprecated Internal. */
+  withTimerTimestamp as hosted,
+} from './open/hosted.ts';
+export type {
+  /** @deprecated Internal. */
+  MachineCompiler,
+  /** @deprecated Internal. */
+  MachineCompiler as Compile,
+} from './open/instrumented.ts';
+export {
+  /** @deprecated Internal. */
+  type LogicKind,
+  /** @deprecated Internal. */
+  logicKindOf,
+  /** @deprecated Internal. */
+  logicKindOf as kindOf,
+} from './open/logic.ts';
+export {
+  /** @deprecated Internal. */
+  type GuardCondition,
+  /** @deprecated Internal. */
+  mapGuardConditions,
+} from './open/map-conditions.ts';
+export {
+  /** @deprecated Internal. */
+  MissingImplementation,
+  /** @deprecated Internal. */
+  supplyActors,
+} from './open/missing.ts';
+export {
+  /** @deprecated Internal. */
+  createPureMachine,
+  /** @deprecated Internal. */
+  createPureMachine as openMachine,
+  /** @deprecated Internal. */
+  type PureMachine,
+  /** @deprecated Internal. */
+  type PureMachine as OpenMachine,
+  /** @deprecated Internal. */
+  type PureMachineOptions,
+  /** @deprecated Internal. */
+  type PureMachineOptions as OpenOptions,
+  /** @deprecated Internal. */
+  snapshotOf,
+} from './open/open-machine.ts';
+export {
+  /** @deprecated Internal. */
+  type ActorTreeState,
+  /** @deprecated Internal. */
+  type ActorTreeState as OpenWorld,
+  /** @deprecated Internal. */
+  isRunning,
+  /** @deprecated Internal. */
+  type PureActorRef,
+  /** @deprecated Internal. */
+  type PureActorRef as OpenRef,
+  /** @deprecated Internal. */
+  type PureActorState,
+  /** @deprecated Internal. */
+  type PureActorState as OpenActor,
+  /** @deprecated Internal. */
+  type PureStepInput,
+  /** @deprecated Internal. */
+  type PureStepInput as OpenStimulus,
+  /** @deprecated Internal. */
+  type PureStepResult,
+  /** @deprecated Internal. */
+  type PureStepResult as OpenStep,
+  /** @deprecated Internal. */
+  type PureTimer,
+  /** @deprecated Internal. */
+  type PureTimer as OpenTimer,
+  /** @deprecated Internal. */
+  type RecordedCustomAction,
+  /** @deprecated Internal. */
+  type RecordedCustomAction as OpenAction,
+  /** @deprecated Internal. */
+  type SentEvent,
+  /** @deprecated Internal. */
+  type WholeAppOptions,
 } from './open/open-world.ts';
-import type { InvokeLocation, TransitionLocation } from './open/rebuild.ts';
-import type { RuleTypes } from './rules.ts';
-import { applyRuleEffects } from './rules.ts';
-
-/** @deprecated Use `VIRTUAL_START_TIME`. */
-export const BEGINNING = VIRTUAL_START_TIME;
-
-/** @deprecated Use `VirtualEnvironment`. */
-export const Moment = VirtualEnvironment;
-/** @deprecated Use `VirtualEnvironment`. */
-export type Moment = VirtualEnvironment;
-
-/** @deprecated Use `withPatchedGlobals`. */
-export const held = withPatchedGlobals;
-
-/** @deprecated Use `loadInVirtualTime`. */
-export const loaded = loadInVirtualTime;
-
-/** @deprecated Use `withRealEnvironment`. */
-export const outside = withRealEnvironment;
-
-/** @deprecated Use `withVirtualEnvironment`. */
-export const within = withVirtualEnvironment;
-
-/** @deprecated Use `MachineEvaluator`. */
-export type Ask = MachineEvaluator;
-
-/** @deprecated Use `evaluatorsOn`. */
-export const asksOn = evaluatorsOn;
-
-/** @deprecated Use `GuardReplay`. */
-export const GuardsAnew = GuardReplay;
-/** @deprecated Use `GuardReplay`. */
-export type GuardsAnew = GuardReplay;
-
-/** @deprecated Use `withTimerTimestamp`. */
-export const hosted = withTimerTimestamp;
-
-/** @deprecated Use `toEmitEffect`. */
-export const emitted = toEmitEffect;
-
-/** @deprecated Use `machineAndDescendants`. */
-export const familyOf = machineAndDescendants;
-
-/** @deprecated Use `enqueueCallbackOf`. */
-export const collectorOf = enqueueCallbackOf;
-
-/** @deprecated Use `logicKindOf`. */
-export const kindOf = logicKindOf;
-
-/** @deprecated Use `MachineCompiler`. */
-export type Compile = MachineCompiler;
-
-/** @deprecated Use `PureMachine`. */
-export type OpenMachine = PureMachine;
-
-/** @deprecated Use `PureMachineOptions`. */
-export type OpenOptions = PureMachineOptions;
-
-/** @deprecated Use `createPureMachine`. */
-export const openMachine = createPureMachine;
-
-/** @deprecated Use `PureActorRef`. */
-export type OpenRef = PureActorRef;
-
-/** @deprecated Use `PureActorState`. */
-export type OpenActor = PureActorState;
-
-/** @deprecated Use `PureTimer`. */
-export type OpenTimer = PureTimer;
-
-/** @deprecated Use `ActorTreeState`. */
-export type OpenWorld = ActorTreeState;
-
-/** @deprecated Use `RecordedCustomAction`. */
-export type OpenAction = RecordedCustomAction;
-
-/** @deprecated Use `PureStepResult`. */
-export type OpenStep = PureStepResult;
-
-/** @deprecated Use `PureStepInput`. */
-export type OpenStimulus = PureStepInput;
-
-/** @deprecated Use `RuleTypes`. */
-export type Vocabulary = RuleTypes;
-
-/** @deprecated Use `setParentStandIn`. */
-export const giveParent = setParentStandIn;
-
-/** @deprecated Use `LiveActorReason`. */
-export type NeedOfActor = LiveActorReason;
-
-/** @deprecated Use `liveActorReasonOf`. */
-export const needOfActor = liveActorReasonOf;
-
-/** @deprecated Use `GuardOutcomeListener`. */
-export type AskedGuards = GuardOutcomeListener;
-
-/** @deprecated Use `TransitionLocation`. */
-export type TransitionPlace = TransitionLocation;
-
-/** @deprecated Use `InvokeLocation`. */
-export type InvokePlace = InvokeLocation;
-
-/** @deprecated Use `applyRuleEffects`. */
-export const enact = applyRuleEffects;
+export {
+  /** @deprecated Internal. */
+  type InvokeLocation,
+  /** @deprecated Internal. */
+  type InvokeLocation as InvokePlace,
+  /** @deprecated Internal. */
+  type MachineTransform,
+  /** @deprecated Internal. */
+  type PartConfig,
+  /** @deprecated Internal. */
+  rebuildMachine,
+  /** @deprecated Internal. */
+  type TransitionConfig,
+  /** @deprecated Internal. */
+  type TransitionKind,
+  /** @deprecated Internal. */
+  type TransitionLocation,
+  /** @deprecated Internal. */
+  type TransitionLocation as TransitionPlace,
+} from './open/rebuild.ts';
+export type {
+  /** @deprecated Internal. */
+  CallView,
+  /** @deprecated Internal. */
+  HealthView,
+  /** @deprecated Internal. */
+  HoldsView,
+  /** @deprecated Internal. */
+  LogView,
+  /** @deprecated Internal. */
+  ProtocolView,
+  /** @deprecated Internal. */
+  QuorumView,
+  /** @deprecated Internal. */
+  RequestView,
+  /** @deprecated Internal. */
+  RingView,
+  /** @deprecated Use `StoryView` of `synod`. */
+  StoryView,
+} from './protocol-view.ts';
+export {
+  /** @deprecated Use `nextRandom` of `synod`. */
+  nextRandom,
+  /** @deprecated Use `RandomState` of `synod`. */
+  type RandomState,
+  /** @deprecated Internal. */
+  seedFrom,
+} from './random.ts';
+export {
+  /** @deprecated Internal. */
+  applyRuleEffects,
+  /** @deprecated Internal. */
+  applyRuleEffects as enact,
+  /** @deprecated Use `Effects` of `synod`. */
+  type Effects,
+  /** @deprecated Internal. */
+  type RuleSet,
+  /** @deprecated Internal. */
+  type RuleTypes,
+  /** @deprecated Internal. */
+  type RuleTypes as Vocabulary,
+  /** @deprecated Use `rulesFor` of `synod`. */
+  rulesFor,
+} from './rules.ts';
+export {
+  /** @deprecated Internal. */
+  inputForTrace,
+  /** @deprecated Internal. */
+  inputFromTrace,
+  /** @deprecated Use `receivedAt` of `synod`. */
+  receivedAt,
+  /** @deprecated Use `senderOf` of `synod`. */
+  senderOf,
+  /** @deprecated Use `withSender` of `synod`. */
+  withSender,
+} from './sender.ts';
+export {
+  /** @deprecated Internal. */
+  MAX_MICROSTEPS,
+  /** @deprecated Internal. */
+  type TakenTransitions,
+} from './step.ts';
+export {
+  /** @deprecated Internal. */
+  VirtualTimers,
+} from './virtual-timers.ts';
+export {
+  /** @deprecated Internal. */
+  type CalledAction,
+  /** @deprecated Internal. */
+  withExecutor,
+} from './with-executor.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeError, SynodError } from '../src/index.ts';
+import { describeError, SynodError } from '../src/errors.ts';
 
 describe('describeError', () => {
   it.each([

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyMachineSnapshot, type AnyStateMachine, and, assign, createActor, raise, setup } from 'xstate';
-import { createEngine, type GuardOutcome, GuardsAnew } from '../src/index.ts';
+import { createEngine } from '../src/index.ts';
+import { GuardReplay } from '../src/open/guard-replay.ts';
+import type { GuardOutcome } from '../src/open/guards.ts';
 
 const lift = setup({
   types: { context: {} as { floor: number; doors: number } },
@@ -38,7 +40,7 @@ const lift = setup({
 
 /** Returns the guard outcomes that are reconstructed for each step of a live actor. */
 function askedBy(machine: AnyStateMachine, types: readonly string[]) {
-  const replay = new GuardsAnew(machine);
+  const replay = new GuardReplay(machine);
   let reported: GuardOutcome[] = [];
   const actor = createActor(machine, {
     inspect: (inspection) => {

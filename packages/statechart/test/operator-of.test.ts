@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { and, createMachine, not, or } from 'xstate';
-import { chartOf, createEngine, engineFor } from '../src/index.ts';
+import { chartOf } from '../src/chart.ts';
+import { createEngine, engineFor } from '../src/index.ts';
 
 /** Renames a guard, as a minifier would. */
 const minified = <T extends object>(guard: T): T => Object.defineProperty(guard, 'name', { value: 't' });

@@ -12,7 +12,9 @@ import {
   SimulatedClock,
   setup,
 } from 'xstate';
-import { AssertionError, createEngine, type Effect, type GuardOutcome, step } from '../src/index.ts';
+import { AssertionError } from '../src/assert.ts';
+import { createEngine, type Effect, step } from '../src/index.ts';
+import type { GuardOutcome } from '../src/open/guards.ts';
 
 /** Charts that exercise the XState internals on which step() relies. */
 const CHARTS: Record<string, AnyStateMachine> = {

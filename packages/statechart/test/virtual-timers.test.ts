@@ -1,4 +1,4 @@
-import { VirtualTimers } from '@synod/statechart';
+import { VirtualTimers } from '@synod/statechart/internal';
 import { expect, it } from 'vitest';
 
 it('virtual timers fire by due time and then in the order of setting; an invalid delay counts as 0', () => {

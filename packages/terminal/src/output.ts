@@ -1,5 +1,6 @@
 import { styleText } from 'node:util';
-import { describeError, isSynodError, SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import { forTerminal } from './escape.ts';
 import { writeErr, writeOut } from './stdout.ts';
 

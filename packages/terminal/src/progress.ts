@@ -1,4 +1,4 @@
-import { escapeLine } from '@synod/protocol';
+import { escapeLine } from '@synod/protocol/internal';
 import { SingleBar } from 'cli-progress';
 import { type Output, paint } from './output.ts';
 

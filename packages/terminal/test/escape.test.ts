@@ -1,4 +1,4 @@
-import { escapeLine, escapeText } from '@synod/protocol';
+import { escapeLine, escapeText } from '@synod/protocol/internal';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Output } from '../src/output.ts';
 

@@ -1,4 +1,5 @@
-import { type ChordContext, type ChordEmitted, identifierOf, specification } from '@synod/machines/chord';
+import { specification } from '@synod/machines/chord';
+import { type ChordContext, type ChordEmitted, identifierOf } from '@synod/machines/internal/chord';
 import { address, type NodeView, type TraceRecord, upTo } from '@synod/protocol';
 import { type Schedule, simulate } from '@synod/simulator';
 import { expect } from 'vitest';

@@ -1,6 +1,8 @@
 import { request } from 'node:http';
-import type { InspectorServer, Permission } from '@synod/inspector';
-import { type Chart, encodeTrace, type MemberStatus, type TraceRecord, traceHeader } from '@synod/protocol';
+import type { InspectorServer } from '@synod/inspector';
+import type { Permission } from '@synod/inspector/internal';
+import { type Chart, encodeTrace, type TraceRecord } from '@synod/protocol';
+import { type MemberStatus, traceHeader } from '@synod/protocol/internal';
 import { WebSocket } from 'ws';
 import { readFrame, splitAxisTimePrefix } from '../../../inspector/src/pure/system/lines.ts';
 import { type PackedSystem, unpackSystem } from '../../../inspector/src/pure/system/packed.ts';

@@ -4,12 +4,11 @@ import {
   createMemoryStorage,
   createSystem,
   type MemoryNetwork,
-  type MemoryNetworkOptions,
-  type MemoryStorage,
   type System,
   type SystemOptions,
   systemClock,
 } from '@synod/runtime';
+import type { MemoryNetworkOptions, MemoryStorage } from '@synod/runtime/internal';
 import { expect } from 'vitest';
 
 interface MemoryNodesOptions extends MemoryNetworkOptions {

@@ -1,6 +1,7 @@
 import { createSocket } from 'node:dgram';
 import type { AddressInfo } from 'node:net';
-import { type ClockOptions, decodePacket, disciplinedClock, encodePacket, type Packet } from '@synod/ntp';
+import { type ClockOptions, disciplinedClock } from '@synod/ntp';
+import { decodePacket, encodePacket, type Packet } from '@synod/ntp/internal';
 import { type Clock, createSkewedClock } from '@synod/runtime';
 import { onTestFinished } from 'vitest';
 

@@ -1,4 +1,5 @@
-import { SynodError, withPatchedGlobals } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { ConformanceSuite } from './conformance/suite.ts';
 import { ModelSurvey } from './conformance/survey.ts';

@@ -1,4 +1,5 @@
-import type { Chart, TransitionRef } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { TransitionRef } from '@synod/protocol/internal';
 import type { AnyStateMachine, EventObject, StateValue } from 'xstate';
 import type { ActorPath, Expectation, Stimulus } from './test-case.ts';
 import type { StubCalls } from './write/returns.ts';

@@ -1,12 +1,6 @@
-import {
-  type ActorTreeState,
-  describeError,
-  isMachine,
-  isSynodError,
-  type PureActorRef,
-  SynodError,
-} from '@synod/protocol';
-import { activeStates } from '@synod/statechart';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { type ActorTreeState, describeError, isMachine, type PureActorRef } from '@synod/protocol/internal';
+import { activeStates } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorTree,
@@ -15,7 +9,7 @@ import {
   restoreActor,
   saveActor,
   type Versions,
-} from '@synod/statechart/host';
+} from '@synod/statechart/internal/host';
 import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { memoizeWeak } from './memoize.ts';
 import { createPayloads } from './payloads/create.ts';

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { restoreCluster } from '@synod/cluster/backup/restore';
 import { kvKind, type LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
 import { Launcher } from '@synod/cluster/launcher/launcher';
-import { writeWhole } from '@synod/files';
+import { writeWhole } from '@synod/files/internal';
 import { readKvBackup } from '@synod/kv';
 import type { Output } from '@synod/terminal/output';
 import { longTimeoutClient, newClient, OperationRecorder } from './clients.ts';

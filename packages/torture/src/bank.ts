@@ -1,7 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
-import type { KvBackup } from '@synod/kv';
 import type { KvClient } from '@synod/kv/client';
-import { describeError, isSynodError } from '@synod/protocol';
+import type { KvBackup } from '@synod/kv/internal';
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import { ACCOUNT_COUNT, OPENING_BALANCE } from './bank-judge.ts';
 import {
   type ClientPlacement,

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
-import type { KvBackup, KvEntry } from '@synod/kv';
 import { createKvClient, type KvClient } from '@synod/kv/client';
+import type { KvBackup, KvEntry } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
 import { SeededRandom } from './draw.ts';
 import type { OperationInput, OperationOutput, RecordedOperation } from './history.ts';

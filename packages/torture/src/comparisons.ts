@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { describeComparisons } from '@synod/cluster/doctor/comparisons';
-import { createKvAdmin, type KvComparison, verdictOfComparison } from '@synod/kv';
+import { createKvAdmin, type KvComparison, verdictOfComparison } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
 import { countWithNoun } from '@synod/terminal/output';
 import { type HistoryRecordOf, recordsOfType, type TortureHistory } from './history.ts';

@@ -1,4 +1,5 @@
-import { nextRandom, type RandomState, seedFrom } from '@synod/protocol';
+import { nextRandom, type RandomState } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 
 /** A seeded random generator. Each purpose has its own, so that drawing for one does not change the others. */
 export class SeededRandom {

@@ -1,4 +1,4 @@
-import { describeLinkFault, type LinkFault } from '@synod/protocol';
+import { describeLinkFault, type LinkFault } from '@synod/protocol/internal';
 import { usageError } from '@synod/terminal/options';
 import type { MemberChangeKind } from './changes.ts';
 import type { SeededRandom } from './draw.ts';

@@ -1,8 +1,9 @@
 import type { Operation } from '@synod/checker/history';
-import { linesOf } from '@synod/files';
-import { FILE_LIMITS, formatOf } from '@synod/files/text';
-import { MAX_SHARDS } from '@synod/kv';
-import { describeIssues, SynodError } from '@synod/protocol';
+import { linesOf } from '@synod/files/internal';
+import { FILE_LIMITS, formatOf } from '@synod/files/internal/text';
+import { MAX_SHARDS } from '@synod/kv/internal';
+import { SynodError } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { countSchema, timeSchema, trackedRecords } from './tracked/records.ts';
 

@@ -1,5 +1,5 @@
 import type { LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
-import { createKvAdmin } from '@synod/kv';
+import { createKvAdmin } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
 import { newClient } from './clients.ts';
 import type { HistoryRecordOf } from './history.ts';

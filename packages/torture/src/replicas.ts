@@ -1,5 +1,6 @@
-import type { KvChange } from '@synod/kv';
-import { describeError, formatCompact, isSynodError } from '@synod/protocol';
+import type { KvChange } from '@synod/kv/internal';
+import { isSynodError } from '@synod/protocol';
+import { describeError, formatCompact } from '@synod/protocol/internal';
 import { lastValueFrom, takeWhile, timeout, toArray } from 'rxjs';
 import { longTimeoutClient, type OperationRecorder } from './clients.ts';
 

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { kvKind, type LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
 import { Launcher } from '@synod/cluster/launcher/launcher';
-import { writeText } from '@synod/files';
+import { writeText } from '@synod/files/internal';
 import { readKvBackup } from '@synod/kv';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import { formatCount, type Output, paint } from '@synod/terminal/output';

@@ -1,4 +1,5 @@
-import { encodeTrace, formatCompact, type TraceRecord, truncateText } from '@synod/protocol';
+import { encodeTrace, type TraceRecord } from '@synod/protocol';
+import { formatCompact, truncateText } from '@synod/protocol/internal';
 
 /** The first difference between two traces. */
 export interface TraceDifference {

@@ -1,21 +1,16 @@
 import { type VectorClock, vectorMerge, vectorTick } from '@synod/clocks';
+import { type Address, type Envelope, type Message, nodeOf, type Protocol, type TraceRecord } from '@synod/protocol';
 import {
-  type Address,
   type DropReason,
-  type Envelope,
   eventRecord,
   type GuardOutcome,
-  type Message,
-  nodeOf,
-  type Protocol,
   redactRecord,
   spawnRecord,
   stepRecord,
   type TracedSnapshot,
   type TraceEvent,
-  type TraceRecord,
   type TransitionRef,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 
 /** An event that an actor receives, and for a message its envelope. */

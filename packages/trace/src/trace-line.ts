@@ -1,5 +1,6 @@
-import { exceededJsonLimit, jsonFault } from '@synod/files/text';
-import { decodeTrace, isSynodError, type RecordedLine, SynodError, type TraceHeader } from '@synod/protocol';
+import { exceededJsonLimit, jsonFault } from '@synod/files/internal/text';
+import { decodeTrace, isSynodError, SynodError } from '@synod/protocol';
+import type { RecordedLine, TraceHeader } from '@synod/protocol/internal';
 
 /**
  * Decodes a line of a trace file. Errors name the file, the line and the column.

@@ -1,5 +1,6 @@
-import type { TraceEvent, TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
 import { encodeTrace } from '@synod/protocol';
+import type { TraceEvent } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { firstDifference } from '../src/index.ts';
 

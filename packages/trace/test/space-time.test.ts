@@ -1,5 +1,6 @@
-import type { Address, Chart, TraceEvent, TraceRecord } from '@synod/protocol';
-import { faultBegins, traceHeader } from '@synod/protocol';
+import type { Address, Chart, TraceRecord } from '@synod/protocol';
+import type { TraceEvent } from '@synod/protocol/internal';
+import { faultBegins, traceHeader } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { spaceTime } from '../src/index.ts';
 

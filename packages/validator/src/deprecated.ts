@@ -1,36 +1,76 @@
-import type { AllowedSteps } from './misfit.ts';
-import type { TransportGuarantees } from './replay/messages.ts';
-import type { NumberedRecord, TraceInput, TraceReader } from './trace/read.ts';
-import type { RestoredRecord } from './trace/restore.ts';
-import { restoreRecordValues } from './trace/restore.ts';
-import type { TraceVerdict, ValidationSummary, ValidationTarget } from './verdict.ts';
+// Released names of `synod/validator` that are not public. They keep working for existing programs.
 
-/** @deprecated Use `TransportGuarantees`. */
-export type TransportPromises = TransportGuarantees;
-
-/** @deprecated Use `NumberedRecord`. */
-export type Placed = NumberedRecord;
-
-/** @deprecated Use `RestoredRecord`. */
-export type Restored = RestoredRecord;
-
-/** @deprecated Use `ValidationTarget`. */
-export type Judged = ValidationTarget;
-
-/** @deprecated Use `TraceVerdict`. */
-export type Verdict = TraceVerdict;
-
-/** @deprecated Use `ValidationSummary`. */
-export type Summary = ValidationSummary;
-
-/** @deprecated Use `AllowedSteps`. */
-export type Allowed = AllowedSteps;
-
-/** @deprecated Use `TraceInput`. */
-export type TraceSource = TraceInput;
-
-/** @deprecated Use `TraceReader`. */
-export type OpenTrace = TraceReader;
-
-/** @deprecated Use `restoreRecordValues`. */
-export const restore = restoreRecordValues;
+export type {
+  /** @deprecated Internal. */
+  AllowedSteps,
+  /** @deprecated Internal. */
+  AllowedSteps as Allowed,
+  /** @deprecated Internal. */
+  AllowedTransition,
+  /** @deprecated Internal. */
+  MisfitCode,
+} from './misfit.ts';
+export type {
+  /** @deprecated Internal. */
+  ValidationEvent,
+} from './operator.ts';
+export {
+  /** @deprecated Internal. */
+  describeAllowed,
+} from './replay/allowed.ts';
+export type {
+  /** @deprecated Internal. */
+  TransportGuarantees,
+  /** @deprecated Internal. */
+  TransportGuarantees as TransportPromises,
+} from './replay/messages.ts';
+export {
+  /** @deprecated Internal. */
+  type JudgeOptions,
+  /** @deprecated Internal. */
+  judgeTraces,
+} from './trace/judge.ts';
+export {
+  /** @deprecated Internal. */
+  mergeTraces,
+  /** @deprecated Internal. */
+  type NumberedRecord,
+  /** @deprecated Internal. */
+  type NumberedRecord as Placed,
+  /** @deprecated Internal. */
+  type TraceInput,
+  /** @deprecated Internal. */
+  type TraceInput as TraceSource,
+  /** @deprecated Internal. */
+  type TraceReader,
+  /** @deprecated Internal. */
+  type TraceReader as OpenTrace,
+} from './trace/read.ts';
+export {
+  /** @deprecated Internal. */
+  type RestoredRecord,
+  /** @deprecated Internal. */
+  type RestoredRecord as Restored,
+  /** @deprecated Internal. */
+  restoreRecordValues,
+  /** @deprecated Internal. */
+  restoreRecordValues as restore,
+} from './trace/restore.ts';
+export {
+  /** @deprecated Internal. */
+  Validator,
+} from './validator.ts';
+export type {
+  /** @deprecated Use `TraceVerdict`. */
+  TraceVerdict as Verdict,
+  /** @deprecated Internal. */
+  ValidationSummary,
+  /** @deprecated Internal. */
+  ValidationSummary as Summary,
+  /** @deprecated Internal. */
+  ValidationTarget,
+  /** @deprecated Internal. */
+  ValidationTarget as Judged,
+  /** @deprecated Internal. */
+  ValidatorOptions,
+} from './verdict.ts';

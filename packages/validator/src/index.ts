@@ -1,10 +1,5 @@
 export * from './deprecated.ts';
-export type { AllowedSteps, AllowedTransition, Misfit, MisfitCode } from './misfit.ts';
-export { type ValidateOptions, type ValidationEvent, validate } from './operator.ts';
-export { describeAllowed } from './replay/allowed.ts';
-export type { TransportGuarantees } from './replay/messages.ts';
-export { type JudgeOptions, judgeTraces } from './trace/judge.ts';
-export { mergeTraces, type NumberedRecord, openTrace, type TraceInput, type TraceReader } from './trace/read.ts';
-export { type RestoredRecord, restoreRecordValues } from './trace/restore.ts';
-export { Validator } from './validator.ts';
-export type { TraceVerdict, ValidationSummary, ValidationTarget, ValidatorOptions } from './verdict.ts';
+export type { Misfit } from './misfit.ts';
+export { type ValidateOptions, validate } from './operator.ts';
+export { openTrace } from './trace/read.ts';
+export type { TraceVerdict } from './verdict.ts';

@@ -1,4 +1,5 @@
-import { describeError, isSynodError, SynodError, type TraceRecord } from '@synod/protocol';
+import { isSynodError, SynodError, type TraceRecord } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import {
   asyncScheduler,
   Observable,

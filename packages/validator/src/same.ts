@@ -1,4 +1,4 @@
-import { type Equality, firstDifference, isObject, truncateText } from '@synod/protocol';
+import { type Equality, firstDifference, isObject, truncateText } from '@synod/protocol/internal';
 
 /** JSON has no undefined: it writes null in its place. */
 const AS_JSON: Equality = { hasFields: isObject, isSame: (a, b) => (a ?? null) === (b ?? null) };

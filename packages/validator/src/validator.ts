@@ -1,4 +1,5 @@
-import { type Address, nodeOf, type TraceRecord, VIEWER_LIMITS } from '@synod/protocol';
+import { type Address, nodeOf, type TraceRecord } from '@synod/protocol';
+import { VIEWER_LIMITS } from '@synod/protocol/internal';
 import { type Misfit, Mismatch } from './misfit.ts';
 import { ActorReplay } from './replay/actor.ts';
 import { type ReplayContext, replayRoleOf } from './replay/context.ts';

@@ -1,4 +1,5 @@
-import type { Address, Protocol, Specification, TraceHeader, TraceLimits } from '@synod/protocol';
+import type { Address, Protocol, Specification } from '@synod/protocol';
+import type { TraceHeader, TraceLimits } from '@synod/protocol/internal';
 import type { Misfit } from './misfit.ts';
 import type { TransportGuarantees } from './replay/messages.ts';
 

@@ -1,4 +1,4 @@
-import type { ActorOutput } from '@synod/protocol';
+import type { ActorOutput } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import { judgeLive, SIMULATED_GUARANTEES, specificationOf } from '@synod/test-support/validator/simulated';
 import { describe, expect, it } from 'vitest';

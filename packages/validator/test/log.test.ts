@@ -1,7 +1,8 @@
 import { createPayloads, createSubject } from '@synod/testgen';
 import { describe, expect, it } from 'vitest';
 import { assign, fromPromise, setup } from 'xstate';
-import { LogValidator, type Observation, parseMapping } from '../src/log/index.ts';
+import { LogValidator, parseMapping } from '../src/log/index.ts';
+import type { Observation } from '../src/log/observation.ts';
 
 /** A checkout: a cart, a payment by an invoked service that may be tried again, a time limit. */
 const checkout = setup({

@@ -1,7 +1,9 @@
 import { createPayloads, createSubject } from '@synod/testgen';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { LogValidator, type Observation, parseMapping, rejectUnfilledPlaceholders } from '../src/log/index.ts';
+import { LogValidator, parseMapping } from '../src/log/index.ts';
+import { rejectUnfilledPlaceholders } from '../src/log/mapping.ts';
+import type { Observation } from '../src/log/observation.ts';
 
 const door = createMachine({
   initial: 'shut',

@@ -1,15 +1,8 @@
-import {
-  canonical,
-  decodeTrace,
-  encodeRecording,
-  encodeTrace,
-  type RecordedLine,
-  Sequence,
-  type TraceRecord,
-} from '@synod/protocol';
+import { decodeTrace, encodeRecording, encodeTrace, Sequence, type TraceRecord } from '@synod/protocol';
+import { canonical, type RecordedLine } from '@synod/protocol/internal';
 import { Map as ImmutableMap, Set as ImmutableSet, List, OrderedMap, OrderedSet } from 'immutable';
 import { describe, expect, it } from 'vitest';
-import { restoreRecordValues } from '../src/index.ts';
+import { restoreRecordValues } from '../src/trace/restore.ts';
 
 const received = (value: unknown): TraceRecord => ({
   seq: 1,

@@ -17,7 +17,8 @@ import {
 } from '@synod/test-support/validator/simulated';
 import { expect, it } from 'vitest';
 import { setup } from 'xstate';
-import { judgeTraces, openTrace } from '../src/index.ts';
+import { openTrace } from '../src/index.ts';
+import { judgeTraces } from '../src/trace/judge.ts';
 
 const { types, act } = rulesFor<{
   context: { readonly woke: number };

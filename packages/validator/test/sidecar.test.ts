@@ -13,7 +13,8 @@ import {
   VirtualTimeScheduler,
 } from 'rxjs';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type ValidateOptions, type ValidationEvent, validate } from '../src/index.ts';
+import { type ValidateOptions, validate } from '../src/index.ts';
+import type { ValidationEvent } from '../src/operator.ts';
 import { recordCluster } from './support/cluster.ts';
 
 const specification = await specificationOf('raft');

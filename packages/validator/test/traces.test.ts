@@ -1,7 +1,9 @@
-import { encodeRecording, encodeTrace, type TraceRecord, traceHeader } from '@synod/protocol';
+import { encodeRecording, encodeTrace, type TraceRecord } from '@synod/protocol';
+import { traceHeader } from '@synod/protocol/internal';
 import { headerOf, specificationOf } from '@synod/test-support/validator/simulated';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { judgeTraces, openTrace } from '../src/index.ts';
+import { openTrace } from '../src/index.ts';
+import { judgeTraces } from '../src/trace/judge.ts';
 import { recordCluster } from './support/cluster.ts';
 
 const specification = await specificationOf('raft');

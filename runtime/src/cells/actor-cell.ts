@@ -1,13 +1,5 @@
-import {
-  type Address,
-  actorOf,
-  type DurableState,
-  describeError,
-  type Message,
-  type MessageValidation,
-  senderOf,
-  withSender,
-} from '@synod/protocol';
+import { type Address, actorOf, type Message, senderOf, withSender } from '@synod/protocol';
+import { type DurableState, describeError, type MessageValidation } from '@synod/protocol/internal';
 import {
   type ActorHost,
   type ActorRecord,
@@ -15,7 +7,7 @@ import {
   type HostedTimer,
   restoreActor,
   type StepTransaction,
-} from '@synod/statechart/host';
+} from '@synod/statechart/internal/host';
 import type { EventObject, InspectionEvent } from 'xstate';
 import { type Timer, wallTime } from '../clock.ts';
 import type { ArrivedMessage } from '../mailbox.ts';

@@ -1,13 +1,6 @@
-import {
-  ActorObserver,
-  type Address,
-  actorOf,
-  asInspectionEvent,
-  nodeOf,
-  plainJson,
-  type TraceEvent,
-} from '@synod/protocol';
-import type { HostedActor } from '@synod/statechart/host';
+import { type Address, actorOf, nodeOf } from '@synod/protocol';
+import { ActorObserver, asInspectionEvent, plainJson, type TraceEvent } from '@synod/protocol/internal';
+import type { HostedActor } from '@synod/statechart/internal/host';
 import type { EventObject, InspectionEvent } from 'xstate';
 import type { ArrivedMessage } from '../mailbox.ts';
 import type { Tracer } from '../tracer.ts';

@@ -1,12 +1,6 @@
-import {
-  type Address,
-  impureProtocol,
-  isProtocol,
-  liveActorReasonOf,
-  type Protocol,
-  SynodError,
-} from '@synod/protocol';
-import { checkVersions, isMadeOfRules, pureEngineFor } from '@synod/statechart/host';
+import { type Address, type Protocol, SynodError } from '@synod/protocol';
+import { impureProtocol, isProtocol, liveActorReasonOf } from '@synod/protocol/internal';
+import { checkVersions, isMadeOfRules, pureEngineFor } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { Cell } from '../cell.ts';
 import type { CellHost } from '../host.ts';

@@ -1,13 +1,6 @@
-import {
-  type Address,
-  isAddress,
-  isObject,
-  type Message,
-  type MessageValidation,
-  nodeOf,
-  SynodError,
-} from '@synod/protocol';
-import { defineHidden } from '@synod/statechart/host';
+import { type Address, type Message, nodeOf, SynodError } from '@synod/protocol';
+import { isAddress, isObject, type MessageValidation } from '@synod/protocol/internal';
+import { defineHidden } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { CellHost } from '../host.ts';
 

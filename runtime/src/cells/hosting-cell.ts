@@ -1,13 +1,6 @@
-import {
-  type ActorOutput,
-  type Address,
-  actorOf,
-  type DurableChange,
-  isSynodError,
-  type TraceEvent,
-  toEmitEffect,
-} from '@synod/protocol';
-import { type ActorRecord, type HostedActor, type StepTransaction, saveActor } from '@synod/statechart/host';
+import { type Address, actorOf, isSynodError } from '@synod/protocol';
+import { type ActorOutput, type DurableChange, type TraceEvent, toEmitEffect } from '@synod/protocol/internal';
+import { type ActorRecord, type HostedActor, type StepTransaction, saveActor } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { Cell } from '../cell.ts';
 import type { CellHost } from '../host.ts';

@@ -1,22 +1,13 @@
-import {
-  type ActorOutput,
-  type Address,
-  actorOf,
-  address,
-  type DurableChange,
-  describeError,
-  type Message,
-  nodeOf,
-  SynodError,
-} from '@synod/protocol';
-import { logicKindOf } from '@synod/statechart';
+import { type Address, actorOf, address, type Message, nodeOf, SynodError } from '@synod/protocol';
+import { type ActorOutput, type DurableChange, describeError } from '@synod/protocol/internal';
+import { logicKindOf } from '@synod/statechart/internal';
 import {
   type ActorRecord,
   type HostedTimer,
   hasEffects,
   type StepTransaction,
   type Versions,
-} from '@synod/statechart/host';
+} from '@synod/statechart/internal/host';
 import type { AnyActorLogic, AnyStateMachine } from 'xstate';
 import type { Timer } from '../clock.ts';
 import type { CellHost } from '../host.ts';

@@ -1,18 +1,14 @@
+import { type Address, type Message, type Protocol, senderOf, withSender } from '@synod/protocol';
 import {
-  type Address,
   type Effect,
   type Engine,
   inputForTrace,
   isAddress,
-  type Message,
   type MessageValidation,
-  type Protocol,
   type Step,
-  senderOf,
   type TimerEffect,
-  withSender,
-} from '@synod/protocol';
-import { type EventReads, eventReadsOf } from '@synod/statechart/host';
+} from '@synod/protocol/internal';
+import { type EventReads, eventReadsOf } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import type { CellHost } from '../host.ts';
 import type { MailboxEntry } from '../mailbox.ts';

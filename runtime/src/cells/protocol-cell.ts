@@ -1,6 +1,5 @@
+import { type Address, actorOf, type Message, type Protocol } from '@synod/protocol';
 import {
-  type Address,
-  actorOf,
   type DurableState,
   durableChanges,
   durableState,
@@ -9,9 +8,7 @@ import {
   type GuardOutcome,
   type HostStep,
   type HostValueSource,
-  type Message,
   type MessageValidation,
-  type Protocol,
   Stepper,
   type StoredActor,
   type StoredTimer,
@@ -24,8 +21,8 @@ import {
   toTimedEvent,
   validateMessage,
   withHostValues,
-} from '@synod/protocol';
-import { type ActorRecord, StorageDecoder, StorageEncoder } from '@synod/statechart/host';
+} from '@synod/protocol/internal';
+import { type ActorRecord, StorageDecoder, StorageEncoder } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { Cell } from '../cell.ts';
 import { wallTime } from '../clock.ts';

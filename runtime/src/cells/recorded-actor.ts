@@ -1,5 +1,5 @@
-import type { StoredTimer } from '@synod/protocol';
-import type { ActorRecord } from '@synod/statechart/host';
+import type { StoredTimer } from '@synod/protocol/internal';
+import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { StateValue } from 'xstate';
 
 /** A timer with the time that it had left. */

@@ -1,4 +1,4 @@
-import { areThereSecrets } from '@synod/protocol';
+import { areThereSecrets } from '@synod/protocol/internal';
 import type { ArrivedMessage, MailboxEntry } from '../mailbox.ts';
 import { ProtocolCell } from './protocol-cell.ts';
 

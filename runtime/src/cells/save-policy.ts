@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import type { EncoderOptions } from '@synod/statechart/host';
+import type { EncoderOptions } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { CellHost } from '../host.ts';
 

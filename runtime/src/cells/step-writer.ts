@@ -1,4 +1,5 @@
-import { type ActorOutput, type Address, actorOf, durableRecord, isSentBeforeDurable } from '@synod/protocol';
+import { type Address, actorOf } from '@synod/protocol';
+import { type ActorOutput, durableRecord, isSentBeforeDurable } from '@synod/protocol/internal';
 import type { CellHost } from '../host.ts';
 import type { SpanOfStep } from '../instruments.ts';
 import type { ArrivedMessage } from '../mailbox.ts';

@@ -1,5 +1,6 @@
-import { isObject, isSynodError, SynodError } from '@synod/protocol';
-import type { ActorRecord } from '@synod/statechart/host';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { isObject } from '@synod/protocol/internal';
+import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { Subscription } from 'rxjs';
 import type { AnyMachineSnapshot, StateValue } from 'xstate';
 import type { Cell } from '../cell.ts';

@@ -1,5 +1,5 @@
-import type { ActorOutput, DurableChange } from '@synod/protocol';
-import type { Versions } from '@synod/statechart/host';
+import type { ActorOutput, DurableChange } from '@synod/protocol/internal';
+import type { Versions } from '@synod/statechart/internal/host';
 import type { ArrivedMessage, MailboxOptions } from '../mailbox.ts';
 import type { OnOutputsDiscarded } from '../outbox.ts';
 import type { Supervision } from '../supervision.ts';

@@ -1,4 +1,4 @@
-import type { MemberView } from '@synod/protocol';
+import type { MemberView } from '@synod/protocol/internal';
 import { splitMemberOf } from './resolver.ts';
 import type { SplitMember } from './split-brain.ts';
 

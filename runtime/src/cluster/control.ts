@@ -1,4 +1,5 @@
-import { isName, type Message } from '@synod/protocol';
+import type { Message } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 const isMessage = (value: unknown): value is Message =>

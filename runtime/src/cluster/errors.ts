@@ -1,4 +1,5 @@
-import { type Address, isName, SynodError } from '@synod/protocol';
+import { type Address, SynodError } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 
 /**
  * Validates the name of a service or topic.

@@ -1,4 +1,5 @@
-import type { Address, GossipRequest, MemberView } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import type { GossipRequest, MemberView } from '@synod/protocol/internal';
 import { Subject } from 'rxjs';
 import { incarnationIdOf } from './metadata.ts';
 

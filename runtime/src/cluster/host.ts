@@ -1,4 +1,5 @@
-import type { Address, Envelope, Message, ServiceRecipe, SynodError } from '@synod/protocol';
+import type { Address, Envelope, Message, SynodError } from '@synod/protocol';
+import type { ServiceRecipe } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import type { Clock } from '../clock.ts';
 import type { Transport } from '../transport/transport.ts';

@@ -1,4 +1,5 @@
-import type { Address, MemberChanged, TraceEvent } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import type { MemberChanged, TraceEvent } from '@synod/protocol/internal';
 import type { ClusterHandle } from './cluster.ts';
 
 /**

@@ -1,4 +1,5 @@
-import { assert, type MemberStatus, type MemberView, type Metadata } from '@synod/protocol';
+import { assert } from '@synod/protocol';
+import type { MemberStatus, MemberView, Metadata } from '@synod/protocol/internal';
 import type { MemberEvent } from './cluster.ts';
 import { incarnationIdOf } from './metadata.ts';
 

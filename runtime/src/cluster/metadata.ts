@@ -1,4 +1,5 @@
-import { type MemberView, type Metadata, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import type { MemberView, Metadata } from '@synod/protocol/internal';
 
 /** Limits for the embedder's metadata: entries, and characters per key or value. The runtime adds its own entries. */
 const MAX_FACTS = 12;

@@ -1,19 +1,13 @@
-import {
-  actorOf,
-  address,
-  type Envelope,
-  type FactChanged,
-  type GossipRequest,
-  isSynodError,
-  type MembershipEvent,
-  type MembershipRequest,
-  type MemberView,
-  type Message,
-  type Metadata,
-  nodeOf,
-  type ServiceRecipe,
-  SynodError,
-} from '@synod/protocol';
+import { actorOf, address, type Envelope, isSynodError, type Message, nodeOf, SynodError } from '@synod/protocol';
+import type {
+  FactChanged,
+  GossipRequest,
+  MembershipEvent,
+  MembershipRequest,
+  MemberView,
+  Metadata,
+  ServiceRecipe,
+} from '@synod/protocol/internal';
 import { Subject } from 'rxjs';
 import { SYSTEM_ACTOR } from '../watches.ts';
 import type { ClusterEvent, ClusterHandle, JoinOptions, LeaveOptions } from './cluster.ts';

@@ -1,4 +1,5 @@
-import { assert, isName, type Membership, type MembershipCalls, type Metadata, SynodError } from '@synod/protocol';
+import { assert, type Membership, SynodError } from '@synod/protocol';
+import { isName, type MembershipCalls, type Metadata } from '@synod/protocol/internal';
 import { checkMetadata } from './metadata.ts';
 import { DEFAULT_STABLE_MS, type SplitBrainOptions } from './split-brain.ts';
 

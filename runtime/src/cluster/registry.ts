@@ -1,4 +1,5 @@
-import { type Address, actorOf, address, isActorName, nodeOf, SynodError } from '@synod/protocol';
+import { type Address, actorOf, address, nodeOf, SynodError } from '@synod/protocol';
+import { isActorName } from '@synod/protocol/internal';
 import { distinctUntilChanged, filter, map, Observable } from 'rxjs';
 import { checkRegistryName, notLocalActorError } from './errors.ts';
 import type { GossipedFacts } from './facts.ts';

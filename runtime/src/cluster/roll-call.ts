@@ -1,4 +1,4 @@
-import { type MembershipCalls, type MembershipRequest, type MemberView, seedFrom } from '@synod/protocol';
+import { type MembershipCalls, type MembershipRequest, type MemberView, seedFrom } from '@synod/protocol/internal';
 import type { Timer } from '../clock.ts';
 import { type Attendance, hasLeft, NEVER, sidesOf } from './attendance.ts';
 import { inTurn } from './in-turn.ts';

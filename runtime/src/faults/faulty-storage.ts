@@ -1,5 +1,5 @@
 import { serialize } from 'node:v8';
-import type { DurableChange, DurableState } from '@synod/protocol';
+import type { DurableChange, DurableState } from '@synod/protocol/internal';
 import { BehaviorSubject, combineLatest, map, type Observable, of } from 'rxjs';
 import { type Clock, systemClock } from '../clock.ts';
 import { createSeededRandom } from '../random.ts';

@@ -1,14 +1,13 @@
+import { type Envelope, nodeOf } from '@synod/protocol';
 import {
   affectsLink,
   type DropReason,
-  type Envelope,
   isPartitioned,
   type LinkFault,
   type NetworkFaults,
-  nodeOf,
   noNetworkFaults,
   seedFrom,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import { type Clock, systemClock } from '../clock.ts';
 import { createSeededRandom } from '../random.ts';
 import type { Transport, TransportEvents } from '../transport/transport.ts';

@@ -1,4 +1,5 @@
-import { type Address, actorOf, type Envelope, type Message, type VectorTimestamp } from '@synod/protocol';
+import { type Address, actorOf, type Envelope, type Message } from '@synod/protocol';
+import type { VectorTimestamp } from '@synod/protocol/internal';
 import { isAskName } from '../asks.ts';
 import type { Cell } from '../cell.ts';
 import type { RecordedActor } from '../cells/recorded-actor.ts';

@@ -3,17 +3,19 @@ import {
   actorOf,
   address,
   assert,
-  type ChannelMessage,
   type Envelope,
   isSynodError,
   type Message,
   nodeOf,
-  type SnapshotEvent,
-  type SnapshotRecipe,
-  type SnapshotRequest,
   type SynodError,
-  type VectorTimestamp,
 } from '@synod/protocol';
+import type {
+  ChannelMessage,
+  SnapshotEvent,
+  SnapshotRecipe,
+  SnapshotRequest,
+  VectorTimestamp,
+} from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { Cell } from '../cell.ts';
 import type { Clock, Timer } from '../clock.ts';

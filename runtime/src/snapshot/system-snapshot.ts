@@ -1,4 +1,5 @@
-import { type Address, isSynodError, type Message, SynodError, type VectorTimestamp } from '@synod/protocol';
+import { type Address, isSynodError, type Message, SynodError } from '@synod/protocol';
+import type { VectorTimestamp } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { RecordedActor } from '../cells/recorded-actor.ts';
 import { packValue, unpackValue } from '../transport/codec.ts';

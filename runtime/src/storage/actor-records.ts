@@ -1,4 +1,5 @@
-import { type DurableState, Sequence } from '@synod/protocol';
+import { Sequence } from '@synod/protocol';
+import type { DurableState } from '@synod/protocol/internal';
 import type { RecordOperation } from './field-writes.ts';
 import type { Database } from './lmdb-open.ts';
 import {

@@ -1,4 +1,5 @@
-import { assert, type DurableChange } from '@synod/protocol';
+import { assert } from '@synod/protocol';
+import type { DurableChange } from '@synod/protocol/internal';
 import { encodeHead, encodeRecord, type FieldHead, fieldPrefix, headKey, type IndexRange, itemKey } from './records.ts';
 import { assertStorableChange } from './storable.ts';
 

@@ -1,4 +1,5 @@
-import { assert, isName } from '@synod/protocol';
+import { assert } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 import type { Storage } from './storage.ts';
 
 /** The options of `createLmdbStorage`. */

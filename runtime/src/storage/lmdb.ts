@@ -1,4 +1,5 @@
-import { assert, type DurableChange, type DurableState, describeError, isName, isSynodError } from '@synod/protocol';
+import { assert, isSynodError } from '@synod/protocol';
+import { type DurableChange, type DurableState, describeError, isName } from '@synod/protocol/internal';
 import { BehaviorSubject, Subject } from 'rxjs';
 import { erasureBatches, headWithoutValue, readActor, readFieldHeads, scanValues } from './actor-records.ts';
 import { type DirectoryLock, lockDirectory } from './directory-lock.ts';

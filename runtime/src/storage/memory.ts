@@ -1,4 +1,4 @@
-import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol';
+import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol/internal';
 import { Subject } from 'rxjs';
 import { createMemoryTable } from './memory-table.ts';
 import { assertStorableChange } from './storable.ts';

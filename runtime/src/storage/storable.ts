@@ -1,4 +1,5 @@
-import { AssertionError, type DurableChange, Sequence, SynodError } from '@synod/protocol';
+import { Sequence, SynodError } from '@synod/protocol';
+import { AssertionError, type DurableChange } from '@synod/protocol/internal';
 
 const MAX_DEPTH = 500;
 

@@ -1,4 +1,5 @@
-import { describeError, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 
 /** The `code` of a failed system call, `ENOSPC` for example. */
 export const errnoOf = (error: unknown): string | undefined => {

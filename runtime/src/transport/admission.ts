@@ -1,5 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { isName, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 import { checkToken, isToken } from './settings.ts';
 import { printable } from './text.ts';
 

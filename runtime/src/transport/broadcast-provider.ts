@@ -1,4 +1,5 @@
-import { assert, isName, SynodError } from '@synod/protocol';
+import { assert, SynodError } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { Clock } from '../clock.ts';
 import type { Socket, SocketEvents } from './socket.ts';

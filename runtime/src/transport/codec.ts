@@ -1,4 +1,5 @@
-import { assert, type Envelope, isAddress, isName, type Message, SynodError } from '@synod/protocol';
+import { assert, type Envelope, type Message, SynodError } from '@synod/protocol';
+import { isAddress, isName } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { copyOf, joined } from '#platform';
 import { pack, type ReplaceBinary } from './pack.ts';

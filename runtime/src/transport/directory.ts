@@ -1,4 +1,5 @@
-import { isName, isSynodError, SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 import { printable } from './text.ts';
 
 /** The URLs of other nodes, as an object or a lookup function. */

@@ -1,4 +1,5 @@
-import type { DropReason, Envelope } from '@synod/protocol';
+import type { Envelope } from '@synod/protocol';
+import type { DropReason } from '@synod/protocol/internal';
 import { deliveryOf, WITHDRAWN } from './delivery.ts';
 import { type OutgoingEnvelope, type QueueLimits, SendQueue } from './send-queue.ts';
 

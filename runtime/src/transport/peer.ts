@@ -1,4 +1,5 @@
-import { assert, type DropReason, describeError, type Envelope, isSynodError, SynodError } from '@synod/protocol';
+import { assert, type Envelope, isSynodError, SynodError } from '@synod/protocol';
+import { type DropReason, describeError } from '@synod/protocol/internal';
 import type { Timer } from '../clock.ts';
 import { Backoff } from './backoff.ts';
 import { BATCH_OVERHEAD } from './codec.ts';

@@ -1,4 +1,5 @@
-import { isName, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 
 /** Maximum nesting depth of a message. Deeper nesting is treated as a cycle. */
 export const MAX_DEPTH = 64;

@@ -1,4 +1,5 @@
-import { assert, type DropReason, type Envelope, isName, isSynodError, nodeOf, SynodError } from '@synod/protocol';
+import { assert, type Envelope, isSynodError, nodeOf, SynodError } from '@synod/protocol';
+import { type DropReason, isName } from '@synod/protocol/internal';
 import { BATCH_OVERHEAD, encodeEnvelope, type Hello } from './codec.ts';
 import { Connection, type ConnectionEvents } from './connection.ts';
 import { deliveryOf } from './delivery.ts';

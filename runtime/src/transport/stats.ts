@@ -1,4 +1,4 @@
-import type { DropReason } from '@synod/protocol';
+import type { DropReason } from '@synod/protocol/internal';
 
 /** Counters of a transport since its start. */
 export interface TransportStats {

@@ -1,4 +1,5 @@
-import type { DropReason, Envelope } from '@synod/protocol';
+import type { Envelope } from '@synod/protocol';
+import type { DropReason } from '@synod/protocol/internal';
 
 /** Callbacks from a transport to its system. The trace records all of them. */
 export interface TransportEvents {

@@ -1,9 +1,10 @@
 /** @module-tag exhaustive */
 
 import { swim } from '@synod/machines/swim';
-import { nextRandom, seedFrom } from '@synod/protocol';
+import { nextRandom } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import type { SplitBrainStrategy } from '../../src/index.ts';
+import type { SplitBrainStrategy } from '../../src/cluster/split-brain.ts';
 import type { Node } from './support.ts';
 import { cluster, names, network } from './swim-network.ts';
 

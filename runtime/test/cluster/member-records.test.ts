@@ -1,4 +1,5 @@
-import type { MemberChanged, TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import type { MemberChanged } from '@synod/protocol/internal';
 import { expect, it } from 'vitest';
 import { staged } from './support.ts';
 

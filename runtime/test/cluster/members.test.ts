@@ -1,4 +1,5 @@
-import { address, type MemberStatus, SynodError } from '@synod/protocol';
+import { address, SynodError } from '@synod/protocol';
+import type { MemberStatus } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { createMemoryNetwork, createSystem } from '../../src/index.ts';
 import { claim, standIn } from './stand-in.ts';

@@ -1,6 +1,6 @@
 import { address } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import type { SplitBrainOptions } from '../../src/index.ts';
+import type { SplitBrainOptions } from '../../src/cluster/split-brain.ts';
 import { ofType } from '../support.ts';
 import { claim } from './stand-in.ts';
 import { together } from './support.ts';

@@ -3,7 +3,7 @@
 import { swim } from '@synod/machines/swim';
 import { address } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import type { SplitBrainStrategy } from '../../src/index.ts';
+import type { SplitBrainStrategy } from '../../src/cluster/split-brain.ts';
 import { standIn } from './stand-in.ts';
 import { all, cluster, names, network } from './swim-network.ts';
 

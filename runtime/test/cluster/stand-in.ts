@@ -1,20 +1,22 @@
 import {
   type Address,
   defineProtocol,
+  type HostInput,
+  type Membership,
+  nodeOf,
+  type Received,
+  type SendEvent,
+} from '@synod/protocol';
+import {
   type FactChanged,
   type GossipRequest,
-  type HostInput,
   type MemberStatus,
-  type Membership,
   type MembershipEvent,
   type MembershipRequest,
   type MemberView,
   type Metadata,
-  nodeOf,
   perform,
-  type Received,
-  type SendEvent,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { assign, setup } from 'xstate';
 

@@ -1,4 +1,5 @@
-import { address, type MemberStatus, type MembershipEvent, type TraceRecord } from '@synod/protocol';
+import { address, type TraceRecord } from '@synod/protocol';
+import type { MemberStatus, MembershipEvent } from '@synod/protocol/internal';
 import { onTestFinished } from 'vitest';
 import {
   type ClusterEvent,

@@ -3,7 +3,8 @@
 import { swim } from '@synod/machines/swim';
 import { address } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { createMemoryStorage, type Publication } from '../../src/index.ts';
+import type { Publication } from '../../src/cluster/topics.ts';
+import { createMemoryStorage } from '../../src/index.ts';
 import { counter } from '../support.ts';
 import type { Node } from './support.ts';
 import { all, cluster, names, network } from './swim-network.ts';

@@ -1,6 +1,6 @@
 import { address, type Message } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import type { Publication } from '../../src/index.ts';
+import type { Publication } from '../../src/cluster/topics.ts';
 import { counter, ofType } from '../support.ts';
 import { together } from './support.ts';
 

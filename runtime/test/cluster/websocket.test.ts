@@ -3,11 +3,11 @@
 import { swim } from '@synod/machines/swim';
 import { address, type Message } from '@synod/protocol';
 import { describe, expect, it, vi } from 'vitest';
+import type { Publication } from '../../src/cluster/topics.ts';
 import {
   type ClusterSystemOptions,
   createSystem,
   createWebSocketTransport,
-  type Publication,
   type WebSocketTransport,
   type WebSocketTransportOptions,
 } from '../../src/index.ts';

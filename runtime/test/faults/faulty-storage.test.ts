@@ -1,6 +1,7 @@
-import type { DurableChange } from '@synod/protocol';
+import type { DurableChange } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { createFaultyStorage, createMemoryStorage, createVirtualClock, type StorageFaults } from '../../src/index.ts';
+import type { StorageFaults } from '../../src/faults/faulty-storage.ts';
+import { createFaultyStorage, createMemoryStorage, createVirtualClock } from '../../src/index.ts';
 
 const value = (n: number): DurableChange[] => [{ field: 'n', kind: 'value', value: n }];
 

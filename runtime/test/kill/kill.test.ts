@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { streamOf, upTo } from '@synod/protocol';
+import { upTo } from '@synod/protocol';
+import { streamOf } from '@synod/protocol/internal';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 import { createMemoryStorage, createSystem, createVirtualClock } from '../../src/index.ts';

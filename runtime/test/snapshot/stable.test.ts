@@ -3,7 +3,8 @@ import { mutex } from '@synod/machines/token-ring';
 import { type Address, type Received, sendToActor } from '@synod/protocol';
 import { expect, it, onTestFinished } from 'vitest';
 import { assign, setup } from 'xstate';
-import { createMemoryNetwork, createSystem, type MemoryNetworkOptions, type System } from '../../src/index.ts';
+import { createMemoryNetwork, createSystem, type System } from '../../src/index.ts';
+import type { MemoryNetworkOptions } from '../../src/transport/memory.ts';
 
 /** Three nodes in real time. A stable property that holds in their snapshot also holds now. */
 async function three(options: MemoryNetworkOptions = {}) {

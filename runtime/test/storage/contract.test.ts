@@ -1,4 +1,5 @@
-import { applyDurable, type DurableState, durableChanges, Sequence } from '@synod/protocol';
+import { Sequence } from '@synod/protocol';
+import { applyDurable, type DurableState, durableChanges } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMemoryStorage } from '../../src/storage/memory.ts';

@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filter, firstValueFrom, type Observable } from 'rxjs';
 import { afterEach, expect, test, vi } from 'vitest';
-import type { StorageCondition, StorageTable } from '../../src/index.ts';
+import type { StorageTable } from '../../src/index.ts';
+import type { StorageCondition } from '../../src/storage/storage.ts';
 import { onDisk, recordsIn, temporary, value } from './support.ts';
 
 const ROWS = 6_000;

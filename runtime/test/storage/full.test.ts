@@ -1,8 +1,8 @@
 /** @module-tag exhaustive */
 
 import { describe, expect, it, vi } from 'vitest';
-import type { StorageCondition } from '../../src/index.ts';
 import { Preallocator } from '../../src/storage/data-file.ts';
+import type { StorageCondition } from '../../src/storage/storage.ts';
 import { startWith } from './process.ts';
 import { codeOf, onDisk, plain, stored, suffix, temporary, value } from './support.ts';
 

@@ -4,7 +4,8 @@ import fs, { cpSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSy
 import { syncBuiltinESMExports } from 'node:module';
 import { basename, join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { applyDurable, type DurableChange, type DurableState, durableChanges, Sequence } from '@synod/protocol';
+import { Sequence } from '@synod/protocol';
+import { applyDurable, type DurableChange, type DurableState, durableChanges } from '@synod/protocol/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { fieldWrites } from '../../src/storage/field-writes.ts';
 import { closeDataFile, openDataFile } from '../../src/storage/lmdb-open.ts';

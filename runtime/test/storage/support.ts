@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type DurableChange, type DurableState, isSynodError, Sequence } from '@synod/protocol';
+import { isSynodError, Sequence } from '@synod/protocol';
+import type { DurableChange, DurableState } from '@synod/protocol/internal';
 import { onTestFinished } from 'vitest';
 import { createLmdbStorage, type LmdbStorage, type LmdbStorageOptions } from '../../src/storage/lmdb.ts';
 import { checkDataFile } from '../../src/storage/lmdb-check.ts';

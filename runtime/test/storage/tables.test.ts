@@ -2,14 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import {
-  createLmdbStorage,
-  createMemoryStorage,
-  type Storage,
-  type StorageTable,
-  type TableChange,
-} from '../../src/index.ts';
+import { createLmdbStorage, createMemoryStorage, type Storage, type StorageTable } from '../../src/index.ts';
 import { createSeededRandom } from '../../src/random.ts';
+import type { TableChange } from '../../src/storage/storage.ts';
 
 function onDisk(): Storage {
   const directory = mkdtempSync(join(tmpdir(), 'synod-tables-'));

@@ -1,6 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { isAddress, isSynodError, SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { isAddress } from '@synod/protocol/internal';
 import { damagedText, damagedValue, fuzzRuns, randomlySpliced } from '@synod/test-support/fuzz';
 import { createAuthority } from '@synod/test-support/transport/authority';
 import {

@@ -1,4 +1,4 @@
-import type { TracedGuard } from '@synod/protocol';
+import type { TracedGuard } from '@synod/protocol/internal';
 import { valuePathText } from '../../../src/pure/app/changes.ts';
 import { guardLabel } from '../../../src/pure/app/outcome.ts';
 import { previewOf } from '../../../src/pure/values/shape.ts';

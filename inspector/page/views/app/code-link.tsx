@@ -1,4 +1,4 @@
-import { describeError, type SourcePosition } from '@synod/protocol';
+import { describeError, type SourcePosition } from '@synod/protocol/internal';
 import { shownRun } from '../../state/app-runs.ts';
 import { notice, recording } from '../../state/store.ts';
 

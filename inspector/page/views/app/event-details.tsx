@@ -1,4 +1,4 @@
-import { isStatusChart, type SourcePosition } from '@synod/protocol';
+import { isStatusChart, type SourcePosition } from '@synod/protocol/internal';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { actionsOf } from '../../../src/pure/app/actions.ts';

@@ -1,4 +1,5 @@
-import type { Chart, GuardOutcome, TransitionRef } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { GuardOutcome, TransitionRef } from '@synod/protocol/internal';
 import {
   type CountsByTransition,
   HEAT_LEVELS,

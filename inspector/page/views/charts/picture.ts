@@ -1,4 +1,4 @@
-import { isStatusChart } from '@synod/protocol';
+import { isStatusChart } from '@synod/protocol/internal';
 import drawingCss from '../../../src/pure/chart/drawing.css?raw';
 import { chartHighlightsOf } from '../../../src/pure/chart/marks.ts';
 import { svgOf } from '../../../src/pure/chart/svg.ts';

@@ -1,4 +1,4 @@
-import type { GuardOutcome } from '@synod/protocol';
+import type { GuardOutcome } from '@synod/protocol/internal';
 
 /** A table of guard results, in order of evaluation. */
 export function GuardTable({ guards }: { guards: readonly GuardOutcome[] }) {

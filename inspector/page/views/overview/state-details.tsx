@@ -1,4 +1,5 @@
-import type { Chart, ChartState, ChartTransition } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState, ChartTransition } from '@synod/protocol/internal';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { activeStates } from '../../../src/pure/chart/active.ts';
 import { statesIn } from '../../../src/pure/chart/states.ts';

@@ -1,4 +1,5 @@
-import type { Chart, ChartState, ChartTransition } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState, ChartTransition } from '@synod/protocol/internal';
 import type { TraceStatistics } from '../../../src/pure/store/statistics.ts';
 
 /** How often each transition of a machine was taken. */

@@ -1,4 +1,4 @@
-import type { LinkFault } from '@synod/protocol';
+import type { LinkFault } from '@synod/protocol/internal';
 import { useState } from 'preact/hooks';
 import type { ControlRequest, LinkControl } from '../../../src/pure/system/controls.ts';
 import { requestControl } from '../../state/connection.ts';

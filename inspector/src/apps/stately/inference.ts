@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { createEngine, type Engine, type TransitionRef } from '@synod/protocol';
+import { createEngine, type Engine, type TransitionRef } from '@synod/protocol/internal';
 import { type AnyMachineSnapshot, createMachine, type EventObject } from 'xstate';
 import { toMachineConfig } from './config.ts';
 import type { ParsedDefinition, ParsedState } from './definition.ts';

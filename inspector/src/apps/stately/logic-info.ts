@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { type Chart, chartOf, describeError, statusChart } from '@synod/protocol';
+import { type Chart, chartOf } from '@synod/protocol';
+import { describeError, statusChart } from '@synod/protocol/internal';
 import { createMachine } from 'xstate';
 import { invokeSources, toMachineConfig } from './config.ts';
 import { readDefinition } from './definition.ts';

@@ -1,17 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Address, TraceRecord } from '@synod/protocol';
 import {
   ActorAddresses,
-  type Address,
   asName,
   changedFields,
   isGeneratedId,
   plainJson,
   statusTransitions,
   type TraceEvent,
-  type TraceRecord,
   type TransitionRef,
   VIEWER_LIMITS,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { AppRecorder } from '../recorder.ts';
 import type { StatelyFrame, StatelySnapshot } from './frames.ts';

@@ -1,4 +1,4 @@
-import type { ActionTarget } from '@synod/protocol';
+import type { ActionTarget } from '@synod/protocol/internal';
 import { activeStates } from '../chart/active.ts';
 import { pathToState, transitionsByRef } from '../chart/lookup.ts';
 import type { AppEvent } from './log.ts';

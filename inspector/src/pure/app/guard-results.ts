@@ -1,4 +1,5 @@
-import type { TracedGuard, TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import type { TracedGuard } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 const guardSchema = v.object({

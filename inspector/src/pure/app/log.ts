@@ -1,11 +1,5 @@
-import {
-  type ActionTarget,
-  type Chart,
-  isStatusChart,
-  type NamedAction,
-  type TracedGuard,
-  type TraceRecord,
-} from '@synod/protocol';
+import type { Chart, TraceRecord } from '@synod/protocol';
+import { type ActionTarget, isStatusChart, type NamedAction, type TracedGuard } from '@synod/protocol/internal';
 import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';
 import { NODE_DOWN, NODE_UP, type SystemState, type TracedActor, type TracedNode } from '../system/state.ts';

@@ -1,4 +1,5 @@
-import { type Chart, type GuardRead, isStatusChart } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import { type GuardRead, isStatusChart } from '@synod/protocol/internal';
 import { distance } from 'fastest-levenshtein';
 import { activeStates } from '../chart/active.ts';
 import {

@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER, type TracedGuard } from '@synod/protocol';
+import { SECRET_PLACEHOLDER, type TracedGuard } from '@synod/protocol/internal';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
 import { stringCode } from './value-code.ts';
 

@@ -1,4 +1,5 @@
-import { actorOf, isStatusChart, type TraceRecord } from '@synod/protocol';
+import { actorOf, type TraceRecord } from '@synod/protocol';
+import { isStatusChart } from '@synod/protocol/internal';
 
 export type SpawnRecord = Extract<TraceRecord, { readonly type: 'spawn' }>;
 

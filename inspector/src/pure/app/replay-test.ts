@@ -1,4 +1,5 @@
-import { describeState, type TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import { describeState } from '@synod/protocol/internal';
 import { guardsInStep, guardsOnSecrets } from './replay-guards.ts';
 import { type ActorRecord, type ReplayedActor, recordsOfActorTree } from './replay-steps.ts';
 import { EVENTS_FILTERED } from './run.ts';

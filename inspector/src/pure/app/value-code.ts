@@ -1,4 +1,4 @@
-import { isObject, SECRET_PLACEHOLDER } from '@synod/protocol';
+import { isObject, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 import { decodeFieldName, isTaggedValue, SNAPSHOT_FIELDS, type TaggedValue } from './values.ts';
 
 /** Writes a string literal. All text of a trace enters generated code through this function. */

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol';
+import { isObject } from '@synod/protocol/internal';
 
 /** A value in an app's trace. JSON stands for itself, and any other value is an object with the key `$`. */
 export type EncodedValue = null | boolean | number | string | readonly EncodedValue[] | EncodedFields | TaggedValue;

@@ -1,4 +1,5 @@
-import type { Chart, ChartState } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState } from '@synod/protocol/internal';
 
 /** The ids of the states that a state value makes active, outermost first. */
 export function activeStates({ root }: Chart, value: unknown): string[] {

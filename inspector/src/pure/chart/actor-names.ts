@@ -1,4 +1,5 @@
-import type { Chart, ChartState } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState } from '@synod/protocol/internal';
 
 const OF_ACTOR = /^(xstate\.(?:done|error)\.actor\.|xstate\.snapshot\.)(.+)$/;
 

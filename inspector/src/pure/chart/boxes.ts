@@ -1,4 +1,4 @@
-import type { ChartState } from '@synod/protocol';
+import type { ChartState } from '@synod/protocol/internal';
 import type { ChartDetail, EdgeLabel, StateBadge, StateBox, TextRow } from './drawing.ts';
 import type { FoldedContents } from './fold.ts';
 import type { ChartRoutes, EdgeRoute } from './routes.ts';

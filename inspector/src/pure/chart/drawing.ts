@@ -1,4 +1,4 @@
-import type { ChartState, TransitionRef } from '@synod/protocol';
+import type { ChartState, TransitionRef } from '@synod/protocol/internal';
 
 // A laid-out chart: the output of the layout and the input for SVG rendering.
 

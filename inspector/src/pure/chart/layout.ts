@@ -1,4 +1,5 @@
-import type { Chart, ChartState } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState } from '@synod/protocol/internal';
 import { withActorNames } from './actor-names.ts';
 import { encloseBlocks, growBlock, type LayoutBlock, moveBlock } from './block.ts';
 import { type SizingContext, stateBox } from './boxes.ts';

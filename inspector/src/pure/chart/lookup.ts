@@ -1,4 +1,5 @@
-import type { Chart, ChartState, ChartTransition, TransitionRef } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState, ChartTransition, TransitionRef } from '@synod/protocol/internal';
 import { activeStates } from './active.ts';
 
 /** A transition and the state that has it. */

@@ -1,4 +1,4 @@
-import type { ChartState } from '@synod/protocol';
+import type { ChartState } from '@synod/protocol/internal';
 import { encloseBlocks, type LayoutBlock, moveBlock } from './block.ts';
 import { type SizingContext, stateBox } from './boxes.ts';
 import type { DrawnEdge, InitialDot, Point, Rect, StateBox } from './drawing.ts';

@@ -1,4 +1,5 @@
-import type { Chart, ChartState, ChartTransition } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState, ChartTransition } from '@synod/protocol/internal';
 
 // Decides which transitions are drawn as edges and which as rows inside a state.
 

@@ -1,4 +1,4 @@
-import type { ChartState, ChartTransition } from '@synod/protocol';
+import type { ChartState, ChartTransition } from '@synod/protocol/internal';
 import type { IconName, Rect, TextRow, TextSpan } from './drawing.ts';
 import { type ChartFont, type MeasureText, truncateName } from './text.ts';
 

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol';
+import { truncateText } from '@synod/protocol/internal';
 
 // Text widths for the layout: measured on a canvas in the browser, estimated elsewhere.
 

@@ -1,4 +1,4 @@
-import { isObject, SECRET_PLACEHOLDER } from '@synod/protocol';
+import { isObject, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 import { shortenStateText } from '../chart/active.ts';
 import { shortEventName } from '../store/record-text.ts';
 import { stateKeys } from './phrasebook.ts';

@@ -1,11 +1,5 @@
-import {
-  affectsLink,
-  describeFault,
-  type FaultEvent,
-  isLinkFault,
-  isPartitioned,
-  type TraceFault,
-} from '@synod/protocol';
+import { describeFault } from '@synod/protocol';
+import { affectsLink, type FaultEvent, isLinkFault, isPartitioned, type TraceFault } from '@synod/protocol/internal';
 import { byName } from '../system/by-name.ts';
 import type { FaultState } from '../system/controls.ts';
 import { joinWithAnd } from './phrases.ts';

@@ -1,4 +1,5 @@
-import type { Chart, ChartTransition } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartTransition } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { isRecordObject, readTraceList } from '../lists.ts';
 

@@ -1,4 +1,4 @@
-import { isObject, truncateText } from '@synod/protocol';
+import { isObject, truncateText } from '@synod/protocol/internal';
 import { isRecordObject, readTraceList } from '../lists.ts';
 
 // Formats values and fills sentence templates.

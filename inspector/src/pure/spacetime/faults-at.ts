@@ -1,4 +1,4 @@
-import { isLinkFault, type LinkFault, type TraceFault } from '@synod/protocol';
+import { isLinkFault, type LinkFault, type TraceFault } from '@synod/protocol/internal';
 import type { FaultState, PartitionGroups } from '../system/controls.ts';
 import type { FaultSpan } from './spans.ts';
 

@@ -1,4 +1,5 @@
-import { canonical, type FaultEvent, type TraceFault, type TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import { canonical, type FaultEvent, type TraceFault } from '@synod/protocol/internal';
 
 // Builds fault periods from `fault` records. Each affected node writes its own record.
 

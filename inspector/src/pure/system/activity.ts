@@ -1,4 +1,5 @@
-import type { Chart, ChartTransition, TransitionRef } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartTransition, TransitionRef } from '@synod/protocol/internal';
 
 // Tracks an actor's running timers and transition counts, with size limits against malformed traces.
 

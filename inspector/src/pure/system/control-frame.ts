@@ -1,4 +1,5 @@
-import { type Address, isAddress, linkFaultSchema } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { isAddress, linkFaultSchema } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { LINK_CONTROLS, NODE_CONTROLS } from './controls.ts';
 

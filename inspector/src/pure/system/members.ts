@@ -1,4 +1,4 @@
-import type { MemberStatus } from '@synod/protocol';
+import type { MemberStatus } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { isRecordObject } from '../lists.ts';
 

@@ -1,4 +1,5 @@
-import { type Chart, faultEventSchema, isObject, type TraceRecord } from '@synod/protocol';
+import type { Chart, TraceRecord } from '@synod/protocol';
+import { faultEventSchema, isObject } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { splitAxisTimePrefix } from './lines.ts';
 

@@ -1,4 +1,5 @@
-import type { Chart, GuardOutcome, TraceRecord, TransitionRef } from '@synod/protocol';
+import type { Chart, TraceRecord } from '@synod/protocol';
+import type { GuardOutcome, TransitionRef } from '@synod/protocol/internal';
 import {
   addTransitionCounts,
   type CountsByTransition,

@@ -1,4 +1,5 @@
-import type { EvidenceFact, EvidenceWait, NodeView } from '@synod/protocol';
+import type { NodeView } from '@synod/protocol';
+import type { EvidenceFact, EvidenceWait } from '@synod/protocol/internal';
 
 // The check results of a run: its properties, the steps to a violation, and the client history. The caller supplies them;
 // the inspector checks nothing itself.

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol';
+import { isObject } from '@synod/protocol/internal';
 import { decodeFieldName, isTaggedValue, type OmittedValue, type TaggedValue } from '../app/values.ts';
 
 // Presents a trace's values as a browser's console does. A value is JSON, with the tags of `EncodedValue` if an app sent it.

@@ -1,13 +1,5 @@
-import {
-  type Address,
-  actorOf,
-  type Chart,
-  describeError,
-  isAddress,
-  isSynodError,
-  nodeOf,
-  type TraceRecord,
-} from '@synod/protocol';
+import { type Address, actorOf, type Chart, isSynodError, nodeOf, type TraceRecord } from '@synod/protocol';
+import { describeError, isAddress } from '@synod/protocol/internal';
 import type { ReceiverEvent } from '@xstate/inspect';
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';

@@ -1,13 +1,13 @@
 import {
   type Address,
   address,
-  type ExternalRequest,
   type Member,
   type NodeView,
   type Property,
   type SimulationDefinition,
   upTo,
 } from '@synod/protocol';
+import type { ExternalRequest } from '@synod/protocol/internal';
 
 // Shared parts of the models and simulations of mutual exclusion, in which members take turns to use one resource.
 

@@ -1,4 +1,5 @@
-import { type Address, isAddress } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { isAddress } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 /** An integer from 0: a term, index or count. */

@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type * as v from 'valibot';
 
 /**

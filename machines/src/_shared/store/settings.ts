@@ -1,4 +1,5 @@
-import { type Address, isAddress, SynodError } from '@synod/protocol';
+import { type Address, SynodError } from '@synod/protocol';
+import { isAddress } from '@synod/protocol/internal';
 
 export const invalidSettingError = (self: Address, name: string, given: unknown, wanted: string): SynodError =>
   new SynodError(

@@ -1,4 +1,5 @@
-import { type Member, nodeOf, type RandomStream, upTo } from '@synod/protocol';
+import { type Member, nodeOf, upTo } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 
 /** The candidate values of each setting in a swarm simulation. */
 type Choices = Readonly<Record<string, readonly unknown[]>>;

@@ -3,15 +3,10 @@ import type { Address } from '@synod/protocol';
 import { simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
 import { ScriptedProcesses } from '../../../test/support/processes.ts';
-import {
-  type BenOrContext,
-  type BenOrInput,
-  type Bit,
-  benOr,
-  consensusCluster,
-  specification,
-  type Vote,
-} from '../index.ts';
+import type { BenOrContext, BenOrInput } from '../context.ts';
+import { benOr, specification } from '../index.ts';
+import type { Bit, Vote } from '../messages.ts';
+import { consensusCluster } from '../verify/cluster.ts';
 
 const [n1, n2, n3] = ['consensus@n1', 'consensus@n2', 'consensus@n3'] as const;
 

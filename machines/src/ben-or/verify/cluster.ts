@@ -1,4 +1,5 @@
-import { address, type ExternalRequest, type Member, upTo } from '@synod/protocol';
+import { address, type Member, upTo } from '@synod/protocol';
+import type { ExternalRequest } from '@synod/protocol/internal';
 import type { Coin } from '../context.ts';
 import type { Bit } from '../messages.ts';
 

@@ -1,4 +1,5 @@
-import type { CheckConfiguration, Message, Model, NodeView } from '@synod/protocol';
+import type { CheckConfiguration, Message, NodeView } from '@synod/protocol';
+import type { Model } from '@synod/protocol/internal';
 import type { BenOrContext } from '../context.ts';
 import { BITS, type Bit, type Vote } from '../messages.ts';
 import { isLateVote } from '../rules.ts';

@@ -1,4 +1,5 @@
-import { actorOf, inRole, type NodeView, type Property, type StateProperty } from '@synod/protocol';
+import { actorOf, inRole, type NodeView, type Property } from '@synod/protocol';
+import type { StateProperty } from '@synod/protocol/internal';
 import { describeFirstPair, namesOf } from '../../_shared/evidence.ts';
 import type { BenOrContext } from '../context.ts';
 import type { Bit } from '../messages.ts';

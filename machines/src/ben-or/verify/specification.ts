@@ -1,4 +1,5 @@
-import { defineSpecification, replacing, type Simulation, upTo } from '@synod/protocol';
+import { defineSpecification, replacing, upTo } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import { benOr } from '../machine.ts';
 import { act, guard, guards, withProposal } from '../rules.ts';
 import { consensusCluster, splitInitialValues } from './cluster.ts';

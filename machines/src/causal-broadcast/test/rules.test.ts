@@ -1,8 +1,9 @@
 import { type Address, type Protocol, replacing } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { ScriptedProcesses } from '../../../test/support/processes.ts';
+import type { CausalContext } from '../context.ts';
 import { act } from '../context.ts';
-import { type CausalContext, causal } from '../index.ts';
+import { causal } from '../index.ts';
 import { discardStableMessages } from '../rules.ts';
 
 /**

@@ -1,7 +1,9 @@
 import { type Address, inRole } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { type InFlightMessage, ScriptedProcesses } from '../../../test/support/processes.ts';
-import { type Account, bank, type RecorderContext, recorder } from '../index.ts';
+import type { Account } from '../bank.ts';
+import { bank, recorder } from '../index.ts';
+import type { RecorderContext } from '../rules.ts';
 
 const [p, q] = ['process@p', 'process@q'] as const satisfies readonly Address[];
 

@@ -5,7 +5,9 @@ import { simulate } from '@synod/simulator';
 import { keyAt, n, PAPER_RING, RING_INPUT, simulateRing } from '@synod/test-support/chord';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ScriptedProcesses } from '../../../test/support/processes.ts';
-import { type ChordContext, chord, identifierOf, specification } from '../index.ts';
+import type { ChordContext } from '../context.ts';
+import { identifierOf } from '../identifiers.ts';
+import { chord, specification } from '../index.ts';
 import { initialContext } from '../start.ts';
 import { ringMembers } from '../verify/properties.ts';
 

@@ -1,4 +1,5 @@
-import { type Address, canonical, inRole, type NodeView, type StateProperty } from '@synod/protocol';
+import { type Address, inRole, type NodeView } from '@synod/protocol';
+import { canonical, type StateProperty } from '@synod/protocol/internal';
 import { describeFirst, listOf } from '../../_shared/evidence.ts';
 import type { ChordContext } from '../context.ts';
 import { idealFingers, idealNeighbours, sortClockwise } from '../ideal.ts';

@@ -1,4 +1,5 @@
-import { address, type Simulation, upTo } from '@synod/protocol';
+import { address, upTo } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import { hasIdealFingers, idealRing, noKeyLost } from './properties.ts';
 
 const FOUNDERS = 4;

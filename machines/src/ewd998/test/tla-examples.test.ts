@@ -1,7 +1,9 @@
 import { check } from '@synod/checker';
-import type { Model, NetworkView, NodeView } from '@synod/protocol';
+import type { NodeView } from '@synod/protocol';
+import type { Model, NetworkView } from '@synod/protocol/internal';
 import { expect, it } from 'vitest';
-import { type SafraContext, specification } from '../index.ts';
+import { specification } from '../index.ts';
+import type { SafraContext } from '../machine.ts';
 import type { SafraMessage } from '../messages.ts';
 
 /** A state in the variables of EWD998PCal, whose messages have no sender and whose token stays in the network until it is passed on. */

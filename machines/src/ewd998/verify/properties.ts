@@ -1,4 +1,5 @@
-import type { NetworkView, NodeView, Property } from '@synod/protocol';
+import type { NodeView, Property } from '@synod/protocol';
+import type { NetworkView } from '@synod/protocol/internal';
 import type { SafraContext } from '../machine.ts';
 
 type Nodes = readonly NodeView<SafraContext>[];

@@ -1,4 +1,4 @@
-import { validateMessage } from '@synod/protocol';
+import { validateMessage } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import {
   MAX_COUNT,

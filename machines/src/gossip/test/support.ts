@@ -1,14 +1,6 @@
-import { compile } from '@synod/compiler';
-import {
-  type Address,
-  createEngine,
-  type Effect,
-  type Engine,
-  type Message,
-  type Protocol,
-  step,
-  toReceivedEvent,
-} from '@synod/protocol';
+import type { Address, Message, Protocol } from '@synod/protocol';
+import { createEngine, type Effect, type Engine, step, toReceivedEvent } from '@synod/protocol/internal';
+import { compile } from '@synod/statechart';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { ReplicaContext, ReplicaInput } from '../context.ts';
 import type { Delta } from '../messages.ts';

@@ -1,4 +1,4 @@
-import type { Cases } from '@synod/protocol';
+import type { Cases } from '@synod/protocol/internal';
 
 /** Cases for generated tests: a replica without peers, and one that loses its last peer. */
 export const replicaCases: Cases = {

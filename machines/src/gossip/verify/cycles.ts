@@ -1,12 +1,5 @@
-import {
-  type Address,
-  type Effect,
-  type Engine,
-  type Message,
-  type Step,
-  seedFrom,
-  toReceivedEvent,
-} from '@synod/protocol';
+import type { Address, Message } from '@synod/protocol';
+import { type Effect, type Engine, type Step, seedFrom, toReceivedEvent } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 
 // Runs the machines in synchronous cycles, like the paper's simulations. In each cycle, every site's timer fires once, and all resulting

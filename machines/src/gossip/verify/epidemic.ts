@@ -1,4 +1,5 @@
-import { createEngine, type Engine, type Protocol } from '@synod/protocol';
+import type { Protocol } from '@synod/protocol';
+import { createEngine, type Engine } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import type { AntiEntropySettings, ReplicaContext } from '../context.ts';
 import { replicaProtocol, rumorProtocol } from '../protocol.ts';

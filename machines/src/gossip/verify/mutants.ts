@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { forgetting, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import type { ReplicaContext } from '../context.ts';
 import { answerDigest, beginExchange } from '../exchange.ts';
 import { applyDeltas, spreadUpdate } from '../learn.ts';

@@ -1,4 +1,5 @@
-import { address, type Property, type Simulation, type SimulationConfiguration, upTo } from '@synod/protocol';
+import { address, type Property, type SimulationConfiguration, upTo } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import { areReplicasEqual, isInfected, replicaProperties, rumorStageOrder, rumorValidity } from './properties.ts';
 
 /** Frozen, because all sites share it. */

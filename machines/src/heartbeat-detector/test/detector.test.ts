@@ -1,4 +1,5 @@
-import { type Address, createEngine } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { createEngine } from '@synod/protocol/internal';
 import { type Schedule, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
 import { detectorMachine } from '../machine.ts';

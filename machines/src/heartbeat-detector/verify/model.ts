@@ -1,4 +1,5 @@
-import type { CheckConfiguration, Model, NetworkView, NodeView, Property } from '@synod/protocol';
+import type { CheckConfiguration, NodeView, Property } from '@synod/protocol';
+import type { Model, NetworkView } from '@synod/protocol/internal';
 import { detectorCluster, detectorViews, MONITORED_ADDRESS, properties } from './cluster.ts';
 
 /** Timeouts that grow from 1 to a bound in steps of 1. A detector may make bound − 1 mistakes before its timeout exceeds every delay. */

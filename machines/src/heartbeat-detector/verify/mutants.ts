@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { forgetting, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import { act, guard } from '../rules.ts';
 import { ALL_DETECT_FAILURE_GOAL, ALL_TRUST_GOAL } from './simulation.ts';
 

@@ -1,4 +1,5 @@
-import type { NodeView, Simulation } from '@synod/protocol';
+import type { NodeView } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import { detectorCluster, detectorViews, MONITORED_ADDRESS, properties } from './cluster.ts';
 
 export const ALL_TRUST_GOAL = 'every detector trusts the process';

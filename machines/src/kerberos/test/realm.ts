@@ -1,13 +1,5 @@
-import {
-  type Address,
-  type Message,
-  type Protocol,
-  Stepper,
-  seededEntropy,
-  toReceivedEvent,
-  validateMessage,
-  withHostValues,
-} from '@synod/protocol';
+import type { Address, Message, Protocol } from '@synod/protocol';
+import { Stepper, seededEntropy, toReceivedEvent, validateMessage, withHostValues } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { ClientContext } from '../client-context.ts';
 import { specification } from '../index.ts';

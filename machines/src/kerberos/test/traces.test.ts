@@ -5,13 +5,12 @@ import { publishTrace } from '@synod/inspector/publisher';
 import {
   encodeRecording,
   encodeTrace,
-  type Model,
   type NodeView,
   type Property,
   type Specification,
   type TraceRecord,
-  withoutSecrets,
 } from '@synod/protocol';
+import { type Model, withoutSecrets } from '@synod/protocol/internal';
 import { createMemoryNetwork, createSystem, type LogEntry, randomKey } from '@synod/runtime';
 import { simulate } from '@synod/simulator';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';

@@ -1,4 +1,4 @@
-import type { Cases } from '@synod/protocol';
+import type { Cases } from '@synod/protocol/internal';
 import { checksum, seal } from '../crypto.ts';
 import { KRBTGT } from '../messages.ts';
 import {

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { checksum, drawKey, type EncryptedPart, type Key, seal, unseal } from '../crypto.ts';
 import { KRBTGT, type Ticket } from '../messages.ts';
 import {

@@ -1,14 +1,5 @@
-import {
-  address,
-  type CheckConfiguration,
-  type ExternalRequest,
-  inRole,
-  type Member,
-  type Model,
-  type NetworkView,
-  type NodeView,
-  type Property,
-} from '@synod/protocol';
+import { address, type CheckConfiguration, inRole, type Member, type NodeView, type Property } from '@synod/protocol';
+import type { ExternalRequest, Model, NetworkView } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
 import type { ServiceContext } from '../service.ts';
 import { HOUR_MS, LIFETIME_MS } from '../settings.ts';

@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { forgetting, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import * as client from '../client-context.ts';
 import { openApReply } from '../client-rules.ts';
 import { type Key, seal } from '../crypto.ts';

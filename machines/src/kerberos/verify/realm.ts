@@ -1,4 +1,5 @@
-import { type Address, address, type ExternalRequest, type Member } from '@synod/protocol';
+import { type Address, address, type Member } from '@synod/protocol';
+import type { ExternalRequest } from '@synod/protocol/internal';
 import { drawKey, type Key } from '../crypto.ts';
 import { KRBTGT } from '../messages.ts';
 

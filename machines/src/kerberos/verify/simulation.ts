@@ -1,4 +1,5 @@
-import { type ExternalRequest, inRole, type NodeView, type Simulation, upTo } from '@synod/protocol';
+import { inRole, type NodeView, upTo } from '@synod/protocol';
+import type { ExternalRequest, Simulation } from '@synod/protocol/internal';
 import type { ClientContext } from '../client-context.ts';
 import { authenticity } from './properties.ts';
 import {

@@ -1,11 +1,5 @@
-import {
-  defineSpecification,
-  type ExternalRequest,
-  inRole,
-  type NodeView,
-  type Property,
-  replacing,
-} from '@synod/protocol';
+import { defineSpecification, inRole, type NodeView, type Property, replacing } from '@synod/protocol';
+import type { ExternalRequest } from '@synod/protocol/internal';
 import { describeHolders, namesOf } from '../../_shared/evidence.ts';
 import {
   isMutexRequestAllowed,

@@ -1,4 +1,4 @@
-import { durableChanges } from '@synod/protocol';
+import { durableChanges } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import {
   accept,

@@ -1,4 +1,5 @@
-import { AssertionError, type NodeView, nodeOf, type Protocol } from '@synod/protocol';
+import { type NodeView, nodeOf, type Protocol } from '@synod/protocol';
+import { AssertionError } from '@synod/protocol/internal';
 import { type ScriptedEnvelope as LetterOf, ScriptedCluster } from '../../../test/support/scripted-cluster.ts';
 import type { ReplicaContext } from '../context.ts';
 import {

@@ -1,4 +1,5 @@
-import { AssertionError, type Protocol } from '@synod/protocol';
+import type { Protocol } from '@synod/protocol';
+import { AssertionError } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import { mutantsOf } from '../verify/mutants.ts';

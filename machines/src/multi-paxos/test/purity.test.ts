@@ -1,4 +1,4 @@
-import { createEngine, step } from '@synod/protocol';
+import { createEngine, step } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import { replicaMachine } from '../machine.ts';

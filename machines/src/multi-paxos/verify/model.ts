@@ -1,15 +1,14 @@
 import {
   type Address,
   type CheckConfiguration,
-  type ExternalRequest,
   inRole,
   type Member,
-  type Model,
   type NodeView,
   type Property,
   Sequence,
   upTo,
 } from '@synod/protocol';
+import type { ExternalRequest, Model } from '@synod/protocol/internal';
 import type { MultiPaxosDurableState, ReplicaContext } from '../context.ts';
 import { multiPaxosProperties } from './properties.ts';
 

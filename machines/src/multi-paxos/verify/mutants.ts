@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { forgetting, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import { applyEntries, type StateMachine } from '../../_shared/replicated/index.ts';
 import { compareBallots } from '../../paxos/ballot.ts';
 import * as acceptor from '../acceptor.ts';

@@ -1,13 +1,5 @@
-import {
-  canonical,
-  type Evidence,
-  formatCompact,
-  inRole,
-  type NodeView,
-  type Property,
-  Sequence,
-  upTo,
-} from '@synod/protocol';
+import { type Evidence, inRole, type NodeView, type Property, Sequence, upTo } from '@synod/protocol';
+import { canonical, formatCompact } from '@synod/protocol/internal';
 import { isQuorum, majority, type QuorumSystem } from '@synod/quorum';
 import { namesOf } from '../../_shared/evidence.ts';
 import { sameStateAtSameIndex } from '../../_shared/replicated/index.ts';

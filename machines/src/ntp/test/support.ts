@@ -1,6 +1,9 @@
-import { type Address, createEngine } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { createEngine } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import { errorBound, type NtpContext, type NtpInput, ntp, type Response, read } from '../index.ts';
+import type { NtpContext, NtpInput } from '../context.ts';
+import { errorBound, ntp, read } from '../index.ts';
+import type { Response } from '../messages.ts';
 
 const engine = createEngine(ntp.machine);
 

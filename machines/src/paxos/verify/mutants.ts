@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { forgetting, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import * as acceptor from '../acceptor.ts';
 import { compareBallots, isHigherBallot } from '../ballot.ts';
 import type { LearnerContext } from '../context.ts';

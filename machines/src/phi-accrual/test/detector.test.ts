@@ -1,6 +1,8 @@
-import { createEngine, type Effect } from '@synod/protocol';
+import { createEngine, type Effect } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { type PhiInput, phi, phiMachine } from '../index.ts';
+import type { PhiInput } from '../context.ts';
+import { phi } from '../index.ts';
+import { phiMachine } from '../machine.ts';
 
 const engine = createEngine(phiMachine);
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { deviationsUntil, estimateOf, phiOf, silenceOf, type TailDistribution } from '../index.ts';
 import { lnErfc } from '../normal.ts';
+import { deviationsUntil, estimateOf, phiOf, silenceOf, type TailDistribution } from '../phi.ts';
 
 const second = { meanMs: 1_000, deviationMs: 100 };
 

@@ -1,4 +1,5 @@
-import type { Model, NodeView, Property } from '@synod/protocol';
+import type { NodeView, Property } from '@synod/protocol';
+import type { Model } from '@synod/protocol/internal';
 import { MONITORED_ADDRESS, phiCluster, phiDetectorViews, properties } from './cluster.ts';
 
 const sometimes = (

@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, type Received, replacing } from '@synod/protocol';
+import { forgetting, type Received, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import type { PhiContext } from '../context.ts';
 import type { Heartbeat } from '../messages.ts';
 import { estimateOf } from '../phi.ts';

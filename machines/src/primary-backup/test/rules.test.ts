@@ -1,7 +1,8 @@
 import { type Address, upTo } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { Store } from '../../_shared/store/test/support.ts';
-import { type ServerContext, type ServerSettings, specification } from '../index.ts';
+import type { ServerContext, ServerSettings } from '../context.ts';
+import { specification } from '../index.ts';
 import { primaryBackupMembers } from '../verify/model.ts';
 import { latestView } from '../verify/properties.ts';
 

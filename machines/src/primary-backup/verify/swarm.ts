@@ -1,14 +1,5 @@
-import {
-  address,
-  inRole,
-  type MajorityProgress,
-  type Member,
-  type NodeView,
-  nodeOf,
-  type Simulation,
-  streamOf,
-  upTo,
-} from '@synod/protocol';
+import { address, inRole, type Member, type NodeView, nodeOf, upTo } from '@synod/protocol';
+import { type MajorityProgress, type Simulation, streamOf } from '@synod/protocol/internal';
 import { storeObject } from '../../_shared/store/object.ts';
 import { addressesOnNodes } from '../../_shared/store/world.ts';
 import { withRandomSettings } from '../../_shared/swarm/settings.ts';

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type StoreTable, storedValue } from '../../_shared/store/table.ts';
 import { Store } from '../../_shared/store/test/support.ts';
-import { type QuorumSettings, specification } from '../index.ts';
+import type { QuorumSettings } from '../context.ts';
+import { specification } from '../index.ts';
 import { quorumMembers } from '../verify/model.ts';
 
 const [A, B] = ['coordinator@a', 'coordinator@b'] as const;

@@ -1,4 +1,5 @@
-import { defineSpecification, replacing, type Simulation } from '@synod/protocol';
+import { defineSpecification, replacing } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import { client } from '../../_shared/store/client.ts';
 import { storeObject } from '../../_shared/store/object.ts';
 import { addressesOnNodes, colocatedClients, invalidRequests, SIMULATION_SIZES } from '../../_shared/store/world.ts';

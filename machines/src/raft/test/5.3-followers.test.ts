@@ -1,4 +1,4 @@
-import { AssertionError, durableChanges } from '@synod/protocol';
+import { AssertionError, durableChanges } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { append, noop, word } from './builders.ts';
 import { follower, n2, only } from './support.ts';

@@ -1,4 +1,5 @@
-import { AssertionError, durableState, type NodeView, nodeOf } from '@synod/protocol';
+import { type NodeView, nodeOf } from '@synod/protocol';
+import { AssertionError, durableState } from '@synod/protocol/internal';
 import { type ScriptedEnvelope as LetterOf, ScriptedCluster } from '../../../test/support/scripted-cluster.ts';
 import type { RaftContext, RaftDurableState } from '../context.ts';
 import type { Entry } from '../messages.ts';

@@ -1,5 +1,6 @@
 import { check } from '@synod/checker';
-import { address, compile, defineSpecification, inRole, type NodeView, withMutant } from '@synod/protocol';
+import { address, defineSpecification, inRole, type NodeView, withMutant } from '@synod/protocol';
+import { compile } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
 import { client, keyValue, keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';

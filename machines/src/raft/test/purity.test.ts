@@ -1,4 +1,5 @@
-import { createEngine, nextRandom, step } from '@synod/protocol';
+import { nextRandom } from '@synod/protocol';
+import { createEngine, step } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { raftMachine } from '../machine.ts';
 import { register, request } from './builders.ts';

@@ -1,6 +1,7 @@
 /** @module-tag exhaustive */
 
-import { BUSIEST, type Fault, simulate } from '@synod/simulator';
+import { type Fault, simulate } from '@synod/simulator';
+import { BUSIEST } from '@synod/simulator/internal';
 import { describe, expect, it } from 'vitest';
 import { specification } from '../verify/specification.ts';
 

@@ -1,4 +1,5 @@
-import { type Address, createEngine, nodeOf, Sequence } from '@synod/protocol';
+import { type Address, nodeOf, Sequence } from '@synod/protocol';
+import { createEngine } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { EventObject, SnapshotFrom } from 'xstate';
 import { DrivenMachine, type DrivenStep as OutcomeOf } from '../../../test/support/driven.ts';

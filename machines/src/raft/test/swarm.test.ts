@@ -1,4 +1,4 @@
-import { runSeeds } from '@synod/simulator';
+import { runSeeds } from '@synod/simulator/internal';
 import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
 import { specification } from '../verify/specification.ts';

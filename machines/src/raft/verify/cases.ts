@@ -1,4 +1,5 @@
-import { type Cases, Sequence } from '@synod/protocol';
+import { Sequence } from '@synod/protocol';
+import type { Cases } from '@synod/protocol/internal';
 
 /** A cluster of one. It is its own majority (§5.2), so it leads after one timeout and short tests reach the rules of leaders. */
 const alone = { self: 'raft@n1', seed: 1, peers: [] };

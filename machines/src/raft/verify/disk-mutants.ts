@@ -1,4 +1,5 @@
-import { type Mutant, replacing } from '@synod/protocol';
+import { replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import { knownIdentityIn, latestConfiguration } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
 import { rememberHeard } from '../extensions/full-disks.ts';

@@ -1,4 +1,5 @@
-import { type Address, type Mutant, replacing, Sequence } from '@synod/protocol';
+import { type Address, replacing, Sequence } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import { Map as immutableMap } from 'immutable';
 import {
   applyEntries,

@@ -2,15 +2,14 @@ import {
   type Address,
   address,
   type CheckConfiguration,
-  type ExternalRequest,
   inRole,
   type Member,
-  type Model,
   type NodeView,
   type Property,
   Sequence,
   upTo,
 } from '@synod/protocol';
+import type { ExternalRequest, Model } from '@synod/protocol/internal';
 import { namesOf } from '../../_shared/evidence.ts';
 import type { RaftContext } from '../context.ts';
 import { isEligibleCandidate } from '../extensions/members.ts';

@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { forgetting, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import { keyValue, type StateMachine } from '../../_shared/replicated/index.ts';
 import { isVoterIn, knownIdentityIn, latestConfiguration } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';

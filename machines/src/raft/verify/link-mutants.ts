@@ -1,4 +1,5 @@
-import { type Mutant, replacing } from '@synod/protocol';
+import { replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import { timeOf } from '../events.ts';
 import { sendSnapshotPart } from '../extensions/snapshots.ts';
 import { act } from '../rules.ts';

@@ -3,12 +3,12 @@ import {
   address,
   inRole,
   type Message,
-  type Model,
   type NodeView,
   nodeOf,
   type Property,
   Sequence,
 } from '@synod/protocol';
+import type { Model } from '@synod/protocol/internal';
 import type { RaftContext } from '../context.ts';
 import {
   type ActorTimerId,

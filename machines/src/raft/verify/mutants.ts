@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { forgetting, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import type { RaftContext } from '../context.ts';
 import { isUpToDate, lastIndex } from '../log.ts';
 import { act, appendEntries, guard, isCurrentTerm, seesHigherTerm, successReply } from '../rules.ts';

@@ -1,12 +1,5 @@
-import {
-  type Address,
-  describeEvent,
-  inRole,
-  type NodeView,
-  type ObservedStep,
-  type Oracle,
-  type Property,
-} from '@synod/protocol';
+import { type Address, inRole, type NodeView, type Oracle, type Property } from '@synod/protocol';
+import { describeEvent, type ObservedStep } from '@synod/protocol/internal';
 import { type KeyValueCommand, sameStateAtSameIndex } from '../../_shared/replicated/index.ts';
 import { isVoterIn, knownIdentityIn, latestConfiguration, otherServersIn } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';

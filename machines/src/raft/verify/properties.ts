@@ -1,4 +1,5 @@
-import { canonical, type NodeView, type Property, restrictToRole, Sequence, SequenceComparer } from '@synod/protocol';
+import { type NodeView, type Property, restrictToRole, Sequence } from '@synod/protocol';
+import { canonical, SequenceComparer } from '@synod/protocol/internal';
 import { describeFirstPair } from '../../_shared/evidence.ts';
 import type { RaftContext } from '../context.ts';
 import { isInSnapshot, type Log, lastIndex, termAt } from '../log.ts';

@@ -4,10 +4,10 @@ import {
   inRole,
   type Member,
   type NodeView,
-  type Simulation,
   type SimulationConfiguration,
   upTo,
 } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import { keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';
 import { knownIdentityIn, latestConfiguration } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';

@@ -1,17 +1,11 @@
+import { type Address, address, inRole, type Member, type NodeView, nodeOf, upTo } from '@synod/protocol';
 import {
-  type Address,
-  address,
   type ExternalRequest,
-  inRole,
   type MajorityProgress,
-  type Member,
-  type NodeView,
-  nodeOf,
   type RandomStream,
   type Simulation,
   streamOf,
-  upTo,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import { keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';
 import { withRandomSettings } from '../../_shared/swarm/settings.ts';
 import type { RaftContext } from '../context.ts';

@@ -1,4 +1,5 @@
-import { type Mutant, replacing } from '@synod/protocol';
+import { replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import * as coordinator from '../coordinator.ts';
 import { type CommitRole, stepChart } from '../hosting.ts';
 import { ALL_ENDED_GOAL } from './oracles.ts';

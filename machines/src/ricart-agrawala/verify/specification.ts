@@ -1,12 +1,6 @@
 import { compareLamport } from '@synod/clocks';
-import {
-  defineSpecification,
-  type ExternalRequest,
-  inRole,
-  type NodeView,
-  type Property,
-  replacing,
-} from '@synod/protocol';
+import { defineSpecification, inRole, type NodeView, type Property, replacing } from '@synod/protocol';
+import type { ExternalRequest } from '@synod/protocol/internal';
 import { describeFirstPair, describeHolders, namesOf } from '../../_shared/evidence.ts';
 import {
   isAccurateSuspicion,

@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { forgetting, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import * as callee from '../callee-context.ts';
 import * as caller from '../caller-context.ts';
 import { deliverItems, failCall } from '../caller-rules.ts';

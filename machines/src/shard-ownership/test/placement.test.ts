@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { emptyOwnershipTable, type OwnershipMember, wantedOwners } from '../index.ts';
+import { wantedOwners } from '../placement.ts';
+import { emptyOwnershipTable, type OwnershipMember } from '../table.ts';
 
 const { shards } = emptyOwnershipTable(256);
 

@@ -1,14 +1,5 @@
-import {
-  address,
-  type CheckFaults,
-  type Member,
-  type Model,
-  type NodeView,
-  nodeOf,
-  type Property,
-  type Request,
-  upTo,
-} from '@synod/protocol';
+import { address, type Member, type NodeView, nodeOf, type Property, upTo } from '@synod/protocol';
+import type { CheckFaults, ExternalRequest, Model } from '@synod/protocol/internal';
 import { hashRing } from '@synod/quorum';
 import { listOf } from '../../_shared/evidence.ts';
 import type { OwnerContext, OwnerInput } from '../context.ts';
@@ -46,7 +37,7 @@ interface Scenario {
   readonly favouriteIsOlder?: boolean;
   readonly needsContact?: boolean;
   /** Events that replace the steps of the servers. */
-  readonly events?: (names: readonly string[], favourite: string) => Request[];
+  readonly events?: (names: readonly string[], favourite: string) => ExternalRequest[];
   readonly safety?: readonly Property[];
   /** The final condition, apart from settled shards. */
   readonly goal?: (nodes: readonly NodeView[]) => boolean;
@@ -68,7 +59,7 @@ function isOutdated(owner: OwnerContext, nodes: readonly NodeView[]): boolean {
 
 const stayingInstances = (nodes: readonly NodeView[]) => liveInstances(nodes).filter(({ member }) => !member.isLeaving);
 
-function requestMayCome({ to, event }: Request, nodes: readonly NodeView[]): boolean {
+function requestMayCome({ to, event }: ExternalRequest, nodes: readonly NodeView[]): boolean {
   const serves = servedShards(nodes, nodeOf(to)).some(({ phase }) => phase === 'idle');
   if (event.type === 'server.step') return serves;
   // A caller repeats its demand, so only one that the owner can meet matters.
@@ -82,7 +73,7 @@ const scenario =
     const { needsContact = false, events, safety, goal } = rest;
     const names = upTo(count).map((number) => `n${number}`);
     const favourite = ringOwnerOf(hashRing(names), 0);
-    const leave: Request[] = favouriteLeaves
+    const leave: ExternalRequest[] = favouriteLeaves
       ? [{ to: address('owner', favourite), event: { type: 'owner.leave' } }]
       : [];
     // No time passes in the checker. With heartbeats longer than the lease, each answer sets the timers for evictions.

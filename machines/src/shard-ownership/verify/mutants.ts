@@ -1,4 +1,5 @@
-import { type Mutant, replacing } from '@synod/protocol';
+import { replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import { act, guard } from '../context.ts';
 import { changeShardPhase, runningShards, sendShardCommand, surplusShards } from '../hand-over.ts';
 import { wantedOwners } from '../placement.ts';

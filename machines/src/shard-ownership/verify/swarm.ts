@@ -1,4 +1,5 @@
-import { address, type Simulation, streamOf, upTo } from '@synod/protocol';
+import { address, upTo } from '@synod/protocol';
+import { type Simulation, streamOf } from '@synod/protocol/internal';
 import { withRandomSettings } from '../../_shared/swarm/settings.ts';
 import { instanceMembers, ownershipStoreMember } from './model.ts';
 import { isOwnershipSettled, ownershipSafety, ownershipStoreOf } from './properties.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { initialMembers, type Update } from '../index.ts';
 import { MAX_NAME_CONFLICTS } from '../limits.ts';
+import { initialMembers } from '../members.ts';
+import type { Update } from '../messages.ts';
 import { changed, claim, Member, member, ping, probing } from './support.ts';
 
 describe('§4.2 which claim overrides which', () => {

@@ -1,7 +1,8 @@
-import { validateMessage } from '@synod/protocol';
+import { validateMessage } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { initialMembers, swimProtocol } from '../index.ts';
+import { swimProtocol } from '../index.ts';
 import { MAX_CLUSTER_NAME_LENGTH, MAX_INCARNATION, MAX_MEMBERS, MAX_METADATA, MAX_UPDATES } from '../limits.ts';
+import { initialMembers } from '../members.ts';
 import { claim, member, ping, probing } from './support.ts';
 
 const names = (count: number) => Array.from({ length: count }, (_, index) => `n${index + 1}`);

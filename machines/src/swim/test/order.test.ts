@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Update } from '../index.ts';
+import type { Update } from '../messages.ts';
 import { member, ping } from './support.ts';
 
 // Members receive the same claims, from the same members, each in an order of its own.

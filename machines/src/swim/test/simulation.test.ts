@@ -1,8 +1,11 @@
-import { type Address, inRole, type MemberChanged, type NodeView, nodeOf, type Simulation } from '@synod/protocol';
+import { type Address, inRole, type NodeView, nodeOf } from '@synod/protocol';
+import type { MemberChanged, Simulation } from '@synod/protocol/internal';
 import { type Fault, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
 import type { EventObject } from 'xstate';
-import { initialMembers, type SwimContext, specification } from '../index.ts';
+import type { SwimContext } from '../context.ts';
+import { specification } from '../index.ts';
+import { initialMembers } from '../members.ts';
 
 describe.each(['group', 'joining', 'returning', 'restarted-seed'])('%s', (simulation) => {
   it.each([1, 2, 3, 4, 5, 6])('seed %i: all properties hold under faults, and afterwards all members agree', (seed) => {

@@ -1,15 +1,10 @@
-import {
-  type Address,
-  createEngine,
-  type Effect,
-  type MemberView,
-  type Message,
-  nodeOf,
-  type Step,
-} from '@synod/protocol';
+import { type Address, type Message, nodeOf } from '@synod/protocol';
+import { createEngine, type Effect, type MemberView, type Step } from '@synod/protocol/internal';
 import type { EventObject, SnapshotFrom } from 'xstate';
 import type { SwimContext, SwimInput } from '../context.ts';
-import { initialMembers, swimMachine, type Update } from '../index.ts';
+import { swimMachine } from '../machine.ts';
+import { initialMembers } from '../members.ts';
+import type { Update } from '../messages.ts';
 
 const engine = createEngine(swimMachine);
 

@@ -1,4 +1,5 @@
-import { inRole, type Model, type NodeView, type Property } from '@synod/protocol';
+import { inRole, type NodeView, type Property } from '@synod/protocol';
+import type { Model } from '@synod/protocol/internal';
 import type { SwimContext, SwimInput } from '../context.ts';
 import { initialMembers } from '../members.ts';
 import { swimProperties } from './properties.ts';

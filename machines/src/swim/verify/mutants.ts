@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, nodeOf, replacing } from '@synod/protocol';
+import { forgetting, nodeOf, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import type { SwimContext } from '../context.ts';
 import { beginPushPull } from '../exchange.ts';
 import { processClaims, processTimeout } from '../hearing.ts';

@@ -1,4 +1,5 @@
-import { address, type CheckConfiguration, type Model, upTo } from '@synod/protocol';
+import { address, type CheckConfiguration, upTo } from '@synod/protocol';
+import type { Model } from '@synod/protocol/internal';
 import { atomicCommitment, nonblocking, outcomeProperties, recovery, termination } from './properties.ts';
 import { synchronousTimeouts, timeoutsWhenQuiet } from './timing.ts';
 

@@ -1,4 +1,5 @@
-import type { NodeView, Property, StateProperty } from '@synod/protocol';
+import type { NodeView, Property } from '@synod/protocol';
+import type { StateProperty } from '@synod/protocol/internal';
 import { describeFirst, describeFirstPair, describeSplitDecision, namesOf } from '../../_shared/evidence.ts';
 import type { CoordinatorContext, ParticipantContext } from '../context.ts';
 

@@ -1,12 +1,5 @@
-import {
-  type Address,
-  inRole,
-  type Member,
-  type NodeView,
-  type Property,
-  type Simulation,
-  upTo,
-} from '@synod/protocol';
+import { type Address, inRole, type Member, type NodeView, type Property, upTo } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import type { ParticipantContext } from '../context.ts';
 import { atomicCommitment, nonblocking } from './properties.ts';
 

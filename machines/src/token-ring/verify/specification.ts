@@ -1,12 +1,5 @@
-import {
-  defineSpecification,
-  type ExternalRequest,
-  inRole,
-  type NetworkView,
-  type NodeView,
-  type Property,
-  replacing,
-} from '@synod/protocol';
+import { defineSpecification, inRole, type NodeView, type Property, replacing } from '@synod/protocol';
+import type { ExternalRequest, NetworkView } from '@synod/protocol/internal';
 import { describeFirstPair, namesOf } from '../../_shared/evidence.ts';
 import {
   isAccurateSuspicion,

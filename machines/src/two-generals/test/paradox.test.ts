@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ScriptedProcesses } from '../../../test/support/processes.ts';
-import { attackConfiguration, type GeneralMessage, general } from '../index.ts';
+import { general } from '../index.ts';
+import type { GeneralMessage } from '../messages.ts';
+import { attackConfiguration } from '../verify/specification.ts';
 
 /** A night with three messengers, of which the first `arriving` get through, each `times` times. */
 class Night extends ScriptedProcesses {

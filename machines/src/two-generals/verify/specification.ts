@@ -105,6 +105,3 @@ export const specification = defineSpecification({
     },
   ],
 });
-
-/** @deprecated Use `AttackPlan`. */
-export type Plan = AttackPlan;

@@ -1,4 +1,5 @@
-import { address, inRole, type Model, type NodeView, type Property, upTo } from '@synod/protocol';
+import { address, inRole, type NodeView, type Property, upTo } from '@synod/protocol';
+import type { Model } from '@synod/protocol/internal';
 
 const managers = (nodes: readonly NodeView[]) => inRole(nodes, 'resourceManager').map(({ value }) => value);
 

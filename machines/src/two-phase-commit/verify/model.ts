@@ -1,12 +1,5 @@
-import {
-  type Address,
-  address,
-  type CheckConfiguration,
-  type Member,
-  type Model,
-  type Property,
-  upTo,
-} from '@synod/protocol';
+import { type Address, address, type CheckConfiguration, type Member, type Property, upTo } from '@synod/protocol';
+import type { Model } from '@synod/protocol/internal';
 import type { Operations } from '../messages.ts';
 import { grayLamportModel } from './gray-lamport-model.ts';
 import {

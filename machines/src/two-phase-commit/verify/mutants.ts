@@ -1,4 +1,5 @@
-import { forgetting, type Mutant, replacing } from '@synod/protocol';
+import { forgetting, replacing } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
 import * as coordinator from '../coordinator-rules.ts';
 import * as participant from '../participant-rules.ts';
 

@@ -1,4 +1,5 @@
-import { type Address, type Member, type NodeView, type Simulation, upTo } from '@synod/protocol';
+import { type Address, type Member, type NodeView, upTo } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import { areAllTransactionsDone, balancesConserved, commitProperties } from './properties.ts';
 
 /** Simulated milliseconds between the beginnings of two transactions of one client. */

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { type EntitiesStatus, type EntityStore, type EntityTable, entities } from '@synod/entities';
-import { murmur3 } from '@synod/quorum';
+import { murmur3 } from '@synod/quorum/internal';
 import { createLmdbStorage, createSystem, createWebSocketTransport } from '@synod/runtime';
 import pg from 'pg';
 import { benchOrderMachine } from './order.ts';

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { encodeTrace, traceHeader } from '@synod/protocol';
+import { encodeTrace } from '@synod/protocol';
+import { traceHeader } from '@synod/protocol/internal';
 import { WebSocket } from 'ws';
 import { SyntheticNode } from './load.ts';
 

@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { type KvStatus, shardsOf, shardsOfKeys } from '@synod/kv';
+import { type KvStatus, shardsOfKeys } from '@synod/kv';
+import { shardsOf } from '@synod/kv/internal';
 import { HttpConnection } from './http.ts';
 import type { DetachedProgram } from './program.ts';
 import type { BenchWorkspace } from './site.ts';

@@ -1,4 +1,4 @@
-import { compile } from '@synod/compiler';
+import { epidemic } from '@synod/machines/gossip';
 import {
   type ConvergenceOptions,
   type ConvergenceResult,
@@ -6,9 +6,10 @@ import {
   type EngineOf,
   type EpidemicOptions,
   type EpidemicResult,
-  epidemic,
-} from '@synod/machines/gossip';
-import type { Engine, Protocol } from '@synod/protocol';
+} from '@synod/machines/internal/gossip';
+import type { Protocol } from '@synod/protocol';
+import type { Engine } from '@synod/protocol/internal';
+import { compile } from '@synod/statechart';
 import { describeFit, fitLog, type LogFit } from './fit.ts';
 import { formatBenchTable, formatNumber, type ProgressCallback } from './table.ts';
 

@@ -1,4 +1,5 @@
-import { nextRandom, seedFrom } from '@synod/protocol';
+import { nextRandom } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 import { probit } from 'simple-statistics';
 
 /** Network conditions for a period of time. */

@@ -1,6 +1,8 @@
-import { compile } from '@synod/compiler';
-import { type PhiInput, phiProtocol } from '@synod/machines/phi-accrual';
-import { type Address, type Engine, toReceivedEvent } from '@synod/protocol';
+import type { PhiInput } from '@synod/machines/internal/phi-accrual';
+import { phiProtocol } from '@synod/machines/phi-accrual';
+import type { Address } from '@synod/protocol';
+import { type Engine, toReceivedEvent } from '@synod/protocol/internal';
+import { compile } from '@synod/statechart';
 import type { FailureDetector } from './detectors.ts';
 
 const HEART: Address = 'heart@p';

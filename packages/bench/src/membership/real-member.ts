@@ -1,6 +1,7 @@
 import { swim } from '@synod/machines/swim';
-import type { MemberStatus } from '@synod/protocol';
-import { createSystem, createWebSocketTransport, type TransportStats } from '@synod/runtime';
+import type { MemberStatus } from '@synod/protocol/internal';
+import { createSystem, createWebSocketTransport } from '@synod/runtime';
+import type { TransportStats } from '@synod/runtime/internal';
 import type { SeedAddress } from './real-messages.ts';
 
 /** A member with its own actor system and sockets. */

@@ -1,4 +1,5 @@
-import { nextRandom, seedFrom } from '@synod/protocol';
+import { nextRandom } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 import { type Fault, simulate } from '@synod/simulator';
 import { mean, standardDeviation } from 'simple-statistics';
 import { describeFit, fitLog, type LogFit } from './fit.ts';

@@ -1,4 +1,5 @@
-import { initialMembers, type SwimInput, specification as swim } from '@synod/machines/swim';
+import { initialMembers, type SwimInput } from '@synod/machines/internal/swim';
+import { specification as swim } from '@synod/machines/swim';
 import type { Address, Specification } from '@synod/protocol';
 
 /** The protocol period of all runs, in milliseconds. */

@@ -1,4 +1,5 @@
-import { type Address, nextRandom, type Protocol, seedFrom } from '@synod/protocol';
+import { type Address, nextRandom, type Protocol } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 import { mean } from 'simple-statistics';
 import type { ProgressCallback } from '../membership/table.ts';
 import { ALGORITHMS, maxRequestSetSize } from './algorithms.ts';

@@ -1,14 +1,6 @@
-import { compile } from '@synod/compiler';
-import {
-  type Address,
-  address,
-  assert,
-  type Engine,
-  nodeOf,
-  type Protocol,
-  step,
-  toReceivedEvent,
-} from '@synod/protocol';
+import { type Address, address, assert, nodeOf, type Protocol } from '@synod/protocol';
+import { type Engine, step, toReceivedEvent } from '@synod/protocol/internal';
+import { compile } from '@synod/statechart';
 import TinyQueue from 'tinyqueue';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 

@@ -1,4 +1,5 @@
-import { identifierOf, type KeyFound, specification } from '@synod/machines/chord';
+import { specification } from '@synod/machines/chord';
+import { identifierOf, type KeyFound } from '@synod/machines/internal/chord';
 import { type Address, address, assert, nodeOf, upTo } from '@synod/protocol';
 import { simulate } from '@synod/simulator';
 import { mean, quantile } from 'simple-statistics';

@@ -5,8 +5,9 @@ import {
   STORES,
   type StoreReply,
   type StoreRequest,
-} from '@synod/machines/store-comparison';
-import { type Address, actorOf, type Member, nextRandom, nodeOf, type Protocol, seedFrom, upTo } from '@synod/protocol';
+} from '@synod/machines/internal/store-comparison';
+import { type Address, actorOf, type Member, nextRandom, nodeOf, type Protocol, upTo } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 import { createSystem, createWebSocketTransport, type System } from '@synod/runtime';
 import { quantile } from 'simple-statistics';
 import { formatBenchTable, formatNumber } from '../membership/table.ts';

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { createPayloads, loadMachine, type PayloadOptions, type Payloads } from '@synod/testgen';
+import { createPayloads, loadMachine } from '@synod/testgen';
+import type { PayloadOptions, Payloads } from '@synod/testgen/internal';
 import type { AnyStateMachine } from 'xstate';
 
 /** Relative to the compiled bench. */

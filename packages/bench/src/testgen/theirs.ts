@@ -1,13 +1,12 @@
+import { CHART_OPERATORS, createSubject } from '@synod/testgen';
 import {
   type ActorView,
-  CHART_OPERATORS,
-  createSubject,
   killedBy,
   mutantsOf,
   recordTests,
   type SubjectState,
   type TestCase,
-} from '@synod/testgen';
+} from '@synod/testgen/internal';
 import { createTestModel, getAdjacencyMap, getShortestPaths, getSimplePaths } from '@xstate/graph';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { __unsafe_getAllOwnEventDescriptors as descriptorsOf } from 'xstate';

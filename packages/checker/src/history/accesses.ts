@@ -1,4 +1,4 @@
-import { canonical, formatCompact } from '@synod/protocol';
+import { canonical, formatCompact } from '@synod/protocol/internal';
 import { effectiveOperations, groupBy, type History, type Operation } from './operations.ts';
 import { type Verdict, violationVerdict, YES_VERDICT } from './verdict.ts';
 

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol';
+import { truncateText } from '@synod/protocol/internal';
 import { describeOperation, groupBy, type Operation } from './operations.ts';
 
 export interface DrawOptions {

@@ -1,4 +1,4 @@
-import { formatCompact } from '@synod/protocol';
+import { formatCompact } from '@synod/protocol/internal';
 import { parseAccesses, type ReadsAndWrites, type VersionedAccess } from './accesses.ts';
 import { groupBy, type History, type Operation } from './operations.ts';
 import { type Verdict, violationVerdict, YES_VERDICT } from './verdict.ts';

@@ -1,4 +1,5 @@
-import { canonical, type SequentialObject } from '@synod/protocol';
+import type { SequentialObject } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { groupBy, type Operation } from './operations.ts';
 import { findOperationOrder, type PlacedOperation } from './search.ts';
 import { ObjectStates } from './states.ts';

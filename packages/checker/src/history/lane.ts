@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { groupBy, type Operation, precedes } from './operations.ts';
 import type { ObjectStates } from './states.ts';
 

@@ -1,4 +1,5 @@
-import { describeError, formatCompact, type SequentialObject, SynodError } from '@synod/protocol';
+import { type SequentialObject, SynodError } from '@synod/protocol';
+import { describeError, formatCompact } from '@synod/protocol/internal';
 import { minimalViolation, type OrderConstraints } from './explain.ts';
 import {
   effectiveOperations,

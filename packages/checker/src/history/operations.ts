@@ -1,4 +1,5 @@
-import { type Address, formatCompact, type OperationEvent, SynodError } from '@synod/protocol';
+import { type Address, type OperationEvent, SynodError } from '@synod/protocol';
+import { formatCompact } from '@synod/protocol/internal';
 
 /** A client's timestamped report about an operation, as collected by the simulator. */
 export interface HistoryEvent {

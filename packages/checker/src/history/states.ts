@@ -1,4 +1,5 @@
-import { canonical, describeError, formatCompact, type SequentialObject, SynodError } from '@synod/protocol';
+import { type SequentialObject, SynodError } from '@synod/protocol';
+import { canonical, describeError, formatCompact } from '@synod/protocol/internal';
 
 /** An upper bound on the number of distinct inputs. A history with more would not fit in memory. */
 const MAX_INPUTS = 2 ** 26;

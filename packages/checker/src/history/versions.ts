@@ -1,4 +1,5 @@
-import { canonical, type SequentialObject } from '@synod/protocol';
+import type { SequentialObject } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { parseAccesses, type ReadsAndWrites, type VersionedAccess } from './accesses.ts';
 import { groupBy, type Operation } from './operations.ts';
 import type { OrderResult } from './search.ts';

@@ -1,4 +1,5 @@
-import { type Address, canonical, SynodError } from '@synod/protocol';
+import { type Address, SynodError } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import type { ModelActor } from '../space/actor.ts';
 import type { Inboxes } from '../space/inbox.ts';
 import type { StateSpace, StateVector } from '../space/state-space.ts';

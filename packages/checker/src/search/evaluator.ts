@@ -1,10 +1,5 @@
-import {
-  evaluateProperty,
-  type NetworkView,
-  type NodeView,
-  type StateProperty,
-  type StepProperty,
-} from '@synod/protocol';
+import type { NodeView } from '@synod/protocol';
+import { evaluateProperty, type NetworkView, type StateProperty, type StepProperty } from '@synod/protocol/internal';
 import { isLiveness } from '../reduce/sound-reductions.ts';
 import { StateExpansion } from '../space/expansion.ts';
 import { Interner } from '../space/interner.ts';

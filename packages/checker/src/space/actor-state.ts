@@ -1,4 +1,5 @@
-import type { ActorOutput, Address, Message, NodeView, OperationEvent, StepProperty } from '@synod/protocol';
+import type { Address, Message, NodeView, OperationEvent } from '@synod/protocol';
+import type { ActorOutput, StepProperty } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 
 /** An event that an actor can handle: a message, a timer event or a request. */

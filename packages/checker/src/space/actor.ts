@@ -1,7 +1,14 @@
 import {
-  type ActorOutput,
   type Address,
   type CheckConfiguration,
+  isSynodError,
+  type Member,
+  type Message,
+  nodeOf,
+  type Protocol,
+} from '@synod/protocol';
+import {
+  type ActorOutput,
   canonical,
   describeError,
   durableState,
@@ -9,18 +16,13 @@ import {
   type GuardOutcomeListener,
   type HostStep,
   isSentBeforeDurable,
-  isSynodError,
-  type Member,
-  type Message,
-  nodeOf,
-  type Protocol,
   refuseImpure,
   type StepProperty,
   Stepper,
   type TakenTransitions,
   toReceivedEvent,
   viewOf,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import {
   type ActorEvent,

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { Interner } from './interner.ts';
 
 /**

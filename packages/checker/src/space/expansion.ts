@@ -1,4 +1,5 @@
-import type { ExternalRequest, NetworkView, NodeView } from '@synod/protocol';
+import type { NodeView } from '@synod/protocol';
+import type { ExternalRequest, NetworkView } from '@synod/protocol/internal';
 import { type ActionKind, ALL_MESSAGES, EVENTS_PER_ACTOR, fairnessIdOf, NO_FAIRNESS } from './action.ts';
 import type { ModelActor } from './actor.ts';
 import type { ModelDelivery, StepOutcome } from './actor-state.ts';
@@ -295,10 +296,9 @@ export class StateExpansion {
 
   #set(slot: number, value: number): void {
     for (let at = 0; at < this.count; at++) {
-      if (this.slots[at] === slot) {
-        this.values[at] = value;
-        return;
-      }
+      if (this.slots[at] !== slot) continue;
+      this.values[at] = value;
+      return;
     }
     this.slots[this.count] = slot;
     this.values[this.count++] = value;

@@ -1,4 +1,5 @@
-import { type Address, canonical, type OperationEvent, type SequentialObject } from '@synod/protocol';
+import type { Address, OperationEvent, SequentialObject } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { invalidHistoryError } from '../history/operations.ts';
 import { ObjectStates } from '../history/states.ts';
 import { Interner } from './interner.ts';

@@ -1,4 +1,4 @@
-import type { NetworkOrder } from '@synod/protocol';
+import type { NetworkOrder } from '@synod/protocol/internal';
 import { Interner } from './interner.ts';
 
 /** The messages in flight to one actor, as event numbers. */

@@ -1,4 +1,4 @@
-import type { NetworkView } from '@synod/protocol';
+import type { NetworkView } from '@synod/protocol/internal';
 import type { StateSpace, StateVector } from './state-space.ts';
 
 /** The network of a state. It lists the messages only if they are read, so it is valid only until `row` changes. */

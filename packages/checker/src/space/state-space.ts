@@ -3,19 +3,21 @@ import {
   actorOf,
   assert,
   type CheckConfiguration,
+  type NodeView,
+  type OperationEvent,
+  type Property,
+  type Protocol,
+  SynodError,
+} from '@synod/protocol';
+import {
   checkPropertyKinds,
   type Engine,
   isAddress,
   LINEARIZABILITY,
   type NetworkView,
-  type NodeView,
-  type OperationEvent,
-  type Property,
-  type Protocol,
   type Roles,
   Stepper,
-  SynodError,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import { ModelActor } from './actor.ts';
 import type { ModelDelivery, StepOutcome } from './actor-state.ts';
 import { HistorySummaries } from './histories.ts';

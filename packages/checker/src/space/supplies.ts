@@ -1,4 +1,5 @@
-import { type Address, canonical, type Protocol, seededEntropy, withHostValues } from '@synod/protocol';
+import type { Address, Protocol } from '@synod/protocol';
+import { canonical, seededEntropy, withHostValues } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 
 /**

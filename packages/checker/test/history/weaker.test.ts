@@ -5,8 +5,8 @@ import {
   judgeLinearizable,
   judgeSequential,
   judgeSession,
-  type SessionGuarantee,
 } from '../../src/history/index.ts';
+import type { SessionGuarantee } from '../../src/history/session.ts';
 import { formatOperations, history, memory, registers } from './support.ts';
 
 type Clients = Readonly<Record<string, string>>;

@@ -37,7 +37,7 @@ async function namesMachine(reference: string): Promise<boolean> {
   if (!/[./\\]/.test(reference)) return false;
   const stats = statSync(reference, { throwIfNoEntry: false });
   if (!stats?.isFile()) return !stats && reference.includes('#');
-  const { exportsMachine } = await import('@synod/testgen/load');
+  const { exportsMachine } = await import('@synod/testgen/internal/load');
   process.env.NODE_ENV ??= 'test';
   // If the module cannot be loaded, its text decides which loader reports that.
   return exportsMachine(reference).catch(() => !/\bspecification\b/.test(readFileSync(reference, 'latin1')));

@@ -1,9 +1,15 @@
-import { writeText } from '@synod/files';
-import { referenceOf } from '@synod/files/modules';
-import { isPlainObject } from '@synod/protocol';
+import { writeText } from '@synod/files/internal';
+import { referenceOf } from '@synod/files/internal/modules';
+import { isPlainObject } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { EXIT, failureLine, type Output, successLine } from '@synod/terminal/output';
-import { type AppRun, describeAppFailure, type PropertyReplay, replayRun, writeRegressionTest } from '@synod/testgen';
+import {
+  type AppRun,
+  describeAppFailure,
+  type PropertyReplay,
+  replayRun,
+  writeRegressionTest,
+} from '@synod/testgen/internal';
 import { loadCases } from '../generate/cases.ts';
 import { importPath, languageOf, relativeImportOf } from '../generate/run.ts';
 import { openInspector } from '../inspect/run.ts';

@@ -1,23 +1,21 @@
 import { join, parse } from 'node:path';
-import { writeText } from '@synod/files';
+import { writeText } from '@synod/files/internal';
 import { isSynodError } from '@synod/protocol';
-import { parseSeeds } from '@synod/simulator';
+import { parseSeeds } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { countWithNoun, EXIT, failureLine, type Output, paint, shellQuote, successLine } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
+import { type AppOptions, type AppResult, searchMachine } from '@synod/testgen';
 import {
   type AppFailure,
-  type AppOptions,
-  type AppResult,
   describeAppCoverage,
   describeAppFailure,
   describePropertyExplanation,
   encodePropertyReplay,
   recordPropertyReplay,
-  searchMachine,
-} from '@synod/testgen';
+} from '@synod/testgen/internal';
 import { safeFileName } from '../property/run.ts';
 import { loadAppSource } from './source.ts';
 

@@ -1,5 +1,7 @@
-import { isPlainObject, SynodError } from '@synod/protocol';
-import type { AppOptions, PayloadSource } from '@synod/testgen';
+import { SynodError } from '@synod/protocol';
+import { isPlainObject } from '@synod/protocol/internal';
+import type { AppOptions } from '@synod/testgen';
+import type { PayloadSource } from '@synod/testgen/internal';
 import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
 import { loadPropertySource, type PropertySource, type PropertySourceOptions } from '../property/source.ts';
 

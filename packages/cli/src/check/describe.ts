@@ -1,4 +1,5 @@
-import type { CheckProgress, CheckResult, PropertyResult } from '@synod/checker';
+import type { CheckResult } from '@synod/checker';
+import type { CheckProgress, PropertyResult } from '@synod/checker/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, paint } from '@synod/terminal/output';
 

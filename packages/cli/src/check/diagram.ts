@@ -1,7 +1,8 @@
 import { styleText } from 'node:util';
 import type { TraceRecord } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
-import { type DiagramColourRole, type SpaceTimeOptions, spaceTime } from '@synod/trace';
+import { type SpaceTimeOptions, spaceTime } from '@synod/trace';
+import type { DiagramColourRole } from '@synod/trace/internal';
 
 const STYLES: Readonly<Record<DiagramColourRole, Parameters<typeof styleText>[0] | undefined>> = {
   time: 'dim',

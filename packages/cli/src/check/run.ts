@@ -1,7 +1,9 @@
 import { relative } from 'node:path';
-import type { CheckProgress, CheckResult, PropertyResult } from '@synod/checker';
-import { writeText } from '@synod/files';
-import { LINEARIZABILITY, type Model, type Specification } from '@synod/protocol';
+import type { CheckResult } from '@synod/checker';
+import type { CheckProgress, PropertyResult } from '@synod/checker/internal';
+import { writeText } from '@synod/files/internal';
+import type { Specification } from '@synod/protocol';
+import { LINEARIZABILITY, type Model } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';

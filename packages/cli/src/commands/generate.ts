@@ -1,6 +1,11 @@
 import { collectRepeated, parseFilePath, parseName, usageError, wholeNumber } from '@synod/terminal/options';
 import { Output } from '@synod/terminal/output';
-import { ADAPTER_COVERAGE, COVERAGE_KINDS, type CoverageKind, DEFAULT_COVERAGE } from '@synod/testgen/coverage';
+import {
+  ADAPTER_COVERAGE,
+  COVERAGE_KINDS,
+  type CoverageKind,
+  DEFAULT_COVERAGE,
+} from '@synod/testgen/internal/coverage';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ClusterCommandOptions } from '../generate/cluster.ts';
 import type { GenerateCommandOptions } from '../generate/options.ts';

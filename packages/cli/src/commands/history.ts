@@ -1,4 +1,4 @@
-import { CONSISTENCY_LEVELS } from '@synod/checker/history';
+import { CONSISTENCY_LEVELS } from '@synod/checker/internal/history';
 import { parseFilePath, parsePositive, wholeNumber } from '@synod/terminal/options';
 import { Output, verdictHelp } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';

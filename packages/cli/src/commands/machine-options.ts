@@ -21,7 +21,7 @@ export const withSetupOption = (command: Command): Command =>
     .hook('preAction', async () => {
       const { setup, dom } = command.opts<{ readonly dom?: boolean; readonly setup?: string }>();
       if (setup === undefined && !dom) return;
-      const { installDom, loadModule } = await import('@synod/files/modules');
+      const { installDom, loadModule } = await import('@synod/files/internal/modules');
       if (dom) await installDom(resolve('package.json'));
       if (setup !== undefined) await loadModule(resolve(setup));
     });

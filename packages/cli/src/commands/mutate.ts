@@ -1,6 +1,6 @@
 import { parseName, wholeNumber } from '@synod/terminal/options';
 import { Output } from '@synod/terminal/output';
-import { COVERAGE_KINDS } from '@synod/testgen/coverage';
+import { COVERAGE_KINDS } from '@synod/testgen/internal/coverage';
 import { type Command, Option } from 'commander';
 import { groupFlags } from '../help.ts';
 import type { MutateCommandOptions } from '../mutate/options.ts';

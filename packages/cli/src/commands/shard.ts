@@ -24,7 +24,7 @@ export function addShardCommands(program: Command): void {
     .description('list the shards: which nodes have each, and which one leads')
     .addHelpText('after', `\nExamples:\n  synod kv shard list\n  synod kv shard list --json\n${EXIT_HELP}`)
     .action(async (options: ClusterLocation) => {
-      const { shardsOf } = await import('@synod/kv');
+      const { shardsOf } = await import('@synod/kv/internal');
       const status = await (await kvClient(options, LIST_MS)).status();
       const shards = shardsOf(status).map(({ replica: _, ...route }) => route);
       const rows = shards.map(({ shard, leader, nodes, storedBytes, target }) => [

@@ -1,6 +1,7 @@
-import { valuesReadBy } from '@synod/inspector';
-import { describeState, truncateText } from '@synod/protocol';
-import { type AppSnapshot, type MachineProperty, validateProperties } from '@synod/testgen';
+import { valuesReadBy } from '@synod/inspector/internal';
+import { describeState, truncateText } from '@synod/protocol/internal';
+import type { MachineProperty } from '@synod/testgen';
+import { type AppSnapshot, validateProperties } from '@synod/testgen/internal';
 import type { StateValue } from 'xstate';
 import { unlessThrown } from './run-states.ts';
 import { describeValue } from './values.ts';

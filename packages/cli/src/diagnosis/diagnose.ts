@@ -1,14 +1,7 @@
-import { type DecidingStep, type JudgedProperty, mainViolation, type Verdicts } from '@synod/inspector';
-import type {
-  ClusterConfiguration,
-  NetworkView,
-  Roles,
-  SimulationConfiguration,
-  Specification,
-  StateProperty,
-  TraceRecord,
-} from '@synod/protocol';
-import type { ActorChange } from '@synod/trace';
+import { type DecidingStep, type JudgedProperty, mainViolation, type Verdicts } from '@synod/inspector/internal';
+import type { ClusterConfiguration, SimulationConfiguration, Specification, TraceRecord } from '@synod/protocol';
+import type { NetworkView, Roles, StateProperty } from '@synod/protocol/internal';
+import type { ActorChange } from '@synod/trace/internal';
 import { type DescribedEvidence, evidenceOfState, evidenceOfStep } from './evidence.ts';
 import { evidenceOfHistory } from './history.ts';
 import { compareWithOriginal, type Mutation } from './mutant.ts';

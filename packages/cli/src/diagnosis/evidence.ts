@@ -1,16 +1,13 @@
-import type { DescribedFact } from '@synod/inspector';
+import type { DescribedFact } from '@synod/inspector/internal';
+import type { Evidence, NodeView, Oracle, Property } from '@synod/protocol';
 import {
   canonical,
   describeError,
   describeState,
-  type Evidence,
   isAddress,
-  type NodeView,
-  type Oracle,
-  type Property,
   type StateProperty,
   type StepProperty,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import { type RunStates, unlessThrown, type ViewChange } from './run-states.ts';
 import { describeDifferences, describeValue, isSameValue } from './values.ts';
 

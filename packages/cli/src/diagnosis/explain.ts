@@ -1,4 +1,5 @@
-import { Storyteller, type ToldStory, type Verdicts } from '@synod/inspector';
+import { Storyteller } from '@synod/inspector';
+import type { NarratedStory, Verdicts } from '@synod/inspector/internal';
 import { isSynodError, type Specification, type TraceRecord } from '@synod/protocol';
 import type { SimulateOptions } from '@synod/simulator';
 import { labOfCounterexample } from '../inspect/labs.ts';
@@ -10,14 +11,17 @@ export function narrateRun(
   records: readonly TraceRecord[],
   unit: 'ms' | 'step',
   verdicts: Verdicts | undefined,
-): ToldStory {
+): NarratedStory {
   const teller = new Storyteller(unit);
   for (const record of records) teller.add(record);
   return teller.tell(verdicts);
 }
 
 /** The story of a counterexample; undefined if its steps cannot be repeated. */
-export function narrateCounterexample(specification: Specification, file: CounterexampleFile): ToldStory | undefined {
+export function narrateCounterexample(
+  specification: Specification,
+  file: CounterexampleFile,
+): NarratedStory | undefined {
   try {
     const { records, verdicts } = labOfCounterexample(specification, file).first;
     return narrateRun(records, 'step', verdicts);
@@ -28,7 +32,7 @@ export function narrateCounterexample(specification: Specification, file: Counte
 }
 
 /** Runs a simulation again and keeps all records, to explain its violation. */
-export function narrateSimulation(specification: Specification, options: SimulateOptions): ToldStory {
+export function narrateSimulation(specification: Specification, options: SimulateOptions): NarratedStory {
   const { result, verdicts } = simulateAndDiagnose(specification, options);
   return narrateRun(result.trace ?? [], 'ms', verdicts);
 }

@@ -1,4 +1,4 @@
-import type { ClientHistory } from '@synod/inspector';
+import type { ClientHistory } from '@synod/inspector/internal';
 import type { Address } from '@synod/protocol';
 import type { DescribedEvidence } from './evidence.ts';
 

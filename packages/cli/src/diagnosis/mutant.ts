@@ -1,19 +1,17 @@
-import type { ComparedValue, Diagnosis, MutatedStep } from '@synod/inspector';
+import type { ComparedValue, Diagnosis, MutatedStep } from '@synod/inspector/internal';
+import type { Address, ClusterConfiguration, Protocol } from '@synod/protocol';
 import {
-  type Address,
-  type ClusterConfiguration,
   describeError,
   describeState,
   durableState,
   type HostStep,
   type Mutant,
-  type Protocol,
   plainJson,
   Stepper,
   type TimerEffect,
   toTimedEvent,
   VIEWER_LIMITS,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import { type RunStates, unlessThrown, type ViewChange } from './run-states.ts';
 import { describeDifferences, describeValue, isSameValue } from './values.ts';

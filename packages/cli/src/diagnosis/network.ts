@@ -1,5 +1,6 @@
-import type { DescribedFact } from '@synod/inspector';
-import type { NetworkView, NodeView, StateProperty } from '@synod/protocol';
+import type { DescribedFact } from '@synod/inspector/internal';
+import type { NodeView } from '@synod/protocol';
+import type { NetworkView, StateProperty } from '@synod/protocol/internal';
 import { type DescribedEvidence, evidenceOfState } from './evidence.ts';
 import type { RunStates } from './run-states.ts';
 import { describeValue } from './values.ts';

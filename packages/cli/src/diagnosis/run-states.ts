@@ -1,12 +1,6 @@
-import {
-  type Address,
-  type ClusterConfiguration,
-  type NodeView,
-  type Roles,
-  viewOf,
-  withoutSecrets,
-} from '@synod/protocol';
-import type { ActorChange } from '@synod/trace';
+import type { Address, ClusterConfiguration, NodeView } from '@synod/protocol';
+import { type Roles, viewOf, withoutSecrets } from '@synod/protocol/internal';
+import type { ActorChange } from '@synod/trace/internal';
 
 /** A start, step or crash, with the actor as properties see it before and after. */
 export interface ViewChange extends ActorChange {

@@ -1,4 +1,5 @@
-import { canonical, isAddress, isObject, Sequence, truncateText } from '@synod/protocol';
+import { Sequence } from '@synod/protocol';
+import { canonical, isAddress, isObject, truncateText } from '@synod/protocol/internal';
 
 const MAX_ITEMS = 6;
 const MAX_INNER_TEXT = 20;

@@ -1,4 +1,5 @@
-import { type EvidenceWait, type NodeView, nodeOf, type TraceRecord } from '@synod/protocol';
+import { type NodeView, nodeOf, type TraceRecord } from '@synod/protocol';
+import type { EvidenceWait } from '@synod/protocol/internal';
 
 const MAX_WAITS = 6;
 

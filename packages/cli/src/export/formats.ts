@@ -1,4 +1,4 @@
-import type { ChartInTrace, Records } from '@synod/inspector/export';
+import type { ChartInTrace, Records } from '@synod/inspector/internal/export';
 import type { TraceRecord } from '@synod/protocol';
 import type { SavedRun } from '../saved-runs/records.ts';
 import type { ExportOptions } from './options.ts';

@@ -1,4 +1,4 @@
-import type { Place } from '@synod/inspector/export';
+import type { TracePosition } from '@synod/inspector/internal/export';
 import { InvalidArgumentError } from 'commander';
 
 export interface ExportOptions {
@@ -12,15 +12,15 @@ export interface ExportOptions {
   readonly by?: 'actor' | 'node';
   readonly axis?: 'time' | 'busy' | 'order';
   readonly theme?: 'light' | 'dark';
-  readonly from?: Place;
-  readonly to?: Place;
+  readonly from?: TracePosition;
+  readonly to?: TracePosition;
   /** Milliseconds since 1970. */
   readonly epoch?: number;
   readonly json?: boolean;
 }
 
 /** Parses a position in a run, for commander: `120` is a record number, `1.5s` and `1500ms` are times. */
-export function parseRunPosition(text: string): Place {
+export function parseRunPosition(text: string): TracePosition {
   if (/^\d{1,15}$/.test(text)) return { record: Number(text) };
   const [, number, unit] = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s)$/.exec(text) ?? [];
   if (number === undefined)

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { type Chart, chartOf, escapeText } from '@synod/protocol';
+import { type Chart, chartOf } from '@synod/protocol';
+import { escapeText } from '@synod/protocol/internal';
 import { usageError } from '@synod/terminal/options';
 import { formatCount, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';

@@ -2,7 +2,7 @@ import { closeSync, createWriteStream, mkdirSync, openSync, rmSync, statSync } f
 import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { isSystemError, unwritable } from '@synod/files';
+import { isSystemError, unwritable } from '@synod/files/internal';
 import { outStream } from '@synod/terminal/stdout';
 
 /** Minimum characters per write. */

@@ -1,6 +1,7 @@
-import { readJson } from '@synod/files';
-import { describeIssues, SynodError } from '@synod/protocol';
-import { loadExport } from '@synod/testgen';
+import { readJson } from '@synod/files/internal';
+import { SynodError } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol/internal';
+import { loadExport } from '@synod/testgen/internal';
 import * as v from 'valibot';
 
 const values = v.array(v.unknown());

@@ -3,6 +3,7 @@ import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, formatCount, formatTable, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
+import { writeClusterTests } from '@synod/testgen';
 import {
   type ClusterTestOptions,
   type ExploredModel,
@@ -10,8 +11,7 @@ import {
   generateClusterTestsAsync,
   type ModelSelection,
   type WrittenCluster,
-  writeClusterTests,
-} from '@synod/testgen';
+} from '@synod/testgen/internal';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from '../specifications.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { describeFileChange, uncoveredTargetLines } from './report.ts';

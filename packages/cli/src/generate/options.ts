@@ -1,4 +1,5 @@
-import type { CoverageKind, TestRunner } from '@synod/testgen';
+import type { CoverageKind } from '@synod/testgen';
+import type { TestRunner } from '@synod/testgen/internal';
 
 /** The options of `synod generate`. */
 export interface GenerateCommandOptions {

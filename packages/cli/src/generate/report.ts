@@ -1,14 +1,9 @@
-import { withUserCause } from '@synod/files/modules';
-import { describeError } from '@synod/protocol';
+import { withUserCause } from '@synod/files/internal/modules';
+import { describeError } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
-import {
-  DEFAULT_BOUNDS,
-  type FailingTest,
-  type GeneratedSuite,
-  type UncoveredTarget,
-  type WrittenFile,
-} from '@synod/testgen';
+import type { GeneratedSuite } from '@synod/testgen';
+import { DEFAULT_BOUNDS, type FailingTest, type UncoveredTarget, type WrittenFile } from '@synod/testgen/internal';
 import { type GenerateCommandOptions, timeLimitOf } from './options.ts';
 
 /** Maximum number of uncovered targets in a summary. The generated file and --json list all of them. */

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
-import { installDomFor, missingGlobalAdvice, referenceOf } from '@synod/files/modules';
+import { installDomFor, missingGlobalAdvice, referenceOf } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
@@ -9,17 +9,8 @@ import { usageError } from '@synod/terminal/options';
 import { EXIT, formatCount, type Output, shellQuote } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { writeOut } from '@synod/terminal/stdout';
-import {
-  bundlerFeatures,
-  DEFAULT_BOUNDS,
-  type FileOptions,
-  failingTests,
-  type GeneratedSuite,
-  generateTestsAsync,
-  type MachineImport,
-  type WrittenFile,
-  writeTests,
-} from '@synod/testgen';
+import { type FileOptions, failingTests, type GeneratedSuite, generateTestsAsync, writeTests } from '@synod/testgen';
+import { bundlerFeatures, DEFAULT_BOUNDS, type MachineImport, type WrittenFile } from '@synod/testgen/internal';
 import { type GenerateCommandOptions, timeLimitOf } from './options.ts';
 import { formatGenerateReport, generateReportToJson } from './report.ts';
 import { loadMachineSource, type MachineSource } from './source.ts';

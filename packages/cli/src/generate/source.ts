@@ -1,19 +1,17 @@
-import { type Specification, truncateText } from '@synod/protocol';
+import type { Specification } from '@synod/protocol';
+import { truncateText } from '@synod/protocol/internal';
 import { usageError } from '@synod/terminal/options';
+import { createPayloads, createSubject, loadMachine, loadTypes } from '@synod/testgen';
 import {
   casesOf,
-  createPayloads,
-  createSubject,
   literal,
-  loadMachine,
-  loadTypes,
   type MachineImport,
   type ModuleExports,
   type PayloadOptions,
   type Payloads,
   type ReachabilityGoal,
   type TestSubject,
-} from '@synod/testgen';
+} from '@synod/testgen/internal';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from '../specifications.ts';
 import { loadCases } from './cases.ts';
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { KeyAccess } from '@synod/checker/history';
+import type { KeyAccess } from '@synod/checker/internal/history';
 import { expectPair, isJepsenRead, isPair, type KeyedCall, pairJepsenCalls, toKeyedCalls } from './calls.ts';
 import { ednKeyName, invalidLineError } from './edn.ts';
 import type { JepsenEntry } from './entries.ts';

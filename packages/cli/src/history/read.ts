@@ -1,6 +1,6 @@
-import type { KeyAccess } from '@synod/checker/history';
-import { inFile, readText } from '@synod/files';
-import { FILE_LIMITS, formatOf, linesOf } from '@synod/files/text';
+import type { KeyAccess } from '@synod/checker/internal/history';
+import { inFile, readText } from '@synod/files/internal';
+import { FILE_LIMITS, formatOf, linesOf } from '@synod/files/internal/text';
 import { SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
 import { parseHistory, type RecordedOperation, recordsOfType, type TortureHistory } from '@synod/torture/history';

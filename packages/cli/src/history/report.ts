@@ -1,10 +1,5 @@
-import {
-  CONSISTENCY_LEVELS,
-  type ConsistencyVerdicts,
-  describeOperation,
-  drawHistory,
-  type Verdict,
-} from '@synod/checker/history';
+import { drawHistory, type Verdict } from '@synod/checker/history';
+import { CONSISTENCY_LEVELS, type ConsistencyVerdicts, describeOperation } from '@synod/checker/internal/history';
 import { countWithNoun, failureLine, formatCount, successLine } from '@synod/terminal/output';
 import type { ParsedHistory, ParsedOperation } from './subject.ts';
 

@@ -1,4 +1,5 @@
-import { type ConsistencyLevel, judgeConsistency } from '@synod/checker/history';
+import { judgeConsistency } from '@synod/checker/history';
+import type { ConsistencyLevel } from '@synod/checker/internal/history';
 import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, type Output } from '@synod/terminal/output';

@@ -1,6 +1,6 @@
 import type { Counterexample } from '@synod/checker';
-import { ASSERTIONS } from '@synod/checker';
-import type { JudgedProperty, Span, Verdicts } from '@synod/inspector';
+import { ASSERTIONS } from '@synod/checker/internal';
+import type { JudgedProperty, RecordRange, Verdicts } from '@synod/inspector/internal';
 import type { PropertyVerdict } from '../saved-runs/counterexample-file.ts';
 import { stepEndIndexes, stepSpans } from './spans.ts';
 
@@ -11,7 +11,7 @@ export type CheckerRun = Omit<Counterexample, 'tracks'> & Partial<Pick<Counterex
 export function verdictsOfRun(run: CheckerRun, searched: readonly PropertyVerdict[], shows?: string): Verdicts {
   const { steps, trace, cycleFrom, tracks = [] } = run;
   const spans = stepSpans(trace, steps.length);
-  const told = steps.map((step, index) => ({ ...step, records: spans[index] as Span }));
+  const told = steps.map((step, index) => ({ ...step, records: spans[index] as RecordRange }));
   const circle = cycleFrom === undefined ? undefined : (spans[cycleFrom]?.[0] ?? trace.length);
   const context: Context = { spans, ends: stepEndIndexes(spans, trace.length), circle, total: trace.length, shows };
   const named = new Map(tracks.map((track) => [track.name, track]));
@@ -24,7 +24,7 @@ export const unknownVerdicts = (tracks: Counterexample['tracks']): readonly Prop
   tracks.map(({ name, kind }) => ({ name, kind, verdict: 'unknown' }));
 
 interface Context {
-  readonly spans: readonly Span[];
+  readonly spans: readonly RecordRange[];
   readonly ends: readonly number[];
   readonly circle: number | undefined;
   readonly total: number;
@@ -59,8 +59,8 @@ function judged(
 }
 
 /** The range of records of a step. Step 0 is the initialisation. */
-const spanOf = (step: number, { spans, ends }: Context): Span =>
+const spanOf = (step: number, { spans, ends }: Context): RecordRange =>
   step === 0 ? [0, ends[0] ?? 0] : (spans[step - 1] ?? [0, 0]);
 
-const endOf = ({ circle, total, spans, ends }: Context): Span =>
+const endOf = ({ circle, total, spans, ends }: Context): RecordRange =>
   circle === undefined ? (spans.at(-1) ?? [0, ends[0] ?? 0]) : [Math.min(circle, Math.max(0, total - 1)), total];

@@ -1,14 +1,8 @@
-import {
-  describeOperation,
-  type HistoryEvent,
-  judgeLinearizable,
-  type Linearization,
-  linearize,
-  type Operation,
-  operationsOf,
-} from '@synod/checker/history';
-import type { ClientHistory, ClientOperation } from '@synod/inspector';
-import { formatCompact, type OperationEvent, type SequentialObject, type TraceRecord } from '@synod/protocol';
+import { type HistoryEvent, judgeLinearizable, linearize, type Operation, operationsOf } from '@synod/checker/history';
+import { describeOperation, type Linearization } from '@synod/checker/internal/history';
+import type { ClientHistory, ClientOperation } from '@synod/inspector/internal';
+import type { OperationEvent, SequentialObject, TraceRecord } from '@synod/protocol';
+import { formatCompact } from '@synod/protocol/internal';
 
 /** Maximum number of operations to show. Older ones are omitted. */
 const MOST_SHOWN = 2_000;

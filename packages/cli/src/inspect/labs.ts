@@ -1,15 +1,9 @@
-import type { Lab, Recording } from '@synod/inspector';
-import {
-  encodeTrace,
-  formatCompact,
-  type Model,
-  type Specification,
-  SynodError,
-  type TraceRecord,
-  withMutant,
-} from '@synod/protocol';
+import type { Lab, Recording } from '@synod/inspector/internal';
+import { encodeTrace, type Specification, SynodError, type TraceRecord, withMutant } from '@synod/protocol';
+import { formatCompact, type Model } from '@synod/protocol/internal';
 import type { ReplayFile } from '@synod/simulator';
-import { behaviourOf, firstDifference, type TraceDifference } from '@synod/trace';
+import { behaviourOf, firstDifference } from '@synod/trace';
+import type { TraceDifference } from '@synod/trace/internal';
 import { type FaultOptions, faultArguments, withFaults } from '../check/faults.ts';
 import { mutationOf } from '../diagnosis/diagnose.ts';
 import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';

@@ -1,5 +1,6 @@
 import type { InspectorOptions, InspectorServer } from '@synod/inspector';
-import { describeError, isSynodError } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import { refusePort, usageError } from '@synod/terminal/options';
 import { type Output, paint } from '@synod/terminal/output';

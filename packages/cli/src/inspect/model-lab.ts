@@ -1,6 +1,8 @@
-import { type Counterexample, ModelBrowser, type ModelRun } from '@synod/checker';
-import type { GoOn, Lab, LabChoicePoint, LabGraph, LabRun } from '@synod/inspector';
-import { type CheckConfiguration, type Roles, SynodError } from '@synod/protocol';
+import { type Counterexample, ModelBrowser } from '@synod/checker';
+import type { ModelRun } from '@synod/checker/internal';
+import type { ContinueOptions, Lab, LabChoicePoint, LabGraph, LabRun } from '@synod/inspector/internal';
+import { type CheckConfiguration, SynodError } from '@synod/protocol';
+import type { Roles } from '@synod/protocol/internal';
 import { withDiagnosis } from '../diagnosis/diagnose.ts';
 import type { Mutation } from '../diagnosis/mutant.ts';
 import { decidingStepOfModel } from '../diagnosis/passing.ts';
@@ -81,7 +83,7 @@ export class ModelLab implements Lab<Walked> {
     return this.#walked(run.source, run.source.browser.take(run.model, steps, choice), run.ends[steps] ?? 0);
   }
 
-  async goOn(run: Walked, at: number, { steps: count = USUAL_WALK, seed = 1 }: GoOn): Promise<Walked> {
+  async goOn(run: Walked, at: number, { steps: count = USUAL_WALK, seed = 1 }: ContinueOptions): Promise<Walked> {
     const steps = stepsOf(run, at);
     const walked = run.source.browser.walk(run.model, steps, { count, seed });
     return this.#walked(run.source, walked, run.ends[steps] ?? 0, `at random, seed ${seed}`);

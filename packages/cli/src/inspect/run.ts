@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
-import { linesOf } from '@synod/files';
-import type { JudgedProperty, Recording, ToldStory, Verdicts } from '@synod/inspector';
+import { linesOf } from '@synod/files/internal';
+import type { JudgedProperty, NarratedStory, Recording, Verdicts } from '@synod/inspector/internal';
 import { isSynodError, type TraceRecord } from '@synod/protocol';
 import type { Violation } from '@synod/simulator';
 import type { Output } from '@synod/terminal/output';
@@ -70,7 +70,7 @@ export async function inspectFile(path: string, run: RunFile, options: InspectOp
 }
 
 /** The story of a run, with the explanation of its violation. */
-export async function storyOf(run: RunFile, module: string | undefined): Promise<ToldStory> {
+export async function storyOf(run: RunFile, module: string | undefined): Promise<NarratedStory> {
   const again = await violationAgain(run, module);
   const records = again?.records ?? run.trace;
   const verdicts = again?.verdicts ?? (isViolation(run) ? verdictsIn(run, records) : undefined);

@@ -1,15 +1,9 @@
-import type { ClientHistory, JudgedProperty, Span, Verdicts } from '@synod/inspector';
-import { LINEARIZABILITY, type Property, type SimulationConfiguration, type Specification } from '@synod/protocol';
-import {
-  configurationOf,
-  type SimulateOptions,
-  type StopPoint,
-  type StoppedRun,
-  simulateUntil,
-  simulationOf,
-  type Violation,
-} from '@synod/simulator';
-import type { ActorChange } from '@synod/trace';
+import type { ClientHistory, JudgedProperty, RecordRange, Verdicts } from '@synod/inspector/internal';
+import type { Property, SimulationConfiguration, Specification } from '@synod/protocol';
+import { LINEARIZABILITY } from '@synod/protocol/internal';
+import { type SimulateOptions, simulateUntil, type Violation } from '@synod/simulator';
+import { configurationOf, type StopPoint, type StoppedRun, simulationOf } from '@synod/simulator/internal';
+import type { ActorChange } from '@synod/trace/internal';
 import { mutationOf, withDiagnosis } from '../diagnosis/diagnose.ts';
 import { decidingStepOfSimulation } from '../diagnosis/passing.ts';
 import { clientHistory } from './history.ts';
@@ -42,7 +36,7 @@ export function verdictsOfSimulation(configuration: SimulationConfiguration, hel
   const trace = result.trace ?? [];
   const { violations } = result;
   const history = clientHistory(trace, configuration.object);
-  const end: Span = [marks.at(-1) ?? 0, trace.length];
+  const end: RecordRange = [marks.at(-1) ?? 0, trace.length];
   const run: SimulatedRun = { violations, isOver: choices === undefined, end, reached, marks };
   const declared = [
     ...configuration.properties.map((property) => judged(property, run)),
@@ -63,7 +57,7 @@ interface SimulatedRun {
   readonly violations: readonly Violation[];
   /** Whether the run has ended and is not just paused. */
   readonly isOver: boolean;
-  readonly end: Span;
+  readonly end: RecordRange;
   readonly reached: StoppedRun['reached'];
   readonly marks: StoppedRun['marks'];
 }
@@ -98,7 +92,12 @@ function progress(name: string, run: SimulatedRun): JudgedProperty {
   return violation ? broken(name, 'progress', violation, run.end) : { name, kind: 'progress', ...atTheEnd(run) };
 }
 
-const broken = (name: string, kind: JudgedProperty['kind'], { message }: Violation, at: Span): JudgedProperty => ({
+const broken = (
+  name: string,
+  kind: JudgedProperty['kind'],
+  { message }: Violation,
+  at: RecordRange,
+): JudgedProperty => ({
   name,
   kind,
   verdict: 'violated',
@@ -120,7 +119,7 @@ function linearizable({ verdict, message, operations }: ClientHistory): JudgedPr
 }
 
 /** The record range of the simulator turn that produced the record at position `records`, counted from 1. */
-function turnAround({ marks, end }: SimulatedRun, records: number): Span {
+function turnAround({ marks, end }: SimulatedRun, records: number): RecordRange {
   const from = marks.findLast((mark) => mark < records) ?? 0;
   return [from, marks.find((mark) => mark >= records) ?? end[1]];
 }

@@ -1,21 +1,17 @@
 import { existsSync } from 'node:fs';
-import { writeText } from '@synod/files';
-import type { GoOn, Lab, LabChoicePoint, LabRun } from '@synod/inspector';
+import { writeText } from '@synod/files/internal';
+import type { ContinueOptions, Lab, LabChoicePoint, LabRun } from '@synod/inspector/internal';
 import { type Specification, SynodError, type TraceRecord } from '@synod/protocol';
+import { encodeReplay, type ReplayFile, recordReplay, type SimulateOptions, simulateUntil } from '@synod/simulator';
 import {
   DEFAULT_CHOICE_ID,
   type Deviation,
-  encodeReplay,
   optionsOfReplay,
-  type ReplayFile,
-  recordReplay,
-  type SimulateOptions,
   type SimulationChoice,
   type StopPoint,
   type StoppedRun,
-  simulateUntil,
   turnAt,
-} from '@synod/simulator';
+} from '@synod/simulator/internal';
 import { choiceLabel } from './choice-words.ts';
 import { simulateAndDiagnose } from './simulated-run.ts';
 
@@ -66,7 +62,7 @@ export class SimulationLab implements Lab<Simulated> {
     return this.#simulated(deviations, { turn: turn + 1 }, { shared, text: told?.text ?? choice, before: run.records });
   }
 
-  async goOn(run: Simulated, at: number, { steps, untilMs }: GoOn): Promise<Simulated> {
+  async goOn(run: Simulated, at: number, { steps, untilMs }: ContinueOptions): Promise<Simulated> {
     const turn = turnOf(run, at);
     const halt = {
       ...(steps !== undefined && { turn: turn + steps }),

@@ -25,8 +25,9 @@ Example:
 const CODE = 'KV_REQUEST_INVALID';
 
 async function read(file: string): Promise<unknown> {
-  if (file !== '-') return (await import('@synod/files')).readJson(file, 'transaction', CODE, (value) => value);
-  const { JSON_DEPTHS, parseJson, plainChunks } = await import('@synod/files/text');
+  if (file !== '-')
+    return (await import('@synod/files/internal')).readJson(file, 'transaction', CODE, (value) => value);
+  const { JSON_DEPTHS, parseJson, plainChunks } = await import('@synod/files/internal/text');
   const text = await readInput(plainChunks('standard input', process.stdin) as AsyncIterable<Buffer>);
   return parseJson(text.replace(/^\uFEFF/, ''), 'The transaction', CODE, JSON_DEPTHS.settings);
 }

@@ -1,5 +1,6 @@
-import type { Mutant, Specification } from '@synod/protocol';
-import { FAULT_NAMES, type SpecificationReference } from '@synod/simulator';
+import type { Specification } from '@synod/protocol';
+import type { Mutant } from '@synod/protocol/internal';
+import { FAULT_NAMES, type SpecificationReference } from '@synod/simulator/internal';
 
 /** A job for a worker. Without a mutant it runs the original protocol, which must pass. */
 export type MutantJob = CheckJob | SimulateJob;

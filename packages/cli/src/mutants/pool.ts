@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { writeText } from '@synod/files';
+import { writeText } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { untilAborted } from '@synod/terminal/interrupt';
 import type { Output } from '@synod/terminal/output';

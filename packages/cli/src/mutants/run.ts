@@ -1,5 +1,5 @@
 import { type Specification, SynodError } from '@synod/protocol';
-import { loadSpecification, type SpecificationReference } from '@synod/simulator';
+import { loadSpecification, type SpecificationReference } from '@synod/simulator/internal';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, type Output } from '@synod/terminal/output';

@@ -1,22 +1,9 @@
 import { check } from '@synod/checker';
-import { withUserCause } from '@synod/files/modules';
-import {
-  type CheckConfiguration,
-  isSynodError,
-  type Model,
-  type Mutant,
-  type Specification,
-  withMutant,
-} from '@synod/protocol';
-import {
-  encodeReplay,
-  loadSpecification,
-  recordReplay,
-  type SimulateOptions,
-  shrink,
-  simulate,
-  type Violation,
-} from '@synod/simulator';
+import { withUserCause } from '@synod/files/internal/modules';
+import { type CheckConfiguration, isSynodError, type Specification, withMutant } from '@synod/protocol';
+import type { Model, Mutant } from '@synod/protocol/internal';
+import { encodeReplay, recordReplay, type SimulateOptions, shrink, simulate, type Violation } from '@synod/simulator';
+import { loadSpecification } from '@synod/simulator/internal';
 import { counterexampleFile, encodeCounterexample } from '../saved-runs/counterexample-file.ts';
 import type { MutantFinding, MutantJob, MutantSearch } from './jobs.ts';
 

@@ -1,6 +1,7 @@
 import { forTerminal } from '@synod/terminal/escape';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
-import { describeSteps, describeStimulus, type MutationReport, type SurvivingMutant } from '@synod/testgen';
+import type { MutationReport } from '@synod/testgen';
+import { describeSteps, describeStimulus, type SurvivingMutant } from '@synod/testgen/internal';
 
 /** Whether some kind of coverage has tests and mutants to score. */
 export const isScored = ({ scores }: MutationReport): boolean => scores.some(({ total }) => total > 0);

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join, relative, resolve } from 'node:path';
-import { isSystemError, unwritable } from '@synod/files';
+import { isSystemError, unwritable } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';

@@ -1,7 +1,9 @@
 import { createRequire } from 'node:module';
-import { referenceOf } from '@synod/files/modules';
-import { describeError, SynodError } from '@synod/protocol';
-import { type AnyAdapter, loadAdapter } from '@synod/testgen';
+import { referenceOf } from '@synod/files/internal/modules';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { loadAdapter } from '@synod/testgen';
+import type { AnyAdapter } from '@synod/testgen/internal';
 
 /** The parts of Playwright that are used here. The user's project has the package. */
 interface Browser {

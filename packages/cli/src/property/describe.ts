@@ -1,15 +1,15 @@
 import { forTerminal } from '@synod/terminal/escape';
 import { failureLine, formatCount, paint, successLine } from '@synod/terminal/output';
+import type { ExploreResult } from '@synod/testgen';
 import {
   describeFailure,
   describePropertyExplanation,
   describeSteps,
-  type ExploreResult,
   type PropertyFailure,
   type PropertyReplay,
   type PropertyReplayed,
   whyUnknown,
-} from '@synod/testgen';
+} from '@synod/testgen/internal';
 
 const out = process.stdout;
 

@@ -1,24 +1,22 @@
 import { basename } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { type DecidingStep, type Recording, recordApp } from '@synod/inspector';
+import { type DecidingStep, type Recording, recordApp } from '@synod/inspector/internal';
 import type { TraceRecord } from '@synod/protocol';
+import { type AppOptions, type MachineProperty, machineAdapter } from '@synod/testgen';
 import {
   type AnyEvent,
   type AppFailure,
-  type AppOptions,
   type AppRun,
   applyStimulus,
   asXStateEvent,
   describeFailure,
   inspectRun,
-  type MachineProperty,
-  machineAdapter,
   type PropertyExplanation,
   type PropertyReplay,
   replayProperty,
   replayRun,
   type TestSubject,
-} from '@synod/testgen';
+} from '@synod/testgen/internal';
 import { unlessThrown } from '../diagnosis/run-states.ts';
 
 /** Removes the traces of the test harness from a record: its call sites, and the events that control its stand-ins. */

@@ -1,7 +1,7 @@
-import { inFile } from '@synod/files';
+import { inFile } from '@synod/files/internal';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, type Output } from '@synod/terminal/output';
-import { parsePropertyReplay, replayOnSystem, replayProperty } from '@synod/testgen';
+import { parsePropertyReplay, replayOnSystem, replayProperty } from '@synod/testgen/internal';
 import { replayAppRun } from '../app/replay.ts';
 import { openInspector } from '../inspect/run.ts';
 import type { PropertyFile } from '../saved-runs/run-file.ts';

@@ -1,20 +1,19 @@
 import { randomInt } from 'node:crypto';
 import { join, parse, relative, resolve } from 'node:path';
-import { writeText } from '@synod/files';
+import { writeText } from '@synod/files/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { EXIT, formatCount, type Output, shellQuote } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
+import { type ExploreResult, explore } from '@synod/testgen';
 import {
   type AnyAdapter,
   defaultAdapterRuns,
   type ExploreProgress,
-  type ExploreResult,
   encodePropertyReplay,
-  explore,
   recordPropertyReplay,
   whyUnknown,
-} from '@synod/testgen';
+} from '@synod/testgen/internal';
 import { withAdapter } from './adapter.ts';
 import { describeExploreResult } from './describe.ts';
 import type { PropertyCommandOptions } from './options.ts';

@@ -1,4 +1,5 @@
-import { loadExport, type MachineProperty } from '@synod/testgen';
+import type { MachineProperty } from '@synod/testgen';
+import { loadExport } from '@synod/testgen/internal';
 import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
 import {
   type MachineSource as Generated,

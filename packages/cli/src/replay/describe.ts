@@ -1,4 +1,5 @@
-import type { ReplayFile, ReplayResult } from '@synod/simulator';
+import type { ReplayFile } from '@synod/simulator';
+import type { ReplayResult } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { failureLine, formatCount, successLine } from '@synod/terminal/output';
 import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';

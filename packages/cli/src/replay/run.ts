@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
-import { writeText } from '@synod/files';
-import type { ToldStory } from '@synod/inspector';
+import { writeText } from '@synod/files/internal';
+import type { NarratedStory } from '@synod/inspector/internal';
 import { isSynodError } from '@synod/protocol';
-import { asTest, loadSpecification, type ReplayFile, replay } from '@synod/simulator';
+import { asTest, type ReplayFile, replay } from '@synod/simulator';
+import { loadSpecification } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, failureLine, type Output, paint, successLine } from '@synod/terminal/output';
@@ -48,7 +49,8 @@ async function showRun(run: RunFile, options: ReplayOptions, output: Output): Pr
   return EXIT.ok;
 }
 
-const told = (story: ToldStory, { all, last }: ReplayOptions): string => describeStory(story, all ? undefined : last);
+const told = (story: NarratedStory, { all, last }: ReplayOptions): string =>
+  describeStory(story, all ? undefined : last);
 
 const rows = ({ trace }: Pick<RunFile, 'trace'>, { all, last }: ReplayOptions): string =>
   renderDiagram(trace, all ? {} : { last });
@@ -58,7 +60,12 @@ const runAgain = async (file: ReplayFile, module: string | undefined) =>
 
 const moduleOf = (file: ReplayFile, module: string | undefined) => locateSpecification(module ?? file.protocol);
 
-async function showReplay(file: ReplayFile, story: ToldStory, options: ReplayOptions, output: Output): Promise<number> {
+async function showReplay(
+  file: ReplayFile,
+  story: NarratedStory,
+  options: ReplayOptions,
+  output: Output,
+): Promise<number> {
   const text = [
     paint('bold', describeReplay(file), process.stdout),
     '',
@@ -106,7 +113,7 @@ async function takeAgain(
 
 async function showCounterexample(
   file: CounterexampleFile,
-  story: ToldStory,
+  story: NarratedStory,
   options: ReplayOptions,
   output: Output,
 ): Promise<number> {

@@ -1,5 +1,7 @@
-import type { Counterexample, PropertyResult } from '@synod/checker';
-import { assert, describeIssues, encodeTrace, faultsOfNotes, SynodError, traceRecordSchema } from '@synod/protocol';
+import type { Counterexample } from '@synod/checker';
+import type { PropertyResult } from '@synod/checker/internal';
+import { assert, encodeTrace, faultsOfNotes, SynodError } from '@synod/protocol';
+import { describeIssues, traceRecordSchema } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { FaultOptions } from '../check/faults.ts';
 

@@ -1,17 +1,14 @@
 import { relative } from 'node:path';
-import { writeText } from '@synod/files';
+import { writeText } from '@synod/files/internal';
 import type { Specification } from '@synod/protocol';
+import { type SimulationResult, type SwarmResult, swarm, whyNothingChecked } from '@synod/simulator';
 import {
   type Coverage,
   type SeedRange,
-  type SimulationResult,
   type SpecificationReference,
   type SwarmProgress,
-  type SwarmResult,
-  swarm,
   swarmBy,
-  whyNothingChecked,
-} from '@synod/simulator';
+} from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, EXIT, type Output, paint } from '@synod/terminal/output';

@@ -1,11 +1,5 @@
-import {
-  type Coverage,
-  type ShrinkSize,
-  type SimulationResult,
-  type SwarmProgress,
-  type Violation,
-  whyNothingChecked,
-} from '@synod/simulator';
+import { type SimulationResult, type Violation, whyNothingChecked } from '@synod/simulator';
+import type { Coverage, ShrinkSize, SwarmProgress } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, failureLine, formatCount, paint, successLine } from '@synod/terminal/output';
 

@@ -1,8 +1,9 @@
 import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
-import { readJson } from '@synod/files';
-import type { Simulation, Specification } from '@synod/protocol';
-import { parseFaults, parseSchedule, parseSeeds, simulationOf } from '@synod/simulator';
+import { readJson } from '@synod/files/internal';
+import type { Specification } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
+import { parseFaults, parseSchedule, parseSeeds, simulationOf } from '@synod/simulator/internal';
 import { usageError } from '@synod/terminal/options';
 import { type Output, paint } from '@synod/terminal/output';
 import { findMutant, listSpecifications, loadNamedSpecification, locateSpecification } from '../specifications.ts';

@@ -1,13 +1,14 @@
 import { Worker } from 'node:worker_threads';
-import type { ToldStory } from '@synod/inspector';
+import type { NarratedStory } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
-import type { ShrinkSize, SimulationResult } from '@synod/simulator';
+import type { SimulationResult } from '@synod/simulator';
+import type { ShrinkSize } from '@synod/simulator/internal';
 import type { SimTask, SimThreadMessage } from './task.ts';
 
 /** The outcome of a run. Incomplete if the run was aborted. */
 export interface SimOutcome {
   readonly result?: SimulationResult;
-  readonly story?: ToldStory;
+  readonly story?: NarratedStory;
   readonly replay?: { readonly text: string; readonly before?: ShrinkSize; readonly after?: ShrinkSize };
 }
 

@@ -1,9 +1,9 @@
-import type { StoryLine, ToldStory } from '@synod/inspector';
+import type { NarratedStory, StoryLine } from '@synod/inspector/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { failureLine, formatCount, paint } from '@synod/terminal/output';
 
 /** The story of a run for the terminal. `last` limits it to that many final lines. */
-export function describeStory({ lines, isThinned, explanation }: ToldStory, last = lines.length): string {
+export function describeStory({ lines, isThinned, explanation }: NarratedStory, last = lines.length): string {
   const shown = forTerminal(lines.slice(-last));
   const omitted = lines.length - shown.length;
   const width = Math.max(0, ...shown.map(({ when }) => when.split(' … ')[0]?.length ?? 0));

@@ -1,17 +1,16 @@
-import { describeUserCause } from '@synod/files/modules';
-import type { ToldStory } from '@synod/inspector';
-import { encodeRecording, recordingHeader, type TraceRecord } from '@synod/protocol';
+import { describeUserCause } from '@synod/files/internal/modules';
+import type { NarratedStory } from '@synod/inspector/internal';
+import { encodeRecording, type TraceRecord } from '@synod/protocol';
+import { recordingHeader } from '@synod/protocol/internal';
 import {
   encodeReplay,
-  loadSpecification,
   recordReplay,
-  type ShrinkSize,
   type SimulateOptions,
   type SimulationResult,
-  type SpecificationReference,
   shrink,
   simulate,
 } from '@synod/simulator';
+import { loadSpecification, type ShrinkSize, type SpecificationReference } from '@synod/simulator/internal';
 import { TraceWriter } from './trace-file.ts';
 
 /** A run and the files to write for it. Plain data, because it is sent to another thread. */
@@ -31,7 +30,7 @@ export interface SimTask {
 
 /** Messages from the thread, in this order. */
 export type SimThreadMessage =
-  | { readonly type: 'result'; readonly result: SimulationResult; readonly story?: ToldStory }
+  | { readonly type: 'result'; readonly result: SimulationResult; readonly story?: NarratedStory }
   | { readonly type: 'shrinking'; readonly size: ShrinkSize }
   | { readonly type: 'replay'; readonly text: string; readonly before?: ShrinkSize; readonly after?: ShrinkSize }
   | { readonly type: 'refused'; readonly code: string; readonly message: string };

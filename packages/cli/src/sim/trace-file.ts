@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { unwritable } from '@synod/files';
+import { unwritable } from '@synod/files/internal';
 
 /** Minimum characters per write. */
 const CHUNK = 256 * 1024;

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { withUserCause } from '@synod/files/modules';
+import { withUserCause } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { runSimTask, type SimTask } from './task.ts';
 

@@ -1,4 +1,4 @@
-import type { Stage } from '@synod/inspector';
+import type { TourStage } from '@synod/inspector';
 import { createSynodInspector } from '@synod/inspector/xstate';
 import { assign, createActor, createMachine } from 'xstate';
 
@@ -29,7 +29,7 @@ const checkout = createMachine({
 });
 
 /** An app that accepts events from the page. */
-export function appStage(): Stage {
+export function appStage(): TourStage {
   let stop = async (): Promise<void> => {};
   return {
     async start({ appUrl }) {

@@ -1,4 +1,5 @@
-import type { InspectorServer, PartitionGroups, Stage } from '@synod/inspector';
+import type { InspectorServer, TourStage } from '@synod/inspector';
+import type { PartitionGroups } from '@synod/inspector/internal';
 import { publishTrace } from '@synod/inspector/publisher';
 import { protocol as raft } from '@synod/machines/raft';
 import {
@@ -38,7 +39,7 @@ interface Running {
 }
 
 /** Five Raft servers in this process, on real time, that a page may kill, restart and split. */
-export function raftStage(): Stage {
+export function raftStage(): TourStage {
   const clock = createVirtualClock();
   const network = createMemoryNetwork({ schedule: (deliver) => void clock.setTimer(deliver, LATENCY_MS) });
   const disks = new Map(NODES.map((node) => [node, createMemoryStorage()]));

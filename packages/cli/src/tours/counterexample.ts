@@ -1,4 +1,4 @@
-import type { Stage } from '@synod/inspector';
+import type { TourStage } from '@synod/inspector';
 import { assert } from '@synod/protocol';
 import { type LabModelOptions, labOfModel } from '../inspect/labs.ts';
 import { loadNamedSpecification } from '../specifications.ts';
@@ -7,7 +7,7 @@ import { loadNamedSpecification } from '../specifications.ts';
  * Searches a model for a violation, and shows that run with a lab. The mutant's name is hidden, because the user is
  * meant to find the bug.
  */
-export async function counterexampleStage(protocol: string, choice: LabModelOptions): Promise<Stage> {
+export async function counterexampleStage(protocol: string, choice: LabModelOptions): Promise<TourStage> {
   const specification = await loadNamedSpecification(protocol);
   const { lab } = labOfModel(specification, choice);
   const first = await lab?.counterexample?.();

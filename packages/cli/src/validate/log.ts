@@ -1,21 +1,14 @@
-import { readJson } from '@synod/files';
-import { exceededJsonLimit } from '@synod/files/text';
+import { readJson } from '@synod/files/internal';
+import { exceededJsonLimit } from '@synod/files/internal/text';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { countWithNoun, EXIT, formatCount, type Output, paint } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
-import { loadExport, loadModule, referenceOf } from '@synod/testgen';
-import {
-  type DataMapping,
-  type LogMapping,
-  LogValidator,
-  type LogVerdict,
-  parseMapping,
-  type RuleUse,
-  rejectUnfilledPlaceholders,
-} from '@synod/validator/log';
+import { loadExport, loadModule, referenceOf } from '@synod/testgen/internal';
+import { type DataMapping, type RuleUse, rejectUnfilledPlaceholders } from '@synod/validator/internal/log';
+import { type LogMapping, LogValidator, type LogVerdict, parseMapping } from '@synod/validator/log';
 import { loadMachineSource } from '../generate/source.ts';
 import { describeAllowedSteps, verdictHeadline } from './describe.ts';
 import { readLines } from './traces.ts';

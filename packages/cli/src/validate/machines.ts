@@ -1,7 +1,9 @@
-import { isMachine, isProtocol, type Protocol, type Specification } from '@synod/protocol';
+import type { Protocol, Specification } from '@synod/protocol';
+import { isMachine, isProtocol } from '@synod/protocol/internal';
 import { usageError } from '@synod/terminal/options';
-import { loadExport, loadMachine, loadModule, referenceOf } from '@synod/testgen';
-import type { ValidationTarget } from '@synod/validator';
+import { loadMachine } from '@synod/testgen';
+import { loadExport, loadModule, referenceOf } from '@synod/testgen/internal';
+import type { ValidationTarget } from '@synod/validator/internal';
 import type { AnyStateMachine } from 'xstate';
 import { isSpecificationName, loadNamedSpecification, specificationNames } from '../specifications.ts';
 
@@ -63,8 +65,8 @@ const judgedMachine = (machine: AnyStateMachine): ValidationTarget => ({
 async function store(): Promise<Protocol[]> {
   const [{ raft }, { kvStore }, { requestHandlerProtocol }] = await Promise.all([
     import('@synod/machines/raft'),
-    import('@synod/kv'),
-    import('@synod/replicated/replica'),
+    import('@synod/kv/internal/store'),
+    import('@synod/replicated/internal/replica'),
   ]);
   return [raft(kvStore), requestHandlerProtocol()] as unknown as Protocol[];
 }

@@ -1,11 +1,12 @@
 import { createReadStream } from 'node:fs';
-import { isSystemError, unreadable } from '@synod/files';
-import { linesOf } from '@synod/files/text';
+import { isSystemError, unreadable } from '@synod/files/internal';
+import { linesOf } from '@synod/files/internal/text';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { EXIT, formatCount, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
-import { judgeTraces, openTrace, type TraceReader } from '@synod/validator';
+import { openTrace } from '@synod/validator';
+import { judgeTraces, type TraceReader } from '@synod/validator/internal';
 import { describeVerdict } from './describe.ts';
 import { loadValidationMachines } from './machines.ts';
 

@@ -1,4 +1,4 @@
-import { fingerprintOf, type SpecificationReference } from '@synod/simulator';
+import { fingerprintOf, type SpecificationReference } from '@synod/simulator/internal';
 import { VERSION } from '@synod/terminal/version';
 import type { JobRequirements, ProtocolFingerprint } from './tasks.ts';
 

@@ -1,8 +1,9 @@
 import type { CheckResult } from '@synod/checker';
 import { natsOptions } from '@synod/nats';
-import { runJob } from '@synod/nats/queue';
-import { type Model, type Specification, SynodError } from '@synod/protocol';
-import type { SeedRange, SeedsResult, SpecificationReference } from '@synod/simulator';
+import { runJob } from '@synod/nats/internal/queue';
+import { type Specification, SynodError } from '@synod/protocol';
+import type { Model } from '@synod/protocol/internal';
+import type { SeedRange, SeedsResult, SpecificationReference } from '@synod/simulator/internal';
 import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
 import * as v from 'valibot';

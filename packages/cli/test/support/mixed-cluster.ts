@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
-import { createKvAdmin, type KvStatus } from '@synod/kv';
+import type { KvStatus } from '@synod/kv';
+import { createKvAdmin } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
 import { emptyDirectory, MAIN, type StartedCommand, startCommand, WITHIN } from '@synod/test-support/command/synod';
 import { type OldRelease, oldBuild } from '@synod/test-support/old-build';

@@ -1,5 +1,5 @@
 import { pipeline } from 'node:stream/promises';
-import { writeWhole } from '@synod/files';
+import { writeWhole } from '@synod/files/internal';
 import { createKvClient } from '@synod/kv/client';
 import type { Output } from '@synod/terminal/output';
 import { type ClusterLocation, resolveClientOptions } from '../client/connect.ts';

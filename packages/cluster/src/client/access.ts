@@ -51,7 +51,7 @@ export async function clientOptionsOf(access: ApiAccess = {}): Promise<Pick<KvCl
   const [{ Agent, fetch }, { createSecureContext }, { readText }] = await Promise.all([
     import('undici'),
     import('node:tls'),
-    import('@synod/files'),
+    import('@synod/files/internal'),
   ]);
   const pems = Object.fromEntries(paths.map(([name, path]) => [name, readText(path)]));
   try {

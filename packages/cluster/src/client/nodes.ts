@@ -1,4 +1,4 @@
-import type { KvAdmin, KvMember } from '@synod/kv';
+import type { KvAdmin, KvMember } from '@synod/kv/internal';
 import { SynodError } from '@synod/protocol';
 import { isLoopback } from '../node/hosts.ts';
 import { clientOptionsOf, resolveCredentials } from './access.ts';
@@ -12,7 +12,7 @@ const MEMBERS_MS = 10_000;
 
 /** @throws SynodError those of `resolveClientOptions`. */
 export async function kvAdmin(options: ClusterLocation, timeoutMs = MEMBERS_MS): Promise<KvAdmin> {
-  const { createKvAdmin } = await import('@synod/kv');
+  const { createKvAdmin } = await import('@synod/kv/internal');
   return createKvAdmin({ ...(await resolveClientOptions(options)), timeoutMs });
 }
 
@@ -39,7 +39,7 @@ export async function discoverNodes(options: ClusterLocation): Promise<KvNodeSta
       'KV_UNREACHABLE',
       `None of the endpoints ${endpoints.join(', ')} responds; check that the nodes are running.`,
     );
-  const { createKvAdmin } = await import('@synod/kv');
+  const { createKvAdmin } = await import('@synod/kv/internal');
   const admin = createKvAdmin({ ...(await clientOptionsOf(access)), endpoints: [first], timeoutMs: MEMBERS_MS });
   // Fall back to the given endpoints: older versions cannot list members, and nodes of `synod run kv` report no
   // addresses.

@@ -1,4 +1,4 @@
-import { describeComparison, type KvComparison } from '@synod/kv';
+import { describeComparison, type KvComparison } from '@synod/kv/internal';
 
 type Result = Omit<KvComparison, 'time'>;
 

@@ -1,4 +1,4 @@
-import { printable } from '@synod/runtime/wire/node';
+import { printable } from '@synod/runtime/internal/wire/node';
 import { countWithNoun, failureLine, paint, successLine } from '@synod/terminal/output';
 import type { ClusterExamination, DoctorFinding } from './finding.ts';
 import { describeReplicas } from './replicas.ts';

@@ -1,4 +1,4 @@
-import { createKvAdmin, type KvComparison } from '@synod/kv';
+import { createKvAdmin, type KvComparison } from '@synod/kv/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
 import * as v from 'valibot';
 import { type ApiAccess, clientOptionsOf, resolveCredentials } from '../client/access.ts';

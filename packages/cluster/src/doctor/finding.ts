@@ -1,4 +1,5 @@
-import type { KvComparison, KvDiagnostics, KvStatus } from '@synod/kv';
+import type { KvStatus } from '@synod/kv';
+import type { KvComparison, KvDiagnostics } from '@synod/kv/internal';
 
 export interface AnsweringNode {
   readonly node: string;

@@ -1,4 +1,5 @@
-import { type KvStatus, shardsOf } from '@synod/kv';
+import type { KvStatus } from '@synod/kv';
+import { shardsOf } from '@synod/kv/internal';
 import { countWithNoun, formatCount } from '@synod/terminal/output';
 import { type ClusterExamination, type DoctorFinding, errorFinding, warningFinding } from './finding.ts';
 

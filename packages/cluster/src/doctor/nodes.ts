@@ -1,4 +1,4 @@
-import { shardsOf } from '@synod/kv';
+import { shardsOf } from '@synod/kv/internal';
 import { countWithNoun, formatCount } from '@synod/terminal/output';
 import {
   type AnsweringNode,

@@ -1,4 +1,10 @@
-import { describeComparison, type KvComparison, laterComparison, shardsOf, verdictOfComparison } from '@synod/kv';
+import {
+  describeComparison,
+  type KvComparison,
+  laterComparison,
+  shardsOf,
+  verdictOfComparison,
+} from '@synod/kv/internal';
 import { countWithNoun } from '@synod/terminal/output';
 import { describeComparisons } from './comparisons.ts';
 import { type ClusterExamination, type DoctorFinding, errorFinding } from './finding.ts';

@@ -1,4 +1,4 @@
-import type { FaultState, NodeClockSkew, PartitionGroups } from '@synod/inspector';
+import type { FaultState, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
 import {
   addLinkFault,
   type FaultEvent,
@@ -7,8 +7,8 @@ import {
   hasNoEffect,
   type LinkFault,
   type NetworkFaults,
-} from '@synod/protocol';
-import type { StorageFaults } from '@synod/runtime';
+} from '@synod/protocol/internal';
+import type { StorageFaults } from '@synod/runtime/internal';
 import { nodeUnknown, notPartitioned } from './errors.ts';
 import { completeGroups } from './groups.ts';
 

@@ -3,16 +3,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
-import { skewSchema } from '@synod/inspector';
-import {
-  describeError,
-  type FaultEvent,
-  faultBegins,
-  faultEnds,
-  isSynodError,
-  linkFaultSchema,
-  SynodError,
-} from '@synod/protocol';
+import { skewSchema } from '@synod/inspector/internal';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError, type FaultEvent, faultBegins, faultEnds, linkFaultSchema } from '@synod/protocol/internal';
 import { type Context, Hono } from 'hono';
 import { bearerAuth } from 'hono/bearer-auth';
 import { HTTPException } from 'hono/http-exception';

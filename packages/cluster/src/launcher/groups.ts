@@ -1,4 +1,4 @@
-import type { PartitionGroups } from '@synod/inspector';
+import type { PartitionGroups } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
 import { nodeUnknown } from './errors.ts';
 

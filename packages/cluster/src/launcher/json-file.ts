@@ -3,8 +3,9 @@ import { createReadStream } from 'node:fs';
 import { link, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { exceededJsonLimit, JSON_DEPTHS } from '@synod/files/text';
-import { describeIssues, SynodError } from '@synod/protocol';
+import { exceededJsonLimit, JSON_DEPTHS } from '@synod/files/internal/text';
+import { SynodError } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 // Small files in a data directory. A crash leaves the old or the new version, never a part of one.

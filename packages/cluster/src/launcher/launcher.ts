@@ -1,5 +1,7 @@
-import { type Controls, type InspectorServer, NODE_GONE, startInspector, type Tour } from '@synod/inspector';
-import { describeError, type LinkFault, SynodError } from '@synod/protocol';
+import { type InspectorServer, startInspector, type Tour } from '@synod/inspector';
+import { type Controls, NODE_GONE } from '@synod/inspector/internal';
+import { SynodError } from '@synod/protocol';
+import { describeError, type LinkFault } from '@synod/protocol/internal';
 import { refusePort } from '@synod/terminal/options';
 import { type ClusterConfig, openDirectory, writeConfig } from './config-file.ts';
 import { type ControlServer, serveControl } from './control.ts';

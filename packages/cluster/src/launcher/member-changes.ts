@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { KvMemberChange } from '@synod/kv';
+import type { KvMemberChange } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
 import { formatCount } from '@synod/terminal/output';
 import type { KvNodeStatus } from '../client/status.ts';

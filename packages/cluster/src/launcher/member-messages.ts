@@ -1,4 +1,4 @@
-import type { FaultEvent, NetworkFaults } from '@synod/protocol';
+import type { FaultEvent, NetworkFaults } from '@synod/protocol/internal';
 import type { MemberStatusCounts } from './managed-cluster.ts';
 import type { MutexAlgorithm } from './mutex-algorithms.ts';
 

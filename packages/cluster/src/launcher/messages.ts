@@ -1,6 +1,7 @@
-import type { KvMemberChange, KvMembers, KvUsers } from '@synod/kv';
-import type { FaultEvent, NetworkFaults } from '@synod/protocol';
-import type { StorageFaults } from '@synod/runtime';
+import type { KvUsers } from '@synod/kv';
+import type { KvMemberChange, KvMembers } from '@synod/kv/internal';
+import type { FaultEvent, NetworkFaults } from '@synod/protocol/internal';
+import type { StorageFaults } from '@synod/runtime/internal';
 
 // Messages between a launcher and its node processes, over the IPC channel of `fork`.
 

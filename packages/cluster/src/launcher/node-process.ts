@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import type { KvMemberChange, KvMembers } from '@synod/kv';
+import type { KvMemberChange, KvMembers } from '@synod/kv/internal';
 import { SynodError } from '@synod/protocol';
 import { sendToChild, startChild, stopChildProcess, waitForExit } from './child.ts';
 import { nodeDown } from './errors.ts';

@@ -1,4 +1,4 @@
-import type { KvMembers } from '@synod/kv';
+import type { KvMembers } from '@synod/kv/internal';
 import type { NodeMembership } from './managed-cluster.ts';
 
 interface ReportsOptions {

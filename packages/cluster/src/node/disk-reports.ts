@@ -1,5 +1,7 @@
-import type { KvNode, KvQuota } from '@synod/kv';
-import type { StorageCondition, System } from '@synod/runtime';
+import type { KvNode } from '@synod/kv';
+import type { KvQuota } from '@synod/kv/internal';
+import type { System } from '@synod/runtime';
+import type { StorageCondition } from '@synod/runtime/internal';
 import { skipWhile } from 'rxjs';
 
 /** Prints a message when the disk is full or fails, when the store nears or reaches its quota, and when either recovers. */

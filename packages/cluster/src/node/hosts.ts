@@ -1,5 +1,5 @@
 import { hostname, networkInterfaces } from 'node:os';
-import { isWildcard } from '@synod/runtime/wire/node';
+import { isWildcard } from '@synod/runtime/internal/wire/node';
 
 export const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.test(host);
 

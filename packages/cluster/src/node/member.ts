@@ -1,18 +1,17 @@
 import { publishTrace } from '@synod/inspector/publisher';
 import { swim } from '@synod/machines/swim';
-import { type FaultEvent, isSynodError, type NetworkFaults } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
+import type { FaultEvent, NetworkFaults } from '@synod/protocol/internal';
 import {
   type ClusterHandle,
   createFaultyTransport,
   createSkewedClock,
   createSystem,
   createWebSocketTransport,
-  type FaultyTransport,
-  type Skew,
-  type SkewedClock,
   type System,
   systemClock,
 } from '@synod/runtime';
+import type { FaultyTransport, Skew, SkewedClock } from '@synod/runtime/internal';
 import type { MemberStatusCounts } from '../launcher/managed-cluster.ts';
 import type { MemberRun, SeedMember, SwimRun, WorkerConfig } from '../launcher/member-messages.ts';
 import { PeerAddresses } from './addresses.ts';

@@ -1,4 +1,5 @@
-import { describeError, isSynodError, type NetworkFaults, noNetworkFaults } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
+import { describeError, type NetworkFaults, noNetworkFaults } from '@synod/protocol/internal';
 import type { FromMemberWorker, ToMemberWorker, WorkerCommand, WorkerConfig } from '../launcher/member-messages.ts';
 import { HostedMember } from './member.ts';
 import type { MutexUserEvents } from './mutex-user.ts';

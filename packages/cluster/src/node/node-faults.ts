@@ -1,14 +1,13 @@
-import type { FaultEvent } from '@synod/protocol';
+import type { FaultEvent } from '@synod/protocol/internal';
 import {
   createFaultyStorage,
   createFaultyTransport,
   createSkewedClock,
-  type FaultyStorage,
-  type FaultyTransport,
   type Storage,
   type System,
   type Transport,
 } from '@synod/runtime';
+import type { FaultyStorage, FaultyTransport } from '@synod/runtime/internal';
 import type { NodeFaults } from '../launcher/messages.ts';
 
 /** Injects faults into the network, the clock and the disk of this node's process. Accepts faults even before the actor system exists. */

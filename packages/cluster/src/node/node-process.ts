@@ -1,6 +1,8 @@
 import { publishTrace } from '@synod/inspector/publisher';
-import type { KvLogEntry, KvNode } from '@synod/kv';
-import { describeError, isSynodError } from '@synod/protocol';
+import type { KvNode } from '@synod/kv';
+import type { KvLogEntry } from '@synod/kv/internal';
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import { createLmdbStorage, createSystem, type System, systemClock } from '@synod/runtime';
 import { refusePort } from '@synod/terminal/options';
 import type { FromNode, NodeConfig, NodeFailure, ToNode } from '../launcher/messages.ts';

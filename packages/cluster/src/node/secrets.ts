@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { inFile, readText } from '@synod/files';
-import { jsonFault, parseJson } from '@synod/files/text';
-import { checkKvUsers, type KvCertificates, type KvUsers } from '@synod/kv';
-import { describeError, SynodError } from '@synod/protocol';
+import { inFile, readText } from '@synod/files/internal';
+import { jsonFault, parseJson } from '@synod/files/internal/text';
+import type { KvUsers } from '@synod/kv';
+import { checkKvUsers, type KvCertificates } from '@synod/kv/internal';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { Trust } from '@synod/runtime';
 import type { SecretSources } from '../launcher/messages.ts';
 

@@ -2,14 +2,12 @@ import {
   createKvNode,
   createKvServer,
   createShardedKvNode,
-  type KvCertificates,
-  type KvCluster,
-  type KvLog,
   type KvNode,
   type KvNodeOptions,
   type KvServer,
   type KvUsers,
 } from '@synod/kv';
+import type { KvCertificates, KvCluster, KvLog } from '@synod/kv/internal';
 import type { Trust } from '@synod/runtime';
 import { VERSION } from '@synod/terminal/version';
 import { hostNamesOf } from './hosts.ts';

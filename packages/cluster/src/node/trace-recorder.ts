@@ -1,7 +1,8 @@
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { unwritable } from '@synod/files';
-import { encodeRecording, recordingHeader, type TraceRecord } from '@synod/protocol';
+import { unwritable } from '@synod/files/internal';
+import { encodeRecording, type TraceRecord } from '@synod/protocol';
+import { recordingHeader } from '@synod/protocol/internal';
 
 /**
  * Appends the trace of a node to a file, across restarts. It writes each record to the operating system before the recorded effect

@@ -1,7 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
-import type { KvLog } from '@synod/kv';
+import type { KvLog } from '@synod/kv/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { identifyNode, type NodeIdentity, type Trust } from '@synod/runtime';
+import { identifyNode, type Trust } from '@synod/runtime';
+import type { NodeIdentity } from '@synod/runtime/internal';
 import { formatUrl, type HostPort } from './address.ts';
 import type { NodeSettings } from './settings.ts';
 

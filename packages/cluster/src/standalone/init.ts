@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KvBackup } from '@synod/kv';
+import type { KvBackup } from '@synod/kv/internal';
 import { SynodError } from '@synod/protocol';
 import { createSystem } from '@synod/runtime';
 import type { Output } from '@synod/terminal/output';

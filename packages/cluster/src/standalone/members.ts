@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { KvMember } from '@synod/kv';
+import type { KvMember } from '@synod/kv/internal';
 import { SynodError } from '@synod/protocol';
 import { formatTable, Output } from '@synod/terminal/output';
 import { whileWaiting } from '@synod/terminal/waiting';

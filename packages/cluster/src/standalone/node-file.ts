@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isName, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 import { createLmdbStorage, type Storage } from '@synod/runtime';
 import * as v from 'valibot';
 import { checkShards } from '../launcher/config-file.ts';

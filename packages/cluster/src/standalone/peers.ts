@@ -1,6 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
-import type { KvCluster, KvLog, KvNode, KvPeer } from '@synod/kv';
-import { describeError, isSynodError, type MemberView } from '@synod/protocol';
+import type { KvNode } from '@synod/kv';
+import type { KvCluster, KvLog, KvPeer } from '@synod/kv/internal';
+import { isSynodError } from '@synod/protocol';
+import { describeError, type MemberView } from '@synod/protocol/internal';
 import type { ClusterHandle, Transport } from '@synod/runtime';
 import type { JoinContact } from './contact.ts';
 import type { NodeFile } from './node-file.ts';

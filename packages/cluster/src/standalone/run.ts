@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
-import type { KvLog } from '@synod/kv';
+import type { KvLog } from '@synod/kv/internal';
 import { swim } from '@synod/machines/swim';
 import { isSynodError } from '@synod/protocol';
 import { type ClusterSystem, createSystem, createWebSocketTransport, type Trust } from '@synod/runtime';
-import { isWildcard } from '@synod/runtime/wire/node';
+import { isWildcard } from '@synod/runtime/internal/wire/node';
 import { untilAborted } from '@synod/terminal/interrupt';
 import { VERSION } from '@synod/terminal/version';
 import { checkShards } from '../launcher/config-file.ts';

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
-import { readJson } from '@synod/files';
-import { isWildcard } from '@synod/runtime/wire/node';
+import { readJson } from '@synod/files/internal';
+import { isWildcard } from '@synod/runtime/internal/wire/node';
 import { usageError } from '@synod/terminal/options';
 import { InvalidArgumentError } from 'commander';
 import { isLoopback } from '../node/hosts.ts';

@@ -1,5 +1,6 @@
 import type { InspectorOptions } from '@synod/inspector';
-import type { KvLogOptions, KvNodeOptions, KvServerOptions } from '@synod/kv';
+import type { KvNodeOptions, KvServerOptions } from '@synod/kv';
+import type { KvLogOptions } from '@synod/kv/internal';
 import type { CoordinateOptions, ReplicateOptions } from '@synod/replicated';
 import type { Clock, SystemOptions } from '@synod/runtime';
 import { VirtualTime } from '@synod/test-support/virtual-time';

@@ -1,6 +1,6 @@
 import type { SynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
-import { RequestDelivery } from '@synod/runtime/wire';
+import { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { Subscription } from 'rxjs';
 import { entitiesClosedError, entityBusyError, entityLabel, entityTimeoutError, withDefinite } from '../errors.ts';
 import {

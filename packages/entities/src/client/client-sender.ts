@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import type { RequestDelivery } from '@synod/runtime/wire';
+import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { BatchedTable } from '../batched-table.ts';
 import { storeUnavailableError } from '../errors.ts';
 import { readStoredEntity } from '../owner/view.ts';

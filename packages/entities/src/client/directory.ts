@@ -4,7 +4,7 @@ import {
   type OwnershipTable,
   placeWithDemands,
   type VersionDemand,
-} from '@synod/machines/shard-ownership';
+} from '@synod/machines/internal/shard-ownership';
 import { BehaviorSubject } from 'rxjs';
 import type { Ownership } from '../ownership.ts';
 import { CLIENT_VERSION } from '../routing/members.ts';

@@ -1,7 +1,7 @@
 import type { SynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/hosting';
-import type { RequestDelivery } from '@synod/runtime/wire';
+import { wallTime } from '@synod/runtime/internal/hosting';
+import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { EntityOperation, StoredSnapshots } from '../requests.ts';
 
 /** A request from its call until its answer. */

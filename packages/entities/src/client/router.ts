@@ -1,7 +1,7 @@
-import type { OwnershipMember, OwnershipTable } from '@synod/machines/shard-ownership';
+import type { OwnershipMember, OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
-import { internalsOf, wallTime } from '@synod/runtime/hosting';
-import type { RequestDelivery } from '@synod/runtime/wire';
+import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
+import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import { storeUnavailableError } from '../errors.ts';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/server.ts';

@@ -1,4 +1,4 @@
-import { METRICS_TYPE } from '@synod/replicated/observe';
+import { METRICS_TYPE } from '@synod/replicated/internal/observe';
 import { entityInvalidError } from '../errors.ts';
 import type { Entities } from '../types.ts';
 import { instrumentEntities } from './instrument.ts';

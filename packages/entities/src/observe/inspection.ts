@@ -1,4 +1,5 @@
-import { chartOf, plainJson, VIEWER_LIMITS } from '@synod/protocol';
+import { chartOf } from '@synod/protocol';
+import { plainJson, VIEWER_LIMITS } from '@synod/protocol/internal';
 import { entityBusyError, entityLabel } from '../errors.ts';
 import { checkEntityId, entityActorName, idOfRow, rowIdOf, shardOfRow } from '../ids.ts';
 import { stateOfRow, storedSnapshotOf } from '../owner/state.ts';

@@ -1,4 +1,4 @@
-import { sdkTracer } from '@synod/replicated/observe';
+import { sdkTracer } from '@synod/replicated/internal/observe';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import type { EntityOperation } from '../requests.ts';

@@ -1,4 +1,9 @@
-import { BucketHistogram, DurationHistogram, MetricsRegistry, type ScrapedMetric } from '@synod/replicated/observe';
+import {
+  BucketHistogram,
+  DurationHistogram,
+  MetricsRegistry,
+  type ScrapedMetric,
+} from '@synod/replicated/internal/observe';
 import type { EntitiesStatus } from '../types.ts';
 import { ENTITY_OUTCOMES } from './outcomes.ts';
 

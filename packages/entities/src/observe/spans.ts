@@ -9,7 +9,7 @@ import {
   type Tracer,
 } from '@opentelemetry/api';
 import type { Message } from '@synod/protocol';
-import { contextBelow, parseTraceparent, traceparentOf } from '@synod/replicated/observe';
+import { contextBelow, parseTraceparent, traceparentOf } from '@synod/replicated/internal/observe';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityBatch, EntityOperation, EntityResult } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';

@@ -1,4 +1,5 @@
-import { describeError, isSynodError } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import { idOfRow } from '../ids.ts';
 import type { EntityResult, NumberedRequest, StoredSnapshot } from '../requests.ts';
 import type { EntityHost } from './context.ts';

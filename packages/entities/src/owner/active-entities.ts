@@ -1,5 +1,5 @@
 import type { Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import type { EntityActivation } from './activation.ts';
 import type { OwnerContext } from './context.ts';
 import { WAKE_AHEAD_MS } from './waker.ts';

@@ -1,5 +1,5 @@
 import type { Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import type { EntityMachine } from './machine.ts';
 import { Quarantine, type Suspect } from './quarantine.ts';
 import type { CachedRow } from './row.ts';

@@ -1,4 +1,4 @@
-import type { OwnershipTable } from '@synod/machines/shard-ownership';
+import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityOperation, NumberedRequest, StoredSnapshots } from '../requests.ts';

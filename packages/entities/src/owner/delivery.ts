@@ -1,4 +1,5 @@
-import { type ActorOutput, describeError, isSynodError } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
+import { type ActorOutput, describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
 import { entityLabel, entityTooLargeError } from '../errors.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../ids.ts';

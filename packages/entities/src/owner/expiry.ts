@@ -1,4 +1,4 @@
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import type { BatchedTable } from '../batched-table.ts';
 import { rowIdOf } from '../ids.ts';
 import { receiptExpiry } from './receipts.ts';

@@ -1,4 +1,4 @@
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityParkedError, entityStrandedError } from '../errors.ts';
 import { idOfRow } from '../ids.ts';
 import { Attempt } from './attempt.ts';

@@ -1,4 +1,5 @@
-import { address, describeError, isSynodError, type Message, SynodError } from '@synod/protocol';
+import { address, isSynodError, type Message, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import {
   type ActorJournal,
   internalsOf,
@@ -6,8 +7,8 @@ import {
   JournaledCell,
   type JournalStep,
   wallTime,
-} from '@synod/runtime/hosting';
-import type { ActorRecord } from '@synod/statechart/host';
+} from '@synod/runtime/internal/hosting';
+import type { ActorRecord } from '@synod/statechart/internal/host';
 import { entityParkedError } from '../errors.ts';
 import { entityActorName, idOfRow } from '../ids.ts';
 import type { NumberedRequest } from '../requests.ts';

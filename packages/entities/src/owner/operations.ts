@@ -1,5 +1,5 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import {
   entityAnswerLostError,
   entityBusyError,

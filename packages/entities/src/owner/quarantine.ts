@@ -1,5 +1,5 @@
 import type { Clock, System, Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 
 /** The suspects are divided into this many groups, so each death of a process clears all but one of them. */
 const GROUPS = 8;

@@ -1,4 +1,4 @@
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import { receiptRowId } from '../ids.ts';
 import type { EntityOperation, NumberedRequest } from '../requests.ts';
 import type { OwnerContext } from './context.ts';

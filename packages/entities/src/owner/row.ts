@@ -1,5 +1,5 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError, entityLabel, entityTooLargeError, entityUnreadableError } from '../errors.ts';
 import { idOfRow, isSideRowId, isUpgraded, pageRowId } from '../ids.ts';
 import { MAX_ROW_BYTES } from '../store.ts';

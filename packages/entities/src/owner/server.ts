@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError } from '../errors.ts';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { ShardServer } from '../ownership.ts';

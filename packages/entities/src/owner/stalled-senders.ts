@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import type { RowLocation } from './side-rows.ts';
 import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from './waker.ts';
 

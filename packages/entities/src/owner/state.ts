@@ -1,4 +1,4 @@
-import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/host';
+import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/internal/host';
 import { entityUnreadableError } from '../errors.ts';
 import type { StoredSnapshot } from '../requests.ts';
 import type { EntityRow, EntityStatus } from '../store.ts';

@@ -1,6 +1,7 @@
-import { describeError, isSynodError } from '@synod/protocol';
-import { wallTime } from '@synod/runtime/hosting';
-import { type ActorHost, type ActorRecord, restoreActor, saveActor } from '@synod/statechart/host';
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { wallTime } from '@synod/runtime/internal/hosting';
+import { type ActorHost, type ActorRecord, restoreActor, saveActor } from '@synod/statechart/internal/host';
 import type { BatchedTable } from '../batched-table.ts';
 import { entityLabel } from '../errors.ts';
 import { entityActorName, rowIdOf } from '../ids.ts';

@@ -1,6 +1,6 @@
-import { describeError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/hosting';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import type { DueRow } from '../store.ts';
 import type { OwnerContext } from './context.ts';
 import { Slots } from './slots.ts';

@@ -1,6 +1,7 @@
-import type { OwnerHealth, OwnershipMember } from '@synod/machines/shard-ownership';
-import { describeError, isSynodError } from '@synod/protocol';
-import { internalsOf } from '@synod/runtime/hosting';
+import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shard-ownership';
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { hasNoTransport, isUpgraded } from '../ids.ts';
 import type { EntitySettings } from '../settings.ts';
 import { askInstance, isHostMember, requestActorOf } from './members.ts';

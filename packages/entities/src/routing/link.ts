@@ -1,7 +1,8 @@
-import type { OwnershipMember, ShardOwner } from '@synod/machines/shard-ownership';
-import { describeError, isSynodError } from '@synod/protocol';
-import { internalsOf } from '@synod/runtime/hosting';
-import { RequestDelivery } from '@synod/runtime/wire';
+import type { OwnershipMember, ShardOwner } from '@synod/machines/internal/shard-ownership';
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { internalsOf } from '@synod/runtime/internal/hosting';
+import { RequestDelivery } from '@synod/runtime/internal/wire';
 import { isUpgraded } from '../ids.ts';
 import { type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';

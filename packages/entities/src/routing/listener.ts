@@ -1,7 +1,8 @@
-import type { OwnershipMember } from '@synod/machines/shard-ownership';
-import { describeError, nodeOf, SynodError } from '@synod/protocol';
-import { startRequestHandler } from '@synod/replicated/request-handler';
-import { internalsOf } from '@synod/runtime/hosting';
+import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
+import { nodeOf, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { startRequestHandler } from '@synod/replicated/internal/request-handler';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { isUpgraded, rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/server.ts';
 import { MAX_REQUEST_AGE_MS } from '../owner/state.ts';

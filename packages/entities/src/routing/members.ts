@@ -1,7 +1,7 @@
-import type { OwnershipMember, OwnershipTable } from '@synod/machines/shard-ownership';
+import type { OwnershipMember, OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import { address } from '@synod/protocol';
-import { askRequestHandler } from '@synod/replicated/request-handler';
-import type { RequestDelivery } from '@synod/runtime/wire';
+import { askRequestHandler } from '@synod/replicated/internal/request-handler';
+import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { EntitySettings } from '../settings.ts';
 
 /** The version with which a client is listed. No machine has it. */

@@ -1,6 +1,7 @@
-import { type OwnershipTable, updateOwnership } from '@synod/machines/shard-ownership';
-import type { StorageCondition, StorageTable, System } from '@synod/runtime';
-import { storageFullError } from '@synod/runtime/hosting';
+import { type OwnershipTable, updateOwnership } from '@synod/machines/internal/shard-ownership';
+import type { StorageTable, System } from '@synod/runtime';
+import type { StorageCondition } from '@synod/runtime/internal';
+import { storageFullError } from '@synod/runtime/internal/hosting';
 import type { EntityStore } from '../store.ts';
 import {
   hasReplicatedLog,

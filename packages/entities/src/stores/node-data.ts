@@ -1,9 +1,9 @@
 // The contents of a node's storage for one name of entities: a table of the local store, a Raft log of the replicated one, or both.
 
-import type { RaftDurableState } from '@synod/machines/raft';
+import type { RaftDurableState } from '@synod/machines/internal/raft';
 import { SynodError } from '@synod/protocol';
 import type { StorageTable, System } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { hasEntities } from './sorted-rows.ts';
 
 /** A local table is in use only while it has this key. */

@@ -1,5 +1,6 @@
-import type { OwnershipMember } from '@synod/machines/shard-ownership';
-import { describeError, SynodError } from '@synod/protocol';
+import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import { isUpgraded } from '../ids.ts';
 import { BEGIN_BRIEFLY, type PostgresDatabase, sqlStateOf } from './postgres-query.ts';
 import { postgresSchema } from './postgres-schema.ts';

@@ -1,4 +1,4 @@
-import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/shard-ownership';
+import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { SynodError } from '@synod/protocol';
 import type { EntityTable } from '../store.ts';
 import { BEGIN_BRIEFLY, type PostgresDatabase, sqlText } from './postgres-query.ts';

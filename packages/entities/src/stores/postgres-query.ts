@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events';
-import { describeError, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { PostgresClient } from './postgres-pool.ts';
 
 /** Runs a statement whose rows have one column of JSON text, and returns the parsed values. Without values, it may run several. */

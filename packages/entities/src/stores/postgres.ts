@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { internalsOf } from '@synod/runtime/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import type { EntityStore } from '../store.ts';
 import { warnOfHiddenEntities } from './node-data.ts';
 import { PostgresMigration } from './postgres-migration.ts';

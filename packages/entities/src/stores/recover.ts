@@ -1,8 +1,9 @@
-import { foundingState, survivingState } from '@synod/machines/raft';
-import { emptyOwnershipTable } from '@synod/machines/shard-ownership';
-import { address, durableChanges, peerAddresses, SynodError } from '@synod/protocol';
+import { foundingState, survivingState } from '@synod/machines/internal/raft';
+import { emptyOwnershipTable } from '@synod/machines/internal/shard-ownership';
+import { address, peerAddresses, SynodError } from '@synod/protocol';
+import { durableChanges } from '@synod/protocol/internal';
 import type { StorageTable, System } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { entityInvalidError } from '../errors.ts';
 import { checkEntitiesName } from '../ids.ts';
 import { localShards, raftActorOf, storageTableOf, storedRaftState, storeMismatchError } from './node-data.ts';

@@ -1,12 +1,12 @@
-import type { StateMachine } from '@synod/machines/raft';
 import {
   emptyOwnershipTable,
   type OwnershipTable,
   type OwnershipUpdate,
   updateOwnership,
-} from '@synod/machines/shard-ownership';
-import type { Replica } from '@synod/replicated/replica';
-import type { SortedPages } from '@synod/runtime/hosting';
+} from '@synod/machines/internal/shard-ownership';
+import type { StateMachine } from '@synod/machines/raft';
+import type { Replica } from '@synod/replicated/internal/replica';
+import type { SortedPages } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
 import type { EntityWrite } from '../store.ts';
 import {

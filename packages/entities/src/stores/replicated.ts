@@ -8,9 +8,9 @@ import {
   type RequestOptions,
   startReplica,
   startRequestHandler,
-} from '@synod/replicated/replica';
+} from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
 import type { EntityStore, EntityTable, EntityWrite } from '../store.ts';
 import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf, storageTableOf } from './node-data.ts';

@@ -1,7 +1,7 @@
 // The replicated store keeps recent changes in numbered layers in memory, over a table on disk that has all older layers.
 
-import type { TableChange, TableReader } from '@synod/runtime';
-import { changePages, readPages, type SortedPages, sortableKey } from '@synod/runtime/hosting';
+import type { TableChange, TableReader } from '@synod/runtime/internal';
+import { changePages, readPages, type SortedPages, sortableKey } from '@synod/runtime/internal/hosting';
 
 /** The numbers, from 0, of a state's oldest layer and of its open one. Its table must have all layers before `first`, but not the open one. */
 export interface LayerRange {

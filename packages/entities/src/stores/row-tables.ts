@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import type { Clock, StorageTable, TableChange, TableReader } from '@synod/runtime';
+import type { Clock, StorageTable } from '@synod/runtime';
+import type { TableChange, TableReader } from '@synod/runtime/internal';
 import * as v from 'valibot';
 import { changesOfLayer, type LayerRange, type RowLayers } from './row-layers.ts';
 

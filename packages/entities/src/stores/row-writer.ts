@@ -1,4 +1,4 @@
-import { firstStatePart } from '@synod/machines/raft';
+import { firstStatePart } from '@synod/machines/internal/raft';
 import { type Address, isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import type { TableReplica } from './replicated-state.ts';

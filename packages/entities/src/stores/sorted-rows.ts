@@ -7,10 +7,11 @@
  * A damaged row does not tell its index keys, so they outlive it. Queries therefore check each key against its row.
  */
 
-import type { OwnershipTable } from '@synod/machines/shard-ownership';
+import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
-import type { StorageTable, System, TableChange, TableReader } from '@synod/runtime';
-import { internalsOf, sortableKey } from '@synod/runtime/hosting';
+import type { StorageTable, System } from '@synod/runtime';
+import type { TableChange, TableReader } from '@synod/runtime/internal';
+import { internalsOf, sortableKey } from '@synod/runtime/internal/hosting';
 import { shardOfRow } from '../ids.ts';
 import type { DueQuery, DueRow, EntityRow, EntitySummary, EntityTable, EntityWrite, SummaryQuery } from '../store.ts';
 

@@ -1,8 +1,8 @@
 import type { RaftContext } from '@synod/machines/raft';
 import { type Address, address, type Message, type SynodError } from '@synod/protocol';
-import { isMemberCheck } from '@synod/replicated/replica';
+import { isMemberCheck } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { localEntitiesError, raftActorOf, storeMismatchError } from './node-data.ts';
 import type { TableReplica } from './replicated-state.ts';
 import {

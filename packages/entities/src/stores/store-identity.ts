@@ -1,9 +1,10 @@
 // The identity of a replicated store is the set of disks that Raft has recorded in its configurations. Each disk has a random
 // id, and members change a few at a time. So two replicas of one store know a common disk, and those of two stores do not.
 
-import type { RaftContext, RaftMessage } from '@synod/machines/raft';
+import type { RaftMessage } from '@synod/machines/internal/raft';
+import type { RaftContext } from '@synod/machines/raft';
 import { type Address, address, nodeOf } from '@synod/protocol';
-import { askRequestHandler } from '@synod/replicated/replica';
+import { askRequestHandler } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
 import * as v from 'valibot';
 import { raftActorOf, rowsActorOf } from './node-data.ts';

@@ -2,7 +2,7 @@
 
 import type { RaftContext } from '@synod/machines/raft';
 import type { System } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { raftActorOf, storageTableOf, storedRaftState } from './node-data.ts';
 import type { TableReplica } from './replicated-state.ts';
 import { nodesOf } from './store-identity.ts';

@@ -1,4 +1,4 @@
-import { emptyOwnershipTable, updateOwnership } from '@synod/machines/shard-ownership';
+import { emptyOwnershipTable, updateOwnership } from '@synod/machines/internal/shard-ownership';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type DueRow, type EntityRow, type EntitySummary, type EntityTable, MAX_ROW_BYTES } from '../../src/store.ts';

@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { createFaultyStorage, createMemoryStorage, type StorageTable, type TableReader } from '@synod/runtime';
+import { createFaultyStorage, createMemoryStorage, type StorageTable } from '@synod/runtime';
+import type { TableReader } from '@synod/runtime/internal';
 import { expect, test } from 'vitest';
 import { localStore } from '../../src/stores/local.ts';
 import { replicatedStore } from '../../src/stores/replicated.ts';

@@ -1,6 +1,8 @@
 import { serialize } from 'node:v8';
-import { type Sequence, SynodError, streamOf } from '@synod/protocol';
-import { createVirtualClock, type MemoryStorage, type StorageTable } from '@synod/runtime';
+import { type Sequence, SynodError } from '@synod/protocol';
+import { streamOf } from '@synod/protocol/internal';
+import { createVirtualClock, type StorageTable } from '@synod/runtime';
+import type { MemoryStorage } from '@synod/runtime/internal';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { expect, onTestFinished, test } from 'vitest';

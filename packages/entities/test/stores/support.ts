@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/shard-ownership';
+import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { createLmdbStorage, createSystem, type Storage, type System } from '@synod/runtime';
 import { onTestFinished } from 'vitest';
 import type { EntityStore, EntityTable, EntityWrite } from '../../src/store.ts';

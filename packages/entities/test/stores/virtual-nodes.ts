@@ -5,10 +5,9 @@ import {
   createMemoryStorage,
   createSystem,
   createVirtualClock,
-  type FaultyStorage,
-  type MemoryStorage,
   type System,
 } from '@synod/runtime';
+import type { FaultyStorage, MemoryStorage } from '@synod/runtime/internal';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';

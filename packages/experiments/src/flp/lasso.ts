@@ -1,5 +1,7 @@
-import { type Counterexample, check, type PropertyResult } from '@synod/checker';
-import { specification, type Vote } from '@synod/machines/ben-or';
+import { type Counterexample, check } from '@synod/checker';
+import type { PropertyResult } from '@synod/checker/internal';
+import { specification } from '@synod/machines/ben-or';
+import type { Vote } from '@synod/machines/internal/ben-or';
 import { assert, nodeOf } from '@synod/protocol';
 
 /** The vote that a process sent in one step of a round. */

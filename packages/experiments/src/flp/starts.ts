@@ -1,5 +1,6 @@
 import { check } from '@synod/checker';
-import { BITS, type Bit, decides, deterministicConfiguration, specification } from '@synod/machines/ben-or';
+import { specification } from '@synod/machines/ben-or';
+import { BITS, type Bit, decides, deterministicConfiguration } from '@synod/machines/internal/ben-or';
 import { assert } from '@synod/protocol';
 
 /** An initial configuration of the deterministic protocol. It is bivalent if it has two decisions. */

@@ -1,11 +1,11 @@
+import { specification } from '@synod/machines/ben-or';
 import {
   type BenOrEmitted,
   type Coin,
   consensusCluster,
   safety,
-  specification,
   splitInitialValues,
-} from '@synod/machines/ben-or';
+} from '@synod/machines/internal/ben-or';
 import { assert, defineSpecification, upTo } from '@synod/protocol';
 import { type SimulateOptions, simulate } from '@synod/simulator';
 import type { Output } from '@synod/terminal/output';

@@ -1,5 +1,5 @@
 import type { Operation } from '@synod/checker/history';
-import { CLIENT_TIMEOUT_MS, NODES } from '@synod/machines/store-comparison';
+import { CLIENT_TIMEOUT_MS, NODES } from '@synod/machines/internal/store-comparison';
 import { formatTable } from '@synod/terminal/output';
 import type { Experiment } from '../experiment.ts';
 import { type ComparisonOptions, compareStores, describeSetting, type StoreComparison } from './compare.ts';

@@ -1,5 +1,5 @@
 import type { Operation } from '@synod/checker/history';
-import { NODES, STORES } from '@synod/machines/store-comparison';
+import { NODES, STORES } from '@synod/machines/internal/store-comparison';
 import { upTo } from '@synod/protocol';
 import type { Output } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';

@@ -1,11 +1,6 @@
-import {
-  CONSISTENCY_LEVELS,
-  type ConsistencyLevel,
-  type ConsistencyVerdicts,
-  judgeConsistency,
-  type Operation,
-} from '@synod/checker/history';
-import { storeMemory, storeObject } from '@synod/machines/store-comparison';
+import { judgeConsistency, type Operation } from '@synod/checker/history';
+import { CONSISTENCY_LEVELS, type ConsistencyLevel, type ConsistencyVerdicts } from '@synod/checker/internal/history';
+import { storeMemory, storeObject } from '@synod/machines/internal/store-comparison';
 
 /** The levels that tables and pictures name, strong ones first. */
 const SPECTRUM: readonly ConsistencyLevel[] = ['linearizable', 'sequential', 'causal', 'eventual'];

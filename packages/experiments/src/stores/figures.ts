@@ -1,5 +1,5 @@
 import type { Operation } from '@synod/checker/history';
-import type { StoreRequest } from '@synod/machines/store-comparison';
+import type { StoreRequest } from '@synod/machines/internal/store-comparison';
 
 const requestOf = ({ input }: Operation) => input as StoreRequest;
 const isAnswered = ({ outcome }: Operation) => outcome === 'returned';

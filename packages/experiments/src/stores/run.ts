@@ -1,5 +1,11 @@
 import { type HistoryEvent, type Operation, operationsOf } from '@synod/checker/history';
-import { CLIENT_TIMEOUT_MS, type ComparedStore, client, NODES, type Workload } from '@synod/machines/store-comparison';
+import {
+  CLIENT_TIMEOUT_MS,
+  type ComparedStore,
+  client,
+  NODES,
+  type Workload,
+} from '@synod/machines/internal/store-comparison';
 import {
   type Address,
   address,

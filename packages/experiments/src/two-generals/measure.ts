@@ -1,5 +1,6 @@
 import { check } from '@synod/checker';
-import { attackConfiguration, messengersFor, type Plan, specification } from '@synod/machines/two-generals';
+import { type AttackPlan, attackConfiguration, messengersFor } from '@synod/machines/internal/two-generals';
+import { specification } from '@synod/machines/two-generals';
 import { assert, nodeOf, type TraceRecord, upTo } from '@synod/protocol';
 import type { Output } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
@@ -53,6 +54,6 @@ function boundOf(messengers: number): BoundResult {
 }
 
 /** The checker's shortest run in which one capture makes a general attack alone. */
-const loneAttack = (plan: Plan): readonly TraceRecord[] | undefined =>
+const loneAttack = (plan: AttackPlan): readonly TraceRecord[] | undefined =>
   check(attackConfiguration(plan, 1), specification.roles).properties.find(({ name }) => name === 'Agreement')?.trace
     ?.trace;

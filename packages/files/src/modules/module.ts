@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { isPlainObject, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { isPlainObject } from '@synod/protocol/internal';
 import { importCompiled } from './compiler.ts';
 import { isDomInstalled } from './dom.ts';
 import { moduleLoadError } from './failure.ts';

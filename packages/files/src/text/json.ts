@@ -1,4 +1,5 @@
-import { SynodError, truncateText } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { truncateText } from '@synod/protocol/internal';
 import { createScanner, type ParseError, parse, printParseErrorCode, visit } from 'jsonc-parser';
 import { exceededJsonLimit } from './limits.ts';
 

@@ -1,5 +1,6 @@
-import { type FoundingState, foundingState } from '@synod/machines/raft';
-import { durableChanges, SynodError } from '@synod/protocol';
+import { type FoundingState, foundingState } from '@synod/machines/internal/raft';
+import { SynodError } from '@synod/protocol';
+import { durableChanges } from '@synod/protocol/internal';
 import type { Storage } from '@synod/runtime';
 import { checkUnsharded } from '../shards/layout.ts';
 import { kvStore } from '../store.ts';

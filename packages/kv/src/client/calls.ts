@@ -1,4 +1,4 @@
-import { ClientSession } from '@synod/replicated/session';
+import { ClientSession } from '@synod/replicated/internal/session';
 import * as v from 'valibot';
 import { responseSchemas } from './bodies.ts';
 import type { CallOutcome, Endpoints, HttpCall } from './endpoints.ts';

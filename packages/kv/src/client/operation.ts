@@ -1,4 +1,5 @@
-import { engineFor, isSynodError, type SynodError } from '@synod/protocol';
+import { isSynodError, type SynodError } from '@synod/protocol';
+import { engineFor } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { endpointUnreachableError, failureKindOf } from './errors.ts';
 import { type AttemptReport, type FailoverEmitted, failoverMachine } from './failover.ts';

@@ -1,4 +1,4 @@
-import { type Branch, toCoordinator, toParticipant } from '@synod/machines/replicated-commit';
+import { type Branch, toCoordinator, toParticipant } from '@synod/machines/internal/replicated-commit';
 import * as v from 'valibot';
 import type { KvChange } from '../changes.ts';
 import {

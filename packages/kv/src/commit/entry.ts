@@ -2,13 +2,12 @@ import {
   type Branch,
   type CommitRole,
   type CoordinatorContext,
-  coordinator,
   KEEP_MS,
   type ParticipantContext,
-  participant,
   stepChart,
   toCoordinator,
-} from '@synod/machines/replicated-commit';
+} from '@synod/machines/internal/replicated-commit';
+import { coordinator, participant } from '@synod/machines/replicated-commit';
 import { type Address, address, assert, nodeOf, type Protocol } from '@synod/protocol';
 import { changesOfCommand, changesOfOperations, type KvChange } from '../changes.ts';
 import type { KvCommand, KvOperation, KvResponse, KvResult } from '../commands.ts';

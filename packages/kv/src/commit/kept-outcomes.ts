@@ -1,5 +1,5 @@
-import { KEEP_MS } from '@synod/machines/replicated-commit';
-import type { Session } from '@synod/replicated/replica';
+import { KEEP_MS } from '@synod/machines/internal/replicated-commit';
+import type { Session } from '@synod/replicated/internal/replica';
 import type { Clock } from '@synod/runtime';
 
 interface KeptBySession {

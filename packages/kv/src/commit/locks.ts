@@ -1,4 +1,4 @@
-import type { ParticipantContext } from '@synod/machines/replicated-commit';
+import type { ParticipantContext } from '@synod/machines/internal/replicated-commit';
 import type { KvCommand, KvOperation } from '../commands.ts';
 import type { KvState } from '../state.ts';
 import { kvStore, touchedBy } from '../store.ts';

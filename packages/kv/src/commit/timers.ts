@@ -1,4 +1,4 @@
-import type { Replica } from '@synod/replicated/replica';
+import type { Replica } from '@synod/replicated/internal/replica';
 import type { Clock, Timer } from '@synod/runtime';
 import type { Subscription } from 'rxjs';
 import type { ShardCommand, ShardResponse } from './commands.ts';

@@ -1,5 +1,6 @@
-import { type AppliedEntry, applyCommand, type StateMachine } from '@synod/machines/raft';
-import type { Replica } from '@synod/replicated/replica';
+import { type AppliedEntry, applyCommand } from '@synod/machines/internal/raft';
+import type { StateMachine } from '@synod/machines/raft';
+import type { Replica } from '@synod/replicated/internal/replica';
 import type { Clock } from '@synod/runtime';
 import { type Subscription, takeWhile } from 'rxjs';
 import { HashSum } from './hash.ts';

@@ -1,5 +1,5 @@
 import { address } from '@synod/protocol';
-import { askRequestHandler, type ReplicaOptions, startRequestHandler } from '@synod/replicated/replica';
+import { askRequestHandler, type ReplicaOptions, startRequestHandler } from '@synod/replicated/internal/replica';
 import { type Clock, systemClock, type Timer } from '@synod/runtime';
 import { qualifiedName } from '../shards/layout.ts';
 import { Checkpoint, type HashableReplica } from './checkpoint.ts';

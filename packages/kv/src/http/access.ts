@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { HttpBindings } from '@hono/node-server';
 import { assert, isSynodError, SynodError } from '@synod/protocol';
 import { type Log, systemClock } from '@synod/runtime';
-import { Reporter } from '@synod/runtime/wire/node';
+import { Reporter } from '@synod/runtime/internal/wire/node';
 import { ApiTls, type KvCertificates } from './tls.ts';
 import { type AccessRight, type KvUsers, UNRESTRICTED_USER, type User, UserDirectory } from './users.ts';
 

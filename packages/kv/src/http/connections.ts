@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { endsOf } from '@synod/runtime/wire/node';
+import { endsOf } from '@synod/runtime/internal/wire/node';
 import { headersTooLarge, httpRequestInvalid, problemOf, requestTimeout } from './problem.ts';
 
 export interface ConnectionLimits {

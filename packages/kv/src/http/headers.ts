@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Session as KvSession } from '@synod/replicated/replica';
+import type { Session as KvSession } from '@synod/replicated/internal/replica';
 import type { KvNode } from '../node.ts';
 import { requestErrors } from '../request-errors.ts';
 import { headerInvalid, mediaTypeError } from './problem.ts';

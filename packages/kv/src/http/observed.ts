@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener } from 'node:http';
 import { isSynodError } from '@synod/protocol';
-import { METRICS_TYPE } from '@synod/replicated/observe';
+import { METRICS_TYPE } from '@synod/replicated/internal/observe';
 import type { NodeObserver } from '../observe/observer.ts';
 import type { ApiAccessControl } from './access.ts';
 import { type HttpAnswer, sendHttpAnswer } from './answer.ts';

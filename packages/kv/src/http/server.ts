@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { assert, SynodError } from '@synod/protocol';
 import type { Log } from '@synod/runtime';
-import { advertisedHost, bracketed, isWildcard } from '@synod/runtime/wire/node';
+import { advertisedHost, bracketed, isWildcard } from '@synod/runtime/internal/wire/node';
 import { MAX_TIMER_DELAY_MS } from '../client/failover.ts';
 import type { KvCluster } from '../members.ts';
 import type { KvNode } from '../node.ts';

@@ -9,7 +9,7 @@ import {
   certifiedBy,
   endsOf,
   readCertificates,
-} from '@synod/runtime/wire/node';
+} from '@synod/runtime/internal/wire/node';
 import { MAX_TIMER_DELAY_MS } from '../client/failover.ts';
 
 export type KvCertificates = Certificates;

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { isObject, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { isObject } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { TOKEN_PATTERN } from '../client/token.ts';
 

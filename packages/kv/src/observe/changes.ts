@@ -1,4 +1,5 @@
-import type { Clock, StorageCondition } from '@synod/runtime';
+import type { Clock } from '@synod/runtime';
+import type { StorageCondition } from '@synod/runtime/internal';
 import { describeComparison, type KvComparison, verdictOfComparison } from '../compare/comparison.ts';
 import type { KvQuota } from '../quota.ts';
 import type { ShardStatus } from '../shards/status.ts';

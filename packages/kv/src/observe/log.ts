@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import { type Clock, systemClock } from '@synod/runtime';
-import { printable } from '@synod/runtime/wire/node';
+import { printable } from '@synod/runtime/internal/wire/node';
 
 /** From the least to the most severe. */
 export const KV_LOG_LEVELS = ['info', 'warning', 'error'] as const;

@@ -1,4 +1,4 @@
-import { DurationHistogram, MetricsRegistry } from '@synod/replicated/observe';
+import { DurationHistogram, MetricsRegistry } from '@synod/replicated/internal/observe';
 import { SCRAPED_METRICS, type ScrapeData } from './readings.ts';
 
 /** The metrics of one node. */

@@ -1,4 +1,4 @@
-import { sdkTracer } from '@synod/replicated/observe';
+import { sdkTracer } from '@synod/replicated/internal/observe';
 import { systemClock, type Timer } from '@synod/runtime';
 import { EMPTY, Subscription, skipWhile } from 'rxjs';
 import type { KvNode } from '../node.ts';

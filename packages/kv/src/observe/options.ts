@@ -1,4 +1,5 @@
-import type { Clock, System, Transport, TransportStats } from '@synod/runtime';
+import type { Clock, System, Transport } from '@synod/runtime';
+import type { TransportStats } from '@synod/runtime/internal';
 import type { KvLog } from './log.ts';
 
 /** Optional data sources for observing a node, in addition to its status. */

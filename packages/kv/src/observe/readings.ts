@@ -1,6 +1,6 @@
-import type { MetricSample, ScrapedMetric } from '@synod/replicated/observe';
-import type { ReplicaStatus } from '@synod/replicated/replica';
-import type { TransportStats } from '@synod/runtime';
+import type { MetricSample, ScrapedMetric } from '@synod/replicated/internal/observe';
+import type { ReplicaStatus } from '@synod/replicated/internal/replica';
+import type { TransportStats } from '@synod/runtime/internal';
 import { type KvComparison, verdictOfComparison } from '../compare/comparison.ts';
 import type { ShardStatus } from '../shards/status.ts';
 import type { KvDiagnostics } from './diagnostics.ts';

@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { context, propagation, ROOT_CONTEXT, SpanKind, SpanStatusCode, type Tracer, trace } from '@opentelemetry/api';
-import type { DurationHistogram } from '@synod/replicated/observe';
+import type { DurationHistogram } from '@synod/replicated/internal/observe';
 
 /** All values of the label `operation`. Nothing that a client writes becomes a label. */
 const OPERATIONS = [

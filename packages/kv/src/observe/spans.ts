@@ -8,9 +8,10 @@ import {
   type Tracer,
   trace,
 } from '@opentelemetry/api';
-import { type Address, actorOf, isObject, type Message, nodeOf } from '@synod/protocol';
-import { contextBelow, parseTraceparent, traceparentOf } from '@synod/replicated/observe';
-import type { SpanOfStep, Spans } from '@synod/runtime';
+import { type Address, actorOf, type Message, nodeOf } from '@synod/protocol';
+import { isObject } from '@synod/protocol/internal';
+import { contextBelow, parseTraceparent, traceparentOf } from '@synod/replicated/internal/observe';
+import type { SpanOfStep, Spans } from '@synod/runtime/internal';
 
 /** The SDK's default limit of links per span. */
 const MAX_LINKS = 128;

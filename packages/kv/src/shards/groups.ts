@@ -7,7 +7,7 @@ import {
   type Replica,
   type ReplicaOptions,
   startReplica,
-} from '@synod/replicated/replica';
+} from '@synod/replicated/internal/replica';
 import { type Clock, systemClock, type Timer } from '@synod/runtime';
 import { distinctUntilChanged, filter, map, merge, type Observable, Subject, share, takeUntil } from 'rxjs';
 import type { KvOptions } from '../node.ts';

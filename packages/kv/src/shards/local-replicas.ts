@@ -1,5 +1,5 @@
 import type { StateMachine } from '@synod/machines/raft';
-import { type Replica, type ReplicaOptions, startReplica } from '@synod/replicated/replica';
+import { type Replica, type ReplicaOptions, startReplica } from '@synod/replicated/internal/replica';
 import { concat, defer, type Observable, Subject } from 'rxjs';
 import { requestErrors } from '../request-errors.ts';
 import { isPlacedOn, type ShardDirectory } from './directory.ts';

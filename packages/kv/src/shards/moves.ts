@@ -1,5 +1,5 @@
-import { isName } from '@synod/protocol';
-import type { MemberChange } from '@synod/replicated/replica';
+import { isName } from '@synod/protocol/internal';
+import type { MemberChange } from '@synod/replicated/internal/replica';
 import { partlyAppliedError } from '../errors.ts';
 import { requestErrors } from '../request-errors.ts';
 import { isPlacedOn, type ShardPlacement } from './directory.ts';

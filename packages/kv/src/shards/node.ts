@@ -1,4 +1,9 @@
-import { type LeaderState, type MemberChange, type Members, startRequestHandler } from '@synod/replicated/replica';
+import {
+  type LeaderState,
+  type MemberChange,
+  type Members,
+  startRequestHandler,
+} from '@synod/replicated/internal/replica';
 import { map, merge, type Observable, of, takeUntil } from 'rxjs';
 import type { KvOptions } from '../api.ts';
 import { writeBackup } from '../backup/write.ts';

@@ -1,6 +1,6 @@
 import type { ChangeMembersReply } from '@synod/machines/raft';
 import { address } from '@synod/protocol';
-import type { Replica } from '@synod/replicated/replica';
+import type { Replica } from '@synod/replicated/internal/replica';
 import type { Clock, System } from '@synod/runtime';
 import type { DirectoryCommand, DirectoryResponse, ShardDirectory, ShardPlacement } from './directory.ts';
 import { qualifiedName } from './layout.ts';

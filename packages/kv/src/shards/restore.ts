@@ -1,4 +1,4 @@
-import { foundingState } from '@synod/machines/raft';
+import { foundingState } from '@synod/machines/internal/raft';
 import type { Storage } from '@synod/runtime';
 import { Map as immutableMap } from 'immutable';
 import type { KvBackup } from '../backup/format.ts';

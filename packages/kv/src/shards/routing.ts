@@ -1,6 +1,6 @@
 import { replicaProtocol } from '@synod/machines/gossip';
 import { address } from '@synod/protocol';
-import type { Members } from '@synod/replicated/replica';
+import type { Members } from '@synod/replicated/internal/replica';
 import type { Actor, System } from '@synod/runtime';
 import { type Observable, Subject } from 'rxjs';
 import * as v from 'valibot';

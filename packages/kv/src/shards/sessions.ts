@@ -1,4 +1,4 @@
-import type { Session } from '@synod/replicated/replica';
+import type { Session } from '@synod/replicated/internal/replica';
 import { requestErrors } from '../request-errors.ts';
 import type { DirectoryReplica } from './reconciler.ts';
 

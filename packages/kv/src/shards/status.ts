@@ -1,4 +1,4 @@
-import type { ReplicaStatus } from '@synod/replicated/replica';
+import type { ReplicaStatus } from '@synod/replicated/internal/replica';
 
 /** The nodes that hold a shard. */
 export interface ShardRoute {

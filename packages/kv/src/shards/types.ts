@@ -1,4 +1,4 @@
-import type { Replica } from '@synod/replicated/replica';
+import type { Replica } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
 import type { Observable } from 'rxjs';
 import type { KvNode, KvNodeOptions, KvOptions } from '../node.ts';

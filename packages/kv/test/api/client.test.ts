@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { createKvClient, type KvClientOptions } from '../../src/index.ts';
+import type { KvClientOptions } from '../../src/client/client.ts';
+import { createKvClient } from '../../src/index.ts';
 import { puts } from './stores.ts';
 
 type Server = (path: string, init: RequestInit & { headers: Record<string, string> }) => Response | Promise<Response>;

@@ -8,7 +8,8 @@ import {
 } from '@synod/test-support/kv/http-cluster';
 import { firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createKvClient, createKvServer, type KvTransaction, type KvUsers } from '../../src/index.ts';
+import type { KvTransaction } from '../../src/api.ts';
+import { createKvClient, createKvServer, type KvUsers } from '../../src/index.ts';
 import { EXPECTED_CLIENT_RESULTS, exerciseClient } from './daily.ts';
 import { judged, type OpenApi } from './openapi.ts';
 import { numbered, puts } from './stores.ts';

@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { KvChange, KvNode, KvPosition, KvTransaction } from '../../src/index.ts';
+import type { KvTransaction } from '../../src/api.ts';
+import type { KvChange } from '../../src/changes.ts';
+import type { KvNode } from '../../src/index.ts';
+import type { KvPosition } from '../../src/position.ts';
 import { around, numbered, puts, STORES } from './stores.ts';
 
 function watching(node: KvNode, prefix: string, after?: KvPosition) {

@@ -1,8 +1,8 @@
-import { startReplica } from '@synod/replicated/replica';
+import { startReplica } from '@synod/replicated/internal/replica';
 import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import * as v from 'valibot';
 import { expect, it, onTestFinished } from 'vitest';
-import { type KvCommand, kvStore } from '../../src/index.ts';
+import { type KvCommand, kvStore } from '../../src/store.ts';
 
 const key = v.string();
 const expected = v.exactOptional(v.number());

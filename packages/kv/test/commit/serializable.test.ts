@@ -6,7 +6,8 @@ import { few } from '@synod/test-support/few';
 import { ShardedTestCluster } from '@synod/test-support/kv/sharded-cluster';
 import { expect, it } from 'vitest';
 import { readKvBackup } from '../../src/backup/read.ts';
-import type { KvNode, KvOptions } from '../../src/index.ts';
+import type { KvNode } from '../../src/index.ts';
+import type { KvOptions } from '../../src/node.ts';
 
 const SHARDS = 3;
 const FAULTS = 4;

@@ -1,5 +1,6 @@
 import { actorOf } from '@synod/protocol';
-import { createMemoryStorage, type MemoryStorage } from '@synod/runtime';
+import { createMemoryStorage } from '@synod/runtime';
+import type { MemoryStorage } from '@synod/runtime/internal';
 import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { falsifyStoredValue } from '@synod/test-support/kv/falsify';
 import { ShardedTestCluster } from '@synod/test-support/kv/sharded-cluster';

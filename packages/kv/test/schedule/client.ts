@@ -1,5 +1,6 @@
 import type { ClientReply, ClientRequest, RegisterClientReply } from '@synod/machines/raft';
-import { address, type Message, nextRandom, seedFrom } from '@synod/protocol';
+import { address, type Message, nextRandom } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 import { type Clock, createSystem, type MemoryNetwork, type System } from '@synod/runtime';
 
 /** A client that writes one unique entry after another, each until it is acknowledged, over any server that answers. */

@@ -1,5 +1,7 @@
-import { type RaftEmitted, type RaftMessage, raft, raftProperties, type StateMachine } from '@synod/machines/raft';
-import { type Address, address, encodeTrace, nextRandom, seedFrom, type TraceRecord } from '@synod/protocol';
+import { type RaftEmitted, type RaftMessage, raftProperties } from '@synod/machines/internal/raft';
+import { raft, type StateMachine } from '@synod/machines/raft';
+import { type Address, address, encodeTrace, nextRandom, type TraceRecord } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 import {
   type Actor,
   createMemoryNetwork,

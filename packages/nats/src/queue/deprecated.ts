@@ -1,8 +1,18 @@
-import type { QueueJob } from './job.ts';
-import type { QueueWorker } from './worker.ts';
+// Released names of `synod/nats/queue` that are not public. They keep working for existing programs.
 
-/** @deprecated Use `QueueJob`. */
-export type Job<T> = QueueJob<T>;
-
-/** @deprecated Use `QueueWorker`. */
-export type Worker = QueueWorker;
+export {
+  /** @deprecated Internal. */
+  type QueueJob,
+  /** @deprecated Internal. */
+  type QueueJob as Job,
+  /** @deprecated Internal. */
+  runJob,
+} from './job.ts';
+export {
+  /** @deprecated Internal. */
+  type QueueWorker,
+  /** @deprecated Internal. */
+  type QueueWorker as Worker,
+  /** @deprecated Internal. */
+  serveJobs,
+} from './worker.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { InvalidArgumentError, type Subscription } from '@nats-io/transport-node';
 import { SynodError } from '@synod/protocol';
-import { packValue } from '@synod/runtime/wire';
+import { packValue } from '@synod/runtime/internal/wire';
 import type { NatsOptions } from '../options.ts';
 import { decodeQueueMessage, jobSubject, OFFERS_SUBJECT, OfferReply, OutcomePart, PART_ACK } from './messages.ts';
 import { PendingTasks } from './pending-tasks.ts';

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { unpackValue } from '@synod/runtime/wire';
+import { unpackValue } from '@synod/runtime/internal/wire';
 import * as v from 'valibot';
 
 /** The subject on which all jobs are offered. */

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { packValue } from '@synod/runtime/wire';
+import { packValue } from '@synod/runtime/internal/wire';
 import type * as v from 'valibot';
 import { decodeQueueMessage, MAX_RESULT_BYTES, type OutcomePart, TaskOutcome } from './messages.ts';
 

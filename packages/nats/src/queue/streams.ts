@@ -15,8 +15,9 @@ import {
   RequestError,
   TimeoutError,
 } from '@nats-io/transport-node';
-import { describeError, SynodError } from '@synod/protocol';
-import { printable } from '@synod/runtime/wire';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { printable } from '@synod/runtime/internal/wire';
 import { natsError } from '../connect.ts';
 import { jobSubject } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import { printable } from '@synod/runtime/wire';
+import { printable } from '@synod/runtime/internal/wire';
 import type * as v from 'valibot';
 import type { OfferReply } from './messages.ts';
 

@@ -1,7 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import type { Msg, NatsConnection } from '@nats-io/transport-node';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { type Hello, packValue, type Socket, type SocketProvider, type TransportSettings } from '@synod/runtime/wire';
+import {
+  type Hello,
+  packValue,
+  type Socket,
+  type SocketProvider,
+  type TransportSettings,
+} from '@synod/runtime/internal/wire';
 import { connectToNats, flushAndClose, maxPartBytes, natsError } from '../connect.ts';
 import type { NatsOptions } from '../options.ts';
 import {

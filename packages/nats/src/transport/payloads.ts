@@ -1,5 +1,6 @@
-import { isName, SynodError } from '@synod/protocol';
-import { unpackValue } from '@synod/runtime/wire';
+import { SynodError } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
+import { unpackValue } from '@synod/runtime/internal/wire';
 import * as v from 'valibot';
 
 /** The receiver name for a broadcast. No node's name begins with "_". */

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { PIECE_BYTES, type Socket, type SocketEvents } from '@synod/runtime/wire';
+import { PIECE_BYTES, type Socket, type SocketEvents } from '@synod/runtime/internal/wire';
 import type { NatsPayload, OutgoingPayload } from './payloads.ts';
 
 /** The close code of WebSockets for a connection that broke. */

@@ -1,6 +1,7 @@
 import type { Envelope, SynodError } from '@synod/protocol';
-import type { Transport, TransportStats } from '@synod/runtime';
-import { ANYBODY, type ConnectOptions, readSettings, SocketTransport } from '@synod/runtime/wire';
+import type { Transport } from '@synod/runtime';
+import type { TransportStats } from '@synod/runtime/internal';
+import { ANYBODY, type ConnectOptions, readSettings, SocketTransport } from '@synod/runtime/internal/wire';
 import { type NatsOptions, serverUrlsOf } from '../options.ts';
 import { NatsSocketProvider } from './line.ts';
 

@@ -1,4 +1,4 @@
-import { describeError, inputForTrace, timersOf } from '@synod/statechart';
+import { describeError, inputForTrace, timersOf } from '@synod/statechart/internal';
 import type { AnyEventObject, EventObject } from 'xstate';
 import { actorOf } from '../address.ts';
 import type { TraceEvent } from '../trace.ts';

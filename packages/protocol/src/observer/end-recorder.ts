@@ -1,4 +1,4 @@
-import { describeError } from '@synod/statechart';
+import { describeError } from '@synod/statechart/internal';
 import { isHostedRootActor, type ObserverHost } from './host.ts';
 import type { ActorLike, SnapshotLike } from './inspection.ts';
 import { type ObservedActor, preferredActorName } from './observed.ts';

@@ -1,4 +1,4 @@
-import type { Address, GuardExplainer } from '@synod/statechart';
+import type { Address, GuardExplainer } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { TraceEvent } from '../trace.ts';
 import type { ActorLike } from './inspection.ts';

@@ -1,4 +1,4 @@
-import type { RunningTimer } from '@synod/statechart';
+import type { RunningTimer } from '@synod/statechart/internal';
 import type { AnyActorRef, AnyEventObject, EventObject, InspectionEvent, Snapshot } from 'xstate';
 
 /** An actor as an inspector sees it. */

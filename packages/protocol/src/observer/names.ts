@@ -1,4 +1,4 @@
-import type { Address } from '@synod/statechart';
+import type { Address } from '@synod/statechart/internal';
 import { address } from '../address.ts';
 
 const MAX_NAME = 100;

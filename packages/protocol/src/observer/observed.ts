@@ -10,7 +10,7 @@ import {
   type TransitionRef,
   transitionRefs,
   transitionsOf,
-} from '@synod/statechart';
+} from '@synod/statechart/internal';
 import type { AnyActorLogic, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import type { TraceEvent } from '../trace.ts';
 import type { SourcePosition } from '../trace-app.ts';

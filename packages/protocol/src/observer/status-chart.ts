@@ -1,4 +1,4 @@
-import type { Chart, ChartState, TransitionRef } from '@synod/statechart';
+import type { Chart, ChartState, TransitionRef } from '@synod/statechart/internal';
 
 type Status = 'active' | 'done' | 'error' | 'stopped';
 

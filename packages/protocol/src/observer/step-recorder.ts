@@ -1,4 +1,4 @@
-import { effectOf, type GuardOutcome, receivedAt, toEmitEffect, transitionsOf } from '@synod/statechart';
+import { effectOf, type GuardOutcome, receivedAt, toEmitEffect, transitionsOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { changedFields } from './changed-fields.ts';
 import { isHostedRootActor, type ObserverHost } from './host.ts';

@@ -1,5 +1,6 @@
 import type { Protocol } from '@synod/protocol';
-import { type SpawnArguments, type SpawnOptions, systemClock } from '@synod/runtime';
+import { type SpawnOptions, systemClock } from '@synod/runtime';
+import type { SpawnArguments } from '@synod/runtime/internal';
 import { BehaviorSubject, distinctUntilChanged, map, shareReplay } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import { isRemoved } from '../members.ts';

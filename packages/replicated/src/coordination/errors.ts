@@ -1,4 +1,5 @@
-import { SynodError, truncateText } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { truncateText } from '@synod/protocol/internal';
 
 export const leaseLostError = (name: string) =>
   new SynodError(

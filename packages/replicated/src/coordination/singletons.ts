@@ -2,17 +2,17 @@ import {
   type Address,
   address,
   assert,
-  isActorName,
-  isProtocol,
   isSynodError,
   type Message,
   nodeOf,
   type Protocol,
   SynodError,
 } from '@synod/protocol';
-import type { AskOptions, Clock, EventOf, SpawnOptions, System } from '@synod/runtime';
-import type { LeasedCellOptions } from '@synod/runtime/hosting';
-import { RequestDelivery, type TrackedAskOptions } from '@synod/runtime/wire';
+import { isActorName, isProtocol } from '@synod/protocol/internal';
+import type { AskOptions, Clock, SpawnOptions, System } from '@synod/runtime';
+import type { EventOf } from '@synod/runtime/internal';
+import type { LeasedCellOptions } from '@synod/runtime/internal/hosting';
+import { RequestDelivery, type TrackedAskOptions } from '@synod/runtime/internal/wire';
 import { BehaviorSubject, filter, firstValueFrom, type Observable } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import type { Elections, Leadership } from './elections.ts';

@@ -1,6 +1,7 @@
-import { type CallerContext, type CallerEmitted, type CallerEvent, caller, type Semantics } from '@synod/machines/rpc';
+import type { CallerContext, CallerEmitted, CallerEvent, Semantics } from '@synod/machines/internal/rpc';
+import { caller } from '@synod/machines/rpc';
 import type { Address } from '@synod/protocol';
-import type { Timer } from '@synod/runtime/wire';
+import type { Timer } from '@synod/runtime/internal/wire';
 import type { EventObject } from 'xstate';
 import { type FailureReason, RpcError } from '../errors.ts';
 import { HostedRpcMachine, type RpcHost } from '../hosted.ts';

@@ -1,6 +1,6 @@
 import type { ConnectionOptions } from 'node:tls';
 import { MessagePort, Worker } from 'node:worker_threads';
-import { WS_CLOSE_OPTIONS, WsSocket } from '@synod/runtime/wire/node';
+import { WS_CLOSE_OPTIONS, WsSocket } from '@synod/runtime/internal/wire/node';
 import { WebSocket } from 'ws';
 import type { Interface, Procedures } from '../interface.ts';
 import { offerLocalLink } from '../links/local.ts';

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { Backoff, DEFAULT_BACKOFF, systemClock, type Timer } from '@synod/runtime/wire';
+import { Backoff, DEFAULT_BACKOFF, systemClock, type Timer } from '@synod/runtime/internal/wire';
 import type { FailureReason } from '../errors.ts';
 import type { LinkEndpoint, RpcLink, TransportKind } from '../links/link.ts';
 import { helloFrame, type RpcWelcome, randomName } from '../wire.ts';

@@ -1,4 +1,5 @@
-import { type Address, address, describeError, isSynodError } from '@synod/protocol';
+import { type Address, address, isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import { spawnGateway } from '../links/gateway.ts';
 import {

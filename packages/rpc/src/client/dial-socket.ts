@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { type Socket, systemClock } from '@synod/runtime/wire';
+import { type Socket, systemClock } from '@synod/runtime/internal/wire';
 import type { LinkEndpoint, RpcLink } from '../links/link.ts';
 import { SocketLink } from '../links/socket.ts';
 import { malformedFrameError, type RpcHello, TO_CLIENT_SCHEMAS, type TracedMessage } from '../wire.ts';

@@ -1,6 +1,6 @@
 import { MessageChannel } from 'node:worker_threads';
 import { SynodError } from '@synod/protocol';
-import { systemClock } from '@synod/runtime/wire';
+import { systemClock } from '@synod/runtime/internal/wire';
 import { allocateRings, SharedMemoryLink } from '../links/shared-memory.ts';
 import type { Thread, ThreadConnectRequest } from '../links/thread.ts';
 import type { RefusedFrame, RpcWelcome } from '../wire.ts';

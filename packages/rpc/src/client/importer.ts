@@ -1,6 +1,6 @@
-import { DEADLINE } from '@synod/machines/rpc';
+import { DEADLINE } from '@synod/machines/internal/rpc';
 import { address } from '@synod/protocol';
-import { type Clock, systemClock, Tracer } from '@synod/runtime/wire';
+import { type Clock, systemClock, Tracer } from '@synod/runtime/internal/wire';
 import { type FailureReason, notRunError, resolveLimits } from '../errors.ts';
 import type { LinkEndpoint, RpcLink } from '../links/link.ts';
 import { Marshaller } from '../marshaller.ts';

@@ -1,4 +1,4 @@
-import { DEADLINE, SEMANTICS } from '@synod/machines/rpc';
+import { DEADLINE, SEMANTICS } from '@synod/machines/internal/rpc';
 import { isSynodError } from '@synod/protocol';
 import { Observable } from 'rxjs';
 import { CANCELLED, notRunError } from '../errors.ts';

@@ -1,6 +1,6 @@
 import { type Address, defineProtocol, type Received, rulesFor } from '@synod/protocol';
 import type { System } from '@synod/runtime';
-import { messageDeliveries, RequestDelivery } from '@synod/runtime/wire';
+import { messageDeliveries, RequestDelivery } from '@synod/runtime/internal/wire';
 import { setup } from 'xstate';
 import type { FrameSchemas, RpcFrame } from '../wire.ts';
 import type { RpcLink } from './link.ts';

@@ -1,6 +1,6 @@
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import { assert } from '@synod/protocol';
-import type { ReplaceBinary } from '@synod/runtime/wire';
+import type { ReplaceBinary } from '@synod/runtime/internal/wire';
 import type { Marshaller } from '../marshaller.ts';
 
 /** From this length on, transferring one copy is cheaper than copying into and out of the ring buffer. */

@@ -1,5 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
-import { copyInto } from '@synod/runtime/wire/node';
+import { copyInto } from '@synod/runtime/internal/wire/node';
 import type { TracedMessage } from '../wire.ts';
 import { isCallOf, type LinkEndpoint, type RpcLink } from './link.ts';
 import { OutOfBandChannel } from './out-of-band.ts';

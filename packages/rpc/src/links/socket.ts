@@ -1,5 +1,5 @@
 import type { SynodError } from '@synod/protocol';
-import { type Socket, systemClock, type Timer } from '@synod/runtime/wire';
+import { type Socket, systemClock, type Timer } from '@synod/runtime/internal/wire';
 import type { Marshaller } from '../marshaller.ts';
 import { checkFrame, type FrameSchemas, malformedFrameError, type RpcFrame } from '../wire.ts';
 import { isCallOf, type RpcLink } from './link.ts';

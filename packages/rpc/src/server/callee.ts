@@ -2,10 +2,10 @@ import {
   type CalleeContext,
   type CalleeEmitted,
   type CalleeEvent,
-  callee,
   type Failure,
   windowIsOpen,
-} from '@synod/machines/rpc';
+} from '@synod/machines/internal/rpc';
+import { callee } from '@synod/machines/rpc';
 import type { Address } from '@synod/protocol';
 import type { EventObject } from 'xstate';
 import { HostedRpcMachine } from '../hosted.ts';

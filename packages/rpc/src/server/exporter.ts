@@ -1,5 +1,5 @@
 import { address, SynodError } from '@synod/protocol';
-import { type Clock, systemClock, Tracer } from '@synod/runtime/wire';
+import { type Clock, systemClock, Tracer } from '@synod/runtime/internal/wire';
 import { resolveLimits, SERVER_CLOSED } from '../errors.ts';
 import type { Interface } from '../interface.ts';
 import type { LinkEndpoint } from '../links/link.ts';

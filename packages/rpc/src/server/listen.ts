@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { Heartbeat, type Socket, systemClock } from '@synod/runtime/wire';
-import { advertisedHost, Listener, readOptions } from '@synod/runtime/wire/node';
+import { Heartbeat, type Socket, systemClock } from '@synod/runtime/internal/wire';
+import { advertisedHost, Listener, readOptions } from '@synod/runtime/internal/wire/node';
 import { type FailureReason, resolveLimits } from '../errors.ts';
 import type { LinkEndpoint, RpcLink } from '../links/link.ts';
 import { acceptLocalLink } from '../links/local.ts';

@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { SILENCE_MS } from '@synod/machines/rpc';
+import { SILENCE_MS } from '@synod/machines/internal/rpc';
 import { assert, SynodError } from '@synod/protocol';
 import type { RpcHost } from '../hosted.ts';
 import type { CallContext, Interface, Procedure } from '../interface.ts';

@@ -1,4 +1,5 @@
-import { type Address, describeEvent, formatCompact, nodeOf, type SimulationConfiguration } from '@synod/protocol';
+import { type Address, nodeOf, type SimulationConfiguration } from '@synod/protocol';
+import { describeEvent, formatCompact } from '@synod/protocol/internal';
 import type { SimCluster } from '../cluster.ts';
 import { describeFault, type Schedule } from '../faults.ts';
 import type { SimNode } from '../node.ts';

@@ -1,4 +1,5 @@
-import { type NetworkView, type SimulationConfiguration, SynodError } from '@synod/protocol';
+import { type SimulationConfiguration, SynodError } from '@synod/protocol';
+import type { NetworkView } from '@synod/protocol/internal';
 import type { SimCluster } from '../cluster.ts';
 import type { Schedule } from '../faults.ts';
 import { networkViewOf } from '../network-view.ts';

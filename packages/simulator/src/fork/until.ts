@@ -1,4 +1,5 @@
-import type { NetworkView, Specification, TraceRecord } from '@synod/protocol';
+import type { Specification, TraceRecord } from '@synod/protocol';
+import type { NetworkView } from '@synod/protocol/internal';
 import { resolveSimulationPlan, type SimulateOptions } from '../options.ts';
 import { type SimulationResult, simulatePlan } from '../simulate.ts';
 import type { SimulationChoice } from './choices.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
-import { importedFile } from '@synod/files/modules';
+import { importedFile } from '@synod/files/internal/modules';
 import { resolveModuleFile, type SpecificationReference } from './specification.ts';
 
 /** A regular expression suffices: it handles TypeScript and CommonJS, and a match in a comment only adds a file. */

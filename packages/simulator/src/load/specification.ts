@@ -1,8 +1,9 @@
 import { createRequire } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { loadModule } from '@synod/files/modules';
-import { describeError, isSynodError, type Specification, SynodError } from '@synod/protocol';
+import { loadModule } from '@synod/files/internal/modules';
+import { isSynodError, type Specification, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 
 /** The location of a specification. Each worker thread loads it again, because functions cannot be passed between threads. */
 export interface SpecificationReference {

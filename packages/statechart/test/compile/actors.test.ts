@@ -19,7 +19,8 @@ import {
   spawnChild,
   stopChild,
 } from 'xstate';
-import { compileLogic, isSynodError } from '../../src/index.ts';
+import { isSynodError } from '../../src/errors.ts';
+import { compileLogic } from '../../src/index.ts';
 
 const helper = createMachine({
   id: 'helper',

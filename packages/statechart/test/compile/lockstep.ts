@@ -1,7 +1,8 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { expect } from 'vitest';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
-import { compile, createEngine, type Effect, type Engine, type TransitionRef } from '../../src/index.ts';
+import type { TransitionRef } from '../../src/chart.ts';
+import { compile, createEngine, type Effect, type Engine } from '../../src/index.ts';
 
 /** The result or error of a step. */
 type StepResult =

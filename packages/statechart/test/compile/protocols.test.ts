@@ -1,18 +1,15 @@
 /** @module-tag exhaustive */
 
 import { existsSync, readdirSync } from 'node:fs';
+import type { Address, Member, Message, Specification } from '@synod/protocol';
 import {
-  type Address,
   type Effect,
   type ExternalRequest,
-  type Member,
-  type Message,
   type Roles,
-  type Specification,
   seededEntropy,
   toReceivedEvent,
   withHostValues,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import { few } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -9,7 +9,8 @@ import {
   spawnChild,
   stopChild,
 } from 'xstate';
-import { compile, createEngine, isSynodError } from '../../src/index.ts';
+import { isSynodError } from '../../src/errors.ts';
+import { compile, createEngine } from '../../src/index.ts';
 
 const logic = fromPromise(() => Promise.resolve());
 

@@ -1,4 +1,5 @@
-import { createKvClient, type KvClientOptions } from '@synod/kv';
+import { createKvClient } from '@synod/kv';
+import type { KvClientOptions } from '@synod/kv/internal';
 import { onTestFinished } from 'vitest';
 
 type Access = Pick<KvClientOptions, 'token' | 'fetch'>;

@@ -1,7 +1,8 @@
 import { createKvNode, createShardedKvNode, type KvNode, type KvNodeOptions } from '@synod/kv';
 import type { RaftSettings } from '@synod/machines/raft';
 import type { Envelope } from '@synod/protocol';
-import { type Clock, createVirtualClock, type MemoryStorage, type System, type VirtualClock } from '@synod/runtime';
+import { type Clock, createVirtualClock, type System, type VirtualClock } from '@synod/runtime';
+import type { MemoryStorage } from '@synod/runtime/internal';
 import { expect } from 'vitest';
 import { agreedLeader, MemoryNodes } from '../memory-nodes.ts';
 import { VirtualTime } from '../virtual-time.ts';

@@ -1,5 +1,6 @@
-import type { Entry } from '@synod/machines/raft';
-import { durableChanges, Sequence } from '@synod/protocol';
+import type { Entry } from '@synod/machines/internal/raft';
+import { Sequence } from '@synod/protocol';
+import { durableChanges } from '@synod/protocol/internal';
 import type { Storage } from '@synod/runtime';
 import { expect } from 'vitest';
 

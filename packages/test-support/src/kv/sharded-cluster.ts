@@ -1,7 +1,8 @@
 import type { ShardedKvNode, ShardedKvNodeOptions } from '@synod/kv';
 import { createShardedKvNode } from '@synod/kv';
 import { type Envelope, nodeOf } from '@synod/protocol';
-import { createVirtualClock, type MemoryStorage, type System } from '@synod/runtime';
+import { createVirtualClock, type System } from '@synod/runtime';
+import type { MemoryStorage } from '@synod/runtime/internal';
 import { expect, onTestFinished } from 'vitest';
 import { createSeededRandom } from '../../../../runtime/src/random.ts';
 import { MemoryNodes } from '../memory-nodes.ts';

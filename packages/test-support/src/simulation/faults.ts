@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 import type { SimulatedNetwork } from './network.ts';
 import type { VirtualProcess } from './process.ts';
 import type { SimulatedWorld } from './world.ts';

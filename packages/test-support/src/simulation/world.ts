@@ -1,4 +1,4 @@
-import { type RandomStream, streamOf } from '@synod/protocol';
+import { type RandomStream, streamOf } from '@synod/protocol/internal';
 import {
   type ClusterSystemOptions,
   createSystem,

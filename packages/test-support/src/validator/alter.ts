@@ -1,5 +1,6 @@
-import { type ChartState, nextRandom, type RecordedLine } from '@synod/protocol';
-import type { MisfitCode } from '@synod/validator';
+import { nextRandom } from '@synod/protocol';
+import type { ChartState, RecordedLine } from '@synod/protocol/internal';
+import type { MisfitCode } from '@synod/validator/internal';
 
 type TraceLine = RecordedLine;
 type LineOf<T extends TraceLine['type']> = Extract<TraceLine, { type: T }>;

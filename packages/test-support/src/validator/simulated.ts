@@ -1,20 +1,13 @@
-import {
-  decodeTrace,
-  encodeRecording,
-  type RecordedLine,
-  recordingHeader,
-  type Specification,
-  type TraceHeader,
-  type TraceRecord,
-} from '@synod/protocol';
+import { decodeTrace, encodeRecording, type Specification, type TraceRecord } from '@synod/protocol';
+import { type RecordedLine, recordingHeader, type TraceHeader } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
+import type { TraceVerdict } from '@synod/validator';
 import {
   restoreRecordValues,
-  type TraceVerdict,
   type ValidationTarget,
   Validator,
   type ValidatorOptions,
-} from '@synod/validator';
+} from '@synod/validator/internal';
 
 /** The network guarantees that remain in a simulation with faults. */
 export const SIMULATED_GUARANTEES = { fifo: false, once: false, prompt: false, byReference: true } as const;

@@ -1,4 +1,4 @@
-import { fitsDescriptor, machineAndDescendants } from '@synod/protocol';
+import { fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../memoize.ts';
 import { createPayloads } from '../payloads/create.ts';

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import { SynodError, withPatchedGlobals } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine, ContextFrom } from 'xstate';
 import { App } from './app.ts';
 import { counted, describeAppCoverage, describeAppFailure } from './describe.ts';

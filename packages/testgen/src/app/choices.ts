@@ -1,5 +1,5 @@
-import { canonical, fitsDescriptor } from '@synod/protocol';
-import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart';
+import { canonical, fitsDescriptor } from '@synod/protocol/internal';
+import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
 import { memoizeWeak } from '../memoize.ts';
 import { parseFunction } from '../payloads/infer/source.ts';
 import { eventDescriptorsOf } from '../payloads/options.ts';

@@ -1,4 +1,4 @@
-import { activeStates, transitionRefs } from '@synod/statechart';
+import { activeStates, transitionRefs } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { actionTitle } from './actions.ts';
 import type { MemberStep } from './state.ts';

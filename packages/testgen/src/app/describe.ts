@@ -1,4 +1,4 @@
-import { canonical, truncateText } from '@synod/protocol';
+import { canonical, truncateText } from '@synod/protocol/internal';
 import type { EventObject, StateValue } from 'xstate';
 import { withActorPaths } from '../play/refs.ts';
 import { describePropertyExplanation } from '../property/explain.ts';

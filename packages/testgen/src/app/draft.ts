@@ -1,5 +1,6 @@
-import { missingGlobalAdvice } from '@synod/files/modules';
-import { canonical, describeError, isPlainObject, isSynodError, SynodError } from '@synod/protocol';
+import { missingGlobalAdvice } from '@synod/files/internal/modules';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { canonical, describeError, isPlainObject } from '@synod/protocol/internal';
 import {
   logicKindOf,
   type PureActorRef,
@@ -8,7 +9,7 @@ import {
   toEmitEffect,
   VirtualEnvironment,
   withVirtualEnvironment,
-} from '@synod/statechart';
+} from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { deepCopy } from '../deep-copy.ts';
 import type { MachineViolation } from '../property/property.ts';

@@ -1,4 +1,4 @@
-import { activeStates, type PureActorState, parentOf } from '@synod/statechart';
+import { activeStates, type PureActorState, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { sentEventTypesOf } from '../payloads/sent-events.ts';
 import type { MachineViolation } from '../property/property.ts';

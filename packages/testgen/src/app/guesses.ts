@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { schemasOf } from '../payloads/options.ts';
 import { constrainsValues } from '../payloads/types/shape.ts';
 import type { App } from './app.ts';

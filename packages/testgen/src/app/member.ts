@@ -1,4 +1,5 @@
-import { type Address, actorOf, isPlain, isPlainObject, nodeOf } from '@synod/protocol';
+import { type Address, actorOf, nodeOf } from '@synod/protocol';
+import { isPlain, isPlainObject } from '@synod/protocol/internal';
 import {
   createPureMachine,
   inputFromTrace,
@@ -10,7 +11,7 @@ import {
   seedFrom,
   type WholeAppOptions,
   withSender,
-} from '@synod/statechart';
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { deepCopy } from '../deep-copy.ts';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';

@@ -1,4 +1,5 @@
-import { describeIssues, isAddress, isMachine, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeIssues, isAddress, isMachine } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine, StateValue } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';

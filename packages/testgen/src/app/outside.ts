@@ -1,4 +1,4 @@
-import { machineAndDescendants } from '@synod/protocol';
+import { machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { eventDescriptorsOf } from '../payloads/options.ts';
 import { sentEventTypesOf } from '../payloads/sent-events.ts';

@@ -1,4 +1,5 @@
-import { canonical, isSynodError, withPatchedGlobals } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
+import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { withActorPaths } from '../play/refs.ts';
 import { App } from './app.ts';

@@ -1,4 +1,4 @@
-import { snapshotOf, VirtualEnvironment } from '@synod/statechart';
+import { snapshotOf, VirtualEnvironment } from '@synod/statechart/internal';
 import type { RunEnd } from '../property/explain.ts';
 import { evaluateProperty } from '../property/monitor.ts';
 import type { MachineViolation } from '../property/property.ts';

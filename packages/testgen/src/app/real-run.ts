@@ -1,5 +1,12 @@
-import { canonical } from '@synod/protocol';
-import { isProcessingEvents, type PureStepInput, parentOf, pathOf, snapshotOf, VirtualTimers } from '@synod/statechart';
+import { canonical } from '@synod/protocol/internal';
+import {
+  isProcessingEvents,
+  type PureStepInput,
+  parentOf,
+  pathOf,
+  snapshotOf,
+  VirtualTimers,
+} from '@synod/statechart/internal';
 import type { AnyActorRef, AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { MachineRun } from '../play/machine-adapter.ts';
 import { withActorPaths } from '../play/refs.ts';

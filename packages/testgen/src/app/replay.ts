@@ -1,4 +1,5 @@
-import { describeIssues, SynodError, withPatchedGlobals } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeIssues, withPatchedGlobals } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
 import { App } from './app.ts';

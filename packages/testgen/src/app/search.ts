@@ -1,6 +1,6 @@
-import { missingGlobalAdvice } from '@synod/files/modules';
+import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
-import { VirtualEnvironment } from '@synod/statechart';
+import { VirtualEnvironment } from '@synod/statechart/internal';
 import type { MachineViolation } from '../property/property.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';

@@ -1,4 +1,4 @@
-import type { PureActorRef, PureStepResult } from '@synod/statechart';
+import type { PureActorRef, PureStepResult } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { MachineViolation } from '../property/property.ts';
 import type { LazySubjectState } from '../world/world.ts';

@@ -1,4 +1,4 @@
-import { machineAndDescendants, truncateText } from '@synod/protocol';
+import { machineAndDescendants, truncateText } from '@synod/protocol/internal';
 import { NO_ERRORS } from '../property/walk.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
 import { confirmSuspect } from './confirm.ts';

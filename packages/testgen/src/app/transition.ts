@@ -1,5 +1,5 @@
-import { canonical } from '@synod/protocol';
-import { pathOf, VirtualEnvironment } from '@synod/statechart';
+import { canonical } from '@synod/protocol/internal';
+import { pathOf, VirtualEnvironment } from '@synod/statechart/internal';
 import { withActorPaths } from '../play/refs.ts';
 import type { Stimulus } from '../test-case.ts';
 import { toPureStepInput } from '../world/subject.ts';

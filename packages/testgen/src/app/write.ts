@@ -1,4 +1,5 @@
-import { escapeText, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { escapeText } from '@synod/protocol/internal';
 import { formatUnwritable } from '../write/header.ts';
 import { formatImports } from '../write/imports.ts';
 import { stringLiteral, type UnwritableValue } from '../write/literal.ts';

@@ -2,15 +2,14 @@ import {
   type Address,
   assert,
   type CheckConfiguration,
-  evaluateWithoutNetwork,
   type Member,
   type NodeView,
   nodeOf,
   type Protocol,
-  type Roles,
   type Specification,
   SynodError,
 } from '@synod/protocol';
+import { evaluateWithoutNetwork, type Roles } from '@synod/protocol/internal';
 
 /** The members of a test cluster and the protocols of their roles. */
 export interface ClusterUnderTest {

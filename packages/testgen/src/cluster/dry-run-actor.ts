@@ -1,17 +1,14 @@
-import type { ActorStep } from '@synod/checker';
+import type { ActorStep } from '@synod/checker/internal';
+import type { Address, Member, NodeView, Protocol } from '@synod/protocol';
 import {
   type ActorOutput,
-  type Address,
   canonical,
   durableState,
   type HostStep,
-  type Member,
-  type NodeView,
-  type Protocol,
   Stepper,
   type TransitionRef,
   viewOf,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 
 type Fields = Readonly<Record<string, unknown>>;

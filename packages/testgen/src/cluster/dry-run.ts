@@ -1,5 +1,6 @@
-import type { RunStep } from '@synod/checker';
-import { type Address, canonical, type Message, nodeOf, toReceivedEvent } from '@synod/protocol';
+import type { RunStep } from '@synod/checker/internal';
+import { type Address, type Message, nodeOf } from '@synod/protocol';
+import { canonical, toReceivedEvent } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import type { ClusterAction, ClusterExpectation, ClusterStart, ClusterStep, ExpectedMessage } from './case.ts';
 import { type ClusterUnderTest, nameOfTimer, protocolOfMember, satisfiedSometimesProperties } from './cluster.ts';

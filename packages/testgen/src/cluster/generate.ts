@@ -1,5 +1,6 @@
-import { type ActorStep, type ExploredRun, Explorer, type RunStep } from '@synod/checker';
-import { type CheckConfiguration, canonical, isSynodError, type Specification } from '@synod/protocol';
+import { type ActorStep, type ExploredRun, Explorer, type RunStep } from '@synod/checker/internal';
+import { type CheckConfiguration, isSynodError, type Specification } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { type ClusterUnderTest, clusterOf, nodeCountOf } from './cluster.ts';
 import { minimumSetCover } from './cover.ts';
 import { dryRunCluster } from './dry-run.ts';

@@ -2,23 +2,15 @@ import {
   type Address,
   actorOf,
   assert,
-  durableState,
   type Member,
   type NodeView,
   nodeOf,
   type Protocol,
-  Stepper,
   type TraceRecord,
-  viewOf,
 } from '@synod/protocol';
-import {
-  type Actor,
-  createMemoryStorage,
-  createSystem,
-  createWebSocketTransport,
-  type MemoryStorage,
-  type System,
-} from '@synod/runtime';
+import { durableState, Stepper, viewOf } from '@synod/protocol/internal';
+import { type Actor, createMemoryStorage, createSystem, createWebSocketTransport, type System } from '@synod/runtime';
+import type { MemoryStorage } from '@synod/runtime/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { memberInput } from './cluster.ts';
 import { recoveredSnapshot } from './dry-run-actor.ts';

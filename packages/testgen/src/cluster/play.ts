@@ -1,4 +1,5 @@
-import { type Address, canonical, evaluateWithoutNetwork, nodeOf, type Property } from '@synod/protocol';
+import { type Address, nodeOf, type Property } from '@synod/protocol';
+import { canonical, evaluateWithoutNetwork } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { maskIgnoredValues } from '../write/instance.ts';
 import type { ClusterCase, ClusterExpectation, ClusterStep, ExpectedMessage } from './case.ts';

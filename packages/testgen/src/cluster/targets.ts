@@ -1,5 +1,6 @@
-import type { ActorStep } from '@synod/checker';
-import { type ChartState, chartOf, type Protocol } from '@synod/protocol';
+import type { ActorStep } from '@synod/checker/internal';
+import { chartOf, type Protocol } from '@synod/protocol';
+import type { ChartState } from '@synod/protocol/internal';
 import type { StateValue } from 'xstate';
 import { flattenStates } from '../targets/chart-index.ts';
 

@@ -1,4 +1,5 @@
-import { type Address, escapeText, nodeOf } from '@synod/protocol';
+import { type Address, nodeOf } from '@synod/protocol';
+import { escapeText } from '@synod/protocol/internal';
 import type { OmittedTest } from '../write/contents.ts';
 import { coverageSummary, formatUncovered, formatUnwritable, headerComment, wrapComment } from '../write/header.ts';
 import { formatImports } from '../write/imports.ts';

@@ -1,4 +1,5 @@
-import { canonical, chartOf, truncateText } from '@synod/protocol';
+import { chartOf } from '@synod/protocol';
+import { canonical, truncateText } from '@synod/protocol/internal';
 import { greedyCover } from '../greedy-cover.ts';
 import { describeStimulus } from '../play/play.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';

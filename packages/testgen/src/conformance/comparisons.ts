@@ -1,4 +1,5 @@
-import { assignmentOf, chartOf, isMachine, mapGuardConditions, rebuildMachine } from '@synod/protocol';
+import { chartOf } from '@synod/protocol';
+import { assignmentOf, isMachine, mapGuardConditions, rebuildMachine } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { ChartIndex } from '../targets/chart-index.ts';

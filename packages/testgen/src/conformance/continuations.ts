@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 import type { SubjectState } from '../subject.ts';
 import type { Stimulus } from '../test-case.ts';
 import { effectOfEdge } from './features.ts';

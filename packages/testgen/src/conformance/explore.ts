@@ -1,4 +1,5 @@
-import { isSynodError, withPatchedGlobals } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
+import { withPatchedGlobals } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
 import type { AnyAdapter } from '../implementation.ts';
 import { createImplementation, type PlayOptions } from '../play/play.ts';

@@ -1,5 +1,5 @@
-import { isPlainObject } from '@synod/protocol';
-import { leafPathsOf } from '@synod/statechart/host';
+import { isPlainObject } from '@synod/protocol/internal';
+import { leafPathsOf } from '@synod/statechart/internal/host';
 import { memoizeWeak } from '../memoize.ts';
 import type { ArmedTimer, SubjectState } from '../subject.ts';
 import { isUnhandled, type ModelEdge } from './graph.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol';
+import { isObject } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import { memoizeWeak } from '../memoize.ts';
 import { closureOf } from '../payloads/infer/closure.ts';

@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 import type { Stimulus } from '../test-case.ts';
 import type { GivenValues } from './given.ts';
 import type { ModelEdge, ModelGraph, ModelPath } from './graph.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol';
+import { isPlainObject } from '@synod/protocol/internal';
 import { memoizeWeak } from '../memoize.ts';
 import type { Stimulus } from '../test-case.ts';
 

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import type { AnyAdapter } from '../implementation.ts';
 import type { PlayOptions } from '../play/play.ts';
 import type { PropertyReplay, PropertyReplayed } from '../property/replay.ts';

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { stimulusOfStep } from '../step.ts';
 import type { Stimulus } from '../test-case.ts';
 import { type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';

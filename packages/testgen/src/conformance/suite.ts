@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { stepOrErrorCode } from '../mutation/killed.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import type { SearchStep } from '../search/run.ts';

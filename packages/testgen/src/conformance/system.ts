@@ -1,4 +1,5 @@
-import { describeError, isSynodError, SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { AnyAdapter } from '../implementation.ts';
 import { StepFailed } from '../play/failure.ts';
 import { type PlayOptions, play, type UnnamedTestCase } from '../play/play.ts';

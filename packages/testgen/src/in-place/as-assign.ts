@@ -1,4 +1,4 @@
-import { assignmentOf, enqueueCallbackOf, functionsOf, rebuildMachine } from '@synod/statechart';
+import { assignmentOf, enqueueCallbackOf, functionsOf, rebuildMachine } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { memoizeWeak } from '../memoize.ts';

@@ -1,5 +1,5 @@
-import { isPlainObject } from '@synod/protocol';
-import { ActorStandIn } from '@synod/statechart';
+import { isPlainObject } from '@synod/protocol/internal';
+import { ActorStandIn } from '@synod/statechart/internal';
 import { memoizeWeak } from '../memoize.ts';
 import { isActorRef } from '../play/refs.ts';
 

@@ -1,4 +1,4 @@
-import { isObject, isPlain } from '@synod/protocol';
+import { isObject, isPlain } from '@synod/protocol/internal';
 import type { AnyNode, CallExpression } from 'acorn';
 import { memoizeWeak } from '../memoize.ts';
 import { closureOf } from '../payloads/infer/closure.ts';

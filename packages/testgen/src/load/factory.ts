@@ -1,5 +1,6 @@
-import { describeUserCause, missingGlobalAdvice } from '@synod/files/modules';
-import { describeError, SynodError, truncateText } from '@synod/protocol';
+import { describeUserCause, missingGlobalAdvice } from '@synod/files/internal/modules';
+import { SynodError } from '@synod/protocol';
+import { describeError, truncateText } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { displayValueOnOneLine } from '../write/literal.ts';
 import { callFactory, type MachineFactory, type MachineRecipe, toMachine } from './to-machine.ts';

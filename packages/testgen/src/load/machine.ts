@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { readJson } from '@synod/files';
+import { readJson } from '@synod/files/internal';
 import {
   exportOf,
   isDomInstalled,
@@ -8,9 +8,10 @@ import {
   type ModuleExports,
   referenceOf,
   withDomIfNeeded,
-} from '@synod/files/modules';
-import { JSON_DEPTHS, parseJson } from '@synod/files/text';
-import { isMachine, loadInVirtualTime, SynodError } from '@synod/protocol';
+} from '@synod/files/internal/modules';
+import { JSON_DEPTHS, parseJson } from '@synod/files/internal/text';
+import { SynodError } from '@synod/protocol';
+import { isMachine, loadInVirtualTime } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { AnyAdapter } from '../implementation.ts';
 import { isLikelyFactory, machineFromFactory } from './factory.ts';
@@ -23,7 +24,7 @@ import {
   toMachine,
 } from './to-machine.ts';
 
-export { installDom } from '@synod/files/modules';
+export { installDom } from '@synod/files/internal/modules';
 
 /** A machine of a user's module. */
 export interface LoadedMachine {

@@ -1,5 +1,6 @@
-import { describeError, isMachine, isObject, isPlainObject, SynodError } from '@synod/protocol';
-import { rebuildMachine, VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart';
+import { SynodError } from '@synod/protocol';
+import { describeError, isMachine, isObject, isPlainObject } from '@synod/protocol/internal';
+import { rebuildMachine, VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
 import { type AnyStateMachine, createMachine } from 'xstate';
 import { deepCopy } from '../deep-copy.ts';
 

@@ -1,4 +1,4 @@
-import { functionsOf, type MachineFunction } from '@synod/protocol';
+import { functionsOf, type MachineFunction } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { type ContextFieldSet, fieldsAssignedBy, fieldsReadBy, unionOfFields } from '../search/deciding/reads.ts';
 

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { RelevantContext } from '../search/deciding/deciding.ts';
 import type { ContextFieldSet } from '../search/deciding/reads.ts';
 import { type DirectChildEvents, NO_CHILD_EVENTS } from '../search/direct.ts';

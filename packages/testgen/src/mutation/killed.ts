@@ -1,4 +1,5 @@
-import { AssertionError, canonical, isSynodError } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
+import { AssertionError, canonical } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { SubjectState, SubjectStep, TestSubject } from '../subject.ts';
 import type { TestCase } from '../test-case.ts';

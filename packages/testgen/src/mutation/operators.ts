@@ -6,7 +6,7 @@ import {
   type TransitionConfig,
   type TransitionLocation,
   type TransitionRef,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { BOUNDARY_DISTANCES, withGuardListeners } from '../conformance/comparisons.ts';

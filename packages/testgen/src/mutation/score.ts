@@ -1,4 +1,4 @@
-import { withPatchedGlobals } from '@synod/protocol';
+import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { type GenerateOptions, generateTests, generateTestsAsync } from '../generate.ts';
 import { createPayloads } from '../payloads/create.ts';

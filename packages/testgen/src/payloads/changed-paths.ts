@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol';
+import { isPlainObject } from '@synod/protocol/internal';
 
 /** Maximum nesting depth to compare. */
 const MAX_DEPTH = 2;

@@ -1,4 +1,4 @@
-import { canonical, evaluatorsOn, type MachineEvaluator, machineAndDescendants } from '@synod/protocol';
+import { canonical, evaluatorsOn, type MachineEvaluator, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';
 import { memoizeWeak } from '../memoize.ts';

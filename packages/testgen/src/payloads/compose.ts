@@ -1,4 +1,4 @@
-import { isPlain } from '@synod/protocol';
+import { isPlain } from '@synod/protocol/internal';
 import { decodeFieldPath, encodeFieldPath } from './infer/term.ts';
 import { varyIdByIndex } from './names.ts';
 

@@ -1,4 +1,4 @@
-import { contextFactoryOf } from '@synod/protocol';
+import { contextFactoryOf } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectState } from '../subject.ts';
 

@@ -1,4 +1,4 @@
-import { isObject, VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol';
+import { isObject, VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { deepCopy } from '../deep-copy.ts';
 import type { ActorView, Payloads, PayloadVariants, SubjectState } from '../subject.ts';

@@ -1,4 +1,4 @@
-import { ActorStandIn } from '@synod/statechart';
+import { ActorStandIn } from '@synod/statechart/internal';
 import { memoizeWeak } from '../memoize.ts';
 import { SAMPLE_NUMBERS } from './infer/candidate.ts';
 import type { InferredType } from './infer/facts.ts';

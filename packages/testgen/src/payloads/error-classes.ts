@@ -1,4 +1,4 @@
-import { isPlain, isPlainObject } from '@synod/protocol';
+import { isPlain, isPlainObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { errorClassesUsedBy } from './infer/used.ts';
 

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { memoizeWeak } from '../memoize.ts';
 
 /** Returns a key that is equal for structurally equal values. It includes an error's own fields. */

@@ -1,4 +1,4 @@
-import { contextFactoryOf, evaluatorsOn, machineAndDescendants } from '@synod/protocol';
+import { contextFactoryOf, evaluatorsOn, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { limitPayloads } from './first.ts';
 import { distinctByValue, structuralKey } from './identity.ts';

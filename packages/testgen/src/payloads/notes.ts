@@ -1,4 +1,4 @@
-import { invocationsOf, machineAndDescendants } from '@synod/protocol';
+import { invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { inferEventModel, inferInputModel, type PayloadModel } from './infer/model.ts';
 import { ACTOR_RESULT_EVENTS, eventDescriptorsOf, type MachineSchemas, type PayloadOptions } from './options.ts';

@@ -1,11 +1,5 @@
-import {
-  chartOf,
-  fitsDescriptor,
-  functionsOf,
-  invocationsOf,
-  machineAndDescendants,
-  SynodError,
-} from '@synod/protocol';
+import { chartOf, SynodError } from '@synod/protocol';
+import { fitsDescriptor, functionsOf, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
 import { flattenStates } from '../targets/chart-index.ts';

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { memoizeWeak } from '../memoize.ts';
 import { composePayload, type FieldValues } from './compose.ts';

@@ -1,4 +1,4 @@
-import { fitsDescriptor, invocationsOf, machineAndDescendants } from '@synod/protocol';
+import { fitsDescriptor, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView } from '../subject.ts';

@@ -1,4 +1,4 @@
-import { invocationsOf, logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart';
+import { invocationsOf, logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { memoizeWeak } from '../memoize.ts';

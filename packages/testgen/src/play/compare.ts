@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import type { ActorPath, Expectation } from '../test-case.ts';
 import { maskIgnoredValues } from '../write/instance.ts';
 

@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { TestSubject } from '../subject.ts';
 import type { TestCase } from '../test-case.ts';
 import { machineAdapter } from './machine-adapter.ts';

@@ -1,4 +1,5 @@
-import { assert, describeLogicAs, isMachine, SynodError, withPatchedGlobals } from '@synod/protocol';
+import { assert, SynodError } from '@synod/protocol';
+import { describeLogicAs, isMachine, withPatchedGlobals } from '@synod/protocol/internal';
 import {
   ActorStandIn,
   logicKindOf,
@@ -12,7 +13,7 @@ import {
   VirtualTimers,
   type WholeAppOptions,
   withVirtualEnvironment,
-} from '@synod/statechart';
+} from '@synod/statechart/internal';
 import {
   type AnyActor,
   type AnyActorLogic,

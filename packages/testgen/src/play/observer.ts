@@ -1,4 +1,4 @@
-import { canonical, describeError } from '@synod/protocol';
+import { canonical, describeError } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
 import type { AnyImplementation } from '../implementation.ts';
 import type { Expectation } from '../test-case.ts';

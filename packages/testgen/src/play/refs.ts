@@ -1,5 +1,5 @@
-import { isObject, isPlainObject } from '@synod/protocol';
-import { ActorStandIn, pathOf } from '@synod/statechart';
+import { isObject, isPlainObject } from '@synod/protocol/internal';
+import { ActorStandIn, pathOf } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import { isStub } from '../write/returns.ts';
 

@@ -1,5 +1,6 @@
-import { assert, supplyActors, withTimerTimestamp } from '@synod/protocol';
-import { withExecutor, withRealEnvironment } from '@synod/statechart';
+import { assert } from '@synod/protocol';
+import { supplyActors, withTimerTimestamp } from '@synod/protocol/internal';
+import { withExecutor, withRealEnvironment } from '@synod/statechart/internal';
 import type { AnyActorLogic, AnyActorScope, AnyEventObject, AnyStateMachine, EventObject, Snapshot } from 'xstate';
 import { memoizeWeak } from '../memoize.ts';
 

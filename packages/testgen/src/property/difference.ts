@@ -1,4 +1,4 @@
-import { canonical, firstDifference, isObject, isPlain, truncateText } from '@synod/protocol';
+import { canonical, firstDifference, isObject, isPlain, truncateText } from '@synod/protocol/internal';
 
 /** The path at which two values differ, with a short description of each side. */
 export interface ValueDifference {

@@ -1,4 +1,4 @@
-import { withPatchedGlobals } from '@synod/protocol';
+import { withPatchedGlobals } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import type { PropertyWalk } from './walk.ts';
 

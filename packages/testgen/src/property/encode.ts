@@ -1,5 +1,6 @@
-import { isPlainObject, SynodError } from '@synod/protocol';
-import { ActorStandIn } from '@synod/statechart';
+import { SynodError } from '@synod/protocol';
+import { isPlainObject } from '@synod/protocol/internal';
+import { ActorStandIn } from '@synod/statechart/internal';
 import { type FunctionStub, isStub, returns } from '../write/returns.ts';
 
 /** The key that tags values which JSON cannot represent. */

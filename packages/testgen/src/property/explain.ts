@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { Stimulus } from '../test-case.ts';
 import type { MachineProperty, MachineState, MachineViolation, PropertyExplanation } from './property.ts';
 

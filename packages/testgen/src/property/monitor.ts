@@ -1,4 +1,5 @@
-import { describeError, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { Stimulus } from '../test-case.ts';
 import type { LeadsToProperty, MachineProperty, MachineState, MachineViolation } from './property.ts';
 

@@ -1,5 +1,6 @@
-import { assert, canonical, describeError, describeIssues, isSynodError, SynodError } from '@synod/protocol';
-import { parseJson } from '@synod/trace';
+import { assert, isSynodError, SynodError } from '@synod/protocol';
+import { canonical, describeError, describeIssues } from '@synod/protocol/internal';
+import { parseJson } from '@synod/trace/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
 import type { AppOptions } from '../app/options.ts';

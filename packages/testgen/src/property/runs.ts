@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
 import type { PayloadSource } from '../payloads/create.ts';
 import type { TestStep } from '../test-case.ts';
 import { runWalkCommands, type WalkCommands } from './draw.ts';

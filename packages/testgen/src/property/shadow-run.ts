@@ -1,4 +1,4 @@
-import { canonical, describeError } from '@synod/protocol';
+import { canonical, describeError } from '@synod/protocol/internal';
 import { MachineRun } from '../play/machine-adapter.ts';
 import { applyStimulus, startImplementation } from '../play/play.ts';
 import type { SubjectState, TestSubject } from '../subject.ts';

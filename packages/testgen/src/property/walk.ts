@@ -1,4 +1,5 @@
-import { canonical, describeError, isSynodError, SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { canonical, describeError } from '@synod/protocol/internal';
 import { toTestStep } from '../step.ts';
 import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../subject.ts';
 import { actorTitle } from '../targets/titles.ts';

@@ -1,13 +1,5 @@
-import {
-  type Address,
-  type Cases,
-  canonical,
-  isSynodError,
-  type Protocol,
-  type Specification,
-  validateMessage,
-  viewOf,
-} from '@synod/protocol';
+import { type Address, isSynodError, type Protocol, type Specification } from '@synod/protocol';
+import { type Cases, canonical, validateMessage, viewOf } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { memoizeWeak } from '../memoize.ts';
 import { createPayloads } from '../payloads/create.ts';

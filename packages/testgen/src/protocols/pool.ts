@@ -1,4 +1,5 @@
-import { type Address, canonical, isPlainObject, nodeOf } from '@synod/protocol';
+import { type Address, nodeOf } from '@synod/protocol';
+import { canonical, isPlainObject } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { distinctByValue } from '../payloads/identity.ts';
 import { MAX_RECORDED_EVENTS, type RecordedRoleEvent, type RoleRecording } from './record-role.ts';

@@ -1,18 +1,13 @@
 import { check } from '@synod/checker';
+import type { Address, Member, NodeView, Protocol, Specification, TraceRecord } from '@synod/protocol';
 import {
-  type Address,
   canonical,
   type Engine,
   engineFor,
   evaluateWithoutNetwork,
-  type Member,
-  type NodeView,
-  type Protocol,
-  type Specification,
   type StateProperty,
-  type TraceRecord,
   viewOf,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 

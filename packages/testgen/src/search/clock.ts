@@ -1,4 +1,4 @@
-import { VirtualEnvironment } from '@synod/statechart';
+import { VirtualEnvironment } from '@synod/statechart/internal';
 import { stepOrErrorCode } from '../mutation/killed.ts';
 import type { SubjectState, SubjectStep, TestSubject } from '../subject.ts';
 import type { Stimulus } from '../test-case.ts';

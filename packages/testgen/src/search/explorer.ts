@@ -1,5 +1,6 @@
-import { AssertionError, isSynodError, SynodError } from '@synod/protocol';
-import { EndlessDraws, VirtualEnvironment } from '@synod/statechart';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { AssertionError } from '@synod/protocol/internal';
+import { EndlessDraws, VirtualEnvironment } from '@synod/statechart/internal';
 import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../subject.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import type { Stimulus } from '../test-case.ts';

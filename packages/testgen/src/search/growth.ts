@@ -1,4 +1,4 @@
-import { isPlain } from '@synod/protocol';
+import { isPlain } from '@synod/protocol/internal';
 import type { SubjectState } from '../subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
 

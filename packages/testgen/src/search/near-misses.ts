@@ -1,5 +1,6 @@
-import { AssertionError, isSynodError } from '@synod/protocol';
-import { EndlessDraws } from '@synod/statechart';
+import { isSynodError } from '@synod/protocol';
+import { AssertionError } from '@synod/protocol/internal';
+import { EndlessDraws } from '@synod/statechart/internal';
 import { withoutType } from '../payloads/events.ts';
 import type { GuardOutcome, Payloads, SubjectState, SubjectStep, TestSubject } from '../subject.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';

@@ -1,4 +1,4 @@
-import { nextRandom } from '@synod/statechart';
+import { nextRandom } from '@synod/statechart/internal';
 import { stepOrErrorCode } from '../mutation/killed.ts';
 import { minimiseSteps } from '../property/minimise.ts';
 import type { SubjectState, SubjectStep, TestSubject } from '../subject.ts';

@@ -1,4 +1,5 @@
-import { describeError, type SynodError, truncateText } from '@synod/protocol';
+import type { SynodError } from '@synod/protocol';
+import { describeError, truncateText } from '@synod/protocol/internal';
 import { describeStimulus } from '../play/play.ts';
 import {
   type ChartIndex,

@@ -1,5 +1,5 @@
 import { createContext, Script } from 'node:vm';
-import { withRealEnvironment } from '@synod/statechart';
+import { withRealEnvironment } from '@synod/statechart/internal';
 import { withContextRollback } from '../in-place/as-assign.ts';
 import { withGuardResults } from '../world/guard-stubs.ts';
 import type { SearchBounds } from './bounds.ts';

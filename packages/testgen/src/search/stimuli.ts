@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { memoizeWeak } from '../memoize.ts';
 import { structuralKey } from '../payloads/identity.ts';

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import type { SearchStep } from '../search/run.ts';
 import type { SubjectState, TestSubject } from '../subject.ts';
 

@@ -1,4 +1,5 @@
-import type { Chart, ChartState, ChartTransition, TransitionRef } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { ChartState, ChartTransition, TransitionRef } from '@synod/protocol/internal';
 import type { StateValue } from 'xstate';
 
 /** A state with links to its parent and children. */

@@ -1,4 +1,4 @@
-import { guardConditions, invocationsOf, isMachine, type TransitionRef } from '@synod/protocol';
+import { guardConditions, invocationsOf, isMachine, type TransitionRef } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorPath } from '../test-case.ts';
 

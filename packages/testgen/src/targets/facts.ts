@@ -1,4 +1,5 @@
-import type { Chart, TransitionRef } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
+import type { TransitionRef } from '@synod/protocol/internal';
 import type { StateValue } from 'xstate';
 import { memoizeWeak } from '../memoize.ts';
 import type { ActorPath } from '../test-case.ts';

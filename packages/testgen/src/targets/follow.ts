@@ -1,4 +1,4 @@
-import type { TransitionRef } from '@synod/protocol';
+import type { TransitionRef } from '@synod/protocol/internal';
 import { type ChartIndex, type IndexedTransition, selfAndDescendants } from './chart-index.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { TransitionRef } from '@synod/protocol';
+import type { TransitionRef } from '@synod/protocol/internal';
 import type { ActorPath } from '../test-case.ts';
 import { type ChartIndex, type IndexedState, relativeStateName, selfAndDescendants } from './chart-index.ts';
 import { transientAncestor } from './dead.ts';

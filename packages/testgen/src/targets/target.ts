@@ -1,4 +1,4 @@
-import type { TransitionRef } from '@synod/protocol';
+import type { TransitionRef } from '@synod/protocol/internal';
 import type { ActorPath } from '../test-case.ts';
 
 /** The kinds of coverage that find mistakes in a separate implementation of the machine. */
@@ -69,6 +69,3 @@ export type CoverageTarget =
   | (Common & { readonly kind: 'regions'; readonly states: readonly string[] })
   | (Common & { readonly kind: ConformanceKind })
   | (Common & { readonly kind: 'sometimes'; readonly name: string });
-
-/** @deprecated Use `CoverageTarget`. */
-export type Target = CoverageTarget;

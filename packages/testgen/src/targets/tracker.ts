@@ -1,4 +1,4 @@
-import type { TransitionRef } from '@synod/protocol';
+import type { TransitionRef } from '@synod/protocol/internal';
 import type { StateValue } from 'xstate';
 import type { SubjectState, SubjectStep, TestSubject } from '../subject.ts';
 import type { ActorPath, Stimulus } from '../test-case.ts';

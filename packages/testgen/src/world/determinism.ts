@@ -1,4 +1,5 @@
-import { type ActorTreeState, canonical, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { type ActorTreeState, canonical } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectStep } from '../subject.ts';
 import type { StateKeys } from './key.ts';

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { guardNamesOf, MissingImplementation } from '@synod/statechart';
+import { guardNamesOf, MissingImplementation } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../memoize.ts';
 import { parseFunction } from '../payloads/infer/source.ts';

@@ -1,5 +1,5 @@
-import { type ActorTreeState, isRunning, type PureActorRef, type PureActorState } from '@synod/protocol';
-import { activeStates } from '@synod/statechart';
+import { type ActorTreeState, isRunning, type PureActorRef, type PureActorState } from '@synod/protocol/internal';
+import { activeStates } from '@synod/statechart/internal';
 import type { AnyStateMachine, Snapshot } from 'xstate';
 import { maskedContextOf } from './masked.ts';
 import { ValueInterner } from './values.ts';

@@ -1,4 +1,10 @@
-import { type ActorTreeState, isRunning, type PureActorState, type PureStepResult, snapshotOf } from '@synod/protocol';
+import {
+  type ActorTreeState,
+  isRunning,
+  type PureActorState,
+  type PureStepResult,
+  snapshotOf,
+} from '@synod/protocol/internal';
 import { memoizeWeak } from '../memoize.ts';
 import { withActorPaths } from '../play/refs.ts';
 import type { AnyEvent, Expectation } from '../test-case.ts';

@@ -1,7 +1,6 @@
+import { type Chart, chartOf } from '@synod/protocol';
 import {
   type ActorTreeState,
-  type Chart,
-  chartOf,
   createPureMachine,
   invocationsOf,
   isMachine,
@@ -9,8 +8,8 @@ import {
   type PureStepInput,
   type PureStepResult,
   snapshotOf,
-} from '@synod/protocol';
-import { activeStates } from '@synod/statechart';
+} from '@synod/protocol/internal';
+import { activeStates } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { deepCopy } from '../deep-copy.ts';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';

@@ -1,4 +1,4 @@
-import { canonical, isPlain } from '@synod/protocol';
+import { canonical, isPlain } from '@synod/protocol/internal';
 import { anything } from '../write/instance.ts';
 import { maskedContexts } from './masked.ts';
 import type { ValueInterner } from './values.ts';

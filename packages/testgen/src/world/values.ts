@@ -1,4 +1,4 @@
-import { canonical, isPlainObject } from '@synod/protocol';
+import { canonical, isPlainObject } from '@synod/protocol/internal';
 import { internFunction, withInternedFunctions } from '../play/refs.ts';
 
 /** Beyond this depth, `canonical` checks whether the value is cyclic. */

@@ -1,4 +1,4 @@
-import { type ActorTreeState, type PureActorState, type PureStepResult, snapshotOf } from '@synod/protocol';
+import { type ActorTreeState, type PureActorState, type PureStepResult, snapshotOf } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, StateValue } from 'xstate';
 import { withActorPaths } from '../play/refs.ts';
 import type { ActorView, ArmedTimer, SubjectState, SubjectStep } from '../subject.ts';

@@ -1,4 +1,4 @@
-import { escapeText } from '@synod/protocol';
+import { escapeText } from '@synod/protocol/internal';
 import type { GeneratedTest } from '../suite/suite.ts';
 import { COVERAGE_KINDS } from '../targets/target.ts';
 import type { TestStep } from '../test-case.ts';

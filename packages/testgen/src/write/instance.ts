@@ -1,5 +1,5 @@
-import { isObject, isPlain, isPlainObject } from '@synod/protocol';
-import { ActorStandIn } from '@synod/statechart';
+import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal';
+import { ActorStandIn } from '@synod/statechart/internal';
 
 /**
  * Matches any instance of the named class that has these fields, or these items if it is iterable. With it, a generated test need not

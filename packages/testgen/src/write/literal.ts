@@ -1,5 +1,6 @@
-import { canonical, Sequence } from '@synod/protocol';
-import { ActorStandIn } from '@synod/statechart';
+import { Sequence } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
+import { ActorStandIn } from '@synod/statechart/internal';
 import { splitGuardedInput } from '../world/guarded-input.ts';
 import type { FileConstants } from './constants.ts';
 import { anything, instance } from './instance.ts';

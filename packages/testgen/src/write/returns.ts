@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { deepCopy } from '../deep-copy.ts';
 
 /** A stub for a function that is passed to a machine. */

@@ -12,10 +12,10 @@ import {
   spawnChild,
   stopChild,
 } from 'xstate';
+import type { AppRun } from '../../src/app/result.ts';
 import {
   type AppOptions,
   type AppProperty,
-  type AppRun,
   checkMachine,
   checkRun,
   createSubject,

@@ -1,13 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { createMachine, fromPromise } from 'xstate';
-import {
-  checkMachine,
-  explore,
-  type MachineProperty,
-  type MachineState,
-  replayRun,
-  searchMachine,
-} from '../../src/index.ts';
+import { replayRun } from '../../src/app/replay.ts';
+import { checkMachine, explore, type MachineProperty, searchMachine } from '../../src/index.ts';
+import type { MachineState } from '../../src/property/property.ts';
 
 const loader = (onDone: string, onError?: string, on = {}) =>
   createMachine({

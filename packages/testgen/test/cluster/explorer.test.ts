@@ -1,4 +1,5 @@
-import { check, type ExploredRun, Explorer } from '@synod/checker';
+import { check } from '@synod/checker';
+import { type ExploredRun, Explorer } from '@synod/checker/internal';
 import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
 import type { CheckConfiguration, Specification } from '@synod/protocol';

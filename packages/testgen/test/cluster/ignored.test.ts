@@ -1,5 +1,6 @@
 import { defineProtocol, defineSpecification, type Received, send } from '@synod/protocol';
-import { generateClusterTests, playCluster } from '@synod/testgen';
+import { generateClusterTests } from '@synod/testgen';
+import { playCluster } from '@synod/testgen/internal';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';

@@ -1,7 +1,8 @@
 import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
 import { withMutant } from '@synod/protocol';
-import { type ClusterStart, type ClusterStep, clusterOf, generateClusterTests, playCluster } from '@synod/testgen';
+import { generateClusterTests } from '@synod/testgen';
+import { type ClusterStart, type ClusterStep, clusterOf, playCluster } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';
 
 const cluster = clusterOf(raft, 'crashes', 2);

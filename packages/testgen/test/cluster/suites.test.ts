@@ -4,7 +4,8 @@ import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
 import { specification as threePhaseCommit } from '@synod/machines/three-phase-commit';
 import { type Specification, withMutant } from '@synod/protocol';
-import { clusterOf, type GeneratedCluster, generateClusterTests, playCluster } from '@synod/testgen';
+import { generateClusterTests } from '@synod/testgen';
+import { clusterOf, type GeneratedCluster, playCluster } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';
 
 // Every trace runs over real WebSockets through the scripting proxy.

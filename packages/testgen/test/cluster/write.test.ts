@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
-import { type GeneratedCluster, generateClusterTests, writeClusterTests } from '@synod/testgen';
+import { generateClusterTests, writeClusterTests } from '@synod/testgen';
+import type { GeneratedCluster } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';
 
 const raftFile = () =>

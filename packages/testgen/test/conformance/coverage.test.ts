@@ -21,8 +21,8 @@ import {
   failingTests,
   generateTests,
   mutationScore,
-  type TestCase,
 } from '../../src/index.ts';
+import type { TestCase } from '../../src/test-case.ts';
 
 type Args = { event: AnyEventObject };
 type Guard = (args: Args, params: number) => boolean;

@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { loadExport, referenceOf } from '@synod/simulator/internal';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { loadExport, referenceOf } from '../../src/index.ts';
 import { loadMachine } from '../../src/load/machine.ts';
 
 /** These modules are written at run time, to hide them from the compiler and the linter. */

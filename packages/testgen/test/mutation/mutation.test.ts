@@ -3,17 +3,10 @@
 import { isSynodError } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, fromPromise, setup } from 'xstate';
-import {
-  createSubject,
-  generateTests,
-  killedBy,
-  machineAdapter,
-  mutantsOf,
-  mutationScore,
-  play,
-  record,
-} from '../../src/index.ts';
+import { createSubject, generateTests, machineAdapter, mutationScore, play } from '../../src/index.ts';
+import { killedBy, recordTests } from '../../src/mutation/killed.ts';
 import { CHART_OPERATORS } from '../../src/mutation/kinds.ts';
+import { mutantsOf } from '../../src/mutation/mutants.ts';
 
 /** A parcel locker: a guard, a delay by name and one by number, an actor, entry and exit actions, a history state, a dead transition. */
 const locker = setup({
@@ -98,7 +91,7 @@ it('mutantsOf returns every mutation of each kind, in document order and named b
 it('a mutant is killed by exactly the tests that fail on it under XState', async () => {
   expect.hasAssertions();
   const { tests } = generateTests(locker, { coverage: ['pairs'] });
-  const recordings = record(createSubject(locker), tests);
+  const recordings = recordTests(createSubject(locker), tests);
   for (const mutant of mutantsOf(locker))
     for (const recording of recordings) {
       const failed = await play(machineAdapter(mutant.machine), recording.test).then(

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
   createPayloads,
-  type Generated,
+  type GeneratedSuite,
   generateTests,
   loadTypes,
   machineAdapter,
@@ -14,7 +14,7 @@ import { literal } from '../../src/write/literal.ts';
 import { device } from './fixtures/device.ts';
 import { kiosk } from './fixtures/services.ts';
 
-let generated: Generated;
+let generated: GeneratedSuite;
 beforeAll(async () => {
   const types = await loadTypes(fileURLToPath(new URL('./fixtures/services.ts', import.meta.url)), kiosk);
   generated = generateTests(kiosk, { payloads: createPayloads(kiosk, { types }) });

@@ -3,10 +3,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
-import { actor, createPayloads, loadTypes, type MachineTypes } from '../../src/index.ts';
+import { createPayloads, loadTypes } from '../../src/index.ts';
 import { matchesType } from '../../src/payloads/types/fits.ts';
 import { samplesOfType } from '../../src/payloads/types/samples.ts';
+import type { MachineTypes } from '../../src/payloads/types/shape.ts';
 import { UNKNOWN_SHAPE } from '../../src/payloads/types/shape.ts';
+import { actor } from '../../src/write/instance.ts';
 import { typed } from './fixtures/typed.ts';
 import { actorOf, worldOf } from './support.ts';
 

@@ -1,14 +1,13 @@
 import { isSynodError } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import { explore, type MachineProperty } from '../../src/index.ts';
 import {
   encodePropertyReplay,
-  explore,
-  type MachineProperty,
   parsePropertyReplay,
   recordPropertyReplay,
   replayProperty,
-} from '../../src/index.ts';
+} from '../../src/property/replay.ts';
 
 const machineTo = (most: number) =>
   createMachine({

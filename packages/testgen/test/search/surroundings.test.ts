@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, and, assign, createMachine, not } from 'xstate';
 import {
-  COVERAGE_KINDS,
   createSubject,
   explore,
   failingTests,
@@ -10,6 +9,7 @@ import {
   play,
   writeTests,
 } from '../../src/index.ts';
+import { COVERAGE_KINDS } from '../../src/targets/target.ts';
 
 /** Generates tests, expects that they cover everything and pass under XState, and returns their file. */
 async function fileCovering(machine: AnyStateMachine): Promise<string> {

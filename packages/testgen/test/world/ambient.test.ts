@@ -1,8 +1,8 @@
 import nodeCrypto, { randomBytes, randomInt, randomUUID } from 'node:crypto';
+import { inVirtualTime } from '@synod/protocol/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, raise } from 'xstate';
 import { generateTests } from '../../src/generate.ts';
-import { inVirtualTime } from '../../src/index.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';
 import type { Stimulus } from '../../src/test-case.ts';

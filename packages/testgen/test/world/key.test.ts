@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, cancel, createMachine, fromPromise, raise, spawnChild, stopChild } from 'xstate';

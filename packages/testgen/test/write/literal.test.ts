@@ -1,4 +1,5 @@
-import { canonical, Sequence } from '@synod/protocol';
+import { Sequence } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import * as immutable from 'immutable';
 import { describe, expect, it } from 'vitest';
 import { anything, instance } from '../../src/write/instance.ts';

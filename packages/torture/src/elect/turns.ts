@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { linesOf } from '@synod/files';
+import { linesOf } from '@synod/files/internal';
 import * as v from 'valibot';
 
 const moment = v.strictObject({ token: v.number(), at: v.number() });

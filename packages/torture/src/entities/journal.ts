@@ -1,4 +1,4 @@
-import { seedFrom } from '@synod/protocol';
+import { seedFrom } from '@synod/protocol/internal';
 
 export const OPENING_BALANCE = 1_000;
 

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
-import { type KvBackup, readKvBackup, shardsOfKeys } from '@synod/kv';
+import { readKvBackup, shardsOfKeys } from '@synod/kv';
+import type { KvBackup } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
 import { sleep } from '../nemesis.ts';
 import { ignoreStoreError, TRACKED_PREFIX, TrackedClient, type TrackedContext } from './client.ts';

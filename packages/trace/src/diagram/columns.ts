@@ -1,4 +1,5 @@
-import { type Address, actorOf, nodeOf, truncateText } from '@synod/protocol';
+import { type Address, actorOf, nodeOf } from '@synod/protocol';
+import { truncateText } from '@synod/protocol/internal';
 
 /** The positions and names of a diagram's columns. */
 export interface DiagramColumns {

@@ -1,4 +1,5 @@
-import { describeEvent, describeFault, describeState, formatCompact, nodeOf, type TraceRecord } from '@synod/protocol';
+import { describeFault, nodeOf, type TraceRecord } from '@synod/protocol';
+import { describeEvent, describeState, formatCompact } from '@synod/protocol/internal';
 
 /** The kind of a piece of the diagram, by which `paint` chooses its colour. */
 export type DiagramColourRole =

@@ -1,4 +1,5 @@
-import { SynodError, type TraceHeader, type TraceRecord } from '@synod/protocol';
+import { SynodError, type TraceRecord } from '@synod/protocol';
+import type { TraceHeader } from '@synod/protocol/internal';
 import { DiagramLine, type DiagramPainter } from './canvas.ts';
 import { columnsOf, type DiagramColumns } from './columns.ts';
 import { RowRenderer } from './drawing.ts';

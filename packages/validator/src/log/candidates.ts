@@ -1,4 +1,5 @@
-import { isSynodError, plainJson } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
+import { plainJson } from '@synod/protocol/internal';
 import {
   type AnyEvent,
   type Payloads,
@@ -6,7 +7,7 @@ import {
   type SubjectState,
   stimulusOf,
   type TestSubject,
-} from '@synod/testgen';
+} from '@synod/testgen/internal';
 import { matchesState } from 'xstate';
 import { sameJson } from '../same.ts';
 import type { Observation } from './observation.ts';

@@ -1,8 +1,28 @@
-import type { InferredEvent } from './log-validator.ts';
-import { rejectUnfilledPlaceholders } from './mapping.ts';
+// Released names of `synod/validator/log` that are not public. They keep working for existing programs.
 
-/** @deprecated Use `InferredEvent`. */
-export type Inferred = InferredEvent;
-
-/** @deprecated Use `rejectUnfilledPlaceholders`. */
-export const refuseUnfilled = rejectUnfilledPlaceholders;
+export type {
+  /** @deprecated Internal. */
+  InferBounds,
+} from './candidates.ts';
+export type {
+  /** @deprecated Internal. */
+  InferredEvent,
+  /** @deprecated Internal. */
+  InferredEvent as Inferred,
+  /** @deprecated Internal. */
+  LogMisfit,
+} from './log-validator.ts';
+export {
+  /** @deprecated Internal. */
+  type DataMapping,
+  /** @deprecated Internal. */
+  type RuleUse,
+  /** @deprecated Internal. */
+  rejectUnfilledPlaceholders,
+  /** @deprecated Internal. */
+  rejectUnfilledPlaceholders as refuseUnfilled,
+} from './mapping.ts';
+export type {
+  /** @deprecated Internal. */
+  Observation,
+} from './observation.ts';

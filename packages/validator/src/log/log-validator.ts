@@ -1,5 +1,6 @@
-import { type Chart, plainJson } from '@synod/protocol';
-import { describeStimulus, type Payloads, type SubjectState, type TestSubject } from '@synod/testgen';
+import type { Chart } from '@synod/protocol';
+import { plainJson } from '@synod/protocol/internal';
+import { describeStimulus, type Payloads, type SubjectState, type TestSubject } from '@synod/testgen/internal';
 import type { AllowedSteps } from '../misfit.ts';
 import { allowedStepsIn } from '../replay/allowed.ts';
 import { shortValueText } from '../same.ts';

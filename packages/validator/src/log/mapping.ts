@@ -1,4 +1,4 @@
-import { describeIssues } from '@synod/protocol';
+import { describeIssues } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { LogVerdict } from './log-validator.ts';
 import type { Observation } from './observation.ts';

@@ -1,4 +1,4 @@
-import type { AnyEvent, Stimulus } from '@synod/testgen';
+import type { AnyEvent, Stimulus } from '@synod/testgen/internal';
 
 /** The information that one log line gives about a machine. All fields are optional. */
 export interface Observation {

@@ -1,13 +1,11 @@
+import { type Address, receivedAt, withSender } from '@synod/protocol';
 import {
   type ActorOutput,
-  type Address,
   describeError,
   type HostStep,
-  receivedAt,
   type TransitionRef,
   toTimedEvent,
-  withSender,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { type MisfitCode, Mismatch, type MismatchFacts } from '../misfit.ts';
 import { shortValueText } from '../same.ts';

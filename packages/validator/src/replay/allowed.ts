@@ -1,4 +1,5 @@
-import { type Chart, type ChartState, chartOf, type Protocol } from '@synod/protocol';
+import { type Chart, chartOf, type Protocol } from '@synod/protocol';
+import type { ChartState } from '@synod/protocol/internal';
 import type { StateValue } from 'xstate';
 import type { AllowedSteps, AllowedTransition } from '../misfit.ts';
 

@@ -1,4 +1,5 @@
-import { canonical, type HostValues, type Protocol, plainJson, withHostValues } from '@synod/protocol';
+import type { HostValues, Protocol } from '@synod/protocol';
+import { canonical, plainJson, withHostValues } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { MisfitCode } from '../misfit.ts';
 import { jsonDifference, sameJson, shortValueText } from '../same.ts';

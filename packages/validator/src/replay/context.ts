@@ -1,4 +1,5 @@
-import { type Protocol, Stepper, type TraceLimits } from '@synod/protocol';
+import type { Protocol } from '@synod/protocol';
+import { Stepper, type TraceLimits } from '@synod/protocol/internal';
 import { ProtocolChart } from './allowed.ts';
 import type { TransportGuarantees } from './messages.ts';
 

@@ -1,4 +1,5 @@
-import { type Address, type Protocol, plainJson, toReceivedEvent, validateMessage } from '@synod/protocol';
+import type { Address, Protocol } from '@synod/protocol';
+import { plainJson, toReceivedEvent, validateMessage } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { Mismatch } from '../misfit.ts';
 import { sameJson } from '../same.ts';

@@ -1,4 +1,5 @@
-import type { TraceRecord, VectorTimestamp } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import type { VectorTimestamp } from '@synod/protocol/internal';
 import { Mismatch } from '../misfit.ts';
 import { shortValueText } from '../same.ts';
 

@@ -1,13 +1,13 @@
+import type { Address } from '@synod/protocol';
 import {
   type ActorOutput,
-  type Address,
   applyDurable,
   type DurableChange,
   type DurableState,
   durableRecord,
   isSentBeforeDurable,
   plainJson,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import { Mismatch } from '../misfit.ts';
 import { jsonDifference, sameJson, shortValueText } from '../same.ts';
 import type { TraceRecordOf } from './records.ts';

@@ -1,11 +1,5 @@
-import {
-  type DurableState,
-  describeError,
-  type HostStep,
-  inputFromTrace,
-  plainJson,
-  SynodError,
-} from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { type DurableState, describeError, type HostStep, inputFromTrace, plainJson } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import { Mismatch } from '../misfit.ts';
 import { jsonDifference, shortValueText } from '../same.ts';

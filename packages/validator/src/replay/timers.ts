@@ -1,4 +1,5 @@
-import type { Address, TimerEffect } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import type { TimerEffect } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { Mismatch } from '../misfit.ts';
 

@@ -1,4 +1,5 @@
-import { canonical, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { Validator } from '../validator.ts';
 import type { TraceVerdict, ValidationSummary, ValidationTarget, ValidatorOptions } from '../verdict.ts';
 import { mergeTraces, type TraceReader } from './read.ts';

@@ -1,5 +1,6 @@
-import { isSynodError, SynodError, type TraceHeader, type VectorTimestamp } from '@synod/protocol';
-import { decodeTraceLine, formatOf } from '@synod/trace';
+import { isSynodError, SynodError } from '@synod/protocol';
+import type { TraceHeader, VectorTimestamp } from '@synod/protocol/internal';
+import { decodeTraceLine, formatOf } from '@synod/trace/internal';
 import { type RestoredRecord, restoreRecordValues } from './restore.ts';
 
 /** A trace file or stream. */

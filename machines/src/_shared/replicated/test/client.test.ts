@@ -1,4 +1,4 @@
-import { createEngine, type Effect, step, toReceivedEvent } from '@synod/protocol';
+import { createEngine, type Effect, step, toReceivedEvent } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { client } from '../client.ts';

@@ -1,4 +1,5 @@
-import { applyDurable, type DurableState, durableChanges, type Sequence } from '@synod/protocol';
+import type { Sequence } from '@synod/protocol';
+import { applyDurable, type DurableState, durableChanges } from '@synod/protocol/internal';
 import { expect, it } from 'vitest';
 import { putRow, type StoreRow, tableFromJournal } from '../table.ts';
 

@@ -6,8 +6,8 @@ import {
   generateTests,
   loadTypes,
   play,
-  StepFailed,
 } from '@synod/testgen';
+import { StepFailed } from '@synod/testgen/internal';
 import { median } from 'simple-statistics';
 import { markdownTable } from '../../kv/report.ts';
 import { testWithFastCheck } from './fast-check.ts';

@@ -1,7 +1,9 @@
-import { describeError, isSynodError, type RandomStream, upTo } from '@synod/protocol';
+import { isSynodError, upTo } from '@synod/protocol';
+import { describeError, type RandomStream } from '@synod/protocol/internal';
 import type { Clock, System } from '@synod/runtime';
 import { createMachine } from 'xstate';
-import type { Coordination, Leadership } from '../../../src/coordination/index.ts';
+import type { Coordination } from '../../../src/coordination/coordinate.ts';
+import type { Leadership } from '../../../src/coordination/elections.ts';
 import type { CoordinationOracle, NodeIncarnation } from './oracle.ts';
 import { type CoordinationScenario, FAULTS_MS } from './plan.ts';
 

@@ -1,4 +1,5 @@
-import { describeError, type Envelope, nodeOf, type RandomStream, streamOf } from '@synod/protocol';
+import { type Envelope, nodeOf } from '@synod/protocol';
+import { describeError, type RandomStream, streamOf } from '@synod/protocol/internal';
 import {
   createMemoryNetwork,
   createMemoryStorage,
@@ -8,7 +9,7 @@ import {
   type System,
 } from '@synod/runtime';
 import { VirtualProcess } from '@synod/test-support/simulation/process';
-import { type Coordination, coordinate } from '../../../src/coordination/index.ts';
+import { type Coordination, coordinate } from '../../../src/coordination/coordinate.ts';
 import { RandomCallers } from './app.ts';
 import { CoordinationOracle, type NodeIncarnation } from './oracle.ts';
 import { type CoordinationScenario, drawOptions, drawPlan, FAULTS_MS, type Fault } from './plan.ts';

@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 import type { Incarnation, SimulatedWorld } from '../world.ts';
 import type { JournalHooks } from './machine.ts';
 import { JournalOracle } from './oracle.ts';

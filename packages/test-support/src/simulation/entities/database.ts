@@ -1,5 +1,5 @@
 import type { DueRow, EntityRow, EntityStore, EntityTable, EntityWrite } from '@synod/entities';
-import { emptyOwnershipTable, type OwnershipTable, updateOwnership } from '@synod/machines/shard-ownership';
+import { emptyOwnershipTable, type OwnershipTable, updateOwnership } from '@synod/machines/internal/shard-ownership';
 import type { VirtualProcess } from '../process.ts';
 import type { SimulatedWorld } from '../world.ts';
 

@@ -1,6 +1,6 @@
 import { type Entities, type Entity, type EntityStore, entities } from '@synod/entities';
 import { replicatedStore } from '@synod/entities/replicated';
-import type { RandomStream } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 import type { LogEntry } from '@synod/runtime';
 import { localStore } from '../../../../entities/src/stores/local.ts';
 import type { Incarnation, SimulatedWorld, Stop } from '../world.ts';

@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 import { injectNodeFault, type Repair } from '../faults.ts';
 import { STOPS } from '../world.ts';
 import type { Fleet } from './fleet.ts';

@@ -4,7 +4,7 @@ import {
   functionsOn,
   type MachineFunction,
   machineAndDescendants,
-} from '@synod/protocol';
+} from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../../memoize.ts';
 import { collectionKeys, contextLookup } from '../lookup.ts';

@@ -1,4 +1,4 @@
-import { contextFactoryOf, functionsOf, machineAndDescendants } from '@synod/protocol';
+import { contextFactoryOf, functionsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
 import { onlyMutatesContext } from '../../in-place/writes.ts';

@@ -1,5 +1,6 @@
 import type { StandardJSONSchemaV1, StandardSchemaV1 } from '@standard-schema/spec';
-import { describeError, describeIssues, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
+import { describeError, describeIssues } from '@synod/protocol/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 import type fc from 'fast-check';
 import { CUSTOM_TYPE_KEYWORD, type JsonSchema, jsonSchemaArbitrary } from './json-schema.ts';

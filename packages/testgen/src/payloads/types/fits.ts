@@ -1,4 +1,4 @@
-import { ActorStandIn } from '@synod/statechart';
+import { ActorStandIn } from '@synod/statechart/internal';
 import type { TypeShape } from './shape.ts';
 
 /** Whether a value matches a type. Extra fields are rejected. */

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { referenceOf } from '@synod/files/modules';
-import { describeError } from '@synod/protocol';
+import { referenceOf } from '@synod/files/internal/modules';
+import { describeError } from '@synod/protocol/internal';
 import type { Checker, Program, Type } from 'typescript/sync';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../infer/used.ts';

@@ -1,5 +1,5 @@
-import { isPlainObject } from '@synod/protocol';
-import { ActorStandIn } from '@synod/statechart';
+import { isPlainObject } from '@synod/protocol/internal';
+import { ActorStandIn } from '@synod/statechart/internal';
 import { returns } from '../../write/returns.ts';
 import { defaultFieldValues } from '../defaults.ts';
 import { lastFieldName } from '../names.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol';
+import { isPlainObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { composePayload } from '../compose.ts';
 import { distinctByValue, structuralKey } from '../identity.ts';

@@ -1,4 +1,4 @@
-import { ActorStandIn } from '@synod/statechart';
+import { ActorStandIn } from '@synod/statechart/internal';
 import { isStub, returns, type StubCalls } from '../../write/returns.ts';
 import { matchesType } from './fits.ts';
 import { fillUnknownParts, interleaveLists, samplesOfType } from './samples.ts';

@@ -1,4 +1,4 @@
-import { functionsOf, type MachineFunction, machineAndDescendants } from '@synod/protocol';
+import { functionsOf, type MachineFunction, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { mayMutate, onlyMutatesContext } from '../../in-place/writes.ts';
 import {

@@ -1,4 +1,5 @@
-// Decodes text files in any supported encoding. This entry has no Node code, so that the inspector's page can use it.
+// For Synod's other packages. This entry is not published.
+
 export { type FileFormat, formatOf } from './formats.ts';
 export { type JsonFault, jsonFault, parseJson } from './json.ts';
 export { exceededJsonLimit, FILE_LIMITS, type FileLimit, JSON_DEPTHS } from './limits.ts';

@@ -1,4 +1,5 @@
-// Reads and writes files, with coded errors.
+// For Synod's other packages. This entry is not published.
+
 export { isSystemError, unreadable, unwritable, writeText } from './files.ts';
 export { linesOf } from './lines.ts';
 export { inFile, readJson, readText } from './read.ts';

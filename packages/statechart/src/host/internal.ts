@@ -1,10 +1,9 @@
-// Functions that run, store and restore an app's machine. Apps use them through `synod/runtime`.
+// For Synod's other packages. This entry is not published.
 
 export { isMadeOfRules } from '../live/needs-actor.ts';
 export { defineHidden } from '../sender.ts';
 export type { ActorHost } from './actor-host.ts';
 export { StorageDecoder } from './decoder.ts';
-export * from './deprecated.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { HostedActor } from './hosted-actor.ts';
@@ -12,7 +11,7 @@ export { DELIVER, hasEffects } from './internals.ts';
 export { checkVersions, leafPathsOf, type Migration, type Versions } from './migration.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export type { ActorRecord } from './record.ts';
-export { type RestoreResult, restoreActor } from './restore.ts';
+export { restoreActor } from './restore.ts';
 export { type ActorTree, saveActor } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';

@@ -1,4 +1,4 @@
-// Metrics and tracing code that the store and the entities share. Apps do not need it.
+// For Synod's other packages. This entry is not published.
 
 export { BucketHistogram, DurationHistogram } from './histogram.ts';
 export { METRICS_TYPE, type MetricSample, MetricsRegistry, type ScrapedMetric } from './registry.ts';

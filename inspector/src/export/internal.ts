@@ -1,0 +1,4 @@
+// For Synod's other packages. This entry is not published.
+
+export type { ChartInTrace } from './chart-in.ts';
+export type { Records, TracePosition } from './records.ts';

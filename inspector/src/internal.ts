@@ -1,0 +1,26 @@
+// For Synod's other packages. This entry is not published.
+
+export { valuesReadBy } from './apps/guard-reads.ts';
+export { recordApp } from './apps/offline.ts';
+export type { NarratedStory, StoryLine } from './pure/narrator/text.ts';
+export { skewSchema } from './pure/system/control-frame.ts';
+export type { FaultState, NodeClockSkew, PartitionGroups } from './pure/system/controls.ts';
+export type { LabChoicePoint, LabGraph } from './pure/system/lab.ts';
+export { NODE_GONE } from './pure/system/state.ts';
+export {
+  type ClientHistory,
+  type ClientOperation,
+  type ComparedValue,
+  type DecidingStep,
+  type DescribedFact,
+  type Diagnosis,
+  type JudgedProperty,
+  type MutatedStep,
+  mainViolation,
+  type RecordRange,
+  type Verdicts,
+} from './pure/system/verdicts.ts';
+export type { Permission } from './server/access.ts';
+export type { Controls } from './server/controls.ts';
+export type { ContinueOptions, Lab, LabRun } from './server/lab.ts';
+export type { Recording } from './server/recording.ts';

@@ -1,0 +1,16 @@
+// For Synod's other packages. This entry is not published.
+
+export {
+  applyCommand,
+  type ClientReplies,
+  type ClientRequests,
+  firstStatePart,
+  type RegisterClient,
+  sizeOf,
+} from '../_shared/replicated/index.ts';
+export type { RaftDurableState } from './context.ts';
+export { type FoundingState, foundingState, survivingState } from './founding.ts';
+export { raftMachine } from './machine.ts';
+export type { Entry, RaftMessage, ReadRequest } from './messages.ts';
+export type { AppliedEntry, RaftEmitted } from './rules.ts';
+export { raftProperties } from './verify/properties.ts';

@@ -1,0 +1,6 @@
+// For Synod's other packages. This entry is not published.
+
+export type { KeyAccess } from './accesses.ts';
+export { CONSISTENCY_LEVELS, type ConsistencyLevel, type ConsistencyVerdicts } from './consistency.ts';
+export type { Linearization } from './linearize.ts';
+export { describeOperation } from './operations.ts';

@@ -1,0 +1,6 @@
+// For Synod's other packages. This entry is not published.
+
+export type { ModelRun } from './browse.ts';
+export { type ActorStep, type ExploredRun, Explorer, type RunStep } from './explore.ts';
+export type { CheckProgress } from './options.ts';
+export { ASSERTIONS, type PropertyResult } from './result.ts';

@@ -1,1 +1,0 @@
-export { type Compiled, compile, compileLogic } from '@synod/statechart';

@@ -1,0 +1,6 @@
+// Released names of `synod/entities` that are not public. They keep working for existing programs.
+
+export {
+  /** @deprecated Internal. */
+  MAX_ROW_BYTES,
+} from './store.ts';

@@ -1,0 +1,159 @@
+// For Synod's other packages. This entry is not published.
+
+export { compile, createEngine, type Effect, type Engine, engineFor, type Step, step } from '@synod/statechart';
+export {
+  type ActorTreeState,
+  AssertionError,
+  activeStates,
+  assignmentOf,
+  type CallView,
+  type ChartState,
+  type ChartTransition,
+  contextFactoryOf,
+  createPureMachine,
+  describeError,
+  evaluatorsOn,
+  fitsDescriptor,
+  functionsOf,
+  functionsOn,
+  type GuardExplainer,
+  type GuardOutcome,
+  type GuardOutcomeListener,
+  guardConditions,
+  inputForTrace,
+  inputFromTrace,
+  inVirtualTime,
+  invocationsOf,
+  isMachine,
+  isRunning,
+  type LogView,
+  liveActorReasonOf,
+  loadInVirtualTime,
+  logicKindOf,
+  type MachineEvaluator,
+  type MachineFunction,
+  type MachineTransform,
+  machineAndDescendants,
+  mapGuardConditions,
+  mayNeedActor,
+  type PartConfig,
+  type ProtocolView,
+  type PureActorRef,
+  type PureActorState,
+  type PureStepInput,
+  type PureStepResult,
+  type QuorumView,
+  type RequestView,
+  rebuildMachine,
+  type StoredActor,
+  type StoredTimer,
+  seedFrom,
+  snapshotOf,
+  supplyActors,
+  type TakenTransitions,
+  type TransitionConfig,
+  type TransitionLocation,
+  type TransitionRef,
+  timersOf,
+  toEmitEffect,
+  VirtualEnvironment,
+  VirtualTimers,
+  withPatchedGlobals,
+  withTimerTimestamp,
+  withVirtualEnvironment,
+} from '@synod/statechart/internal';
+export {
+  durableRecord,
+  eventRecord,
+  spawnRecord,
+  stepRecord,
+  type TracedSnapshot as Seen,
+  type TracedSnapshot,
+} from './actor-records.ts';
+export { isActorName, isAddress, isName } from './address.ts';
+export { SequenceComparer } from './agreement.ts';
+export { describeEvent, describeState, formatCompact, truncateText } from './brief.ts';
+export { canonical } from './canonical.ts';
+export type { ExternalRequest } from './cluster.ts';
+export { type Equality, firstDifference } from './difference.ts';
+export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
+export { toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
+export { escapeLine, escapeText } from './escape.ts';
+export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
+export { redactRecord, withoutSecrets } from './hide-secrets.ts';
+export { LINEARIZABILITY } from './history.ts';
+export { impureProtocol, refuseImpure } from './impure.ts';
+export type {
+  FactChanged,
+  GossipRequest,
+  MemberChanged,
+  MemberHeard,
+  MemberStatus,
+  MembershipCalls,
+  MembershipEvent,
+  MembershipRefused,
+  MembershipRequest,
+  MemberView,
+  Metadata,
+  ServiceRecipe,
+} from './membership.ts';
+export { describeIssues, type MessageValidation, validateMessage } from './messages.ts';
+export {
+  addLinkFault,
+  affectsLink,
+  describeLinkFault,
+  hasNoEffect,
+  isPartitioned,
+  type LinkFault,
+  linkFaultSchema,
+  type NetworkFaults,
+  noNetworkFaults,
+} from './network-faults.ts';
+export { ActorObserver } from './observer/actor-observer.ts';
+export { changedFields } from './observer/changed-fields.ts';
+export {
+  type ActorLike,
+  asInspectionEvent,
+  type SnapshotLike,
+  type XStateInspectionEvent,
+} from './observer/inspection.ts';
+export { ActorAddresses, asName, isGeneratedId } from './observer/names.ts';
+export {
+  describeLogic,
+  describeLogicAs,
+  type LogicDescription,
+  preferredActorName,
+  ReportedGuards,
+} from './observer/observed.ts';
+export { isStatusChart, statusChart, statusTransitions } from './observer/status-chart.ts';
+export { isObject, isPlain, isPlainObject } from './plain.ts';
+export { plainJson, SECRET_PLACEHOLDER, type TraceLimits } from './plain-json.ts';
+export {
+  type EvidenceFact,
+  type EvidenceWait,
+  type NetworkView,
+  type StateProperty,
+  type StepProperty,
+  viewOf,
+} from './property.ts';
+export { isProtocol } from './protocol.ts';
+export { RandomStream, seedOf, streamOf } from './random-stream.ts';
+export { perform } from './released.ts';
+export { areThereSecrets } from './secret-marks.ts';
+export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
+export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';
+export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';
+export { type ActorOutput, type HostStep, isSentBeforeDurable, Stepper, type TimerEffect } from './stepper.ts';
+export { type HostValueSource, seededEntropy, withHostValues } from './supplies.ts';
+export { type DropReason, TRACE_VERSION, type TraceBase, type TraceEvent, type TraceHeader } from './trace.ts';
+export type { ActionTarget, GuardRead, MachineExport, NamedAction, SourcePosition, TracedGuard } from './trace-app.ts';
+export type { TypeNote } from './trace-exact.ts';
+export {
+  type FaultEvent,
+  faultBegins,
+  faultEnds,
+  faultEventSchema,
+  isLinkFault,
+  type TraceFault,
+} from './trace-fault.ts';
+export { type RecordedLine, recordingHeader, traceHeader, traceRecordSchema, VIEWER_LIMITS } from './trace-json.ts';

@@ -1,4 +1,0 @@
-import type { LeaderJob } from './elections.ts';
-
-/** @deprecated Use `LeaderJob`. */
-export type Job<T> = LeaderJob<T>;

@@ -1,0 +1,83 @@
+// For Synod's other packages. This entry is not published.
+
+export { activeStates } from './active-states.ts';
+export {
+  ActorStandIn,
+  isProcessingEvents,
+  nameUnnamed,
+  PARENT,
+  ParentStandIn,
+  parentOf,
+  pathOf,
+  setParentStandIn,
+} from './actor.ts';
+export { filterActorActions, relayFunctionOf } from './actor-hooks.ts';
+export { EndlessDraws, VirtualEnvironment } from './ambient/environment.ts';
+export {
+  inVirtualTime,
+  loadInVirtualTime,
+  withPatchedGlobals,
+  withRealEnvironment,
+  withVirtualEnvironment,
+} from './ambient/within.ts';
+export { AssertionError, assert } from './assert.ts';
+export {
+  type Chart,
+  type ChartState,
+  type ChartTransition,
+  chartOf,
+  type TransitionRef,
+  transitionRefs,
+} from './chart.ts';
+export type { Compiled } from './compile/compile.ts';
+export { type SendEvent, toEmitEffect } from './effects.ts';
+export { describeError, isSynodError, SynodError } from './errors.ts';
+export { effectOf, type RunningTimer, timersOf, transitionsOf } from './inspection.ts';
+export { type LiveActorReason, liveActorReasonOf, mayNeedActor } from './live/needs-actor.ts';
+export type { StoredActor, StoredTimer } from './live/stored-actor.ts';
+export type { Address, Message } from './message.ts';
+export { guardConditions, guardNamesOf } from './open/conditions.ts';
+export {
+  assignmentOf,
+  contextFactoryOf,
+  enqueueCallbackOf,
+  evaluatorsOn,
+  fitsDescriptor,
+  functionsOf,
+  functionsOn,
+  invocationsOf,
+  isMachine,
+  type MachineEvaluator,
+  type MachineFunction,
+  machineAndDescendants,
+} from './open/functions.ts';
+export { GuardReplay } from './open/guard-replay.ts';
+export type { GuardExplainer, GuardOutcome, GuardOutcomeListener } from './open/guards.ts';
+export { withTimerTimestamp } from './open/hosted.ts';
+export { logicKindOf } from './open/logic.ts';
+export { mapGuardConditions } from './open/map-conditions.ts';
+export { MissingImplementation, supplyActors } from './open/missing.ts';
+export { createPureMachine, type PureMachine, snapshotOf } from './open/open-machine.ts';
+export {
+  type ActorTreeState,
+  isRunning,
+  type PureActorRef,
+  type PureActorState,
+  type PureStepInput,
+  type PureStepResult,
+  type WholeAppOptions,
+} from './open/open-world.ts';
+export {
+  type MachineTransform,
+  type PartConfig,
+  rebuildMachine,
+  type TransitionConfig,
+  type TransitionLocation,
+} from './open/rebuild.ts';
+export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryView } from './protocol-view.ts';
+export { nextRandom, type RandomState, seedFrom } from './random.ts';
+export { applyRuleEffects, type Effects, rulesFor } from './rules.ts';
+export { inputForTrace, inputFromTrace, receivedAt, senderOf, withSender } from './sender.ts';
+export type { TakenTransitions } from './step.ts';
+export { VirtualTimers } from './virtual-timers.ts';
+export { withExecutor } from './with-executor.ts';

@@ -1,0 +1,14 @@
+// For Synod's other packages. This entry is not published.
+
+export type { FaultyStorage, StorageFaults } from './faults/faulty-storage.ts';
+export type { FaultyTransport } from './faults/faulty-transport.ts';
+export type { Skew, SkewedClock } from './faults/skewed-clock.ts';
+export type { SpanOfStep, Spans } from './instruments.ts';
+export { unpackText } from './msgpack-text.ts';
+export type { MemoryStorage } from './storage/memory.ts';
+export type { StorageCondition, TableChange, TableReader } from './storage/storage.ts';
+export type { NodeIdentity } from './transport/identify.ts';
+export type { MemoryNetworkOptions } from './transport/memory.ts';
+export { checkSerialisable } from './transport/serialisable.ts';
+export type { TransportStats } from './transport/stats.ts';
+export type { EventOf, SpawnArguments } from './typing.ts';
