@@ -132,7 +132,7 @@ module.exports = {
       name: 'no-compatibility-files',
       comment: "deprecated names are for users' programs; an entry re-exports them, and nothing imports them",
       severity: 'error',
-      from: { pathNot: '/fixtures/released/|/src/(.*/)?(index|portable|browser|publisher|deprecated)[.]ts$' },
+      from: { pathNot: '/fixtures/released/|/(index|portable|browser|publisher|deprecated)[.]ts$' },
       to: { path: 'deprecated[.]ts$' },
     },
     {

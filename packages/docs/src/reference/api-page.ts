@@ -9,11 +9,12 @@ import {
   type SomeType,
 } from 'typedoc';
 import { escapeMarkdown } from '../markdown.ts';
+import { slugOf } from './api-names.ts';
 
 // typedoc-plugin-markdown writes each inferred type in full, and that of one XState machine fills many screens.
 const LONGEST_TYPE = 400;
 
-export const apiFileOf = (name: string): string => `${name.replace('synod/', '').replaceAll('/', '-')}.md`;
+export const apiFileOf = (name: string): string => `${slugOf(name)}.md`;
 
 const GROUPS = [
   ['Functions', ReflectionKind.Function],
@@ -27,6 +28,7 @@ export function modulePage(
   name: string,
   module: DeclarationReflection,
   modules: ReadonlyMap<Reflection, string>,
+  example: string,
 ): string {
   const siteUrlOf = (target: Reflection): string | undefined => {
     const home = target.parent && modules.get(target.parent);
@@ -41,7 +43,7 @@ export function modulePage(
       );
     return entries.length === 0 ? [] : [`## ${title}`, ...entries];
   });
-  return [`# ${name}`, ...sections].join('\n\n');
+  return [`# ${name}`, '## Example', example, ...sections].join('\n\n');
 }
 
 const targetOf = (each: DeclarationReflection) =>

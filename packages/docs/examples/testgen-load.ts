@@ -1,0 +1,4 @@
+import { loadMachine } from '@synod/testgen/load';
+
+const { machine } = await loadMachine(new URL('./checkout.ts#checkoutMachine', import.meta.url));
+console.log(machine.id);

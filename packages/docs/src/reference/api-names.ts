@@ -1,0 +1,22 @@
+import { read } from '../pages.ts';
+import { DOCS } from '../paths.ts';
+
+/** The public or the deprecated names of each import path that has some, from the API report. */
+export function namesByImport(which: 'public' | 'deprecated'): Map<string, string[]> {
+  const found = new Map<string, string[]>();
+  const lines = read(`${DOCS}/api-report/names.txt`).matchAll(/^(synod[\w/-]*) \w+ ([^#\n]+)(# deprecated$)?/gm);
+  for (const [, path = '', names = '', mark] of lines)
+    if (which === (mark ? 'deprecated' : 'public'))
+      found.set(path, [...new Set([...(found.get(path) ?? []), ...(names.match(/[a-z]\w*/gi) ?? [])])]);
+  return found;
+}
+
+/** Replaces the workspace's import paths with those of the installed package. */
+export const withInstalledImports = (code: string): string =>
+  code
+    .replaceAll("'@synod/protocol'", "'synod'")
+    .replaceAll("'@synod/inspector/vite'", "'synod/vite'")
+    .replaceAll("'@synod/", "'synod/");
+
+/** The name of an import path's page and example, without an extension. */
+export const slugOf = (path: string): string => path.replace('synod/', '').replaceAll('/', '-');
