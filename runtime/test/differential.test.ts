@@ -1,4 +1,5 @@
-import { activeStates, mayNeedActor, streamOf, VirtualTimers } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
+import { activeStates, mayNeedActor, VirtualTimers } from '@synod/protocol/internal';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyActorRef, type AnyMachineSnapshot, createActor } from 'xstate';
 import { type Actor, createMemoryStorage, createSystem, createVirtualClock, type System } from '../src/index.ts';

@@ -1,4 +1,4 @@
-import { streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
 import * as xstate from 'xstate';
 
 // Random machines for the differential test.

@@ -48,12 +48,13 @@ export type {
 } from './resource.ts';
 export {
   /** @deprecated Internal. */
+  resourceManager,
+  /** @deprecated Internal. */
+  transactionManager,
+} from './verify/gray-lamport.ts';
+export {
+  /** @deprecated Internal. */
   blocked,
   /** @deprecated Internal. */
   commitProperties,
 } from './verify/properties.ts';
-export { 
-/** @deprecated Internal. */
-resourceManager, 
-/** @deprecated Internal. */
-transactionManager } from './verify/gray-lamport.ts';

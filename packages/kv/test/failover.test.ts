@@ -1,5 +1,5 @@
 import type { SynodError } from '@synod/protocol';
-import { streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
 import { few } from '@synod/test-support/few';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createKvClient } from '../src/index.ts';

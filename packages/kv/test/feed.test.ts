@@ -1,4 +1,4 @@
-import { streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import type { KvFilter } from '../src/changes.ts';
 import { ChangeFeed, type FeedReader } from '../src/watch/feed.ts';

@@ -314,14 +314,14 @@ export {
 export {
   /** @deprecated Internal. */
   isProtocol,
+  /** @deprecated Internal. */
+  type ProtocolDefinition,
 } from './protocol.ts';
 export {
   /** @deprecated Internal. */
   RandomStream,
   /** @deprecated Internal. */
   seedOf,
-  /** @deprecated Internal. */
-  streamOf,
 } from './random-stream.ts';
 export {
   /** @deprecated Internal. */

@@ -137,7 +137,7 @@ export {
   viewOf,
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
-export { RandomStream, seedOf, streamOf } from './random-stream.ts';
+export { RandomStream, seedOf } from './random-stream.ts';
 export { perform } from './released.ts';
 export { areThereSecrets } from './secret-marks.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';

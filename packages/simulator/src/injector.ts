@@ -1,11 +1,5 @@
-import { type Address, nodeOf, type SimulationConfiguration } from '@synod/protocol';
-import {
-  type DurableState,
-  type RandomStream,
-  streamOf,
-  type TraceFault,
-  toTimedEvent,
-} from '@synod/protocol/internal';
+import { type Address, nodeOf, type SimulationConfiguration, streamOf } from '@synod/protocol';
+import { type DurableState, type RandomStream, type TraceFault, toTimedEvent } from '@synod/protocol/internal';
 import type { SimActor } from './actor.ts';
 import type { SimCluster } from './cluster.ts';
 import type { DiskImage } from './disk.ts';

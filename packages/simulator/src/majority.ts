@@ -1,5 +1,5 @@
-import { type NodeView, upTo } from '@synod/protocol';
-import { type MajorityProgress, type RandomStream, seedOf, streamOf } from '@synod/protocol/internal';
+import { type NodeView, streamOf, upTo } from '@synod/protocol';
+import { type MajorityProgress, type RandomStream, seedOf } from '@synod/protocol/internal';
 import { SimCluster, type SimClusterOptions } from './cluster.ts';
 import { PropertyMonitor } from './monitor.ts';
 import type { SimNode } from './node.ts';

@@ -1,4 +1,5 @@
-import { type DurableChange, streamOf, toTimedEvent } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
+import { type DurableChange, toTimedEvent } from '@synod/protocol/internal';
 import type { SimActor } from './actor.ts';
 import { NodeClock } from './clock.ts';
 import { type DiskImage, type DiskOptions, SimDisk } from './disk.ts';

@@ -1,4 +1,5 @@
-import { type Simulation, streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import type { SimConditions } from './conditions.ts';
 import type { FaultName } from './faults.ts';
 import type { FaultPace } from './nemesis.ts';

@@ -1,5 +1,5 @@
-import { defineProtocol, type Protocol, rulesFor } from '@synod/protocol';
-import { type DurableChange, streamOf } from '@synod/protocol/internal';
+import { defineProtocol, type Protocol, rulesFor, streamOf } from '@synod/protocol';
+import type { DurableChange } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';

@@ -1,4 +1,4 @@
-import { streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { EventQueue, ScheduledEvent } from '../src/queue.ts';
 

@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { upTo } from '@synod/protocol';
-import { streamOf } from '@synod/protocol/internal';
+import { streamOf, upTo } from '@synod/protocol';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 import { createMemoryStorage, createSystem, createVirtualClock } from '../../src/index.ts';

@@ -1,11 +1,5 @@
-import { type Address, address, inRole, type Member, type NodeView, nodeOf, upTo } from '@synod/protocol';
-import {
-  type ExternalRequest,
-  type MajorityProgress,
-  type RandomStream,
-  type Simulation,
-  streamOf,
-} from '@synod/protocol/internal';
+import { type Address, address, inRole, type Member, type NodeView, nodeOf, streamOf, upTo } from '@synod/protocol';
+import type { ExternalRequest, MajorityProgress, RandomStream, Simulation } from '@synod/protocol/internal';
 import { keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';
 import { withRandomSettings } from '../../_shared/swarm/settings.ts';
 import type { RaftContext } from '../context.ts';

@@ -1,5 +1,5 @@
-import { type Address, address, upTo } from '@synod/protocol';
-import { type RandomStream, type Simulation, streamOf } from '@synod/protocol/internal';
+import { type Address, address, streamOf, upTo } from '@synod/protocol';
+import type { RandomStream, Simulation } from '@synod/protocol/internal';
 import { KEEP_MS, MAX_VOTE_RETRIES, RETRY_MS } from '../timing.ts';
 import { ALL_ENDED_GOAL, haveAllTransactionsEnded, oracles, reachedStates } from './oracles.ts';
 import type { ShardSettings, TransactionPart } from './shard-entry.ts';

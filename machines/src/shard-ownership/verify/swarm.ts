@@ -1,5 +1,5 @@
-import { address, upTo } from '@synod/protocol';
-import { type Simulation, streamOf } from '@synod/protocol/internal';
+import { address, streamOf, upTo } from '@synod/protocol';
+import type { Simulation } from '@synod/protocol/internal';
 import { withRandomSettings } from '../../_shared/swarm/settings.ts';
 import { instanceMembers, ownershipStoreMember } from './model.ts';
 import { isOwnershipSettled, ownershipSafety, ownershipStoreOf } from './properties.ts';

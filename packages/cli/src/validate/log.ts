@@ -7,8 +7,14 @@ import { usageError } from '@synod/terminal/options';
 import { countWithNoun, EXIT, formatCount, type Output, paint } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { loadExport, loadModule, referenceOf } from '@synod/testgen/internal';
-import { type DataMapping, type RuleUse, rejectUnfilledPlaceholders } from '@synod/validator/internal/log';
-import { type LogMapping, LogValidator, type LogVerdict, parseMapping } from '@synod/validator/log';
+import type { DataMapping, RuleUse } from '@synod/validator/internal/log';
+import {
+  type LogMapping,
+  LogValidator,
+  type LogVerdict,
+  parseMapping,
+  rejectUnfilledPlaceholders,
+} from '@synod/validator/log';
 import { loadMachineSource } from '../generate/source.ts';
 import { describeAllowedSteps, verdictHeadline } from './describe.ts';
 import { readLines } from './traces.ts';

@@ -57,7 +57,8 @@ export async function apiPages(): Promise<Map<string, string>> {
   const modules = new Map(project?.children?.map((module, at) => [module, names[at] ?? '']));
   if (modules.size !== names.length) throw new Error(`TypeDoc read ${modules.size} of ${names.length} imports`);
   const tested = snippets();
-  for (const [module, name] of modules) pages.set(`api/${apiFileOf(name)}`, modulePage(name, module, modules, exampleOf(name, tested)));
+  for (const [module, name] of modules)
+    pages.set(`api/${apiFileOf(name)}`, modulePage(name, module, modules, exampleOf(name, tested)));
   const list = names.map((name) => `- [\`${name}\`](api/${apiFileOf(name)})`);
   return pages.set('api.md', `${INTRODUCTION}\n${list.join('\n')}\n`);
 }

@@ -1,6 +1,5 @@
 import { serialize } from 'node:v8';
-import { type Sequence, SynodError } from '@synod/protocol';
-import { streamOf } from '@synod/protocol/internal';
+import { type Sequence, SynodError, streamOf } from '@synod/protocol';
 import { createVirtualClock, type StorageTable } from '@synod/runtime';
 import type { MemoryStorage } from '@synod/runtime/internal';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';

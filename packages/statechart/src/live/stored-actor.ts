@@ -47,7 +47,7 @@ function* treeOf(actor: AnyActorRef, path: readonly string[] = []): Generator<[A
 
 /**
  * Stores an actor with its descendants and timers.
- * @deprecated Kept for programs of 0.2.0. The runtime uses `saveActor` and `restoreActor` of `synod/statechart/host`.
+ * @deprecated Kept for programs of 0.2.0. The runtime uses `saveActor` and `restoreActor`.
  */
 export class ActorStore {
   readonly #root: AnyActorRef;

@@ -1,4 +1,5 @@
-import { type RandomStream, streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 import { minimiseSteps } from '../property/minimise.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';

@@ -1,4 +1,5 @@
-import { isPlainObject, type RandomStream, streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
+import { isPlainObject, type RandomStream } from '@synod/protocol/internal';
 import type { Stimulus } from '../test-case.ts';
 import { type ComparisonResult, type GuardComparison, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';

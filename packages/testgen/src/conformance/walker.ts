@@ -1,4 +1,5 @@
-import { type RandomStream, streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 import { memoizeWeak } from '../memoize.ts';
 import { stimulusKey } from '../search/stimuli.ts';
 import { ContinuationSource, withoutRefusals } from './continuations.ts';

@@ -1,6 +1,6 @@
 /** @module-tag exhaustive */
 
-import { streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { type AppProperty, createSubject, searchMachine } from '../../src/index.ts';

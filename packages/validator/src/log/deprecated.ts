@@ -17,9 +17,7 @@ export {
   type DataMapping,
   /** @deprecated Internal. */
   type RuleUse,
-  /** @deprecated Internal. */
-  rejectUnfilledPlaceholders,
-  /** @deprecated Internal. */
+  /** @deprecated Use `rejectUnfilledPlaceholders`. */
   rejectUnfilledPlaceholders as refuseUnfilled,
 } from './mapping.ts';
 export type {

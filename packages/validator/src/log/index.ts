@@ -1,4 +1,4 @@
 export * from './deprecated.ts';
 export { type LogOptions, LogValidator, type LogVerdict } from './log-validator.ts';
-export { parseMapping } from './mapping.ts';
+export { parseMapping, rejectUnfilledPlaceholders } from './mapping.ts';
 export type { LogMapping } from './observation.ts';

@@ -1,3 +1,3 @@
 // For Synod's other packages. This entry is not published.
 
-export { type DataMapping, type RuleUse, rejectUnfilledPlaceholders } from './mapping.ts';
+export type { DataMapping, RuleUse } from './mapping.ts';

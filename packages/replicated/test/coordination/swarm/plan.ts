@@ -1,5 +1,5 @@
-import { upTo } from '@synod/protocol';
-import { type RandomStream, streamOf } from '@synod/protocol/internal';
+import { streamOf, upTo } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 
 export const FAULTS = [
   'crash',

@@ -1,5 +1,5 @@
-import { type Envelope, nodeOf } from '@synod/protocol';
-import { describeError, type RandomStream, streamOf } from '@synod/protocol/internal';
+import { type Envelope, nodeOf, streamOf } from '@synod/protocol';
+import { describeError, type RandomStream } from '@synod/protocol/internal';
 import {
   createMemoryNetwork,
   createMemoryStorage,

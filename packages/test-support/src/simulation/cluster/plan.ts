@@ -1,7 +1,7 @@
 import type { RaftSettings } from '@synod/machines/raft';
 import type { SwimOptions } from '@synod/machines/swim';
-import { upTo } from '@synod/protocol';
-import { type RandomStream, streamOf } from '@synod/protocol/internal';
+import { streamOf, upTo } from '@synod/protocol';
+import type { RandomStream } from '@synod/protocol/internal';
 import type { ClusterSystemOptions, WebSocketTransportOptions } from '@synod/runtime';
 import type { LinkQuality } from '../link.ts';
 

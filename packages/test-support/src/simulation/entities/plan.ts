@@ -1,4 +1,4 @@
-import { streamOf } from '@synod/protocol/internal';
+import { streamOf } from '@synod/protocol';
 import type { LinkQuality } from '../link.ts';
 
 type Store = 'local' | 'replicated' | 'database';
