@@ -1,5 +1,5 @@
 import { specification } from '@synod/machines/raft';
 import { simulate } from '@synod/simulator/run';
 
-const { violation } = simulate(specification, { seed: 1 });
-console.log(violation ?? 'All properties hold.');
+const { violations } = simulate(specification, { seed: 1 });
+console.log(violations); // []

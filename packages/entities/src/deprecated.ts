@@ -1,6 +1,6 @@
 // Released names of `synod/entities` that are not public. They keep working for existing programs.
 
-export {
+export type {
   /** @deprecated Internal. */
   MAX_ROW_BYTES,
 } from './store.ts';

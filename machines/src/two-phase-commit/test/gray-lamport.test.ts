@@ -1,6 +1,6 @@
 import { check } from '@synod/checker';
-import { resourceManager, transactionManager } from '@synod/machines/two-phase-commit';
 import { describe, expect, it } from 'vitest';
+import { resourceManager, transactionManager } from '../verify/gray-lamport.ts';
 import { grayLamportModel } from '../verify/gray-lamport-model.ts';
 
 const roles = { transactionManager, resourceManager };

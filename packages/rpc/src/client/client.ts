@@ -12,6 +12,7 @@ import { dialSocket, type SocketPlatform, type TokenSource } from './dial-socket
 import { CallerPool, type CallerPoolOptions } from './importer.ts';
 import { stubOf } from './stubs.ts';
 
+/** The options of `connect` that work in both Node and browsers. */
 export interface PortableConnectOptions extends CallerPoolOptions {
   /** The token of a server that is reached by its URL. A function is asked again for each connection. */
   readonly token?: TokenSource;

@@ -5,6 +5,7 @@ import { spawnGateway } from '../links/gateway.ts';
 import { TO_SERVER_SCHEMAS, type TracedMessage } from '../wire.ts';
 import type { CalleeTable, CalleeTableOptions, ServerStats } from './exporter.ts';
 
+/** The options of `serve` that work in both Node and browsers. */
 export interface PortableServeOptions extends CalleeTableOptions {
   /** Accepts calls from all nodes that reach this system, as an actor with the name of the interface. */
   readonly system?: System;
