@@ -19,8 +19,8 @@ export const readsOwnPath = ({ code }) => /import\.meta\.(url|dirname|filename)/
  */
 const hasStatement = ({ code }) => /^(if|for|try) |^[\w.]+\(/m.test(code);
 
-/** The entries of one folder count as one. They list names of the same modules, and would only split their chunks. */
-const mainEntryOf = (id) => id.replace(/\/(internal|deprecated)\.ts$/, '/index.ts');
+/** An entry and its internal and deprecated lists count as one entry, so that they do not split its chunks. */
+const mainEntryOf = (id) => id.replace(/\/(internal|deprecated)\.ts$/, '/index.ts').replace(/-deprecated\.ts$/, '.ts');
 
 /** A plugin that reads the graph of modules, and `nameOf`, which then gives each module's chunk as a path without extension. */
 export function chunksOf({ entries, partOf, distPathOf }) {

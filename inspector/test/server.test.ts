@@ -1,5 +1,5 @@
-import { describeFault, isSynodError, type TraceRecord } from '@synod/protocol';
-import { traceHeader } from '@synod/protocol/internal';
+import { isSynodError, type TraceRecord } from '@synod/protocol';
+import { describeFault, traceHeader } from '@synod/protocol/internal';
 import {
   connectPage,
   connectPublisher,

@@ -1,5 +1,5 @@
-import { describeFault, SynodError, type TraceRecord } from '@synod/protocol';
-import { describeState, truncateText } from '@synod/protocol/internal';
+import { SynodError, type TraceRecord } from '@synod/protocol';
+import { describeFault, describeState, truncateText } from '@synod/protocol/internal';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';
 import { eventName, eventWithFields, lostMessageText } from './text.ts';
 

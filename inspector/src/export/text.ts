@@ -1,5 +1,5 @@
-import { describeFault, type TraceRecord } from '@synod/protocol';
-import { type ChartTransition, describeEvent, describeState } from '@synod/protocol/internal';
+import type { TraceRecord } from '@synod/protocol';
+import { type ChartTransition, describeEvent, describeFault, describeState } from '@synod/protocol/internal';
 
 // Text formatting shared by all export formats.
 

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { askControl } from '@synod/cluster/launcher/control-client';
 import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
 import type { KvStatus } from '@synod/kv';
-import { decodeTrace, describeFault, type TraceRecord } from '@synod/protocol';
+import { decodeTrace, type TraceRecord } from '@synod/protocol';
+import { describeFault } from '@synod/protocol/internal';
 import { emptyDirectory, runCluster, WITHIN } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
 

@@ -314,8 +314,6 @@ export {
 export {
   /** @deprecated Internal. */
   isProtocol,
-  /** @deprecated Internal. */
-  type ProtocolDefinition,
 } from './protocol.ts';
 export {
   /** @deprecated Internal. */
@@ -442,6 +440,8 @@ export {
   typeNotes,
 } from './trace-exact.ts';
 export {
+  /** @deprecated Internal. */
+  describeFault,
   /** @deprecated Internal. */
   type FaultEvent,
   /** @deprecated Internal. */

@@ -149,6 +149,7 @@ export { type DropReason, TRACE_VERSION, type TraceBase, type TraceEvent, type T
 export type { ActionTarget, GuardRead, MachineExport, NamedAction, SourcePosition, TracedGuard } from './trace-app.ts';
 export type { TypeNote } from './trace-exact.ts';
 export {
+  describeFault,
   type FaultEvent,
   faultBegins,
   faultEnds,

@@ -1,5 +1,11 @@
-import { describeFault } from '@synod/protocol';
-import { affectsLink, type FaultEvent, isLinkFault, isPartitioned, type TraceFault } from '@synod/protocol/internal';
+import {
+  affectsLink,
+  describeFault,
+  type FaultEvent,
+  isLinkFault,
+  isPartitioned,
+  type TraceFault,
+} from '@synod/protocol/internal';
 import { byName } from '../system/by-name.ts';
 import type { FaultState } from '../system/controls.ts';
 import { joinWithAnd } from './phrases.ts';

@@ -1,4 +1,5 @@
-import { describeFault, type TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
+import { describeFault } from '@synod/protocol/internal';
 import { formatStateValue } from '../chart/active.ts';
 
 /** Formatters for addresses and states. */

@@ -1,5 +1,5 @@
-import { describeFault, nodeOf, type TraceRecord } from '@synod/protocol';
-import { describeEvent, describeState, formatCompact } from '@synod/protocol/internal';
+import { nodeOf, type TraceRecord } from '@synod/protocol';
+import { describeEvent, describeFault, describeState, formatCompact } from '@synod/protocol/internal';
 
 /** The kind of a piece of the diagram, by which `paint` chooses its colour. */
 export type DiagramColourRole =
