@@ -78,9 +78,13 @@ const RUNNING_MODULES = [
 /** Whether a command may run the user's modules, which may print, and leave timers and servers running. */
 export const runsModules = ([command = '']: readonly string[]): boolean => RUNNING_MODULES.includes(command);
 
+/** Commander's `help` reads only one name, so `help kv put` becomes `kv put --help`. */
+const withNestedHelp = (args: readonly string[]): readonly string[] =>
+  args[0] === 'help' && args.length > 2 ? [...args.slice(1), '--help'] : args;
+
 /** Runs one command. Prints an error to stderr and sets the exit code of the process. */
 export async function runCommandLine(args: readonly string[]): Promise<void> {
-  const run = () => createProgram().parseAsync(args, { from: 'user' });
+  const run = () => createProgram().parseAsync(withNestedHelp(args), { from: 'user' });
   try {
     await (runsModules(args) ? withUserModules(run) : run());
   } catch (thrown) {

@@ -46,6 +46,10 @@ describe('the help of each command', () => {
     expect(all.flatMap(({ help }) => wideLines(help))).toEqual([]);
   });
 
+  it.each(['check', 'kv put', 'kv member add', 'fault kill'])('is printed by "synod help %s"', async (path) => {
+    expect((await synod('help', ...path.split(' '))).out).toMatch(new RegExp(`^Usage: synod ${path} `));
+  });
+
   it('lists each flag once, in groups of at most nine', () => {
     expect.hasAssertions();
     for (const { path, command, help } of all.slice(1)) {
