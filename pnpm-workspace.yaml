@@ -90,6 +90,7 @@ catalog:
   tinypool: ^2.2.0
   tinyqueue: ^3.0.0
   typedoc: ^0.28.20
+  typedoc-plugin-missing-exports: ^4.1.4
   typescript: ^7.1.2
   undici: ^7.30.4
   valibot: ^1.5.0

@@ -36,18 +36,6 @@ export type {
 } from './cluster/topics.ts';
 export type {
   /** @deprecated Internal. */
-  FaultyTransport,
-  /** @deprecated Internal. */
-  FaultyTransportOptions,
-} from './faults/faulty-transport.ts';
-export type {
-  /** @deprecated Internal. */
-  Skew,
-  /** @deprecated Internal. */
-  SkewedClock,
-} from './faults/skewed-clock.ts';
-export type {
-  /** @deprecated Internal. */
   Instruments,
   /** @deprecated Internal. */
   SpanOfStep,

@@ -1,3 +1,4 @@
+export type { FaultyStorage, FaultyStorageOptions, StorageFaults } from './faults/faulty-storage.ts';
 export { createFaultyStorage } from './faults/faulty-storage.ts';
 export * from './node-deprecated.ts';
 export * from './portable.ts';

@@ -1,8 +1,5 @@
 // For Synod's other packages. This entry is not published.
 
-export type { FaultyStorage, StorageFaults } from './faults/faulty-storage.ts';
-export type { FaultyTransport } from './faults/faulty-transport.ts';
-export type { Skew, SkewedClock } from './faults/skewed-clock.ts';
 export type { SpanOfStep, Spans } from './instruments.ts';
 export { unpackText } from './msgpack-text.ts';
 export type { MemoryStorage } from './storage/memory.ts';

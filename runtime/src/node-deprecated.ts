@@ -2,14 +2,6 @@
 
 export type {
   /** @deprecated Internal. */
-  FaultyStorage,
-  /** @deprecated Internal. */
-  FaultyStorageOptions,
-  /** @deprecated Internal. */
-  StorageFaults,
-} from './faults/faulty-storage.ts';
-export type {
-  /** @deprecated Internal. */
   LmdbStorage,
 } from './storage/lmdb.ts';
 export type {

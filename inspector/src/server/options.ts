@@ -76,7 +76,7 @@ export interface InspectorServer {
   showFaults(faults: Partial<FaultState>): void;
   /** Adds a note to the displayed trace of these nodes. */
   note(nodes: readonly string[], text: string, code?: string): void;
-  /** Adds the start or end of a fault to the displayed trace of these nodes. Create the event with `faultBegins` or `faultEnds`. */
+  /** Adds the start or end of a fault to the displayed trace of these nodes. */
   fault(nodes: readonly string[], event: FaultEvent): void;
   /** Closes all connections. Idempotent. */
   stop(): Promise<void>;

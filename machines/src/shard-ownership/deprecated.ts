@@ -12,17 +12,9 @@ export {
   /** @deprecated Internal. */
   wantedOwners,
 } from './placement.ts';
-export {
+export type {
   /** @deprecated Internal. */
-  emptyOwnershipTable,
+  OwnershipMember,
   /** @deprecated Internal. */
-  type OwnershipMember,
-  /** @deprecated Internal. */
-  type OwnershipTable,
-  /** @deprecated Internal. */
-  type OwnershipUpdate,
-  /** @deprecated Internal. */
-  type ShardOwner,
-  /** @deprecated Internal. */
-  updateOwnership,
+  ShardOwner,
 } from './table.ts';

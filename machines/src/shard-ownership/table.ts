@@ -26,6 +26,7 @@ export interface ShardOwner {
   readonly version: number;
 }
 
+/** The members, and the owner of each shard. A store keeps one for each table of entities. */
 export interface OwnershipTable {
   /** In the order of their ids. */
   readonly members: readonly OwnershipMember[];
@@ -42,11 +43,13 @@ export interface OwnershipUpdate {
   readonly assign: readonly (ShardOwner & { readonly shard: number })[];
 }
 
+/** The table that a store starts with: it has no members, and all shards are free. */
 export const emptyOwnershipTable = (shards: number): OwnershipTable => ({
   members: [],
   shards: Array.from({ length: shards }, () => ({ owner: null, token: 0, version: 0 })),
 });
 
+/** Returns the table after an update. A store must read, update and write the table atomically. */
 export function updateOwnership(table: OwnershipTable, { member, evict, assign }: OwnershipUpdate): OwnershipTable {
   const newest = table.members.find(({ id, heartbeat }) => id === member.id && heartbeat >= member.heartbeat) ?? member;
   const members = [...table.members.filter(({ id }) => id !== member.id), newest]

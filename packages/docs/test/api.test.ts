@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runInCleanShell } from '@synod/test-support/command/packed';
 import { describe, expect, it } from 'vitest';
 import { read } from '../src/pages.ts';
-import { ROOT } from '../src/paths.ts';
+import { pageFiles, ROOT } from '../src/paths.ts';
 import { exampleOf } from '../src/reference/api-example.ts';
 import { namesByImport, withInstalledImports } from '../src/reference/api-names.ts';
 import { snippets } from '../src/snippets.ts';
@@ -59,6 +59,25 @@ describe('deprecated names', () => {
       const { held: hold } = await import('synod');
       (await import('synod')).took;`;
     expect(deprecatedImportsOf(code)).toEqual(['Seen', 'held', 'took']);
+  });
+
+  it('are not recommended by the manuals', () => {
+    const offered = new Set([...current.values()].flat());
+    const hidden = new Set([...deprecated.values()].flat().filter((name) => !offered.has(name)));
+    // These pages describe Synod's own code, its history, or messages and fields with the same names.
+    const others = /^(ARCHITECTURE|CHANGELOG|machines\/src\/|packages\/(files\/|kv\/API))/;
+    const files = pageFiles().filter((file) => !others.test(file));
+    expect(files).toContain('packages/entities/STORES.md');
+    const found = files.flatMap((file) =>
+      (
+        read(file)
+          .split('\n## Source files')[0]
+          ?.match(/(?<=`)\w*[a-z][A-Z]\w*/g) ?? []
+      )
+        .filter((name) => hidden.has(name))
+        .map((name) => `${file}: ${name}`),
+    );
+    expect(found).toEqual([]);
   });
 
   it('are imported only by the tests of earlier releases', () => {

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { few } from '@synod/test-support/few';
+import type { PayloadOptions } from '@synod/testgen';
 import { CHART_OPERATORS, createPayloads, generateTests, loadMachine, mutationScore } from '@synod/testgen';
-import type { PayloadOptions } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';
 
 const sources = new URL('../src/', import.meta.url);

@@ -7,6 +7,7 @@ import type { KvEntry } from './state.ts';
 
 // The requests that a node serves, with their arguments and answers. API.md explains them.
 
+/** The options of a request to a `KvNode`. */
 export interface KvOptions {
   /** Milliseconds until the request fails. */
   readonly timeoutMs?: number;

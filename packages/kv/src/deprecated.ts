@@ -100,8 +100,6 @@ export type {
 } from './members.ts';
 export type {
   /** @deprecated Internal. */
-  KvOptions,
-  /** @deprecated Internal. */
   KvWriteOptions,
 } from './node.ts';
 export type {

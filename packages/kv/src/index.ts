@@ -5,6 +5,7 @@ export { createKvClient } from './client/client.ts';
 export * from './deprecated.ts';
 export { createKvServer, type KvServer, type KvServerOptions } from './http/server.ts';
 export type { KvUsers } from './http/users.ts';
+export type { KvOptions } from './node.ts';
 export { createKvNode, type KvNode, type KvNodeOptions } from './node.ts';
 export { createKvLog } from './observe/log.ts';
 export { createShardedKvNode } from './shards/node.ts';

@@ -471,3 +471,7 @@ export {
   /** @deprecated Internal. */
   VIEWER_LIMITS,
 } from './trace-json.ts';
+export {
+  /** @deprecated Internal. */
+  faultsOfNotes,
+} from './trace-version-1.ts';

@@ -1,5 +1,6 @@
 export {
   type Address,
+  AssertionError,
   assert,
   type Chart,
   chartOf,
@@ -43,4 +44,3 @@ export { type CheckConfiguration, type Specification, upTo, withMutant } from '.
 export type { HostValues } from './supplies.ts';
 export type { TraceRecord } from './trace.ts';
 export { decodeTrace, encodeRecording, encodeTrace } from './trace-json.ts';
-export { faultsOfNotes } from './trace-version-1.ts';

@@ -158,3 +158,4 @@ export {
   type TraceFault,
 } from './trace-fault.ts';
 export { type RecordedLine, recordingHeader, traceHeader, traceRecordSchema, VIEWER_LIMITS } from './trace-json.ts';
+export { faultsOfNotes } from './trace-version-1.ts';

@@ -114,9 +114,9 @@ export interface MembershipCalls {
 
 /** The option `membership` of `createSystem`: the protocols that maintain the member list and spread facts. */
 export interface Membership {
-  /** Receives `MembershipRequest`s, emits `MembershipEvent`s. */
+  /** Tracks the members of the cluster. Emits an event when a member changes. */
   readonly member: ServiceRecipe;
-  /** Spreads the facts that nodes publish about themselves. Receives `GossipRequest`s, emits `FactChanged`. */
+  /** Spreads the facts that nodes publish about themselves. Emits an event when a fact changes. */
   readonly gossip: ServiceRecipe;
   /** URLs of the seeds by node, as far as known in advance. */
   readonly seedUrls: Readonly<Record<string, string>>;

@@ -185,7 +185,7 @@ const isDeeper = (value: unknown, levels: number): boolean =>
   (levels === 0 || Object.values(value).some((inner) => isDeeper(inner, levels - 1)));
 
 /**
- * Decodes one line of a trace. For traces of version 1, pass the records through `faultsOfNotes`, in order.
+ * Decodes one line of a trace. A trace of version 1 describes its faults in notes.
  * @throws SynodError `TRACE_VERSION` for an unsupported version, `TRACE_INVALID` for a line that is not a trace record.
  */
 export function decodeTrace(line: string): RecordedLine | TraceHeader {

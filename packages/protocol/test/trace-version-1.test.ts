@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { describeFault } from '@synod/protocol/internal';
+import { describeFault, faultsOfNotes } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { decodeTrace, encodeTrace, faultsOfNotes, type TraceRecord } from '../src/index.ts';
+import { decodeTrace, encodeTrace, type TraceRecord } from '../src/index.ts';
 
 /** A file as the first release wrote it. */
 function written(name: string): string {

@@ -1,5 +1,5 @@
-import { assert, encodeTrace, faultsOfNotes, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
-import { describeIssues, traceRecordSchema } from '@synod/protocol/internal';
+import { assert, encodeTrace, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
+import { describeIssues, faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import { parseJson, type TraceDifference } from '@synod/trace/internal';
 import * as v from 'valibot';

@@ -65,7 +65,7 @@ export {
   withVirtualEnvironment as within,
 } from './ambient/within.ts';
 export {
-  /** @deprecated Internal. */
+  /** @deprecated Use `AssertionError` of `synod`. */
   AssertionError,
   /** @deprecated Use `assert` of `synod`. */
   assert,

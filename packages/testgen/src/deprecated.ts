@@ -214,8 +214,6 @@ export type {
   /** @deprecated Internal. */
   MachineSchemas,
   /** @deprecated Internal. */
-  PayloadOptions,
-  /** @deprecated Internal. */
   ValueSource,
   /** @deprecated Internal. */
   ValueSource as Source,
@@ -232,10 +230,6 @@ export {
   /** @deprecated Use `StepFailed` of `synod/testgen/play`. */
   StepFailed,
 } from './play/failure.ts';
-export type {
-  /** @deprecated Internal. */
-  MachineAdapterOptions,
-} from './play/machine-adapter.ts';
 export {
   /** @deprecated Internal. */
   applyStimulus,

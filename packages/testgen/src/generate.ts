@@ -18,7 +18,7 @@ import { toTestSubject } from './world/subject.ts';
 
 /** The options of `generateTests`. */
 export interface GenerateOptions {
-  /** Default: `DEFAULT_COVERAGE`. For a separate system, use `ADAPTER_COVERAGE`. */
+  /** Default: `states`, `transitions`, `guards`, `regions`, `delays`, `sometimes`. For a separate system, use `ADAPTER_COVERAGE`. */
   readonly coverage?: readonly CoverageKind[];
   readonly bounds?: Partial<SearchBounds>;
   /** The seed for the values of events and actors. Default 1. */

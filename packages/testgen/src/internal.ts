@@ -19,7 +19,6 @@ export { killedBy, recordTests } from './mutation/killed.ts';
 export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';
 export type { PayloadSource } from './payloads/create.ts';
-export type { PayloadOptions } from './payloads/options.ts';
 export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { applyStimulus, describeStimulus } from './play/play.ts';

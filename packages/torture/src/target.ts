@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
 import { isSynodError } from '@synod/protocol';
 import { affectsLink, describeError, hasNoEffect, isPartitioned, type LinkFault } from '@synod/protocol/internal';
-import type { StorageFaults } from '@synod/runtime/internal';
+import type { StorageFaults } from '@synod/runtime';
 import type { RestoreCheck } from './backups.ts';
 import type { MemberChangeKind, NodeChanges } from './changes.ts';
 

@@ -17,6 +17,7 @@ export interface StorageFaults {
   readonly isFull?: boolean;
 }
 
+/** The options of `createFaultyStorage`. */
 export interface FaultyStorageOptions {
   /** Seed for the random times. Default: random. */
   readonly seed?: number;

@@ -13,6 +13,7 @@ import { createSeededRandom } from '../random.ts';
 import type { Transport, TransportEvents } from '../transport/transport.ts';
 import { DelayQueue } from './delay-queue.ts';
 
+/** The options of `createFaultyTransport`. */
 export interface FaultyTransportOptions {
   /** Seed for the random faults. The same seed and messages give the same faults. Default: random. */
   readonly seed?: number;

@@ -1,7 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import type { PayloadOptions } from '@synod/testgen';
 import { createPayloads, loadMachine } from '@synod/testgen';
-import type { PayloadOptions, Payloads } from '@synod/testgen/internal';
+import type { Payloads } from '@synod/testgen/internal';
 import type { AnyStateMachine } from 'xstate';
 
 /** Relative to the compiled bench. */

@@ -1,13 +1,12 @@
 import type { Specification } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal';
 import { usageError } from '@synod/terminal/options';
-import { createPayloads, createSubject, loadMachine, loadTypes } from '@synod/testgen';
+import { createPayloads, createSubject, loadMachine, loadTypes, type PayloadOptions } from '@synod/testgen';
 import {
   casesOf,
   literal,
   type MachineImport,
   type ModuleExports,
-  type PayloadOptions,
   type Payloads,
   type ReachabilityGoal,
   type TestSubject,

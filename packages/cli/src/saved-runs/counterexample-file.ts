@@ -1,7 +1,7 @@
 import type { Counterexample } from '@synod/checker';
 import type { PropertyResult } from '@synod/checker/internal';
-import { assert, encodeTrace, faultsOfNotes, SynodError } from '@synod/protocol';
-import { describeIssues, traceRecordSchema } from '@synod/protocol/internal';
+import { assert, encodeTrace, SynodError } from '@synod/protocol';
+import { describeIssues, faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { FaultOptions } from '../check/faults.ts';
 

@@ -8,7 +8,7 @@ import {
   type LinkFault,
   type NetworkFaults,
 } from '@synod/protocol/internal';
-import type { StorageFaults } from '@synod/runtime/internal';
+import type { StorageFaults } from '@synod/runtime';
 import { nodeUnknown, notPartitioned } from './errors.ts';
 import { completeGroups } from './groups.ts';
 

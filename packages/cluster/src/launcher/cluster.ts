@@ -1,7 +1,7 @@
 import type { FaultState, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
 import { isSynodError } from '@synod/protocol';
 import type { LinkFault } from '@synod/protocol/internal';
-import type { StorageFaults } from '@synod/runtime/internal';
+import type { StorageFaults } from '@synod/runtime';
 import { ActiveFaults, allFaultsCleared } from './active-faults.ts';
 import { nodePaused, nodeRunning } from './errors.ts';
 import { waitForFirstRead } from './first-read.ts';

@@ -1,4 +1,5 @@
 import type { FaultEvent } from '@synod/protocol/internal';
+import type { FaultyStorage, FaultyTransport } from '@synod/runtime';
 import {
   createFaultyStorage,
   createFaultyTransport,
@@ -7,7 +8,6 @@ import {
   type System,
   type Transport,
 } from '@synod/runtime';
-import type { FaultyStorage, FaultyTransport } from '@synod/runtime/internal';
 import type { NodeFaults } from '../launcher/messages.ts';
 
 /** Injects faults into the network, the clock and the disk of this node's process. Accepts faults even before the actor system exists. */

@@ -1,18 +1,13 @@
 import {
   type Comment,
   type DeclarationReflection,
-  makeRecursiveVisitor,
   ReferenceReflection,
   type Reflection,
   ReflectionKind,
-  type SignatureReflection,
-  type SomeType,
 } from 'typedoc';
 import { escapeMarkdown } from '../markdown.ts';
 import { slugOf } from './api-names.ts';
-
-// typedoc-plugin-markdown writes each inferred type in full, and that of one XState machine fills many screens.
-const LONGEST_TYPE = 400;
+import { headOf, type Line, membersOf } from './api-types.ts';
 
 export const apiFileOf = (name: string): string => `${slugOf(name)}.md`;
 
@@ -23,24 +18,57 @@ const GROUPS = [
   ['Types', ReflectionKind.Interface | ReflectionKind.TypeAlias],
 ] as const;
 
-/** The page of one module. `modules` maps every module to its import path. */
-export function modulePage(
-  name: string,
-  module: DeclarationReflection,
-  modules: ReadonlyMap<Reflection, string>,
-  example: string,
-): string {
-  const siteUrlOf = (target: Reflection): string | undefined => {
-    const home = target.parent && modules.get(target.parent);
-    return home && `${apiFileOf(home)}#${anchorOf(target)}`;
-  };
+export const SHAPES_FILE = 'shapes.md';
+
+const SHAPES_HEAD = `---
+search: false
+aside: false
+---
+
+# Shapes
+
+Public signatures use these types, but their names are not public. Do not import them. To name such a type, derive it
+from a public name, as in \`Parameters<typeof createMemoryStorage>[0]\`.`;
+
+/** Gives the address of each declaration, and collects the shapes: the linked declarations that are not public. */
+export class ApiLinks {
+  /** The anchor of each shape. */
+  readonly shapes = new Map<DeclarationReflection, string>();
+  readonly #modules: ReadonlyMap<Reflection, string>;
+
+  /** `modules` maps every module to its import path. */
+  constructor(modules: ReadonlyMap<Reflection, string>) {
+    this.#modules = modules;
+  }
+
+  urlOf(target: Reflection): string | undefined {
+    if (!target.isDeclaration() || !target.parent?.kindOf(ReflectionKind.Module)) return undefined;
+    const home = this.#modules.get(target.parent);
+    if (home) return `${apiFileOf(home)}#${anchorOf(target)}`;
+    if (!this.shapes.has(target)) {
+      const namesakes = [...this.shapes.keys()].filter(({ name }) => name === target.name).length;
+      this.shapes.set(target, anchorOf(target) + (namesakes > 0 ? `-${namesakes}` : ''));
+    }
+    return `${SHAPES_FILE}#${this.shapes.get(target)}`;
+  }
+}
+
+/** The page of the shapes. Write it after the pages that link to them. */
+export function shapesPage(links: ApiLinks): string {
+  const entries: string[] = [];
+  // The loop also visits the shapes that its own entries add.
+  for (const [shape, anchor] of links.shapes)
+    entries.push(`## ${escapeMarkdown(shape.name)} {#${anchor}}\n\n${entry(shape, shape, links)}`);
+  return [SHAPES_HEAD, ...entries.sort()].join('\n\n');
+}
+
+/** The page of one module. */
+export function modulePage(name: string, module: DeclarationReflection, links: ApiLinks, example: string): string {
   const exported = module.children ?? [];
   const sections = GROUPS.flatMap(([title, kinds]) => {
     const entries = exported
       .filter((each) => targetOf(each).kindOf(kinds))
-      .map(
-        (each) => `### ${escapeMarkdown(each.name)} {#${anchorOf(each)}}\n\n${entry(targetOf(each), each, siteUrlOf)}`,
-      );
+      .map((each) => `### ${escapeMarkdown(each.name)} {#${anchorOf(each)}}\n\n${entry(targetOf(each), each, links)}`);
     return entries.length === 0 ? [] : [`## ${title}`, ...entries];
   });
   return [`# ${name}`, '## Example', example, ...sections].join('\n\n');
@@ -53,72 +81,27 @@ const targetOf = (each: DeclarationReflection) =>
 const anchorOf = (each: Reflection): string =>
   (targetOf(each as DeclarationReflection).kindOf(GROUPS[3][1]) ? 'type-' : 'value-') + each.name;
 
-function entry(
-  target: DeclarationReflection,
-  exported: Reflection,
-  siteUrlOf: (target: Reflection) => string | undefined,
-): string {
+function entry(target: DeclarationReflection, exported: Reflection, links: ApiLinks): string {
   if (target !== exported)
-    return `${prose(target.comment ?? target.signatures?.[0]?.comment)} [Declaration](${siteUrlOf(target)})`;
+    return `${prose(target.comment ?? target.signatures?.[0]?.comment)} [Declaration](${links.urlOf(target)})`;
   const used = new Set<Reflection>();
-  const { type: show, signature } = printer(used);
-  const lines = (each: DeclarationReflection): (readonly [string, Comment | undefined])[] =>
-    each.signatures?.map((one) => [signature(each.name, one), one.comment ?? each.comment] as const) ?? [
-      [
-        `${each.name}${each.flags.isOptional ? '?' : ''}: ${show(each.type ?? each.getSignature?.type)}`,
-        each.comment ?? each.getSignature?.comment,
-      ],
-    ];
-  const bases = target.extendedTypes?.map(show).join(', ');
-  const head = `${target.name}${generics(target)}`;
-  const own = target.signatures
-    ? lines(target).map(
-        ([code, comment]) => `<pre class="signature" v-pre>${escapeMarkdown(code)}</pre>\n\n${prose(comment)}`,
-      )
-    : [
-        target.type || bases
-          ? `<pre class="signature" v-pre>${escapeMarkdown(bases ? `${head} extends ${bases}` : `${head}${target.kindOf(ReflectionKind.TypeAlias) ? ' =' : ':'} ${show(target.type)}`)}</pre>`
-          : '',
-        prose(target.comment),
-      ];
-  const members = (target.children ?? [])
-    .filter(({ flags }) => !flags.isPrivate && !flags.isExternal)
-    .flatMap(lines)
-    .map(
-      ([code, comment]) =>
-        `- <code v-pre>${escapeMarkdown(code)}</code>${comment ? `<br>${prose(comment).replace(/\s+/g, ' ')}` : ''}`,
-    );
-  const links = [...used]
-    .filter((each) => each !== target && siteUrlOf(each))
-    .map((each) => `[${escapeMarkdown(each.name)}](${siteUrlOf(each)})`);
-  return [...own, members.join('\n'), links.length > 0 ? `See ${links.join(', ')}.` : ''].filter(Boolean).join('\n\n');
+  const own = headOf(target, used).flatMap(({ code, comment, fields }) => [
+    code && `<pre class="signature" v-pre>${escapeMarkdown(code)}</pre>`,
+    prose(comment),
+    listOf(fields).join('\n'),
+  ]);
+  const members = listOf(membersOf(target, used)).join('\n');
+  const related = [...used]
+    .filter((each) => each !== target && links.urlOf(each))
+    .map((each) => `[${escapeMarkdown(each.name)}](${links.urlOf(each)})`);
+  return [...own, members, related.length > 0 ? `See ${related.join(', ')}.` : ''].filter(Boolean).join('\n\n');
 }
 
-const generics = ({ typeParameters }: DeclarationReflection | SignatureReflection): string =>
-  typeParameters?.length ? `<${typeParameters.map(({ name }) => name).join(', ')}>` : '';
-
-/** Writes types as TypeScript, and adds the declarations that they name to `used`. */
-function printer(used: Set<Reflection>) {
-  const type = (shown: SomeType | undefined): string => {
-    shown?.visit(
-      makeRecursiveVisitor({
-        reference: ({ reflection }) => void (reflection && used.add(reflection)),
-        reflection: ({ declaration }) => void declaration.signatures?.map((each) => signature('', each)),
-      }),
-    );
-    const text = shown?.toString() ?? 'unknown';
-    if (text.length <= LONGEST_TYPE) return text;
-    return shown?.type === 'reference' ? `${shown.name}<…>` : `${text.slice(0, LONGEST_TYPE)} …`;
-  };
-  const signature = (name: string, each: SignatureReflection): string => {
-    const parameters = (each.parameters ?? []).map(({ name, flags, type: its }) => {
-      const shown = name === '__namedParameters' ? 'options' : name;
-      return `${flags.isRest ? '...' : ''}${shown}${flags.isOptional ? '?' : ''}: ${type(its)}`;
-    });
-    return `${name}${generics(each)}(${parameters.join(', ')}): ${type(each.type)}`;
-  };
-  return { type, signature };
-}
+const listOf = (lines: readonly Line[]): string[] =>
+  lines.flatMap(({ code, comment, fields }) => [
+    `- <code v-pre>${escapeMarkdown(code)}</code>${comment ? `<br>${prose(comment).replace(/\s+/g, ' ')}` : ''}`,
+    ...listOf(fields).map((line) => `  ${line}`),
+  ]);
 
 /** Converts a doc comment to Markdown, escaping everything except code spans. */
 function prose(comment: Comment | undefined): string {

@@ -1,4 +1,5 @@
 import { nodeOf } from '@synod/protocol';
+import type { FaultyStorage } from '@synod/runtime';
 import {
   createFaultyStorage,
   createMemoryNetwork,
@@ -7,7 +8,7 @@ import {
   createVirtualClock,
   type System,
 } from '@synod/runtime';
-import type { FaultyStorage, MemoryStorage } from '@synod/runtime/internal';
+import type { MemoryStorage } from '@synod/runtime/internal';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';

@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
+import type { SkewedClock } from '@synod/runtime';
 import { createVirtualClock, type VirtualClock } from '@synod/runtime';
-import type { SkewedClock } from '@synod/runtime/internal';
 import { VirtualProcess } from '@synod/test-support/simulation/process';
 import { Observable, Subject } from 'rxjs';
 import { LeaseCoordinator } from '../../src/coordination/coordinator.ts';

@@ -1,5 +1,5 @@
+import type { FaultyStorage } from '@synod/runtime';
 import { createFaultyStorage, createMemoryStorage, type Storage } from '@synod/runtime';
-import type { FaultyStorage } from '@synod/runtime/internal';
 import type { VirtualProcess } from './process.ts';
 
 /** The disk of a node. It outlasts the node's processes, and keeps only the writes whose sync has finished. */

@@ -1,5 +1,5 @@
+import type { SkewedClock } from '@synod/runtime';
 import { type Clock, createSkewedClock } from '@synod/runtime';
-import type { SkewedClock } from '@synod/runtime/internal';
 
 /**
  * The minimum timer delay. A skewed clock may fire a timer early by a rounding error, and a timer for that tiny

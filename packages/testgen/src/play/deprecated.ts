@@ -16,10 +16,6 @@ export type {
 } from '../test-case.ts';
 export type {
   /** @deprecated Internal. */
-  MachineAdapterOptions,
-} from './machine-adapter.ts';
-export type {
-  /** @deprecated Internal. */
   UnnamedTestCase as Played,
   /** @deprecated Internal. */
   UnnamedTestCase,

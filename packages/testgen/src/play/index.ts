@@ -10,5 +10,6 @@ export { actor, anything, instance } from '../write/instance.ts';
 export { returns } from '../write/returns.ts';
 export * from './deprecated.ts';
 export { StepFailed } from './failure.ts';
+export type { MachineAdapterOptions } from './machine-adapter.ts';
 export { machineAdapter } from './machine-adapter.ts';
 export { type PlayOptions, play } from './play.ts';

@@ -43,6 +43,7 @@ import {
 // Patch `node:crypto` before the test file imports its machine, because `uuid` captures its functions on load.
 withPatchedGlobals(() => {});
 
+/** The options of `machineAdapter`. */
 export interface MachineAdapterOptions {
   /** Whether custom actions are executed as well as recorded. Default false, so that tests need no network or DOM. */
   readonly runActions?: boolean;

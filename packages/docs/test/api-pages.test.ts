@@ -1,0 +1,54 @@
+import { runInCleanShell } from '@synod/test-support/command/packed';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { ROOT } from '../src/paths.ts';
+import { namesByImport } from '../src/reference/api-names.ts';
+
+describe('the API pages', { tags: ['exhaustive'] }, () => {
+  const pages = new Map<string, string>();
+  const matches = (pattern: RegExp) => [...pages.values()].flatMap((page) => page.match(pattern) ?? []);
+  const signatures = () => matches(/(?<= v-pre>).*?(?=<\/(pre|code)>)/g);
+
+  beforeAll(async () => {
+    await runInCleanShell(ROOT, process.execPath, '.scripts/prepare.mjs');
+    const { apiPages } = await import('../src/reference/api.ts');
+    for (const [file, page] of await apiPages())
+      pages.set(
+        file.replace('api/', ''),
+        page.replace(/&#(\d+);/g, (_, code) => String.fromCharCode(code)),
+      );
+  }, 600_000);
+
+  it('define each deprecated name that a signature or a comment mentions', () => {
+    const defined = new Set(matches(/(?<=^#+ )\w+(?= \{#)/gm));
+    const deprecated = new Set([...namesByImport('deprecated').values()].flat());
+    const types = signatures().flatMap((code) => code.replace(/"[^"]*"/g, '').match(/\b[A-Z]\w+/g) ?? []);
+    const mentioned = new Set([...types, ...matches(/(?<=`)\w+[A-Z]\w*(?=`)/g)]);
+    expect(mentioned).toContain('MemoryStorageOptions');
+    // These are also the names of a message, an error code, types of the platform and type parameters.
+    const namesakes = ['RegisterClient', 'TRACE_VERSION', 'Request', 'Response', 'Worker', 'Run', 'Names', 'Key'];
+    expect(
+      [...mentioned].filter((name) => deprecated.has(name) && !defined.has(name) && !namesakes.includes(name)),
+    ).toEqual([]);
+  });
+
+  it('link each type to one declaration', () => {
+    const links = [...new Set(matches(/(?<=\]\()[\w-]+\.md#[^)]+/g))].map((link) => link.split('#'));
+    expect(links).toContainEqual(['shapes.md', 'type-MemoryStorageOptions']);
+    expect(links.filter(([file = '', anchor]) => pages.get(file)?.split(`{#${anchor}}`).length !== 2)).toEqual([]);
+  });
+
+  it('show options with their comments, and the fields of inferred types', () => {
+    expect(pages.get('testgen.md')).toMatch(/runActions\?: .*<br>./);
+    expect(pages.get('kv-client.md')).toMatch(/KvOperation = .*key: string/);
+    expect(pages.get('shapes.md')).toMatch(/>LinkFault = .*chance: number/);
+    expect(pages.get('shapes.md')).toContain('write: (');
+  });
+
+  it('print signatures in full, and none is as long as the inferred type of a machine', () => {
+    expect(signatures().filter((code) => /\.\.\.(?![\w[])/.test(code) || code.length > 3000)).toEqual([]);
+  });
+
+  it('keep the shapes out of the search', () => {
+    expect(pages.get('shapes.md')).toMatch(/^---\nsearch: false\n/);
+  });
+});
