@@ -25,14 +25,17 @@ export async function bootstrap({ site = true } = {}) {
   // pnpm refuses a partial install into a folder that was made without the links of `publicHoistPattern`.
   if (existsSync(join(STAMPS, 'install')) && !existsSync(join(root, 'node_modules/@synod')))
     await rm(join(root, 'node_modules'), { recursive: true });
-  const [tools, filter] = site ? [[`${SITE}/node_modules/vitepress`], []] : [[], ['--filter', `!./${SITE}`]];
-  await whenStale('install', await manifests(), tools, `installing dependencies with ${PNPM}`, () =>
+  // This file exists only if the last installation included the site's tools.
+  const siteStamp = `${SITE}/node_modules/.installed`;
+  const [tools, filter] = site ? [[siteStamp], []] : [[], ['--filter', `!./${SITE}`]];
+  await whenStale('install', await manifests(), tools, `installing dependencies with ${PNPM}`, async () => {
     // Scripts are disabled because `prepare` calls this function.
-    run('npx', ['--yes', PNPM, 'install', '--frozen-lockfile', '--ignore-scripts', ...filter], {
+    await run('npx', ['--yes', PNPM, 'install', '--frozen-lockfile', '--ignore-scripts', ...filter], {
       quiet: true,
       env: { CI: 'true' },
-    }),
-  );
+    });
+    await (site ? writeFile(join(root, siteStamp), '') : rm(join(root, siteStamp), { force: true }));
+  });
   const folders = await packages();
   await whenStale(
     'build',
