@@ -2,29 +2,17 @@
 
 export type {
   /** @deprecated Internal. */
-  ParkedActor,
-} from './cells/cells.ts';
-export type {
-  /** @deprecated Internal. */
   StoredMachine,
 } from './cells/stored-actors.ts';
 export type {
   /** @deprecated Use `ClusterHandle`. */
   ClusterHandle as Cluster,
-  /** @deprecated Internal. */
-  JoinOptions,
-  /** @deprecated Internal. */
-  LeaveOptions,
-  /** @deprecated Internal. */
-  MemberEvent,
 } from './cluster/cluster.ts';
 export type {
   /** @deprecated Internal. */
   Registry,
 } from './cluster/registry.ts';
 export type {
-  /** @deprecated Internal. */
-  SplitBrainOptions,
   /** @deprecated Internal. */
   SplitBrainStrategy,
 } from './cluster/split-brain.ts';

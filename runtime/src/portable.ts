@@ -2,9 +2,11 @@
 
 export type { Migration } from '@synod/statechart/internal/host';
 export type { Actor } from './actor.ts';
+export type { ParkedActor } from './cells/cells.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
-export type { ClusterEvent, ClusterHandle } from './cluster/cluster.ts';
+export type { ClusterEvent, ClusterHandle, JoinOptions, LeaveOptions, MemberEvent } from './cluster/cluster.ts';
 export type { ClusterOptions } from './cluster/options.ts';
+export type { SplitBrainOptions } from './cluster/split-brain.ts';
 export { createSystem } from './create-system.ts';
 export * from './deprecated.ts';
 export type { FaultyTransport, FaultyTransportOptions } from './faults/faulty-transport.ts';

@@ -26,11 +26,13 @@ export type ClusterEvent =
   /** This node is on the losing side of a partition and must stop. */
   | { readonly type: 'downed'; readonly code: string; readonly text: string };
 
+/** The options of `cluster.join`. */
 export interface JoinOptions {
   /** Milliseconds to wait. Default: no limit. */
   readonly timeoutMs?: number;
 }
 
+/** The options of `cluster.leave`. */
 export interface LeaveOptions {
   /** Milliseconds to wait until the other members know. Default 5,000. */
   readonly timeoutMs?: number;

@@ -89,6 +89,7 @@ export interface SplitBrainLimits {
   readonly stableAfterMs?: number;
 }
 
+/** The option `splitBrain`: which side of a partition keeps running, and when that is decided. */
 export type SplitBrainOptions = SplitBrainStrategy &
   SplitBrainLimits & {
     /** Called on the side that stops, instead of shutting down the system. Stop its work at once, because the other side will consider this node dead. */
