@@ -106,8 +106,8 @@ export interface WholeAppOptions {
   readonly id: string;
   /** Whether a removed actor's reference keeps its last snapshot, as in XState. */
   readonly keepsRemoved: boolean;
-  /** Whether to run the custom action with this implementation. */
-  runsAction(implementation: (...args: never[]) => unknown): boolean;
+  /** Whether to run the custom action with this implementation and these arguments. */
+  runsAction(implementation: (...args: never[]) => unknown, args?: readonly unknown[]): boolean;
 }
 
 /** The result of one step. Each list is in chronological order. */

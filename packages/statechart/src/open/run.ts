@@ -129,7 +129,7 @@ export class StepExecution implements ActionHost {
   /** Executes an action, or defers it until its actor has started. */
   act(ref: PureActorRef, { type, params, exec, info }: CalledAction): void {
     const task =
-      exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec)
+      exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec, [info, params])
         ? () => exec(info as never, params)
         : () => performAction(this, ref, type, params as Readonly<Record<string, unknown>>);
     if (this.isStarted(ref)) task();

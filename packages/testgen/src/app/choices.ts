@@ -2,16 +2,16 @@ import { canonical, fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
 import { memoizeWeak } from '../memoize.ts';
 import { parseFunction } from '../payloads/infer/source.ts';
-import { eventDescriptorsOf } from '../payloads/options.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import { withActorPaths } from '../play/refs.ts';
 import { stimulusOf } from '../search/stimuli.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { typesTaken } from '../world/subject.ts';
+import { descriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
-import { sendingOf } from './actions.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
+import { canReachActor } from './reach.ts';
 import type { AppState } from './state.ts';
 import type { AppStep } from './step.ts';
 import { planStep } from './transition.ts';
@@ -22,11 +22,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
   const add = (name: string, steps: readonly AppStep[], member?: AppMember): void => {
     let nth = 0;
     while (choices.has(`${member?.name} ${name} ${nth}`)) nth++;
-    const placed = steps.map((step) => ({
-      ...(member?.name && { on: member.name }),
-      ...(nth > 0 && { nth }),
-      ...step,
-    }));
+    const placed = steps.map((step) => placeStep(step, member, nth));
     choices.set(
       `${member?.name} ${name} ${nth}`,
       member
@@ -44,6 +40,13 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
       const of = pathOf(source);
       add(`timer ${of} ${event.type}`, [{ fire: event.type, ...(of && { of }) }], member);
     }
+  }
+  for (const [member, step] of unhandledEvents(app, state, mayReact)) {
+    const name = `${member.name} unhandled`;
+    const steps = withGuards(app, state, member, step)
+      .flatMap((each) => withDraws(app, state, member, each))
+      .filter((each) => causesTransition(app, state, member, each));
+    if (steps.length > 0) choices.set(name, [...(choices.get(name) ?? []), ...steps]);
   }
   for (const { member, path, ref, ...call } of state.calls.filter(({ outcome }) => !outcome)) {
     const input = withActorPaths(call.input);
@@ -71,6 +74,52 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
   return choices;
 }
 
+/** Lists the events that the app ignores in a state. They change nothing, so only `step` properties need them. */
+export function ignoredEvents(app: App, state: AppState): readonly AppStep[] {
+  if (state.left.events <= 0 || !app.properties.some(({ kind }) => kind === 'step')) return [];
+  return [...unhandledEvents(app, state, () => true)].map(([, step]) => step);
+}
+
+/** Lists the events from outside and from callbacks for which the receiver has no handler in its current state. */
+function* unhandledEvents(
+  app: App,
+  state: AppState,
+  isWanted: (actor: PureActorState) => boolean,
+): Generator<readonly [AppMember, AppStep]> {
+  for (const [member, world] of state.worlds) {
+    const actors = activeActorsOf(world);
+    if (state.down.includes(member.node) || !actors.some(isWanted)) continue;
+    const choices = new ActorChoices(app, state, member, world);
+    for (const actor of actors) {
+      const nth = actors.filter(({ path }) => path === actor.path).indexOf(actor);
+      for (const step of choices.unhandled(actor)) yield [member, placeStep(step, member, nth)];
+    }
+  }
+}
+
+const placeStep = (step: AppStep, member: AppMember | undefined, nth: number): AppStep => ({
+  ...(member?.name && { on: member.name }),
+  ...(nth > 0 && { nth }),
+  ...step,
+});
+
+/** Whether an event without a handler can cause a transition: an eventless one, or the parent's `onSnapshot`. */
+const mayReact = ({ kind, snapshot, ref }: PureActorState): boolean =>
+  kind === 'machine' && (ref.options.syncSnapshot === true || hasEventless(activeStates(snapshot)));
+
+function causesTransition(app: App, state: AppState, member: AppMember, step: AppStep): boolean {
+  const input = planStep(app, state, step)?.input;
+  try {
+    return (
+      !!input &&
+      member.take(state.worlds.get(member), { ...input, atMs: state.zone.nowMs }).result.transitions.length > 0
+    );
+  } catch {
+    // The search reports the error when it takes the step.
+    return true;
+  }
+}
+
 function withGuards(app: App, state: AppState, member: AppMember, step: AppStep): readonly AppStep[] {
   const world = state.worlds.get(member);
   const input = member.hasGuardStubs && planStep(app, state, step)?.input;
@@ -89,7 +138,6 @@ function withDraws(app: App, state: AppState, member: AppMember, step: AppStep):
   return Array.from({ length: draws }, (_, draw) => ({ ...step, draw }));
 }
 
-const descriptorsOf = memoizeWeak(eventDescriptorsOf);
 const writtenTypesOf = memoizeWeak((logic: object) => [...new Set(eventTypesOf(Object(logic).config))]);
 
 /** Whether a callback has access to `sendBack` or to other actors. */
@@ -123,14 +171,10 @@ class ActorChoices {
     if (kind === 'machine') return this.#outsideEvents(actor);
     if (kind === 'transition') return [];
     const code = Object(ref.logic).config;
-    if (
-      typeof code === 'function' &&
-      /\b(system|self|parent\w*)\b.*\.send\(/.test(String(code)) &&
-      sendingOf(code) !== 'never' &&
-      !this.#hasCases(actor, 'relay')
-    )
+    const args = [{ input: ref.options.input, self: ref, system: ref.system }];
+    if (typeof code === 'function' && !this.#hasCases(actor, 'relay') && canReachActor(code, args))
       this.#app.gaps.add(
-        `The code of ${actorTitle(path)} sends events with send(), and is not run; give those for its parent as "relay" cases.`,
+        `The code of ${actorTitle(path)} can send to an actor, and is not run; give the events for its parent as "relay" cases, or [] if it sends none.`,
       );
     const relays = kind === 'promise' || kind === 'observable' ? this.#given(actor, 'relay') : this.#relays(actor);
     // A callback fails only if its own code throws.
@@ -147,13 +191,20 @@ class ActorChoices {
     ];
   }
 
-  #outsideEvents(actor: PureActorState): readonly AppStep[] {
+  unhandled(actor: PureActorState): readonly AppStep[] {
+    if (actor.kind === 'machine') return this.#outsideEvents(actor, typesUnhandled);
+    // `of` lists the cases in every state.
+    const isInferred = ['callback', 'events'].includes(actor.kind) && !this.#hasCases(actor, 'relay');
+    return isInferred ? this.#relays(actor, typesUnhandled) : [];
+  }
+
+  #outsideEvents(actor: PureActorState, typesOf = typesTaken): readonly AppStep[] {
     const { path } = actor;
     const { outside } = this.#app.options;
     // The runtime offers no way to reach a child.
     if (path !== '' && this.#member.name !== '') return [];
     const isOutside = (type: string) => this.#member.outside.offers(type, path);
-    const events = typesTaken(activeStates(actor.snapshot)).flatMap((descriptor) => {
+    const events = typesOf(activeStates(actor.snapshot)).flatMap((descriptor) => {
       if (!descriptor.endsWith('*')) return isOutside(descriptor) ? this.#events(descriptor, actor) : [];
       const types = outside?.filter((type) => fitsDescriptor(type, descriptor)) ?? (path === '' ? [descriptor] : []);
       return types.flatMap((type) => this.#events(type, actor)).filter(({ type }) => isOutside(type));
@@ -161,12 +212,12 @@ class ActorChoices {
     return events.map((send) => (path === '' ? { send } : { send, to: path }));
   }
 
-  #relays(actor: PureActorState): readonly AppStep[] {
+  #relays(actor: PureActorState, typesOf = typesTaken): readonly AppStep[] {
     const { ref, kind, path } = actor;
     const parent = this.#world.open.actors.get(parentOf(ref) as typeof ref);
     if (this.#hasCases(actor, 'relay')) return this.#given(actor, 'relay');
     if (!parent || kind === 'other' || (kind === 'callback' && !canSend(Object(ref.logic).config))) return [];
-    const accepted = typesTaken(activeStates(parent.snapshot));
+    const accepted = typesOf(activeStates(parent.snapshot));
     const fits = (descriptors: readonly string[]) => (type: string) =>
       descriptors.some((each) => fitsDescriptor(type, each));
     const written = writtenTypesOf(ref.logic).filter(fits(descriptorsOf(parent.ref.logic as never)));

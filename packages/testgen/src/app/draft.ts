@@ -63,7 +63,13 @@ export class AppDraft {
   }
 
   start(member: AppMember): void {
+    const earlier = this.state.messages;
     this.run(member, this.#startOf(member));
+    for (const { to } of this.state.messages.filter((each) => !earlier.includes(each)))
+      if (to !== member && !to.isEntity)
+        this.#app.assumptions.add(
+          `The check assumes that ${to.name} is spawned before ${member.name}, which sends to it at its start. Otherwise the message can be lost.`,
+        );
   }
 
   #startOf(member: AppMember): Input {

@@ -30,6 +30,7 @@ import { actionTitle, sendingOf } from './actions.ts';
 import { hiddenStateIds } from './hidden-state.ts';
 import type { DeployedMachine } from './options.ts';
 import type { OutsideEvents } from './outside.ts';
+import { canReachActor } from './reach.ts';
 
 /** What happens to one machine in a step of the app. */
 export interface MemberInput {
@@ -72,7 +73,7 @@ export class AppMember {
   readonly payloads: PayloadSource;
   readonly outside: OutsideEvents;
   readonly wholeApp: WholeAppOptions;
-  /** The custom actions that send events but were not run. */
+  /** The custom actions that can send events but were not run. */
   readonly skippedSenders = new Set<string>();
   hasGuardStubs = false;
   readonly #pure: PureMachine;
@@ -93,9 +94,11 @@ export class AppMember {
     this.wholeApp = {
       id: actor ? actorOf(this.name as Address) : this.name || machine.id,
       keepsRemoved: membersUsedBy(machine).has('getSnapshot'),
-      runsAction: (action) => {
-        if (sendingOf(action) === 'mixed') this.skippedSenders.add(actionTitle(action.name));
-        return sendingOf(action) === 'only';
+      runsAction: (action, args = []) => {
+        if (sendingOf(action) === 'only') return true;
+        if (sendingOf(action) === 'mixed' || canReachActor(action, args))
+          this.skippedSenders.add(actionTitle(action.name));
+        return false;
       },
     };
     const prepare = (each: AnyStateMachine) => {

@@ -5,7 +5,7 @@ import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { goalsOf } from './goals.ts';
-import { type Suspect, searchOn, tryAppStep, violationKey } from './search.ts';
+import { type Suspect, searchOn, tryAppStep, violatingIgnoredEvents, violationKey } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
 import { type AppStep, isEventStep } from './step.ts';
 import { startApp } from './transition.ts';
@@ -24,6 +24,8 @@ export class RandomAppRuns {
   runs = 0;
   readonly #app: App;
   readonly #keys = new Set<string>();
+  /** The states that have been sent the events which they ignore. */
+  readonly #probed = new Set<string>();
 
   constructor(app: App) {
     this.#app = app;
@@ -53,8 +55,23 @@ export class RandomAppRuns {
       run.push(taken);
     }
     this.runs++;
-    for (const { state } of run) this.#keys.add(app.keyOf(state));
-    const open = goalsOf(app, lastOf(run).state).map(({ violation }) => violation);
+    this.#judge(run, seed);
+    for (const [at, { state, isFatal }] of run.entries()) {
+      const key = app.keyOf(state);
+      this.#keys.add(key);
+      if (isFatal || at >= maxDepth || this.#probed.has(key)) continue;
+      this.#probed.add(key);
+      for (const taken of violatingIgnoredEvents(app, state))
+        if (taken.violations.some((each) => !this.suspects.has(violationKey(each))))
+          this.#judge([...run.slice(0, at + 1), taken], seed);
+    }
+  }
+
+  /** Shrinks and records the new violations of a run. */
+  #judge(run: TakenRun, seed: number): void {
+    const app = this.#app;
+    const { input } = lastOf(run).state;
+    const open = lastOf(run).isFatal ? [] : goalsOf(app, lastOf(run).state).map(({ violation }) => violation);
     for (const key of new Set([...run.flatMap(({ violations }) => violations), ...open].map(violationKey))) {
       const first = !this.suspects.has(key) && this.#suspectIn(run, key);
       if (!first) continue;

@@ -3,7 +3,7 @@ import { isSynodError } from '@synod/protocol';
 import { VirtualEnvironment } from '@synod/statechart/internal';
 import type { MachineViolation } from '../property/property.ts';
 import type { App } from './app.ts';
-import { appChoices } from './choices.ts';
+import { appChoices, ignoredEvents } from './choices.ts';
 import { type Goal, goalsOf } from './goals.ts';
 import type { AppState, AppTransition } from './state.ts';
 import { type AppStep, causeOf, isEventStep, type StepCause } from './step.ts';
@@ -53,6 +53,16 @@ export function tryAppStep(app: App, state: AppState, step: AppStep): AppTransit
   }
 }
 
+/** Sends each event that a state ignores, and returns the steps that violate a `step` property. Each ends its run. */
+export function violatingIgnoredEvents(app: App, state: AppState): readonly AppTransition[] {
+  return ignoredEvents(app, state).flatMap((step) => {
+    const taken = tryAppStep(app, state, step);
+    if (typeof taken !== 'object') return [];
+    const violations = taken.violations.filter(({ kind }) => kind === 'step');
+    return violations.length > 0 ? { ...taken, violations, isFatal: true } : [];
+  });
+}
+
 /** A breadth-first search of an app's states. */
 export class AppSearch {
   /** The first, and so the shortest, run for each violation. */
@@ -85,6 +95,7 @@ export class AppSearch {
     const state = node.state as AppState;
     node.state = undefined;
     for (const steps of appChoices(this.#app, state).values()) for (const step of steps) this.#take(node, state, step);
+    if (!this.#causes) for (const taken of violatingIgnoredEvents(this.#app, state)) this.#add(taken, node);
   }
 
   #take(node: SearchNode, state: AppState, step: AppStep): void {

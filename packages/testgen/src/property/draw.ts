@@ -19,7 +19,10 @@ class Choose implements fc.AsyncCommand<PropertyWalk, undefined> {
 
   run = async (walk: PropertyWalk): Promise<void> => {
     const stimulus = walk.pick(this.#which, this.#value);
-    if (stimulus) withPatchedGlobals(() => walk.take(stimulus));
+    withPatchedGlobals(() => {
+      if (stimulus) walk.take(stimulus);
+      walk.tryIgnoredEvents();
+    });
   };
 
   toString = (): string => `${this.#which}/${this.#value}`;
@@ -44,6 +47,7 @@ export function createWalkGenerator(inputs: readonly unknown[], length: number, 
 /** Executes the generated commands as one run. */
 export async function runWalkCommands(walk: PropertyWalk, input: unknown, commands: WalkCommands): Promise<void> {
   walk.start(input);
+  withPatchedGlobals(() => walk.tryIgnoredEvents());
   if (walk.isOpen) await fc.asyncModelRun(() => ({ model: walk, real: undefined }), commands);
   walk.end();
 }

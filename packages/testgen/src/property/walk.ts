@@ -4,9 +4,9 @@ import { toTestStep } from '../step.ts';
 import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../subject.ts';
 import { actorTitle } from '../targets/titles.ts';
 import type { Stimulus, TestStep } from '../test-case.ts';
-import { isStimulusPossible, stimulusChoices } from './choices.ts';
+import { isIgnored, isStimulusPossible, stimulusChoices, unhandledEvents } from './choices.ts';
 import { explainProperty, type RunEnd } from './explain.ts';
-import { MachinePropertyMonitor } from './monitor.ts';
+import { evaluateProperty, MachinePropertyMonitor } from './monitor.ts';
 import {
   isSameViolation,
   type MachineProperty,
@@ -126,6 +126,23 @@ export class PropertyWalk {
     this.#end = { after: this.#state(taken.world), step: { before: was, stimulus } };
     this.#note(this.#monitor.step(was, this.#end.after, stimulus));
     this.#compareWithShadow((shadow) => shadow.step(stimulus, before, taken.world));
+  }
+
+  /** Lets the `step` properties judge each event that the state ignores. The run goes on without these events. */
+  tryIgnoredEvents(): void {
+    const { subject, payloads, properties } = this.#settings;
+    const [world, state] = [this.#world, this.#end?.after];
+    if (!world || !state || !this.isOpen) return;
+    for (const property of properties) {
+      const { name, kind } = property;
+      if (kind !== 'step' || this.#broken.some(({ broken }) => broken.property === name)) continue;
+      const stimulus = unhandledEvents(subject, payloads, world).find(
+        (each) => !evaluateProperty(name, () => property.holds(state, state, each)) && isIgnored(subject, world, each),
+      );
+      if (!stimulus) continue;
+      this.#monitor.decided.add(name);
+      this.#fail({ property: name, kind, message: 'The last step violates it.' }, stimulus);
+    }
   }
 
   /** Ends the run. If no step is possible, pending properties are violated. */

@@ -1,0 +1,19 @@
+import { fitsDescriptor } from '@synod/protocol/internal';
+import type { activeStates } from '@synod/statechart/internal';
+import { memoizeWeak } from '../memoize.ts';
+import { eventDescriptorsOf } from '../payloads/options.ts';
+import { typesTaken } from './subject.ts';
+
+type States = ReturnType<typeof activeStates>;
+
+export const descriptorsOf = memoizeWeak(eventDescriptorsOf);
+
+/** Returns the event descriptors of a machine for which none of its active states has a handler. */
+export const typesUnhandled = memoizeWeak((states: States): readonly string[] =>
+  (states[0] ? descriptorsOf(states[0].machine) : []).filter(
+    (type) => !type.startsWith('xstate.') && !typesTaken(states).some((each) => fitsDescriptor(type, each)),
+  ),
+);
+
+/** XState tries eventless transitions after every event, even after one without a handler. */
+export const hasEventless = (states: States): boolean => states.some(({ always }) => always?.length);
