@@ -31,10 +31,12 @@ export class App {
   readonly main: AppMember;
   readonly limits: AppState['left'];
   coverage = new AppCoverage();
-  readonly gaps = new Set<string>();
+  /** The gaps that concern only one property, by its name. */
+  readonly undecided = new Map<string, string>();
+  gaps = new Set<string>();
   readonly assumptions = new Set<string>();
   /** The properties and fakes that some run has put to use. */
-  readonly used = new Set<unknown>();
+  used = new Set<unknown>();
   /** Set when the app sends an event that was already sent from outside, so that the search must start again. */
   isStale = false;
   readonly #descriptors: readonly string[];
@@ -95,6 +97,7 @@ export class App {
   forgetRuns(): void {
     this.isStale = false;
     this.coverage = new AppCoverage();
+    this.undecided.clear();
     this.gaps.clear();
     this.used.clear();
   }

@@ -4,6 +4,7 @@ import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine, ContextFrom } from 'xstate';
 import { App } from './app.ts';
 import { counted, describeAppCoverage, describeAppFailure } from './describe.ts';
+import { Lookahead } from './lookahead.ts';
 import type { AppOptions } from './options.ts';
 import { withDecidingStep } from './passing.ts';
 import { RandomAppRuns } from './random-runs.ts';
@@ -93,7 +94,19 @@ async function takeAllRuns(app: App, seconds: () => number): Promise<SearchOutco
       : ' Bound the runs with maxEvents, raise maxStates and maxSeconds, or take random runs.';
   if (search.depth !== undefined)
     app.gaps.add(`The search was cut off. It covered all runs of up to ${counted(search.depth, 'step')}.${advice}`);
+  else await settleDoubts(app, search, () => seconds() > maxSeconds);
   return search;
+}
+
+async function settleDoubts(app: App, search: AppSearch, isLate: () => boolean): Promise<void> {
+  const lookahead = new Lookahead(app, search.suspects);
+  const doubts = search.settleDoubts((state, goal, steps) => lookahead.decide(state, goal, steps));
+  let { done } = doubts.next();
+  await repeat(app, search, () => {
+    ({ done } = doubts.next());
+    return !done && !isLate();
+  });
+  if (!done) app.gaps.add('The search for stuck states was cut off. Lower maxEvents, or raise maxSeconds.');
 }
 
 async function takeRandomRuns(

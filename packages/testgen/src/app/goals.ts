@@ -41,6 +41,9 @@ export function goalsOf(app: App, state: AppState): readonly Goal[] {
   return deadlock ? [...goals, deadlock] : goals;
 }
 
+export const goalOf = (app: App, state: AppState, property: string): Goal | undefined =>
+  goalsOf(app, state).find(({ violation }) => violation.property === property);
+
 interface Waiter {
   readonly member: AppMember;
   readonly actor: PureActorState;

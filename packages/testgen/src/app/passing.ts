@@ -7,10 +7,11 @@ import { appChoices } from './choices.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun, timedStepsOf } from './confirm.ts';
 import { tellRun } from './describe.ts';
 import { goalsOf } from './goals.ts';
+import { searchOn } from './lookahead.ts';
 import type { AppOptions } from './options.ts';
 import { repeatsUnderXState } from './real-run.ts';
 import type { AppFailure } from './result.ts';
-import { searchOn, tryAppStep } from './search.ts';
+import { tryAppStep } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
 import { type AppStep, causeOf, withoutTime } from './step.ts';
 

@@ -5,9 +5,10 @@ import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { goalsOf } from './goals.ts';
-import { type Suspect, searchOn, tryAppStep, violatingIgnoredEvents, violationKey } from './search.ts';
+import { Lookahead, searchOn } from './lookahead.ts';
+import { type Suspect, tryAppStep, violatingIgnoredEvents, violationKey } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
-import { type AppStep, isEventStep } from './step.ts';
+import { type AppStep, causeOf, isEventStep } from './step.ts';
 import { startApp } from './transition.ts';
 
 export const DEFAULT_RUN_LENGTH = 100;
@@ -23,12 +24,14 @@ export class RandomAppRuns {
   readonly suspects = new Map<string, Suspect>();
   runs = 0;
   readonly #app: App;
+  readonly #lookahead: Lookahead;
   readonly #keys = new Set<string>();
   /** The states that have been sent the events which they ignore. */
   readonly #probed = new Set<string>();
 
   constructor(app: App) {
     this.#app = app;
+    this.#lookahead = new Lookahead(app, this.suspects);
   }
 
   get states(): number {
@@ -78,6 +81,17 @@ export class RandomAppRuns {
       const retake = (steps: readonly AppStep[]) => this.#suspectIn(followSteps(app, input, steps), key);
       const shortest = retake(minimiseSteps(first.steps, (steps) => retake(steps) !== undefined));
       this.suspects.set(key, { ...(shortest ?? first), seed });
+    }
+    this.#decideGoals(run, seed);
+  }
+
+  /** Decides each open goal wherever the run does not go on with a helpful step. */
+  #decideGoals(run: TakenRun, seed: number): void {
+    for (const [index, { state, isFatal }] of run.entries()) {
+      const next = run[index + 1];
+      for (const goal of isFatal ? [] : goalsOf(this.#app, state))
+        if (!next?.step || next.isFatal || !goal.helpful.includes(causeOf(next.step)))
+          this.#lookahead.decide(state, goal, () => stepsOf(run).slice(0, index), seed);
     }
   }
 

@@ -5,11 +5,12 @@ import type { AnyStateMachine } from 'xstate';
 import { App } from './app.ts';
 import { confirmSuspect, followSteps, lastOf, stepsOf } from './confirm.ts';
 import { describeAppFailure } from './describe.ts';
+import { searchOn } from './lookahead.ts';
 import { type AppOptions, appOptionsError } from './options.ts';
 import { withDecidingStep } from './passing.ts';
 import { type RunInspector, repeatsUnderXState } from './real-run.ts';
 import type { AppFailure, AppRun } from './result.ts';
-import { type Suspect, searchOn } from './search.ts';
+import type { Suspect } from './search.ts';
 import { APP_STEP_SCHEMA, type AppStep, withoutTime } from './step.ts';
 import { propertyNamesOf } from './summary.ts';
 

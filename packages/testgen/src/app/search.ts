@@ -16,7 +16,7 @@ export interface Suspect {
   readonly steps: readonly AppStep[];
   /** Whether the violation is a goal that the last state can no longer achieve. */
   readonly isStuck?: boolean;
-  readonly seed?: number;
+  readonly seed?: number | undefined;
 }
 
 interface SearchNode {
@@ -35,8 +35,12 @@ interface OpenGoal {
   readonly node: SearchNode;
   /** The helpful steps that leave the goal open. */
   readonly next: { readonly step: AppStep; readonly to: OpenGoal }[];
-  /** Whether a step achieves the goal, or might with other times, random numbers or bounds. */
+  /** The goals whose `next` has this one. */
+  readonly earlier: OpenGoal[];
+  /** Whether a step achieves the goal. */
   hasExit: boolean;
+  /** The state, if a step might achieve the goal with other times, random numbers or bounds. */
+  doubtful?: AppState;
 }
 
 export const violationKey = ({ property, place = '' }: MachineViolation): string => `${property}\n${place}`;
@@ -61,6 +65,21 @@ export function violatingIgnoredEvents(app: App, state: AppState): readonly AppT
     const violations = taken.violations.filter(({ kind }) => kind === 'step');
     return violations.length > 0 ? { ...taken, violations, isFatal: true } : [];
   });
+}
+
+/** Takes a step. The result is not certain if the step was left out, read the clock, or drew a random number. */
+export function tryWithCertainty(
+  app: App,
+  state: AppState,
+  step: AppStep,
+): { readonly taken?: AppTransition; readonly isCertain: boolean } {
+  const { clockReads } = VirtualEnvironment;
+  const taken = tryAppStep(app, state, step);
+  if (typeof taken !== 'object') return { isCertain: taken === undefined };
+  const hasDrawn = taken.members.some(
+    ({ member, world }) => world && world.open.drawn !== (state.worlds.get(member)?.open.drawn ?? 0),
+  );
+  return { taken, isCertain: VirtualEnvironment.clockReads === clockReads && !hasDrawn };
 }
 
 /** A breadth-first search of an app's states. */
@@ -102,23 +121,19 @@ export class AppSearch {
     const helped = node.goals.filter(({ goal }) => goal.helpful.includes(causeOf(step)));
     const isExcluded = this.#causes?.includes(causeOf(step)) === false;
     if (isExcluded || (isEventStep(step) && state.left.events <= 0)) {
-      for (const open of helped) open.hasExit = true;
+      for (const open of helped) open.doubtful = state;
       return;
     }
-    const { clockReads } = VirtualEnvironment;
-    const taken = tryAppStep(this.#app, state, step);
+    const { taken, isCertain } = tryWithCertainty(this.#app, state, step);
+    if (!isCertain) for (const open of helped) open.doubtful = state;
     if (!taken) return;
-    const isCertain =
-      taken !== 'unknown' &&
-      VirtualEnvironment.clockReads === clockReads &&
-      taken.members.every(
-        ({ member, world }) => !world || world.open.drawn === (state.worlds.get(member)?.open.drawn ?? 0),
-      );
-    const next = taken === 'unknown' ? undefined : this.#add(taken, node);
+    const next = this.#add(taken, node);
     for (const open of helped) {
       const to = next?.goals.find(({ goal }) => goal.violation.property === open.goal.violation.property);
-      if (to && isCertain && !open.goal.isProgress?.(taken)) open.next.push({ step, to });
-      else if (next || !isCertain || open.goal.isProgress) open.hasExit = true;
+      if (to && !open.goal.isProgress?.(taken)) {
+        open.next.push({ step, to });
+        to.earlier.push(open);
+      } else if (next || open.goal.isProgress) open.hasExit = true;
     }
   }
 
@@ -132,19 +147,27 @@ export class AppSearch {
     const key = this.#app.keyOf(state);
     const known = this.#known.get(key);
     if (known) return known;
-    for (const goal of goalsOf(this.#app, state)) goals.push({ goal, node, next: [], hasExit: false });
+    for (const goal of goalsOf(this.#app, state)) goals.push({ goal, node, next: [], earlier: [], hasExit: false });
     this.#known.set(key, node);
     this.#nodes.push(node);
     return node;
   }
 
+  /** After a complete search, calls `decide` for each doubtful state without a known way to its goal. Yields before each call. */
+  *settleDoubts(decide: (state: AppState, goal: Goal, steps: () => AppStep[]) => boolean): Generator<void> {
+    const all = this.#nodes.flatMap(({ goals }) => goals);
+    const settled = withEarlier(all.filter(({ hasExit }) => hasExit));
+    for (const open of all) {
+      if (!open.doubtful || settled.has(open)) continue;
+      yield;
+      if (decide(open.doubtful, open.goal, () => stepsTo(open.node))) withEarlier([open], settled);
+    }
+  }
+
   /** Adds a suspect for each goal that some state can no longer achieve. A state that is not expanded yet may achieve any. */
   findStuck(): void {
     const all = this.#nodes.flatMap(({ goals }) => goals);
-    const earlier = new Map(all.map((open) => [open, [] as OpenGoal[]]));
-    for (const open of all) for (const { to } of open.next) earlier.get(to)?.push(open);
-    const hopeful = new Set(all.filter(({ hasExit, node }) => hasExit || node.state));
-    for (const open of hopeful) for (const each of earlier.get(open) ?? []) hopeful.add(each);
+    const hopeful = withEarlier(all.filter(({ hasExit, doubtful, node }) => hasExit || doubtful || node.state));
     const stuck = all.filter((open) => !hopeful.has(open));
     // A dead end shows best what went wrong. Otherwise the run goes on until it repeats a state.
     for (const open of [...stuck.filter(({ next }) => next.length === 0), ...stuck]) {
@@ -164,17 +187,18 @@ export class AppSearch {
   }
 }
 
+/** Adds goals to a set, with all goals that lead to them. */
+function withEarlier(goals: readonly OpenGoal[], all = new Set<OpenGoal>()): Set<OpenGoal> {
+  const added = new Set(goals);
+  for (const open of added) {
+    all.add(open);
+    for (const each of open.earlier) if (!all.has(each)) added.add(each);
+  }
+  return all;
+}
+
 function stepsTo(last: SearchNode): AppStep[] {
   const steps: AppStep[] = [];
   for (let node: SearchNode | undefined = last; node?.step; node = node.parent) steps.push(node.step);
   return steps.reverse();
-}
-
-/** Searches on from the end of a run, for at most `most` states. Returns the violation of `property`, with the further steps. */
-export function searchOn(app: App, last: AppTransition, property: string, most: number): Suspect | undefined {
-  const goal = goalsOf(app, last.state).find(({ violation }) => violation.property === property);
-  const search = new AppSearch(app, [last], goal?.helpful ?? ['app', 'abandoned']);
-  while (search.depth !== undefined && search.states < most) search.expand();
-  search.findStuck();
-  return [...search.suspects.values()].find(({ violation }) => violation.property === property);
 }

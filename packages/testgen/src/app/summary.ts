@@ -36,14 +36,12 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
     })
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
-  const undecided = app.properties
-    .filter((each) => !app.used.has(each) && !isViolated(each.name))
-    .map(({ name }) => name);
+  const unused = app.properties
+    .filter((each) => !app.used.has(each))
+    .map(({ name }) => [name, `No run satisfied or violated "${name}"; give cases that lead there.`] as const);
+  const undecided = new Map([...unused, ...app.undecided].filter(([name]) => !isViolated(name)));
   const general = [...app.gaps, ...gapsOf(app)];
-  const gaps = [
-    ...general,
-    ...undecided.map((name) => `No run satisfied or violated "${name}"; give cases that lead there.`),
-  ];
+  const gaps = [...general, ...undecided.values()];
   const unreached = [...app.members.values()].flatMap(({ machine }) =>
     machineAndDescendants(machine).flatMap((each) => app.coverage.unreached(each, each !== machine)),
   );
@@ -52,7 +50,7 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
     failures,
     properties: names.map((name) => ({
       name,
-      verdict: isViolated(name) ? 'violated' : general.length > 0 || undecided.includes(name) ? 'unknown' : 'holds',
+      verdict: isViolated(name) ? 'violated' : general.length > 0 || undecided.has(name) ? 'unknown' : 'holds',
     })),
     states,
     steps,

@@ -1,0 +1,77 @@
+import { describeState } from '@synod/protocol/internal';
+import { minimiseSteps } from '../property/minimise.ts';
+import type { App } from './app.ts';
+import { followSteps, lastOf, stepsOf } from './confirm.ts';
+import { AppCoverage } from './coverage.ts';
+import { type Goal, goalOf } from './goals.ts';
+import { AppSearch, type Suspect, violationKey } from './search.ts';
+import type { AppState, AppTransition } from './state.ts';
+import type { AppStep } from './step.ts';
+import { type KnownWays, WayOutSearch } from './way-out.ts';
+
+/** How many states are searched for a way out of one state. */
+const MAX_STATES = 2_000;
+
+const noWays = (): KnownWays => ({ keys: new Set(), moves: new Map() });
+
+/** Decides the goals that a search or a run has left open. */
+export class Lookahead {
+  readonly #app: App;
+  readonly #suspects: Map<string, Suspect>;
+  readonly #ways = new Map<string, KnownWays>();
+
+  constructor(app: App, suspects: Map<string, Suspect>) {
+    this.#app = app;
+    this.#suspects = suspects;
+  }
+
+  /** Returns whether a state has a way to its goal. Otherwise the property gets a suspect, or becomes undecided. */
+  decide(state: AppState, goal: Goal, stepsToState: () => readonly AppStep[], seed?: number): boolean {
+    const [app, { input }, { violation }] = [this.#app, state, goal];
+    const { property } = violation;
+    if (this.#suspects.has(violationKey(violation)) || app.undecided.has(property)) return false;
+    const ways = this.#ways.get(property) ?? noWays();
+    this.#ways.set(property, ways);
+    const result = findWayOut(app, state, goal, MAX_STATES, ways);
+    if (result === 'unknown') app.undecided.set(property, describeUndecided(state, property, seed));
+    if (result !== 'stuck') return result === 'found';
+    const shortest = minimiseSteps(stepsToState(), (steps) => {
+      const last = lastOf(followSteps(app, input, steps));
+      const open = !last.isFatal && goalOf(app, last.state, property);
+      return !!open && findWayOut(app, last.state, open, MAX_STATES, ways) === 'stuck';
+    });
+    const steps = stepsOf(followSteps(app, input, shortest));
+    this.#suspects.set(violationKey(violation), { violation, input, steps, isStuck: true, seed });
+    return false;
+  }
+}
+
+/** Runs a `WayOutSearch`. Its steps lie beyond the bounds, so they stay out of the report. */
+function findWayOut(app: App, state: AppState, goal: Goal, maxStates: number, ways = noWays()) {
+  const { coverage, gaps, used } = app;
+  Object.assign(app, { coverage: new AppCoverage(), gaps: new Set(), used: new Set() });
+  try {
+    return new WayOutSearch(app, ways).run(state, goal, maxStates);
+  } finally {
+    Object.assign(app, { coverage, gaps, used });
+  }
+}
+
+function describeUndecided({ worlds }: AppState, property: string, seed: number | undefined): string {
+  const where = [...worlds].map(([{ name }, { value }]) => `${describeState(value)}${name && ` (${name})`}`).join(', ');
+  const run = seed === undefined ? 'a run' : `the run of seed ${seed}`;
+  return `"${property}" is undecided: ${run} may be stuck in ${where}. No way out was found, but further states, times or random numbers may have one.`;
+}
+
+/** Searches on from the end of a run, for at most `most` states. Returns the violation of `property`, with the further steps. */
+export function searchOn(app: App, last: AppTransition, property: string, most: number): Suspect | undefined {
+  const { state, isFatal } = last;
+  const goal = goalOf(app, state, property);
+  const search = new AppSearch(app, [last], goal?.helpful ?? ['app', 'abandoned']);
+  while (search.depth !== undefined && search.states < most) search.expand();
+  search.findStuck();
+  const found = [...search.suspects.values()].find(({ violation }) => violation.property === property);
+  if (found || !goal || isFatal || state.left.events === Infinity) return found;
+  const isStuck = findWayOut(app, state, goal, most) === 'stuck';
+  return isStuck ? { violation: goal.violation, input: state.input, steps: [], isStuck } : undefined;
+}
