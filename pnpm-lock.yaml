@@ -1293,6 +1293,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      fastest-levenshtein:
+        specifier: 'catalog:'
+        version: 1.0.16
       typescript:
         specifier: 'catalog:'
         version: 7.1.2

@@ -28,6 +28,8 @@ export class App {
   readonly members = new Map<string, AppMember>();
   /** The machines that run from the start, with their possible inputs. */
   readonly inputs = new Map<AppMember, readonly unknown[]>();
+  /** The checked machine, or those of `deploy`. */
+  readonly roots: readonly AnyStateMachine[];
   readonly main: AppMember;
   readonly limits: AppState['left'];
   coverage = new AppCoverage();
@@ -71,8 +73,8 @@ export class App {
       this.inputs.set(member, inputs);
     }
     this.main = [...this.inputs.keys()][0] as AppMember;
-    const roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
-    this.#descriptors = roots.flatMap(machineAndDescendants).flatMap(eventDescriptorsOf);
+    this.roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
+    this.#descriptors = this.roots.flatMap(machineAndDescendants).flatMap(eventDescriptorsOf);
     const unknown = options.outside?.find((type) => !this.handles(type));
     if (unknown !== undefined)
       throw appOptionsError(`"outside" lists the event "${unknown}", which no machine handles`);

@@ -48,7 +48,7 @@ export function confirmSuspect(app: App, suspect: Suspect): AppFailure | undefin
   if (found && run.length === untimed.length && repeatsUnderXState(run))
     return {
       ...found,
-      ...explainProperty(app.properties, found, () => runEndOf(lastOf(run), run.at(-2)?.state)),
+      ...explainProperty(app.properties, found, () => runEndOf(app, lastOf(run), run.at(-2)?.state)),
       input,
       steps,
       story: tellRun(run),

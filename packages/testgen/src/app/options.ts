@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { describeIssues, isAddress, isMachine } from '@synod/protocol/internal';
 import * as v from 'valibot';
-import type { AnyStateMachine, StateValue } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import type { MachineState, NamedProperty } from '../property/property.ts';
 import type { Stimulus } from '../test-case.ts';
@@ -11,8 +11,6 @@ export interface AppSnapshot<TContext = unknown, TShared = unknown> extends Mach
   readonly shared: TShared;
   /** The machines of `deploy`, by address or as `entity/id`. */
   readonly machines: Readonly<Record<string, AppSnapshot>>;
-  readonly matches: (state: StateValue) => boolean;
-  readonly hasTag: (tag: string) => boolean;
 }
 
 /** A property in the form of `MachineProperty`, whose functions get an `AppSnapshot`. */

@@ -100,7 +100,10 @@ export class RandomAppRuns {
     for (const [name, [step]] of choices)
       if (!priorities.has(name) || (step && ('send' in step || 'crash' in step))) priorities.set(name, random.next());
     choices.sort(([a], [b]) => (priorities.get(b) as number) - (priorities.get(a) as number));
-    for (const [name, steps] of choices) {
+    // A deadline goes first until it has been missed, because a timer of the same moment would hide it.
+    const missed = [...this.suspects.values()].map(({ violation }) => violation.property);
+    const deadlines = choices.filter(([, [step]]) => step && 'overdue' in step && !missed.includes(step.overdue));
+    for (const [name, steps] of [...deadlines, ...choices]) {
       const shuffled = random.shuffle(steps.filter((step) => state.left.events > 0 || !isEventStep(step)));
       // Most races need several promises that succeed.
       if (random.chance(0.7)) shuffled.sort((a, b) => Number('fail' in a) - Number('fail' in b));

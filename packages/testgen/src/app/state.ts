@@ -1,9 +1,10 @@
 import type { PureActorRef, PureStepResult } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
+import type { AwaitedProperties } from '../property/monitor.ts';
 import type { MachineViolation } from '../property/property.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import type { AppMember, MemberInput } from './member.ts';
-import type { AppProperty, PromiseFake } from './options.ts';
+import type { PromiseFake } from './options.ts';
 import type { AppStep } from './step.ts';
 import type { StepTiming, TimeZone } from './zone.ts';
 
@@ -44,8 +45,7 @@ export interface AppState {
   /** The tokens of the stored timers that ended while their node was down, in the order in which they will fire. */
   readonly expired: readonly object[];
   readonly zone: TimeZone;
-  /** The `eventually` and `leadsTo` properties that must still hold, with the steps counted towards `withinSteps`. */
-  readonly awaited: ReadonlyMap<AppProperty, number>;
+  readonly awaited: AwaitedProperties;
   /** How many more events and faults the run may have. */
   readonly left: { readonly events: number; readonly crashes: number; readonly drops: number };
 }

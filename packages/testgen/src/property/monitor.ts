@@ -1,123 +1,131 @@
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import type { Stimulus } from '../test-case.ts';
-import type { LeadsToProperty, MachineProperty, MachineState, MachineViolation } from './property.ts';
+import type { RunEnd } from './explain.ts';
+import type { LeadsToProperty, MachineProperty, MachineViolation } from './property.ts';
+import { UnknownStateError } from './state-names.ts';
 
-/** A `leadsTo` property that was triggered and is not yet satisfied. */
-interface Obligation {
-  readonly property: LeadsToProperty;
-  readonly sinceStep: number;
-  readonly sinceMs: number;
+/** The `eventually` and `leadsTo` properties that must still hold, with the steps counted towards `withinSteps`. */
+export type AwaitedProperties = ReadonlyMap<MachineProperty, number>;
+
+/** What the evaluation needs from a run besides its last step. */
+interface JudgedRun {
+  readonly awaited: AwaitedProperties;
+  /** Whether the `withinMs` of an awaited property has passed. */
+  isOverdue(property: LeadsToProperty): boolean;
+  onSatisfied(property: MachineProperty): void;
 }
 
-/** Evaluates properties along one run. A violated property is reported once and then no longer evaluated. */
+export interface Judgement {
+  readonly awaited: AwaitedProperties;
+  readonly violations: readonly MachineViolation[];
+}
+
+/** Evaluates properties after a step, or at the start. `check`, `sim` and `property` all use it. */
+export function judgeProperties(
+  properties: readonly MachineProperty[],
+  { after, step }: RunEnd,
+  run: JudgedRun,
+): Judgement {
+  const awaited = new Map<MachineProperty, number>();
+  const violations: MachineViolation[] = [];
+  for (const property of properties) {
+    const ask = (predicate: () => boolean) => evaluateProperty(property.name, predicate);
+    const violate = (message: string) => violations.push({ property: property.name, kind: property.kind, message });
+    if (property.kind === 'step') {
+      if (!step) continue;
+      if (ask(() => property.holds(step.before, after, step.stimulus))) run.onSatisfied(property);
+      else violate('The last step violates it.');
+      continue;
+    }
+    const steps = run.awaited.get(property);
+    if (steps === undefined && property.kind === 'eventually' && step) continue;
+    if (steps === undefined && property.kind === 'leadsTo' && !ask(() => property.when(after))) continue;
+    if (property.kind === 'leadsTo' && run.isOverdue(property))
+      violate(`It did not hold within ${property.withinMs} ms.`);
+    else if (ask(() => property.holds(after))) run.onSatisfied(property);
+    else if (property.kind === 'always') violate('It does not hold in the last state.');
+    else if (property.kind === 'eventually') awaited.set(property, 0);
+    else if (property.kind === 'leadsTo') {
+      const { withinSteps } = property;
+      const count = steps === undefined || withinSteps === undefined ? 0 : steps + 1;
+      if (count >= (withinSteps ?? Infinity)) violate(`It did not hold within ${withinSteps} steps.`);
+      else awaited.set(property, count);
+    }
+  }
+  return { awaited: awaited.size + run.awaited.size === 0 ? run.awaited : awaited, violations };
+}
+
+/** Follows the properties along one run with concrete times. A violated property is reported once and then no longer evaluated. */
 export class MachinePropertyMonitor {
-  /** Names of `sometimes` properties that were seen. */
-  readonly seen = new Set<string>();
   /** Names of the properties that this run has satisfied or violated at least once. */
   readonly decided = new Set<string>();
   #properties: readonly MachineProperty[];
-  /** The `eventually` properties that have not held yet. */
-  readonly #awaited: Set<MachineProperty>;
-  #obligations: readonly Obligation[] = [];
-  #steps = 0;
+  #awaited: AwaitedProperties = new Map();
+  /** The last time at which each awaited property may come true. */
+  #deadlines = new Map<MachineProperty, number>();
 
   constructor(properties: readonly MachineProperty[]) {
     this.#properties = properties;
-    this.#awaited = new Set(properties.filter(({ kind }) => kind === 'eventually'));
   }
 
-  step(before: MachineState, after: MachineState, stimulus: Stimulus): readonly MachineViolation[] {
-    this.#steps += 1;
-    for (const { kind, name } of this.#properties) if (kind === 'step') this.decided.add(name);
-    const broken = this.#properties.flatMap((property) =>
-      property.kind !== 'step' || evaluateProperty(property.name, () => property.holds(before, after, stimulus))
-        ? []
-        : this.#violate(property, 'The last step violates it.'),
-    );
-    return [...broken, ...this.state(after)];
+  /** Returns the violations at the start, or after a step. */
+  judge(end: RunEnd, atMs: number): readonly MachineViolation[] {
+    const { awaited, violations } = judgeProperties(this.#properties, end, {
+      awaited: this.#awaited,
+      isOverdue: (property) => atMs > (this.#deadlines.get(property) ?? Infinity),
+      onSatisfied: ({ name }) => this.decided.add(name),
+    });
+    const deadlineOf = (property: MachineProperty) =>
+      this.#deadlines.get(property) ??
+      (property.kind === 'leadsTo' ? atMs + Number(property.withinMs ?? Infinity) : Infinity);
+    this.#deadlines = new Map([...awaited.keys()].map((property) => [property, deadlineOf(property)]));
+    this.#awaited = awaited;
+    return this.#retire(violations);
   }
 
   /** Reports all pending properties as violated. Call it when no further step is possible. */
   end(): readonly MachineViolation[] {
-    const why = 'and the run has ended: no further step is possible';
-    return [
-      ...[...this.#awaited].flatMap((property) => this.#violate(property, `It never held, ${why}.`)),
-      ...this.#obligations.flatMap(({ property, sinceStep }) =>
-        this.#violate(property, `It must hold some time after step ${sinceStep}, but it did not, ${why}.`),
-      ),
-    ];
+    const violations = [...this.#awaited.keys()].map(({ name, kind }) => ({
+      property: name,
+      kind,
+      message: `${kind === 'leadsTo' ? 'It is due' : 'It never held'}, and the run has ended: no further step is possible.`,
+    }));
+    this.#awaited = new Map();
+    return this.#retire(violations);
   }
 
   /** Names of the properties that are still pending. */
   get undecided(): readonly string[] {
-    return [...new Set([...this.#awaited, ...this.#obligations.map(({ property }) => property)])].map(
-      ({ name }) => name,
-    );
+    return [...this.#awaited.keys()].map(({ name }) => name);
   }
 
-  /** Returns the violations in the initial state, or in the state after a step. */
-  state(state: MachineState): readonly MachineViolation[] {
-    const broken = this.#properties.flatMap((property) => {
-      if (property.kind === 'step' || property.kind === 'leadsTo') return [];
-      const holds = evaluateProperty(property.name, () => property.holds(state));
-      if (property.kind === 'always' && !holds) return this.#violate(property, 'It does not hold in this state.');
-      if (holds && property.kind === 'sometimes') this.seen.add(property.name);
-      if (holds) this.#awaited.delete(property);
-      if (holds) this.decided.add(property.name);
-      return [];
-    });
-    return [...broken, ...this.#leadsTo(state)];
+  /** The earliest deadline of the pending properties, or infinity. */
+  get deadlineMs(): number {
+    return Math.min(...this.#deadlines.values());
   }
 
-  #leadsTo(state: MachineState): readonly MachineViolation[] {
-    // Check time limits first: if one expired before this state was reached, satisfying the property now is too late.
-    const late = this.#missed(
-      ({ property, sinceMs }) => property.withinMs !== undefined && state.atMs - sinceMs > property.withinMs,
-    );
-    this.#obligations = this.#obligations.filter(({ property }) => !this.#isMet(property, state));
-    const missed = this.#missed(
-      ({ property, sinceStep }) =>
-        property.withinSteps !== undefined && this.#steps - sinceStep >= property.withinSteps,
-    );
-    for (const property of this.#properties) {
-      if (property.kind !== 'leadsTo' || this.#obligations.some((open) => open.property === property)) continue;
-      const due = evaluateProperty(property.name, () => property.when(state)) && !this.#isMet(property, state);
-      if (due) this.#obligations = [...this.#obligations, { property, sinceStep: this.#steps, sinceMs: state.atMs }];
+  #retire(violations: readonly MachineViolation[]): readonly MachineViolation[] {
+    for (const { property } of violations) {
+      this.decided.add(property);
+      this.#properties = this.#properties.filter(({ name }) => name !== property);
     }
-    return [...late, ...missed];
-  }
-
-  #isMet(property: LeadsToProperty, state: MachineState): boolean {
-    const holds = evaluateProperty(property.name, () => property.holds(state));
-    if (holds) this.decided.add(property.name);
-    return holds;
-  }
-
-  #missed(isMissed: (open: Obligation) => boolean): readonly MachineViolation[] {
-    return this.#obligations.filter(isMissed).flatMap((open) => this.#violate(open.property, missedBy(open)));
-  }
-
-  #violate(property: MachineProperty, message: string): readonly MachineViolation[] {
-    this.decided.add(property.name);
-    this.#properties = this.#properties.filter((each) => each !== property);
-    this.#awaited.delete(property);
-    this.#obligations = this.#obligations.filter((open) => open.property !== property);
-    return [{ property: property.name, kind: property.kind, message }];
+    return violations;
   }
 }
 
-const missedBy = ({ property, sinceStep }: Obligation): string => {
-  const bound = property.withinMs === undefined ? `${property.withinSteps} steps` : `${property.withinMs} ms`;
-  return `It must hold within ${bound} after step ${sinceStep}, but it did not.`;
-};
-
-/** Evaluates a property. @throws SynodError `PROPERTY_THREW`, or `PROPERTY_INVALID` for a promise, which would count as true. */
+/**
+ * Evaluates a property.
+ * @throws SynodError `PROPERTY_THREW`, `PROPERTY_UNKNOWN_STATE`, or `PROPERTY_INVALID` for a promise, which would count as true.
+ */
 export function evaluateProperty(name: string, ask: () => boolean): boolean {
   let answer: unknown;
   try {
     answer = ask();
   } catch (cause) {
+    if (cause instanceof UnknownStateError)
+      throw new SynodError('PROPERTY_UNKNOWN_STATE', `The property "${name}" calls matches(), but ${cause.message}`, {
+        cause,
+      });
     throw new SynodError(
       'PROPERTY_THREW',
       `The property "${name}" threw "${describeError(cause)}"; it must return true or false.`,

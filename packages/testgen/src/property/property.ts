@@ -12,6 +12,9 @@ export interface MachineState<TContext = unknown> {
   readonly actors: readonly ActorView[];
   /** Virtual milliseconds since the start. */
   readonly atMs: number;
+  /** As in XState, except that a state which the machine lacks is an error. */
+  readonly matches: (state: StateValue) => boolean;
+  readonly hasTag: (tag: string) => boolean;
 }
 
 /** The fields of every property. `TArgs` are the arguments of its `holds`. */

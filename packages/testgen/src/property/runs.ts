@@ -28,7 +28,6 @@ export class PropertyWalkRunner {
   readonly #from: number;
   readonly #broken = new Map<string, FirstViolation>();
   readonly #worlds = new Set<string>();
-  readonly #seen = new Set<string>();
   readonly #decided = new Set<string>();
   readonly #undecided = new Map<string, number>();
   readonly #lost = new Set<string>();
@@ -83,7 +82,7 @@ export class PropertyWalkRunner {
       unchecked: this.#settings.properties
         .filter(({ kind, name }) => kind !== 'sometimes' && !this.#decided.has(name))
         .map(({ name }) => name),
-      unseen: properties.map(({ name }) => name).filter((name) => !this.#seen.has(name)),
+      unseen: properties.map(({ name }) => name).filter((name) => !this.#decided.has(name)),
       undecided: Object.fromEntries([...this.#undecided].sort(([a], [b]) => (a < b ? -1 : 1))),
       lostTimers: [...this.#lost].sort(),
       notes: this.#halt === undefined ? notes : [...notes, this.#halt],
@@ -125,7 +124,6 @@ export class PropertyWalkRunner {
     this.#runs += 1;
     this.#steps += walk.steps.length;
     for (const key of walk.keys) this.#worlds.add(key);
-    for (const name of walk.seen) this.#seen.add(name);
     for (const name of walk.decided) this.#decided.add(name);
     for (const name of walk.undecided) this.#undecided.set(name, (this.#undecided.get(name) ?? 0) + 1);
   }

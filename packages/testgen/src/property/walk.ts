@@ -4,6 +4,7 @@ import { toTestStep } from '../step.ts';
 import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../subject.ts';
 import { actorTitle } from '../targets/titles.ts';
 import type { Stimulus, TestStep } from '../test-case.ts';
+import type { LazySubjectState } from '../world/world.ts';
 import { isIgnored, isStimulusPossible, stimulusChoices, unhandledEvents } from './choices.ts';
 import { explainProperty, type RunEnd } from './explain.ts';
 import { evaluateProperty, MachinePropertyMonitor } from './monitor.ts';
@@ -15,6 +16,7 @@ import {
   type PropertyExplanation,
 } from './property.ts';
 import type { XStateShadowRun } from './shadow-run.ts';
+import { MachineView } from './view.ts';
 
 /** A context whose serialised form has more characters than this is assumed to grow without bound. */
 const MAX_CONTEXT = 200_000;
@@ -64,7 +66,7 @@ export class PropertyWalk {
     const { world } = this.#settings.subject.start(input);
     this.#enter(world);
     this.#end = { after: this.#state(world) };
-    this.#note(this.#monitor.state(this.#end.after));
+    this.#note(this.#monitor.judge(this.#end, 0));
     this.#compareWithShadow((shadow) => shadow.start(input, world));
   }
 
@@ -90,10 +92,6 @@ export class PropertyWalk {
     return this.#world?.status === 'active' && this.found === undefined;
   }
 
-  get seen(): ReadonlySet<string> {
-    return this.#monitor.seen;
-  }
-
   get decided(): ReadonlySet<string> {
     return this.#monitor.decided;
   }
@@ -105,26 +103,42 @@ export class PropertyWalk {
   /** Selects a stimulus by two random numbers. Returns undefined if none is available. */
   pick(which: number, value: number): Stimulus | undefined {
     const { subject, payloads } = this.#settings;
-    const choices = this.#world ? stimulusChoices(subject, payloads, this.#world) : [];
+    const choices = this.#world ? [...stimulusChoices(subject, payloads, this.#world)] : [];
+    // Without a timer, no other choice lets a deadline pass.
+    const wait = Math.floor(this.#monitor.deadlineMs - this.#atMs) + 1;
+    if (wait < Infinity && choices.length > 0 && this.#world?.timers.length === 0) choices.push(() => [{ wait }]);
     const stimuli = choices.length > 0 ? (choices[which % choices.length]?.() ?? []) : [];
     return stimuli.length > 0 ? stimuli[value % stimuli.length] : undefined;
   }
 
   canTake = (stimulus: Stimulus): boolean => this.#world !== undefined && isStimulusPossible(this.#world, stimulus);
 
+  /** Takes a step. A wait beyond a deadline pauses at each timer before it, since that timer may satisfy the property in time. */
   take(stimulus: Stimulus): void {
+    let rest = stimulus;
+    while ('wait' in rest && this.#atMs + rest.wait > this.#monitor.deadlineMs) {
+      const [atMs, wait] = [this.#atMs, this.#world?.timers[0]?.dueMs];
+      if (wait === undefined || atMs + wait > this.#monitor.deadlineMs) break;
+      this.#takeWhole({ ...rest, wait });
+      if (this.#atMs === atMs) break;
+      rest = { ...rest, wait: rest.wait - wait };
+    }
+    this.#takeWhole(rest);
+  }
+
+  #takeWhole(stimulus: Stimulus): void {
     const before = this.#world;
     if (!before || !this.isOpen) return;
     const taken = this.#stepped(before, stimulus);
     if (!taken) return;
     if (taken.world.status === 'error' && this.#settings.errors)
       return this.#fail(unhandled(taken.world, stimulus, before), toTestStep(stimulus, taken.seen));
+    const was = this.#state(before);
     if ('wait' in stimulus) this.#atMs += stimulus.wait;
     this.steps.push(toTestStep(stimulus, taken.seen));
-    const was = { ...this.#state(before), atMs: this.#atMs - ('wait' in stimulus ? stimulus.wait : 0) };
     this.#enter(taken.world);
     this.#end = { after: this.#state(taken.world), step: { before: was, stimulus } };
-    this.#note(this.#monitor.step(was, this.#end.after, stimulus));
+    this.#note(this.#monitor.judge(this.#end, this.#atMs));
     this.#compareWithShadow((shadow) => shadow.step(stimulus, before, taken.world));
   }
 
@@ -200,14 +214,8 @@ export class PropertyWalk {
     refuseGrowth(world.context);
   }
 
-  #state = (world: SubjectState): MachineState => ({
-    value: world.value,
-    context: world.context,
-    status: world.status,
-    output: world.output,
-    actors: world.actors,
-    atMs: this.#atMs,
-  });
+  #state = (world: SubjectState): MachineState =>
+    new MachineView(world as LazySubjectState, this.#atMs, [this.#settings.subject.machine]);
 }
 
 export const NO_ERRORS = 'No errors are thrown';

@@ -67,7 +67,7 @@ describe('a property violation', () => {
     const { failure } = await explore(counter, { ...QUICK, properties: properties(property) });
     expect(failure).toMatchObject({
       kind: 'leadsTo',
-      message: 'It must hold within 2 steps after step 1, but it did not.',
+      message: 'It did not hold within 2 steps.',
     });
     expect(failure?.steps).toHaveLength(3);
   });

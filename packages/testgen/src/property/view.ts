@@ -1,0 +1,48 @@
+import { snapshotOf, VirtualEnvironment } from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
+import type { LazySubjectState } from '../world/world.ts';
+import type { MachineState } from './property.ts';
+import { assertKnownState } from './state-names.ts';
+
+/** The view of one machine that properties get. Most read few fields, so the costly ones are getters. */
+export class MachineView implements MachineState {
+  readonly value: MachineState['value'];
+  readonly context: unknown;
+  readonly status: MachineState['status'];
+  readonly output: unknown;
+  readonly #world: LazySubjectState;
+  readonly #atMs: number;
+  readonly #machines: readonly AnyStateMachine[];
+
+  /** `matches` accepts the state names of `machines`. */
+  constructor(world: LazySubjectState, atMs: number, machines: readonly AnyStateMachine[]) {
+    this.#world = world;
+    this.#atMs = atMs;
+    this.#machines = machines;
+    this.value = world.value;
+    this.context = snapshotOf(world.open).context;
+    this.status = world.status;
+    this.output = world.output;
+  }
+
+  get actors(): MachineState['actors'] {
+    return this.#world.actors;
+  }
+
+  get matches(): MachineState['matches'] {
+    return (state) => {
+      if (snapshotOf(this.#world.open).matches(state)) return true;
+      assertKnownState(state, this.#machines);
+      return false;
+    };
+  }
+
+  get hasTag(): MachineState['hasTag'] {
+    return (tag) => snapshotOf(this.#world.open).hasTag(tag);
+  }
+
+  get atMs(): number {
+    VirtualEnvironment.clockReads++;
+    return this.#atMs;
+  }
+}
