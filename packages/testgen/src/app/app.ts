@@ -5,9 +5,9 @@ import { createPayloads } from '../payloads/create.ts';
 import { eventDescriptorsOf } from '../payloads/options.ts';
 import { validateProperties } from '../property/monitor.ts';
 import { withGuards } from '../world/guarded-input.ts';
+import { ValueKeys } from '../world/value-keys.ts';
 import { ValueInterner } from '../world/values.ts';
 import { AppCoverage } from './coverage.ts';
-import { hiddenStateIds } from './hidden-state.ts';
 import { AppMember, activeActorsOf } from './member.ts';
 import {
   type AppOptions,
@@ -44,7 +44,7 @@ export class App {
   readonly #descriptors: readonly string[];
   readonly #machine: AnyStateMachine;
   readonly #values = new ValueInterner();
-  readonly #hiddenStateOf = hiddenStateIds(this.#values);
+  readonly #keys = new ValueKeys(this.#values);
   readonly #outsideOf = memoizeWeak((root: AnyStateMachine) => {
     const { deploy = [], outside } = this.options;
     const machines = deploy.map((place) => place.machine ?? this.#machine);
@@ -105,8 +105,8 @@ export class App {
   }
 
   keyOf({ input, worlds, calls, messages, shared, zone, awaited, left, down, expired }: AppState): string {
-    const id = (value: unknown) => this.#values.of(value);
-    const parts: unknown[] = [id(shared), this.#hiddenStateOf(shared), zone.key, id(left)];
+    const id = (value: unknown) => this.#keys.of(value) + this.#keys.referencesIn([value]);
+    const parts: unknown[] = [id(shared), zone.key, id(left)];
     if (this.options.deploy) {
       const tokens = [...worlds.values()].flatMap(({ open }) => open.timers.map(({ token }) => token));
       parts.push(
@@ -116,7 +116,7 @@ export class App {
       );
     }
     if (this.options.waits?.length) parts.push(zone.nowMs);
-    for (const [member, world] of worlds) parts.push(member.name, member.keyOf(world));
+    for (const [member, world] of worlds) parts.push(member.name, this.#values.ofText(world.key));
     for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
     for (const { from, to, event, create, isAtRisk } of messages)
       parts.push(`m${[from.name, to.name, event, create, isAtRisk].map(id)}`);

@@ -1,9 +1,8 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
-import { isPlain, isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal';
 import {
   createPureMachine,
   inputFromTrace,
-  type PureActorRef,
   type PureActorState,
   type PureMachine,
   type PureStepInput,
@@ -18,16 +17,13 @@ import { mutationsAsAssigns } from '../in-place/as-assign.ts';
 import { memoizeWeak } from '../memoize.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import { withErrorClasses } from '../payloads/error-classes.ts';
-import { membersUsedBy } from '../payloads/infer/used.ts';
-import { isActorRef } from '../play/refs.ts';
+import { constantsComparedBy, membersUsedBy } from '../payloads/infer/used.ts';
 import type { GuardResults } from '../test-case.ts';
 import { DeterminismCheck } from '../world/determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
 import { StateKeys } from '../world/key.ts';
-import { maskedContextOf } from '../world/masked.ts';
 import { type LazySubjectState, LazySubjectStep } from '../world/world.ts';
 import { actionTitle, sendingOf } from './actions.ts';
-import { hiddenStateIds } from './hidden-state.ts';
 import type { DeployedMachine } from './options.ts';
 import type { OutsideEvents } from './outside.ts';
 import { canReachActor } from './reach.ts';
@@ -53,14 +49,6 @@ export const activeActorsOf = memoizeWeak(({ open, status }: LazySubjectState): 
   ),
 );
 
-/** Returns the actor references in a context. */
-const refsIn: (value: object) => readonly object[] = memoizeWeak((value) => {
-  if (isActorRef(value)) return [value];
-  const parts =
-    value instanceof Map || value instanceof Set ? [...value.values()] : isPlain(value) ? Object.values(value) : [];
-  return parts.flatMap((part) => (typeof part === 'object' && part !== null ? refsIn(part) : []));
-});
-
 /** One root machine of an app, with its children, as a pure function. */
 export class AppMember {
   /** The address, `entity/id`, or empty for an app that is not deployed. */
@@ -77,8 +65,7 @@ export class AppMember {
   readonly skippedSenders = new Set<string>();
   hasGuardStubs = false;
   readonly #pure: PureMachine;
-  readonly #keys = new StateKeys();
-  readonly #hiddenStateOf = hiddenStateIds(this.#keys.values);
+  readonly #keys: StateKeys;
   readonly #repeats: DeterminismCheck;
 
   constructor(machine: AnyStateMachine, payloads: PayloadSource, outside: OutsideEvents, place?: DeployedMachine) {
@@ -106,13 +93,14 @@ export class AppMember {
       return withGuardStubs(mutationsAsAssigns(each));
     };
     this.#pure = createPureMachine(machine, { wholeApp: this.wholeApp, prepare });
+    this.#keys = new StateKeys({ constants: constantsComparedBy(machine), reachesReplaced: true });
     this.#repeats = new DeterminismCheck(machine, this.#keys);
   }
 
   /** @throws SynodError as `TestSubject.step`. */
   take(before: LazySubjectState | undefined, input: MemberInput): { world: LazySubjectState; result: PureStepResult } {
     return withGuardResults(input.guards, () => {
-      void before?.key;
+      before?.record();
       const result = this.#compute(before, input);
       const taken = new LazySubjectStep(result, before, this.#keys);
       const other = before?.twin ?? before;
@@ -148,24 +136,6 @@ export class AppMember {
     );
     return { ...copy, input: inputFromTrace({ ...given, 'synod.hidden': Object.fromEntries(hidden) }) };
   }
-
-  /** Extends a state's key by the actors that share an id, by which of them each reference means, and by the hidden state of contexts. */
-  readonly keyOf = memoizeWeak((world: LazySubjectState): number => {
-    const actors = activeActorsOf(world);
-    const indexOf = (ref: object) => {
-      const last = world.open.removed?.get(ref as PureActorRef);
-      return last
-        ? `r${this.#keys.values.of([last.status, last.value, last.context, last.output])}`
-        : actors.findIndex((actor) => actor.ref === ref);
-    };
-    const parts = actors.map(({ kind, path, input, snapshot }) =>
-      kind === 'machine' ? refsIn(Object(snapshot.context)).map(indexOf) : `${path}:${this.#keys.values.of(input)}`,
-    );
-    const hidden = [...world.open.actors.values()].map(({ snapshot }) =>
-      this.#hiddenStateOf(maskedContextOf(snapshot.context)),
-    );
-    return this.#keys.values.ofText(`${world.key}|${parts.join(';')}|${hidden}`);
-  });
 
   #compute(before: LazySubjectState | undefined, input: MemberInput): PureStepResult {
     const action = this.prepare(input);

@@ -10,10 +10,10 @@ const identityOfObject = memoizeWeak((value: object): string =>
 );
 
 /** Removes duplicates by value, keeping the first of each. */
-export function distinctByValue<T>(values: readonly T[]): readonly T[] {
+export function distinctByValue<T>(values: readonly T[], keyOf: (value: T) => string = structuralKey): readonly T[] {
   const seen = new Set<string>();
   return values.filter((value) => {
-    const key = structuralKey(value);
+    const key = keyOf(value);
     if (seen.has(key)) return false;
     seen.add(key);
     return true;

@@ -1,7 +1,9 @@
 import { SynodError } from '@synod/protocol';
 import fc from 'fast-check';
+import { ValueKeys } from '../world/value-keys.ts';
+import { ValueInterner } from '../world/values.ts';
 import { composePayload } from './compose.ts';
-import { distinctByValue, simplestFirst } from './identity.ts';
+import { distinctByValue, simplestFirst, structuralKey } from './identity.ts';
 import type { ContextLookup } from './infer/lens.ts';
 import type { PayloadModel } from './infer/model.ts';
 import type { SuppliedValues } from './options.ts';
@@ -34,7 +36,8 @@ export function validateCases(
       `Case ${index + 1} of ${what} does not match its schema: ${why}. Correct the case or the schema.`,
     );
   }
-  return distinctByValue(cases);
+  const keys = new ValueKeys(new ValueInterner());
+  return distinctByValue(cases, (each) => `${structuralKey(each)} ${keys.of(each)}${keys.referencesIn([each])}`);
 }
 
 /** Draws values from a schema or an arbitrary, simplest first. */

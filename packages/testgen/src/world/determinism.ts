@@ -56,7 +56,7 @@ export class DeterminismCheck {
     for (const mark of fresh) this.#tried.add(mark);
     if (before && fresh.length > 0) assertKept(this.#machine, before.open, this.#keys, taken);
     const other = again();
-    if (isTwin || !isSame(taken, other)) {
+    if (isTwin || !isSame(taken, other, this.#keys)) {
       const mayDiffer = isTwin || !before || statesOf(before) !== statesOf(taken.world);
       if (!mayDiffer || !maskNondeterminism(taken, other, this.#keys.values)) this.#refuse(taken, other, fresh);
       taken.world.twin = other.world;
@@ -83,8 +83,9 @@ export class DeterminismCheck {
 const statesOf = ({ open }: LazySubjectState): string =>
   canonical([...open.actors.values()].map(({ snapshot }) => snapshot.value));
 
-const isSame = (a: SubjectStep, b: SubjectStep): boolean =>
-  a.world.key === b.world.key && canonical(a.seen) === canonical(b.seen);
+/** Compares by value, because two runs of a step create separate instances, which may each equal only themselves. */
+const isSame = (a: LazySubjectStep, b: LazySubjectStep, { byValue }: StateKeys): boolean =>
+  byValue.of(a.world.open) === byValue.of(b.world.open) && canonical(a.seen) === canonical(b.seen);
 
 function notDeterministic(machine: AnyStateMachine, once: SubjectStep, again: SubjectStep): SynodError {
   const part = differenceOf(once, again);

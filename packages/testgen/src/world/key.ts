@@ -2,6 +2,7 @@ import { type ActorTreeState, isRunning, type PureActorRef, type PureActorState 
 import { activeStates } from '@synod/statechart/internal';
 import type { AnyStateMachine, Snapshot } from 'xstate';
 import { maskedContextOf } from './masked.ts';
+import { ValueKeys } from './value-keys.ts';
 import { ValueInterner } from './values.ts';
 
 interface StateNode {
@@ -15,30 +16,78 @@ interface SnapshotFields {
 }
 
 /** Selects the part of a machine's context to include in a key. */
-export type ContextProjection = (machine: AnyStateMachine, context: unknown) => unknown;
+type ContextProjection = (machine: AnyStateMachine, context: unknown) => unknown;
+
+interface KeyOptions {
+  /** Compare contexts and events as `canonical` does. States with equal keys can then have different futures. */
+  readonly byValue?: boolean;
+  /** The objects outside the state that the machine compares by identity. */
+  readonly constants?: readonly object[];
+  /** Whether a step can address a stand-in whose id another actor has taken. A generated test cannot. */
+  readonly reachesReplaced?: boolean;
+  readonly partOf?: ContextProjection;
+}
 
 const NO_NODES: readonly StateNode[] = [];
 const NO_HISTORY: NonNullable<SnapshotFields['historyValue']> = {};
 
-/** Computes the keys that identify states. Shared parts, such as contexts and sets of active states, are interned. */
+/**
+ * Computes the keys that identify states: states with equal keys have equal futures. Shared parts, such as contexts and
+ * sets of active states, are interned.
+ */
 export class StateKeys {
-  readonly values = new ValueInterner();
+  readonly values: ValueInterner;
+  /** The keys that compare the same states by value. */
+  readonly byValue: StateKeys;
   readonly #snapshots = new WeakMap<object, number>();
   readonly #nodes = new WeakMap<readonly StateNode[], number>();
   readonly #heads = new WeakMap<PureActorRef, string>();
-  readonly #partOf: ContextProjection | undefined;
+  readonly #options: KeyOptions;
+  readonly #ids: ValueKeys | ValueInterner;
 
-  /** With `partOf`, keys ignore the rest of each context, and the inputs of actors that are not machines. */
-  constructor(partOf?: ContextProjection) {
-    this.#partOf = partOf;
+  constructor(options: KeyOptions = {}) {
+    this.#options = options;
+    this.byValue = options.byValue ? this : new StateKeys({ byValue: true });
+    this.values = options.byValue ? new ValueInterner() : this.byValue.values;
+    this.#ids = options.byValue ? this.values : new ValueKeys(this.values, options.constants);
   }
 
-  of({ actors, timers }: ActorTreeState): string {
+  /** Returns keys that ignore the rest of each context, and the inputs of actors that are not machines. */
+  restrictedTo(partOf: ContextProjection): StateKeys {
+    return new StateKeys({ ...this.#options, partOf });
+  }
+
+  of(state: ActorTreeState): string {
+    const { actors, timers } = state;
+    const included: PureActorState[] = [];
     let text = '';
-    for (const actor of actors.values()) text += this.#actor(actor, actors);
+    for (const actor of actors.values()) {
+      const part = this.#actor(actor, actors);
+      if (part !== '') included.push(actor);
+      text += part;
+    }
     for (const { source, target, id, isNamed, event, dueMs, current } of timers)
-      text += `;${actors.get(source)?.path ?? ''}>${actors.get(target)?.path ?? ''}:${isNamed ? `${id}${current ? '' : '!'}` : ''}@${dueMs},${this.values.of(event)}`;
-    return text;
+      text += `;${actors.get(source)?.path ?? ''}>${actors.get(target)?.path ?? ''}:${isNamed ? `${id}${current ? '' : '!'}` : ''}@${dueMs},${this.#ids.of(event)}`;
+    return text + this.#references(state, included);
+  }
+
+  /** Describes the shared objects of a state, and which actor each reference means: several actors can have one id. */
+  #references({ timers, removed }: ActorTreeState, actors: readonly PureActorState[]): string {
+    if (!(this.#ids instanceof ValueKeys)) return '';
+    const roots: unknown[] = [];
+    for (const actor of actors) roots.push(this.#partOf(actor, actor.snapshot.context), actor.snapshot.output);
+    for (const { event } of timers) roots.push(event);
+    return this.#ids.referencesIn(roots, (ref) => {
+      const last = removed?.get(ref as PureActorRef);
+      return last
+        ? `r${this.#ids.of([last.status, last.value, last.context, last.output])}`
+        : String(actors.findIndex((actor) => actor.ref === ref));
+    });
+  }
+
+  #partOf({ kind, ref }: PureActorState, context: unknown): unknown {
+    const { partOf } = this.#options;
+    return partOf && kind === 'machine' ? partOf(ref.logic as AnyStateMachine, context) : context;
   }
 
   /** Returns the constant part of an actor's key. Machines are compared by id, because a factory may create one per actor. */
@@ -46,8 +95,8 @@ export class StateKeys {
     const known = this.#heads.get(ref);
     if (known !== undefined) return known;
     const { systemId, syncSnapshot } = ref.options;
-    const given = this.#partOf ? undefined : input;
-    const logic = kind === 'machine' ? (ref.logic as AnyStateMachine).id : this.values.of(given);
+    const given = this.#options.partOf ? undefined : input;
+    const logic = kind === 'machine' ? (ref.logic as AnyStateMachine).id : this.#ids.of(given);
     const head = this.values.ofText(`${kind},${src},${logic},${systemId ?? ''},${syncSnapshot === true}`);
     const text = `;${path}:${head}=`;
     this.#heads.set(ref, text);
@@ -59,8 +108,8 @@ export class StateKeys {
     // Root snapshots need no cache: each belongs to one state, which caches its key.
     if (path === '') return `=${this.#state(actor)}`;
     const isKnown = isRunning(actors, actor);
-    // Omit a stand-in whose id another actor has taken, because no test can address it.
-    if (!isKnown && started && kind !== 'machine' && snapshot.status === 'active') return '';
+    const isReplaced = !isKnown && started && kind !== 'machine' && snapshot.status === 'active';
+    if (isReplaced && !this.#options.reachesReplaced) return '';
     let number = this.#snapshots.get(snapshot);
     if (number === undefined) {
       number = this.#state(actor);
@@ -69,7 +118,8 @@ export class StateKeys {
     return `${this.#head(actor)}${number}${started ? '' : '?'}${isKnown ? '' : '~'}`;
   }
 
-  #state({ snapshot, kind, ref }: PureActorState): number {
+  #state(actor: PureActorState): number {
+    const { snapshot } = actor;
     const {
       status,
       output,
@@ -77,15 +127,14 @@ export class StateKeys {
       context: given,
       historyValue = NO_HISTORY,
     }: Snapshot<unknown> & SnapshotFields = snapshot;
-    const whole = maskedContextOf(given);
-    const context = this.#partOf && kind === 'machine' ? this.#partOf(ref.logic as AnyStateMachine, whole) : whole;
+    const context = this.#partOf(actor, maskedContextOf(given));
     const states = this.#numberOf(activeStates(snapshot));
     const remembered = Object.keys(historyValue);
     // Fast path: an active machine without history is interned without building a string.
-    if (status === 'active' && remembered.length === 0) return this.values.ofPair(states, this.values.of(context));
-    let text = `${status}|${states}|${this.values.of(context)}`;
+    if (status === 'active' && remembered.length === 0) return this.values.ofPair(states, this.#ids.of(context));
+    let text = `${status}|${states}|${this.#ids.of(context)}`;
     for (const id of remembered.sort()) text += `|${id}:${this.#numberOf(historyValue[id] ?? NO_NODES)}`;
-    if (status !== 'active') text += `|${this.values.of([output, error])}`;
+    if (status !== 'active') text += `|${this.#ids.of([output, error])}`;
     return this.values.ofText(text);
   }
 

@@ -15,6 +15,7 @@ import { deepCopy } from '../deep-copy.ts';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';
 import { memoizeWeak } from '../memoize.ts';
 import { withErrorClasses } from '../payloads/error-classes.ts';
+import { constantsComparedBy } from '../payloads/infer/used.ts';
 import type { PendingStimulus, SubjectState, SubjectStep, TestSubject } from '../subject.ts';
 import type { ActorPath, Stimulus } from '../test-case.ts';
 import { DeterminismCheck } from './determinism.ts';
@@ -37,13 +38,13 @@ export function createSubject(
     machine,
     hosted ? { hosted } : { prepare: (each) => withGuardStubs(mutationsAsAssigns(each)) },
   );
-  const keys = new StateKeys();
+  // The states of a protocol are compared as in the protocol checker.
+  const keys = new StateKeys(hosted ? { byValue: true } : { constants: constantsComparedBy(original) });
   const charts = chartsOf(machine);
   const repeats = new DeterminismCheck(machine, keys);
 
   const run = (compute: (from?: LazySubjectState) => PureStepResult, before?: LazySubjectState): SubjectStep => {
-    // Compute the key now, before the step can mutate a context.
-    void before?.key;
+    before?.record();
     const taken = new LazySubjectStep(compute(before), before, keys);
     const other = before?.twin ?? before;
     repeats.check(taken, before, () => new LazySubjectStep(compute(other), other, keys));

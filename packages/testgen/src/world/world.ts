@@ -12,22 +12,31 @@ import { observeStep, runningDescendants } from './observe.ts';
 /** A machine's state, with the internal data needed to take further steps. */
 export class LazySubjectState implements SubjectState {
   readonly open: ActorTreeState;
-  readonly #keys: StateKeys;
+  readonly keys: StateKeys;
   readonly #snapshot: AnyMachineSnapshot;
   #key: string | undefined;
+  #isRecorded = false;
   #twin: LazySubjectState | undefined;
   #actors: readonly ActorView[] | undefined;
   #timers: readonly ArmedTimer[] | undefined;
 
   constructor(open: ActorTreeState, keys: StateKeys) {
     this.open = open;
-    this.#keys = keys;
+    this.keys = keys;
     this.#snapshot = snapshotOf(open);
   }
 
   get key(): string {
-    this.#key ??= this.#keys.of(this.open);
+    this.#key ??= this.keys.of(this.open);
     return this.#key;
+  }
+
+  /** Records the key and the values. Call it before a step, which may mutate a context. */
+  record(): void {
+    if (this.#isRecorded) return;
+    void this.key;
+    if (this.keys.byValue !== this.keys) this.keys.byValue.of(this.open);
+    this.#isRecorded = true;
   }
 
   /** The corresponding state of a second run, if the machine has nondeterministic values. */

@@ -52,6 +52,23 @@ export const errorClassesUsedBy = memoizeWeak((machine: AnyStateMachine): Readon
   return new Map(named.filter(isErrorClass).map((each) => [each.name, each]));
 });
 
+/** Returns the objects in closures that a machine's functions may compare by identity, as in `draft !== DEFAULTS`. */
+export const constantsComparedBy = memoizeWeak((machine: AnyStateMachine): readonly object[] =>
+  [...nodesRunBy(machine)]
+    .flatMap(([node, fn]) => comparedIn(node).map((operand) => valueAround(operand, fn)))
+    .filter((value): value is object => typeof value === 'object' && value !== null),
+);
+
+const COMPARING_METHODS = new Set(['is', 'has', 'get', 'includes', 'indexOf', 'lastIndexOf']);
+
+function comparedIn(node: AnyNode): readonly AnyNode[] {
+  if (node.type === 'BinaryExpression') return /^[!=]==?$/.test(node.operator) ? [node.left, node.right] : [];
+  if (node.type === 'SwitchCase') return node.test ? [node.test] : [];
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return [];
+  const { object, property } = node.callee;
+  return COMPARING_METHODS.has(propertyKeyName(property) ?? '') ? [object, ...node.arguments] : [];
+}
+
 export const isErrorClass = (value: unknown): value is ErrorConstructor =>
   typeof value === 'function' && (value === Error || value.prototype instanceof Error);
 

@@ -1,6 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import type { SubjectState, TestSubject } from '../../subject.ts';
-import { StateKeys } from '../../world/key.ts';
+import type { StateKeys } from '../../world/key.ts';
 import type { LazySubjectState } from '../../world/world.ts';
 import { type RelevantFieldOptions, relevantContextFields } from './fields.ts';
 import type { ContextFieldSet } from './reads.ts';
@@ -12,7 +12,7 @@ export class RelevantContext {
   readonly #machine: AnyStateMachine;
   readonly #fields: ReadonlyMap<AnyStateMachine, ContextFieldSet>;
   readonly #parts = new WeakMap<object, unknown>();
-  readonly #keys = new StateKeys((machine, context) => this.#partOf(machine, context));
+  #keys: StateKeys | undefined;
   /** Whether the projection may omit any field. */
   readonly isPart: boolean;
 
@@ -27,7 +27,10 @@ export class RelevantContext {
    * machines.
    */
   likeness(world: SubjectState): string {
-    return this.isPart ? this.#keys.of((world as LazySubjectState).open) : world.key;
+    if (!this.isPart) return world.key;
+    const { keys, open } = world as LazySubjectState;
+    this.#keys ??= keys.restrictedTo((machine, context) => this.#partOf(machine, context));
+    return this.#keys.of(open);
   }
 
   /** Returns the relevant fields of the root machine's context. */
