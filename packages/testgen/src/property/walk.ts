@@ -214,8 +214,12 @@ export class PropertyWalk {
     refuseGrowth(world.context);
   }
 
+  /** Properties of earlier releases may copy a state, so all its data are own fields. */
   #state = (world: SubjectState): MachineState =>
-    new MachineView(world as LazySubjectState, this.#atMs, [this.#settings.subject.machine]);
+    Object.defineProperties(new MachineView(world as LazySubjectState, this.#atMs, [this.#settings.subject.machine]), {
+      actors: { value: world.actors, enumerable: true },
+      atMs: { value: this.#atMs, enumerable: true },
+    });
 }
 
 export const NO_ERRORS = 'No errors are thrown';

@@ -95,3 +95,10 @@ it('a saved wait beyond a deadline passes once the machine has its timeout', () 
   replayStimuli(walk, undefined, [{ send: { type: 'OPEN' } }, { wait: 101 }]);
   expect([walk.broken, [...walk.decided]]).toEqual([[], ['Closes']]);
 });
+
+it('a copy of a state of property has all its data', async () => {
+  const holds = (state: object) =>
+    Object.keys(structuredClone(state)).join() === 'value,context,status,output,actors,atMs';
+  const { failures } = await explore(door(), { properties: [{ name: 'Copied', kind: 'always', holds }], runs: 1 });
+  expect(failures).toEqual([]);
+});
