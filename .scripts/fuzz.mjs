@@ -1,4 +1,4 @@
-// `npm run fuzz`: the long run of the parsers' property tests. Arguments name test files; by default all `*.fuzz.test.ts`.
+// `npm run fuzz`: the long run of the fuzz tests. Arguments name test files; by default all `*.fuzz.test.ts`.
 import { randomInt } from 'node:crypto';
 import { bootstrap } from './bootstrap.mjs';
 import { run } from './run.mjs';

@@ -26,14 +26,18 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
   options: AppOptions<ContextFrom<TMachine>, TShared> = {},
 ): Promise<AppResult> {
   const app = new App(machine, options as AppOptions);
+  const result = await searchApp(app);
+  return { ...result, failures: result.failures.map((each) => withDecidingStep(machine, app.options, each)) };
+}
+
+/** Returns the verdicts of `searchMachine`, without the costly search for each failure's deciding step. */
+export async function searchApp(app: App): Promise<AppResult> {
+  const { options } = app;
   const begun = performance.now();
   const seconds = () => (performance.now() - begun) / 1_000;
   for (;;) {
     const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds, seconds) : takeAllRuns(app, seconds));
-    if (!app.isStale) {
-      const result = summarise(app, outcome);
-      return { ...result, failures: result.failures.map((each) => withDecidingStep(machine, app.options, each)) };
-    }
+    if (!app.isStale) return summarise(app, outcome);
     app.forgetRuns();
   }
 }

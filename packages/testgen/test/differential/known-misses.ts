@@ -1,0 +1,66 @@
+import type { TOOLS } from './compare.ts';
+import { type Plan, type Rule, STATUSES } from './plan.ts';
+
+const RULE: Rule = {
+  name: 'Never s1',
+  kind: 'always',
+  when: { states: ['s0', 's1'] },
+  goal: { states: ['s1'] },
+  event: 'ASK',
+  bound: 0,
+};
+
+const NEVER_S1: Plan = {
+  seed: 1,
+  data: 'number',
+  features: [],
+  root: {},
+  states: { s0: {}, s1: {} },
+  rules: [RULE],
+  options: {},
+};
+
+/** Small machines for faults that CHECK.md lists under "Limits". */
+export const KNOWN_MISSES: readonly (readonly [tool: keyof typeof TOOLS, title: string, plan: Plan])[] = [
+  [
+    'check',
+    'tells functions in the context apart by their closures',
+    { ...NEVER_S1, data: 'function from a factory', root: { A: [{ test: true, target: '.s1' }, { action: 'a' }] } },
+  ],
+  [
+    'check',
+    'finds a value for each guard of an event without cases',
+    {
+      ...NEVER_S1,
+      infersStatuses: true,
+      root: { REPORT: STATUSES.map((status) => ({ status, target: status === 'disputed' ? '.s1' : '.s0' })) },
+    },
+  ],
+  [
+    'property',
+    'sees an event that a custom action sends',
+    {
+      ...NEVER_S1,
+      features: ['helper'],
+      root: { ASK: [{ action: 'helper', target: '.s0' }], PONG: [{ target: '.s1' }] },
+      rules: [{ ...RULE, kind: 'step' }],
+    },
+  ],
+  [
+    'check',
+    'reports no violation that a skipped action would prevent',
+    {
+      ...NEVER_S1,
+      features: ['helper'],
+      root: { ASK: [{ action: 'helper' }], PONG: [{ target: '.s1' }] },
+      rules: [{ ...RULE, name: 'Reaches s1', kind: 'eventually' }],
+    },
+  ],
+];
+
+/** Whether a random machine has an ingredient of `KNOWN_MISSES`. `sim` shares the state key of `check`. */
+export const isKnownMiss = (tool: string, { data, features }: Plan): boolean =>
+  tool === 'property' ? features.includes('helper') : data === 'function from a factory';
+
+export const isKnownFalseAlarm = (fault: string, { features }: Plan): boolean =>
+  fault.startsWith('false alarm') && features.includes('helper');
