@@ -52,6 +52,7 @@ export function judgeStep(app: App, before: AppState, after: AppState, step: App
   const properties = overdue ? app.properties.filter(({ kind }) => kind !== 'step') : app.properties;
   return judgeProperties(properties, runEndOf(app, { state: after, step }, before), {
     awaited: before.awaited,
+    isDeadline: overdue !== undefined,
     isOverdue: ({ name }) => name === overdue,
     onSatisfied: (property) => app.used.add(property),
   });

@@ -10,6 +10,8 @@ export type AwaitedProperties = ReadonlyMap<MachineProperty, number>;
 /** What the evaluation needs from a run besides its last step. */
 interface JudgedRun {
   readonly awaited: AwaitedProperties;
+  /** Whether the last step only marks a deadline, and so does not count towards `withinSteps`. */
+  readonly isDeadline?: boolean;
   /** Whether the `withinMs` of an awaited property has passed. */
   isOverdue(property: LeadsToProperty): boolean;
   onSatisfied(property: MachineProperty): void;
@@ -47,7 +49,7 @@ export function judgeProperties(
     else if (property.kind === 'eventually') awaited.set(property, 0);
     else if (property.kind === 'leadsTo') {
       const { withinSteps } = property;
-      const count = steps === undefined || withinSteps === undefined ? 0 : steps + 1;
+      const count = steps === undefined || withinSteps === undefined ? 0 : steps + Number(!run.isDeadline);
       if (count >= (withinSteps ?? Infinity)) violate(`It did not hold within ${withinSteps} steps.`);
       else awaited.set(property, count);
     }
