@@ -76,7 +76,7 @@ export class RealRuns {
       const actor = createActor(this.#machine, { clock });
       actor.subscribe({ error() {} });
       actor.start();
-      for (const move of moves) await this.#take(actor, move);
+      for (const move of moves) if (actor.getSnapshot().status === 'active') await this.#take(actor, move);
       return this.#observe(actor);
     } finally {
       Date.now = now;
