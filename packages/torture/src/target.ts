@@ -31,6 +31,10 @@ export class FaultTarget {
   constructor(cluster: LaunchedKvCluster, options: TargetOptions) {
     this.#cluster = cluster;
     this.#options = options;
+    // A fault may be waiting for the start of a paused node, and the run waits for its faults before it heals them.
+    const resume = () =>
+      this.resume().catch((error) => options.problem(`A node did not resume: ${describeError(error)}`));
+    options.signal.addEventListener('abort', resume, { once: true });
   }
 
   /** Kills those of the nodes that are up, like `kill -9`. */
