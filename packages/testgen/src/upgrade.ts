@@ -37,7 +37,7 @@ export interface UpgradeOptions extends Versions, PayloadOptions {
   readonly unreachable?: readonly string[];
 }
 
-/** What `checkUpgrade` has covered. */
+/** The coverage that `checkUpgrade` reports. */
 export interface UpgradeReport {
   /** How many distinct snapshots of the old machine were restored. */
   readonly snapshots: number;

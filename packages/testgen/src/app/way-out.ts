@@ -8,7 +8,7 @@ import { type AppStep, causeOf } from './step.ts';
 /** How much more often a move is tried if it was part of the last way out. */
 const PREFERENCE = 16;
 
-/** What earlier searches have found out about one goal. */
+/** The ways to one goal that earlier searches have found. */
 export interface KnownWays {
   /** The keys of the states that have a way out. */
   readonly keys: Set<string>;

@@ -7,7 +7,7 @@ import { UnknownStateError } from './state-names.ts';
 /** The `eventually` and `leadsTo` properties that must still hold, with the steps counted towards `withinSteps`. */
 export type AwaitedProperties = ReadonlyMap<MachineProperty, number>;
 
-/** What the evaluation needs from a run besides its last step. */
+/** The data of a run, besides its last step, that the evaluation of properties needs. */
 interface JudgedRun {
   readonly awaited: AwaitedProperties;
   /** Whether the last step only marks a deadline, and so does not count towards `withinSteps`. */

@@ -2,7 +2,7 @@
 export interface DataKind<T = unknown> {
   initial(): T;
   write(value: T, item: 'a' | 'b'): T;
-  /** What guards and properties ask. */
+  /** The condition that guards and properties test. */
   test(value: T): boolean;
   /** Everything that `write` and `test` can observe. */
   describe(value: T): unknown;
