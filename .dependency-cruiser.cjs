@@ -1,5 +1,7 @@
 // Enforces the table of packages in ARCHITECTURE.md.
 
+const { readFileSync } = require('node:fs');
+
 const ALLOWED_IMPORTS = {
   'packages/statechart': [],
   'packages/protocol': ['packages/statechart'],
@@ -112,6 +114,30 @@ const forbidden = Object.entries(ALLOWED_IMPORTS).map(([folder, allowed]) => ({
   to: { path: pattern(all.filter((other) => other !== folder && !allowed.includes(other))) },
 }));
 
+/** The folders of `packages/testgen/src`, in the order of the table in its readme. */
+const TESTGEN_LAYERS = readFileSync(`${__dirname}/packages/testgen/README.md`, 'utf8').match(
+  /(?<=^\| `)[a-z-]+(?=\/` \|)/gm,
+);
+
+const inTestgen = (folders) => `^packages/testgen/src/(${folders.join('|')})/`;
+
+const testgenLayers = [
+  ...TESTGEN_LAYERS.map((folder, index) => ({
+    name: `testgen-${folder}-imports`,
+    comment: "a folder of testgen imports only from the rows above it in the package's readme",
+    severity: 'error',
+    from: { path: inTestgen([folder]) },
+    to: { path: '^packages/testgen/src/', pathNot: inTestgen(TESTGEN_LAYERS.slice(0, index + 1)) },
+  })),
+  {
+    name: 'testgen-folders-are-listed',
+    comment: "add the folder to the table in testgen's readme",
+    severity: 'error',
+    from: {},
+    to: { path: inTestgen(['[^/]+']), pathNot: inTestgen(TESTGEN_LAYERS) },
+  },
+];
+
 /** The runtime's modules that need Node. Its browser entry point is `runtime/src/browser.ts`. */
 const ON_NODE =
   '^runtime/src/(index|internal|node-deprecated|wire-node|platform/node|faults/faulty-storage|storage/(?!(memory|memory-table|sorted-pages|storable|storage|storage-errors)[.])[^/]+|transport/(admission|app-server|guarded-transport|hosts|name-owners|server-tls|certificates|cluster-key|credentials|dial|identify|listener|opening-connections|mutual-tls|options|trust|websocket|ws-frame|ws-socket)[.])';
@@ -119,6 +145,7 @@ const ON_NODE =
 module.exports = {
   forbidden: [
     ...forbidden,
+    ...testgenLayers,
     { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
     {
       name: 'exports-only',

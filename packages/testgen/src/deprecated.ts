@@ -52,10 +52,6 @@ export type {
   /** @deprecated Internal. */
   AppRun,
 } from './app/result.ts';
-export type {
-  /** @deprecated Internal. */
-  AppStep,
-} from './app/step.ts';
 export {
   /** @deprecated Internal. */
   writeRegressionTest,
@@ -136,28 +132,12 @@ export type {
 } from './cluster/write.ts';
 export {
   /** @deprecated Internal. */
-  defaultAdapterRuns,
-} from './conformance/explore.ts';
-export {
-  /** @deprecated Internal. */
-  replayOnSystem,
-} from './conformance/replay.ts';
+  stimulusOf,
+} from './explore/stimuli.ts';
 export type {
   /** @deprecated Use `GeneratedSuite`. */
   GeneratedSuite as Generated,
-} from './generate.ts';
-export type {
-  /** @deprecated Internal. */
-  CoverageCount,
-} from './generated.ts';
-export type {
-  /** @deprecated Internal. */
-  AnyAdapter,
-  /** @deprecated Use `Implementation` of `synod/testgen/play`. */
-  Implementation,
-  /** @deprecated Internal. */
-  StateAssertion,
-} from './implementation.ts';
+} from './generate/generate.ts';
 export type {
   /** @deprecated Internal. */
   LoadedMachine,
@@ -243,37 +223,21 @@ export {
   type UnnamedTestCase as Played,
 } from './play/play.ts';
 export {
+  /** @deprecated Use `machineOf` of `synod/testgen/play`. */
+  machineOf,
+} from './play/role.ts';
+export {
   /** @deprecated Internal. */
   asXStateEvent,
 } from './play/stand-in.ts';
 export {
   /** @deprecated Internal. */
-  describeFailure,
-  /** @deprecated Internal. */
-  describeSteps,
-  /** @deprecated Internal. */
-  whyUnknown,
-} from './property/describe.ts';
-export {
-  /** @deprecated Internal. */
   describePropertyExplanation,
-} from './property/explain.ts';
-export type {
-  /** @deprecated Internal. */
-  ExploreControl,
-  /** @deprecated Internal. */
-  ExploreProgress,
-  /** @deprecated Use `ExploreResult`. */
-  ExploreResult as Explored,
-  /** @deprecated Internal. */
-  PropertyFailure,
-  /** @deprecated Internal. */
-  PropertyFailure as Failure,
-} from './property/explored.ts';
+} from './properties/explain.ts';
 export {
   /** @deprecated Internal. */
   validateProperties,
-} from './property/monitor.ts';
+} from './properties/monitor.ts';
 export type {
   /** @deprecated Internal. */
   AlwaysProperty,
@@ -293,7 +257,33 @@ export type {
   PropertyExplanation,
   /** @deprecated Internal. */
   SometimesProperty,
-} from './property/property.ts';
+} from './properties/property.ts';
+export {
+  /** @deprecated Internal. */
+  casesOf,
+  /** @deprecated Internal. */
+  type ProtocolCases,
+} from './protocols/cases.ts';
+export {
+  /** @deprecated Internal. */
+  describeFailure,
+  /** @deprecated Internal. */
+  describeSteps,
+  /** @deprecated Internal. */
+  whyUnknown,
+} from './random/describe.ts';
+export type {
+  /** @deprecated Internal. */
+  ExploreControl,
+  /** @deprecated Internal. */
+  ExploreProgress,
+  /** @deprecated Use `ExploreResult`. */
+  ExploreResult as Explored,
+  /** @deprecated Internal. */
+  PropertyFailure,
+  /** @deprecated Internal. */
+  PropertyFailure as Failure,
+} from './random/explored.ts';
 export {
   /** @deprecated Internal. */
   encodePropertyReplay,
@@ -309,17 +299,15 @@ export {
   recordPropertyReplay,
   /** @deprecated Internal. */
   replayProperty,
-} from './property/replay.ts';
+} from './random/replay.ts';
 export {
   /** @deprecated Internal. */
-  casesOf,
-  /** @deprecated Internal. */
-  type ProtocolCases,
-} from './protocols/cases.ts';
+  replayOnSystem,
+} from './random/system-replay.ts';
 export {
-  /** @deprecated Use `machineOf` of `synod/testgen/play`. */
-  machineOf,
-} from './protocols/role.ts';
+  /** @deprecated Internal. */
+  defaultAdapterRuns,
+} from './random/system-runs.ts';
 export {
   /** @deprecated Internal. */
   DEFAULT_BOUNDS,
@@ -350,10 +338,18 @@ export type {
   /** @deprecated Internal. */
   SearchProgress,
 } from './search/search.ts';
-export {
+export type {
   /** @deprecated Internal. */
-  stimulusOf,
-} from './search/stimuli.ts';
+  AppStep,
+} from './steps/app-step.ts';
+export type {
+  /** @deprecated Internal. */
+  AnyAdapter,
+  /** @deprecated Use `Implementation` of `synod/testgen/play`. */
+  Implementation,
+  /** @deprecated Internal. */
+  StateAssertion,
+} from './steps/implementation.ts';
 export type {
   /** @deprecated Internal. */
   ActorKind,
@@ -381,11 +377,31 @@ export type {
   TestSubject,
   /** @deprecated Internal. */
   TestSubject as Subject,
-} from './subject.ts';
+} from './steps/subject.ts';
+export type {
+  /** @deprecated Internal. */
+  ActorPath,
+  /** @deprecated Internal. */
+  AnyEvent,
+  /** @deprecated Use `Expectation` of `synod/testgen/play`. */
+  Expectation,
+  /** @deprecated Internal. */
+  GuardResults,
+  /** @deprecated Use `Stimulus` of `synod/testgen/play`. */
+  Stimulus,
+  /** @deprecated Use `TestCase` of `synod/testgen/play`. */
+  TestCase,
+  /** @deprecated Use `TestStep` of `synod/testgen/play`. */
+  TestStep,
+} from './steps/test-case.ts';
 export type {
   /** @deprecated Internal. */
   GeneratedTest,
 } from './suite/suite.ts';
+export type {
+  /** @deprecated Internal. */
+  CoverageCount,
+} from './targets/count.ts';
 export {
   /** @deprecated Internal. */
   COVERAGE_KINDS,
@@ -402,38 +418,10 @@ export type {
   /** @deprecated Internal. */
   ReachabilityGoal as Sometimes,
 } from './targets/tracker.ts';
-export type {
-  /** @deprecated Internal. */
-  ActorPath,
-  /** @deprecated Internal. */
-  AnyEvent,
-  /** @deprecated Use `Expectation` of `synod/testgen/play`. */
-  Expectation,
-  /** @deprecated Internal. */
-  GuardResults,
-  /** @deprecated Use `Stimulus` of `synod/testgen/play`. */
-  Stimulus,
-  /** @deprecated Use `TestCase` of `synod/testgen/play`. */
-  TestCase,
-  /** @deprecated Use `TestStep` of `synod/testgen/play`. */
-  TestStep,
-} from './test-case.ts';
 export {
   /** @deprecated Use `withGuards` of `synod/testgen/play`. */
   withGuards,
-} from './world/guarded-input.ts';
-export type {
-  /** @deprecated Internal. */
-  FileContents,
-  /** @deprecated Internal. */
-  OmittedTest,
-  /** @deprecated Internal. */
-  OmittedTest as LeftOut,
-} from './write/contents.ts';
-export type {
-  /** @deprecated Internal. */
-  WrittenFile,
-} from './write/file.ts';
+} from './values/guarded-input.ts';
 export {
   /** @deprecated Use `actor` of `synod/testgen/play`. */
   actor,
@@ -441,7 +429,7 @@ export {
   anything,
   /** @deprecated Use `instance` of `synod/testgen/play`. */
   instance,
-} from './write/instance.ts';
+} from './values/instance.ts';
 export {
   /** @deprecated Internal. */
   literal,
@@ -457,17 +445,29 @@ export {
   type UnwritableValue,
   /** @deprecated Internal. */
   type UnwritableValue as Unwritable,
-} from './write/literal.ts';
+} from './values/literal.ts';
+export {
+  /** @deprecated Use `returns` of `synod/testgen/play`. */
+  returns,
+} from './values/returns.ts';
+export type {
+  /** @deprecated Internal. */
+  FileContents,
+  /** @deprecated Internal. */
+  OmittedTest,
+  /** @deprecated Internal. */
+  OmittedTest as LeftOut,
+} from './write/contents.ts';
+export type {
+  /** @deprecated Internal. */
+  WrittenFile,
+} from './write/file.ts';
 export type {
   /** @deprecated Internal. */
   MachineImport,
   /** @deprecated Internal. */
   MachineImport as Subjects,
 } from './write/options.ts';
-export {
-  /** @deprecated Use `returns` of `synod/testgen/play`. */
-  returns,
-} from './write/returns.ts';
 export type {
   /** @deprecated Internal. */
   TestRunner,

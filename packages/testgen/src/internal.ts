@@ -12,9 +12,7 @@ export { generateClusterTestsAsync } from './cluster/generate.ts';
 export type { ClusterTestOptions, ExploredModel, GeneratedCluster, ModelSelection } from './cluster/generated.ts';
 export { playCluster } from './cluster/play.ts';
 export type { WrittenCluster } from './cluster/write.ts';
-export { defaultAdapterRuns } from './conformance/explore.ts';
-export { replayOnSystem } from './conformance/replay.ts';
-export type { AnyAdapter } from './implementation.ts';
+export { stimulusOf } from './explore/stimuli.ts';
 export { killedBy, recordTests } from './mutation/killed.ts';
 export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';
@@ -23,11 +21,12 @@ export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { applyStimulus, describeStimulus } from './play/play.ts';
 export { asXStateEvent } from './play/stand-in.ts';
-export { describeFailure, describeSteps, whyUnknown } from './property/describe.ts';
-export { describePropertyExplanation } from './property/explain.ts';
-export type { ExploreProgress, PropertyFailure } from './property/explored.ts';
-export { validateProperties } from './property/monitor.ts';
-export type { PropertyExplanation } from './property/property.ts';
+export { describePropertyExplanation } from './properties/explain.ts';
+export { validateProperties } from './properties/monitor.ts';
+export type { PropertyExplanation } from './properties/property.ts';
+export { casesOf } from './protocols/cases.ts';
+export { describeFailure, describeSteps, whyUnknown } from './random/describe.ts';
+export type { ExploreProgress, PropertyFailure } from './random/explored.ts';
 export {
   encodePropertyReplay,
   type PropertyReplay,
@@ -35,15 +34,16 @@ export {
   parsePropertyReplay,
   recordPropertyReplay,
   replayProperty,
-} from './property/replay.ts';
-export { casesOf } from './protocols/cases.ts';
+} from './random/replay.ts';
+export { replayOnSystem } from './random/system-replay.ts';
+export { defaultAdapterRuns } from './random/system-runs.ts';
 export { DEFAULT_BOUNDS } from './search/bounds.ts';
 export type { UncoveredTarget } from './search/reasons.ts';
-export { stimulusOf } from './search/stimuli.ts';
-export type { ActorView, Payloads, SubjectState, TestSubject } from './subject.ts';
+export type { AnyAdapter } from './steps/implementation.ts';
+export type { ActorView, Payloads, SubjectState, TestSubject } from './steps/subject.ts';
+export type { AnyEvent, Stimulus, TestCase } from './steps/test-case.ts';
 export type { ReachabilityGoal } from './targets/tracker.ts';
-export type { AnyEvent, Stimulus, TestCase } from './test-case.ts';
+export { literal } from './values/literal.ts';
 export type { WrittenFile } from './write/file.ts';
-export { literal } from './write/literal.ts';
 export type { MachineImport } from './write/options.ts';
 export type { TestRunner } from './write/runners.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { generateTests, type MachineProperty, play, propertyTest } from '../src/index.ts';
-import type { Expectation } from '../src/test-case.ts';
+import type { Expectation } from '../src/steps/test-case.ts';
 
 const lamp = createMachine({ initial: 'off', states: { off: { on: { PRESS: 'on' } }, on: { on: { PRESS: 'off' } } } });
 const refusal = (code: string, text: string) => ({ code, message: expect.stringContaining(text) });

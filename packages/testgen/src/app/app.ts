@@ -1,12 +1,12 @@
 import { fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { memoizeWeak } from '../memoize.ts';
 import { createPayloads } from '../payloads/create.ts';
-import { eventDescriptorsOf } from '../payloads/options.ts';
-import { validateProperties } from '../property/monitor.ts';
-import { withGuards } from '../world/guarded-input.ts';
-import { ValueKeys } from '../world/value-keys.ts';
-import { ValueInterner } from '../world/values.ts';
+import { validateProperties } from '../properties/monitor.ts';
+import { withGuards } from '../values/guarded-input.ts';
+import { ValueInterner } from '../values/interner.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { ValueKeys } from '../values/value-keys.ts';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { AppCoverage } from './coverage.ts';
 import { AppMember, activeActorsOf } from './member.ts';
 import {

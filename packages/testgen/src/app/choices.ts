@@ -1,11 +1,12 @@
 import { canonical, fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
-import { memoizeWeak } from '../memoize.ts';
-import { parseFunction } from '../payloads/infer/source.ts';
+import { parseFunction } from '../code/source.ts';
+import { stimulusOf } from '../explore/stimuli.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
-import { withActorPaths } from '../play/refs.ts';
-import { stimulusOf } from '../search/stimuli.ts';
+import type { AppStep } from '../steps/app-step.ts';
 import { actorTitle } from '../targets/titles.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { withActorPaths } from '../values/refs.ts';
 import { typesTaken } from '../world/subject.ts';
 import { descriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
@@ -13,7 +14,6 @@ import { type App, DEFAULT_VALUES } from './app.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import { canReachActor } from './reach.ts';
 import type { AppState } from './state.ts';
-import type { AppStep } from './step.ts';
 import { planStep } from './transition.ts';
 
 /** Lists the steps to try in a state, grouped by the event type, actor, timer or message that they belong to. */

@@ -1,4 +1,5 @@
-import { explainProperty } from '../property/explain.ts';
+import { explainProperty } from '../properties/explain.ts';
+import type { AppStep } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { tellRun } from './describe.ts';
 import { goalsOf } from './goals.ts';
@@ -7,7 +8,6 @@ import { repeatsUnderXState } from './real-run.ts';
 import type { AppFailure } from './result.ts';
 import { type Suspect, tryAppStep, violationKey } from './search.ts';
 import type { AppTransition } from './state.ts';
-import type { AppStep } from './step.ts';
 import { startApp } from './transition.ts';
 import { earliestTimes } from './zone.ts';
 

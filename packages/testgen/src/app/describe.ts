@@ -1,13 +1,13 @@
 import { canonical, truncateText } from '@synod/protocol/internal';
 import type { EventObject, StateValue } from 'xstate';
-import { withActorPaths } from '../play/refs.ts';
-import { describePropertyExplanation } from '../property/explain.ts';
+import { describePropertyExplanation } from '../properties/explain.ts';
+import type { AppStep } from '../steps/app-step.ts';
 import { actorTitle, eventTitle } from '../targets/titles.ts';
-import { displayValueOnOneLine } from '../write/literal.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
+import { withActorPaths } from '../values/refs.ts';
 import { activeActorsOf } from './member.ts';
 import type { AppFailure, AppResult } from './result.ts';
 import type { AppState, AppTransition, MemberStep } from './state.ts';
-import type { AppStep } from './step.ts';
 
 const show = (value: unknown): string => truncateText(displayValueOnOneLine(withActorPaths(value)), 160);
 const showEvent = ({ type, ...fields }: EventObject): string =>

@@ -11,12 +11,12 @@ import {
   withVirtualEnvironment,
 } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { deepCopy } from '../deep-copy.ts';
-import type { MachineViolation } from '../property/property.ts';
-import { NO_ERRORS, violationOfError } from '../property/walk.ts';
+import { NO_ERRORS, violationOfError } from '../properties/errors.ts';
+import type { MachineViolation } from '../properties/property.ts';
 import { actorTitle } from '../targets/titles.ts';
-import { splitGuardedInput } from '../world/guarded-input.ts';
-import { displayValueOnOneLine } from '../write/literal.ts';
+import { deepCopy } from '../values/deep-copy.ts';
+import { splitGuardedInput } from '../values/guarded-input.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
 import type { App } from './app.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import { appOptionsError } from './options.ts';

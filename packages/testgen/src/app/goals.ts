@@ -1,12 +1,12 @@
 import { activeStates, type PureActorState, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { sentEventTypesOf } from '../payloads/sent-events.ts';
-import type { MachineViolation } from '../property/property.ts';
+import type { MachineViolation } from '../properties/property.ts';
+import type { StepCause } from '../steps/app-step.ts';
 import { actorTitle, eventTitle } from '../targets/titles.ts';
 import type { App } from './app.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState, AppTransition } from './state.ts';
-import type { StepCause } from './step.ts';
 
 export const NO_DEADLOCK = 'No deadlock';
 export const NO_LOOPS = 'No endless loops';

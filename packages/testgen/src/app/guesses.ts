@@ -1,13 +1,13 @@
 import { canonical } from '@synod/protocol/internal';
 import { schemasOf } from '../payloads/options.ts';
 import { constrainsValues } from '../payloads/types/shape.ts';
+import type { AppStep } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf } from './confirm.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { Suspect } from './search.ts';
 import type { AppState } from './state.ts';
-import type { AppStep } from './step.ts';
 
 const RESULT_FIELDS = { done: 'output', fail: 'error', next: 'value' } as const;
 

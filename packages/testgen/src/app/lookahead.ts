@@ -1,12 +1,12 @@
 import { describeState } from '@synod/protocol/internal';
-import { minimiseSteps } from '../property/minimise.ts';
+import { minimiseSteps } from '../explore/minimise.ts';
+import type { AppStep } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, stepsOf } from './confirm.ts';
 import { AppCoverage } from './coverage.ts';
 import { type Goal, goalOf } from './goals.ts';
 import { AppSearch, type Suspect, violationKey } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
-import type { AppStep } from './step.ts';
 import { type KnownWays, WayOutSearch } from './way-out.ts';
 
 /** How many states are searched for a way out of one state. */

@@ -12,13 +12,13 @@ import {
   withSender,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { deepCopy } from '../deep-copy.ts';
+import { withErrorClasses } from '../code/error-classes.ts';
+import { constantsComparedBy, membersUsedBy } from '../code/used.ts';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';
-import { memoizeWeak } from '../memoize.ts';
 import type { PayloadSource } from '../payloads/create.ts';
-import { withErrorClasses } from '../payloads/error-classes.ts';
-import { constantsComparedBy, membersUsedBy } from '../payloads/infer/used.ts';
-import type { GuardResults } from '../test-case.ts';
+import type { GuardResults } from '../steps/test-case.ts';
+import { deepCopy } from '../values/deep-copy.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { DeterminismCheck } from '../world/determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
 import { StateKeys } from '../world/key.ts';

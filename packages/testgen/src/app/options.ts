@@ -3,8 +3,8 @@ import { describeIssues, isAddress, isMachine } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
-import type { MachineState, NamedProperty } from '../property/property.ts';
-import type { Stimulus } from '../test-case.ts';
+import type { MachineState, NamedProperty } from '../properties/property.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 
 /** What a property of an app reads: the checked machine, the state of the fakes, and all deployed machines. */
 export interface AppSnapshot<TContext = unknown, TShared = unknown> extends MachineState<TContext> {

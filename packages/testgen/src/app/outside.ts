@@ -1,7 +1,7 @@
 import { machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { eventDescriptorsOf } from '../payloads/options.ts';
 import { sentEventTypesOf } from '../payloads/sent-events.ts';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
 
 /** XState 4's own events. Migrated machines may still have handlers for them. */
 const V4_EVENT = /^(done\.(invoke|state)|error\.platform)\b/;

@@ -1,7 +1,8 @@
 import { isSynodError } from '@synod/protocol';
 import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { withActorPaths } from '../play/refs.ts';
+import { type AppStep, causeOf, withoutTime } from '../steps/app-step.ts';
+import { withActorPaths } from '../values/refs.ts';
 import { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun, timedStepsOf } from './confirm.ts';
@@ -13,7 +14,6 @@ import { repeatsUnderXState } from './real-run.ts';
 import type { AppFailure } from './result.ts';
 import { tryAppStep } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
-import { type AppStep, causeOf, withoutTime } from './step.ts';
 
 // The limits do not depend on time, so a check and its replay find the same run.
 const MAX_STEPS_PER_VARIATION = 3_000;

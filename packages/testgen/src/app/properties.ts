@@ -1,13 +1,13 @@
-import type { RunEnd } from '../property/explain.ts';
-import { type Judgement, judgeProperties } from '../property/monitor.ts';
-import { MachineView } from '../property/view.ts';
-import type { Stimulus } from '../test-case.ts';
+import type { RunEnd } from '../properties/explain.ts';
+import { type Judgement, judgeProperties } from '../properties/monitor.ts';
+import { MachineView } from '../properties/view.ts';
+import type { AppStep } from '../steps/app-step.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import type { App } from './app.ts';
 import type { AppMember } from './member.ts';
 import type { AppSnapshot } from './options.ts';
 import type { AppState, AppTransition } from './state.ts';
-import type { AppStep } from './step.ts';
 
 /** The view of one machine, with the rest of its app. */
 class AppView extends MachineView implements AppSnapshot {

@@ -1,6 +1,7 @@
 import { streamOf } from '@synod/protocol';
 import type { RandomStream } from '@synod/protocol/internal';
-import { minimiseSteps } from '../property/minimise.ts';
+import { minimiseSteps } from '../explore/minimise.ts';
+import { type AppStep, causeOf, isEventStep } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
@@ -8,7 +9,6 @@ import { goalsOf } from './goals.ts';
 import { Lookahead, searchOn } from './lookahead.ts';
 import { type Suspect, tryAppStep, violatingIgnoredEvents, violationKey } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
-import { type AppStep, causeOf, isEventStep } from './step.ts';
 import { startApp } from './transition.ts';
 
 export const DEFAULT_RUN_LENGTH = 100;

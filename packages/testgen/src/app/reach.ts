@@ -1,7 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import type { AnyActorRef } from 'xstate';
-import { memoizeWeak } from '../memoize.ts';
-import { isActorRef } from '../play/refs.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { isActorRef } from '../values/refs.ts';
 import { type ArgumentPath, argumentUsesOf } from './argument-uses.ts';
 
 /** Methods and getters that neither send nor return an actor. */

@@ -9,8 +9,8 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyActorRef, AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { MachineRun } from '../play/machine-adapter.ts';
-import { withActorPaths } from '../play/refs.ts';
 import { standInDoneEvent, standInFailEvent, standInNextEvent } from '../play/stand-in.ts';
+import { withActorPaths } from '../values/refs.ts';
 import { type AppMember, activeActorsOf, drawnFor, type MemberInput } from './member.ts';
 import type { AppTransition, MemberStep } from './state.ts';
 import { effectiveDelay } from './zone.ts';

@@ -2,6 +2,7 @@ import { SynodError } from '@synod/protocol';
 import { describeIssues, withPatchedGlobals } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
+import { APP_STEP_SCHEMA, type AppStep, withoutTime } from '../steps/app-step.ts';
 import { App } from './app.ts';
 import { confirmSuspect, followSteps, lastOf, stepsOf } from './confirm.ts';
 import { describeAppFailure } from './describe.ts';
@@ -11,7 +12,6 @@ import { withDecidingStep } from './passing.ts';
 import { type RunInspector, repeatsUnderXState } from './real-run.ts';
 import type { AppFailure, AppRun } from './result.ts';
 import type { Suspect } from './search.ts';
-import { APP_STEP_SCHEMA, type AppStep, withoutTime } from './step.ts';
 import { propertyNamesOf } from './summary.ts';
 
 /** How many states are searched after the last step. */

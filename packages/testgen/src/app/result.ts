@@ -1,5 +1,5 @@
-import type { MachineViolation, PropertyExplanation } from '../property/property.ts';
-import type { AppStep } from './step.ts';
+import type { MachineViolation, PropertyExplanation } from '../properties/property.ts';
+import type { AppStep } from '../steps/app-step.ts';
 
 /** A run of an app as data. */
 export interface AppRun {

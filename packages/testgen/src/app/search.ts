@@ -1,12 +1,12 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { VirtualEnvironment } from '@synod/statechart/internal';
-import type { MachineViolation } from '../property/property.ts';
+import type { MachineViolation } from '../properties/property.ts';
+import { type AppStep, causeOf, isEventStep, type StepCause } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices, ignoredEvents } from './choices.ts';
 import { type Goal, goalsOf } from './goals.ts';
 import type { AppState, AppTransition } from './state.ts';
-import { type AppStep, causeOf, isEventStep, type StepCause } from './step.ts';
 import { takeAppStep } from './transition.ts';
 
 /** A violation that XState has not repeated yet. */

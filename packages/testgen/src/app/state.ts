@@ -1,11 +1,11 @@
 import type { PureActorRef, PureStepResult } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import type { AwaitedProperties } from '../property/monitor.ts';
-import type { MachineViolation } from '../property/property.ts';
+import type { AwaitedProperties } from '../properties/monitor.ts';
+import type { MachineViolation } from '../properties/property.ts';
+import type { AppStep } from '../steps/app-step.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import type { AppMember, MemberInput } from './member.ts';
 import type { PromiseFake } from './options.ts';
-import type { AppStep } from './step.ts';
 import type { StepTiming, TimeZone } from './zone.ts';
 
 export type FakeOutcome = { readonly output: unknown } | { readonly error: unknown };

@@ -1,5 +1,5 @@
 import { machineAndDescendants, truncateText } from '@synod/protocol/internal';
-import { NO_ERRORS } from '../property/walk.ts';
+import { NO_ERRORS } from '../properties/errors.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
 import { confirmSuspect } from './confirm.ts';
 import { counted } from './describe.ts';

@@ -1,14 +1,14 @@
 import { canonical } from '@synod/protocol/internal';
 import { pathOf, VirtualEnvironment } from '@synod/statechart/internal';
-import { withActorPaths } from '../play/refs.ts';
-import type { Stimulus } from '../test-case.ts';
+import { type AppStep, isEventStep } from '../steps/app-step.ts';
+import type { Stimulus } from '../steps/test-case.ts';
+import { withActorPaths } from '../values/refs.ts';
 import { toPureStepInput } from '../world/subject.ts';
 import type { App } from './app.ts';
 import { AppDraft } from './draft.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import { judgeStep } from './properties.ts';
 import { type AppState, type AppTransition, expiredTimersOf } from './state.ts';
-import { type AppStep, isEventStep } from './step.ts';
 import { type Deadline, effectiveDelay, type StepTiming, TimeZone } from './zone.ts';
 
 /** The sender of outside events in a deployed app. */

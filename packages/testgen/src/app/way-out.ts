@@ -1,9 +1,9 @@
+import { type AppStep, causeOf } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { type Goal, goalOf } from './goals.ts';
 import { tryWithCertainty } from './search.ts';
 import type { AppState } from './state.ts';
-import { type AppStep, causeOf } from './step.ts';
 
 /** How much more often a move is tried if it was part of the last way out. */
 const PREFERENCE = 16;

@@ -1,8 +1,8 @@
 import { SynodError } from '@synod/protocol';
 import { escapeText } from '@synod/protocol/internal';
+import { stringLiteral, type UnwritableValue } from '../values/literal.ts';
 import { formatUnwritable } from '../write/header.ts';
 import { formatImports } from '../write/imports.ts';
-import { stringLiteral, type UnwritableValue } from '../write/literal.ts';
 import type { FileOptions } from '../write/options.ts';
 import { FilePreamble } from '../write/preamble.ts';
 import { TestSourceWriter } from '../write/steps.ts';

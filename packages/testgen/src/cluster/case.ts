@@ -1,6 +1,6 @@
 import type { Address, Message } from '@synod/protocol';
 import type { StateValue } from 'xstate';
-import type { AnyEvent } from '../test-case.ts';
+import type { AnyEvent } from '../steps/test-case.ts';
 import type { ClusterTarget } from './targets.ts';
 
 /** The action that a test performs on a cluster in one step. */

@@ -1,4 +1,4 @@
-import { greedyCover } from '../greedy-cover.ts';
+import { greedyCover } from '../targets/greedy-cover.ts';
 
 /** A selection of candidates that covers all targets. */
 export interface SetCover {

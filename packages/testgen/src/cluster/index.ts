@@ -1,7 +1,7 @@
 // The entry point `synod/testgen/play-cluster`, imported by generated cluster tests. It loads the runtime but not the generator.
 
-export { actor, anything, instance } from '../write/instance.ts';
-export { returns } from '../write/returns.ts';
+export { actor, anything, instance } from '../values/instance.ts';
+export { returns } from '../values/returns.ts';
 export type { ClusterStart, ClusterStep } from './case.ts';
 export { clusterOf } from './cluster.ts';
 export * from './deprecated.ts';

@@ -1,7 +1,7 @@
 import { type Address, nodeOf, type Property } from '@synod/protocol';
 import { canonical, evaluateWithoutNetwork } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
-import { maskIgnoredValues } from '../write/instance.ts';
+import { maskIgnoredValues } from '../values/instance.ts';
 import type { ClusterCase, ClusterExpectation, ClusterStep, ExpectedMessage } from './case.ts';
 import { type ClusterUnderTest, findArmedTimer, protocolOfMember } from './cluster.ts';
 import { changedContextFields } from './dry-run-actor.ts';

@@ -1,9 +1,9 @@
 import { type Address, nodeOf } from '@synod/protocol';
 import { escapeText } from '@synod/protocol/internal';
+import { layOutItems, stringLiteral, type UnwritableValue } from '../values/literal.ts';
 import type { OmittedTest } from '../write/contents.ts';
 import { coverageSummary, formatUncovered, formatUnwritable, headerComment, wrapComment } from '../write/header.ts';
 import { formatImports } from '../write/imports.ts';
-import { layOutItems, stringLiteral, type UnwritableValue } from '../write/literal.ts';
 import type { FileOptions } from '../write/options.ts';
 import { expectationLiteral, stepLiteral, TestSourceWriter } from '../write/steps.ts';
 import type { ClusterStart, ClusterStep, GeneratedClusterTest } from './case.ts';

@@ -1,6 +1,6 @@
 import { streamOf } from '@synod/protocol';
 import { isPlainObject, type RandomStream } from '@synod/protocol/internal';
-import type { Stimulus } from '../test-case.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { type ComparisonResult, type GuardComparison, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';
 import { extendPath, type ModelEdge, type ModelGraph, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';

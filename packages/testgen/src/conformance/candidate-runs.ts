@@ -1,12 +1,12 @@
 import { chartOf } from '@synod/protocol';
 import { canonical, truncateText } from '@synod/protocol/internal';
-import { greedyCover } from '../greedy-cover.ts';
 import { describeStimulus } from '../play/play.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import { stateValueTitle } from '../suite/name.ts';
 import { ChartIndex, relativeStateName } from '../targets/chart-index.ts';
+import { greedyCover } from '../targets/greedy-cover.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
-import { displayValueOnOneLine } from '../write/literal.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
 import { effectOfEdge, outlastedTimers } from './features.ts';
 import { extendPath, isUnhandled, type ModelEdge, type ModelPath, stimulusKind } from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';

@@ -1,6 +1,6 @@
 import type { RandomStream } from '@synod/protocol/internal';
-import type { SubjectState } from '../subject.ts';
-import type { Stimulus } from '../test-case.ts';
+import type { SubjectState } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { effectOfEdge } from './features.ts';
 import { extendPath, type ModelEdge, type ModelPath, stimulusKind } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';

@@ -1,7 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import { leafPathsOf } from '@synod/statechart/internal/host';
-import { memoizeWeak } from '../memoize.ts';
-import type { ArmedTimer, SubjectState } from '../subject.ts';
+import type { ArmedTimer, SubjectState } from '../steps/subject.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { isUnhandled, type ModelEdge } from './graph.ts';
 import { partsOfPayload, partsOfValue, type ValuePart } from './parts.ts';
 

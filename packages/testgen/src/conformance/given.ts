@@ -4,8 +4,8 @@ import { classifyValueSource, schemasOf } from '../payloads/options.ts';
 import { matchesType } from '../payloads/types/fits.ts';
 import type { TypeShape } from '../payloads/types/shape.ts';
 import { payloadValidatorOf } from '../payloads/values.ts';
-import type { Payloads, SubjectState, TestSubject } from '../subject.ts';
-import type { Stimulus } from '../test-case.ts';
+import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { toPureStepInput } from '../world/subject.ts';
 
 /** The user's cases, schema and type for one payload. */

@@ -1,9 +1,9 @@
-import { stepOrErrorCode } from '../mutation/killed.ts';
+import { stimulusKey } from '../explore/stimuli.ts';
 import { classifyStateGrowth } from '../search/growth.ts';
-import { stimulusKey } from '../search/stimuli.ts';
-import type { SubjectState, SubjectStep, TestSubject } from '../subject.ts';
-import type { Stimulus } from '../test-case.ts';
+import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { createSubject, toPureStepInput } from '../world/subject.ts';
+import { stepOrErrorCode } from '../world/try-step.ts';
 import {
   type ComparisonResult,
   type GuardComparison,

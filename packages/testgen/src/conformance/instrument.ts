@@ -1,8 +1,8 @@
 import { isObject } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
-import { memoizeWeak } from '../memoize.ts';
-import { closureOf } from '../payloads/infer/closure.ts';
-import { astChildren, type FunctionNode, parseFunction } from '../payloads/infer/source.ts';
+import { closureOf } from '../code/closure.ts';
+import { astChildren, type FunctionNode, parseFunction } from '../code/source.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 
 type Callable = (...args: never[]) => unknown;
 

@@ -1,5 +1,5 @@
 import type { RandomStream } from '@synod/protocol/internal';
-import type { Stimulus } from '../test-case.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import type { GivenValues } from './given.ts';
 import type { ModelEdge, ModelGraph, ModelPath } from './graph.ts';
 import { partsOfPayload, type ValuePart, withPart } from './parts.ts';

@@ -1,6 +1,6 @@
 import { isPlainObject } from '@synod/protocol/internal';
-import { memoizeWeak } from '../memoize.ts';
-import type { Stimulus } from '../test-case.ts';
+import type { Stimulus } from '../steps/test-case.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 
 /** An array or a simple value inside a payload or a context. */
 export interface ValuePart {

@@ -1,6 +1,6 @@
 import { canonical } from '@synod/protocol/internal';
-import { stimulusOfStep } from '../step.ts';
-import type { Stimulus } from '../test-case.ts';
+import { stimulusOfStep } from '../steps/step.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 import type { SystemMismatch } from './system.ts';

@@ -1,14 +1,14 @@
 import { canonical } from '@synod/protocol/internal';
-import { stepOrErrorCode } from '../mutation/killed.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import type { SearchStep } from '../search/run.ts';
-import { toTestStep } from '../step.ts';
-import type { TestSubject } from '../subject.ts';
+import { toTestStep } from '../steps/step.ts';
+import type { TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { lastPayloadText, nameOfTest, uniqueTestNames } from '../suite/name.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import type { CoverageTracker, TransitionPredecessors } from '../targets/tracker.ts';
-import type { Stimulus } from '../test-case.ts';
+import { stepOrErrorCode } from '../world/try-step.ts';
 import { CANDIDATE_RUNS_BY_COVERAGE, type CandidateRun } from './candidate-runs.ts';
 import { stimuliOfPath } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';

@@ -1,9 +1,9 @@
-import { eventDescriptorsOf } from '../payloads/options.ts';
+import { possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
 import type { SearchBounds } from '../search/bounds.ts';
 import { type SearchPath, searchPathSteps } from '../search/run.ts';
-import { possibleInputs, possibleStimuli, stimulusKey } from '../search/stimuli.ts';
-import type { Payloads, SubjectState, TestSubject } from '../subject.ts';
-import type { Stimulus } from '../test-case.ts';
+import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { BoundarySearch } from './boundaries.ts';
 import { findDependencies, type StepDependency } from './dependencies.ts';
 import { effectOfEdge } from './features.ts';

@@ -1,9 +1,9 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import type { AnyAdapter } from '../implementation.ts';
 import { StepFailed } from '../play/failure.ts';
 import { type PlayOptions, play, type UnnamedTestCase } from '../play/play.ts';
-import type { MachineViolation } from '../property/property.ts';
+import type { MachineViolation } from '../properties/property.ts';
+import type { AnyAdapter } from '../steps/implementation.ts';
 
 /** A run in which the system differs from its model. It ends with the step that shows the difference. */
 export interface SystemMismatch {

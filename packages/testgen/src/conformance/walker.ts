@@ -1,7 +1,7 @@
 import { streamOf } from '@synod/protocol';
 import type { RandomStream } from '@synod/protocol/internal';
-import { memoizeWeak } from '../memoize.ts';
-import { stimulusKey } from '../search/stimuli.ts';
+import { stimulusKey } from '../explore/stimuli.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { ContinuationSource, withoutRefusals } from './continuations.ts';
 import type { StepDependency } from './dependencies.ts';
 import { addStepFeatures, effectOfEdge, type StepFeatures } from './features.ts';

@@ -1,9 +1,9 @@
 import { assignmentOf, enqueueCallbackOf, functionsOf, rebuildMachine } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
-import { memoizeWeak } from '../memoize.ts';
+import { mayMutate, onlyMutatesContext } from '../code/writes.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { ContextCheckpoint } from './checkpoint.ts';
-import { mayMutate, onlyMutatesContext } from './writes.ts';
 
 /**
  * Rewrites actions that mutate the context so that they assign a copy. XState tolerates such mutations, but the search shares one context

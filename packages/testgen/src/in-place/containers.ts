@@ -1,7 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import { ActorStandIn } from '@synod/statechart/internal';
-import { memoizeWeak } from '../memoize.ts';
-import { isActorRef } from '../play/refs.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { isActorRef } from '../values/refs.ts';
 
 /** Reads, overwrites and creates objects of one kind. */
 export interface ContainerOperations<T = object> {

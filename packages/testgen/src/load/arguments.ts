@@ -1,11 +1,11 @@
 import type { AnyNode } from 'acorn';
+import { astChildren, parseFunction, propertyKeyName } from '../code/source.ts';
+import { membersUsedByFunction } from '../code/used.ts';
 import { defaultFieldValues } from '../payloads/defaults.ts';
-import { astChildren, parseFunction, propertyKeyName } from '../payloads/infer/source.ts';
-import { membersUsedByFunction } from '../payloads/infer/used.ts';
 import { loadParameterTypes } from '../payloads/types/machine.ts';
 import { fillUnknownParts, samplesOfType } from '../payloads/types/samples.ts';
 import { withoutOptionalFields } from '../payloads/types/shape.ts';
-import { returns } from '../write/returns.ts';
+import { returns } from '../values/returns.ts';
 import type { MachineFactory } from './to-machine.ts';
 
 /** Returns lists of arguments to try on a factory: from its types, from its use of its parameters, and none. Defaults stay in force. */

@@ -2,7 +2,7 @@ import { describeUserCause, missingGlobalAdvice } from '@synod/files/internal/mo
 import { SynodError } from '@synod/protocol';
 import { describeError, truncateText } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { displayValueOnOneLine } from '../write/literal.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
 import { callFactory, type MachineFactory, type MachineRecipe, toMachine } from './to-machine.ts';
 
 /** Whether a function seems to create a machine, by its source code or its name. Only such a function is called without being named. */

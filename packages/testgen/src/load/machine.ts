@@ -13,7 +13,7 @@ import { JSON_DEPTHS, parseJson } from '@synod/files/internal/text';
 import { SynodError } from '@synod/protocol';
 import { isMachine, loadInVirtualTime } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { AnyAdapter } from '../implementation.ts';
+import type { AnyAdapter } from '../steps/implementation.ts';
 import { isLikelyFactory, machineFromFactory } from './factory.ts';
 import {
   isMachineConfig,

@@ -2,7 +2,7 @@ import { SynodError } from '@synod/protocol';
 import { describeError, isMachine, isObject, isPlainObject } from '@synod/protocol/internal';
 import { rebuildMachine, VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
 import { type AnyStateMachine, createMachine } from 'xstate';
-import { deepCopy } from '../deep-copy.ts';
+import { deepCopy } from '../values/deep-copy.ts';
 
 /** How an export becomes a machine: it is called if there are `args`, and then passed to `toMachine`. */
 export interface MachineRecipe {

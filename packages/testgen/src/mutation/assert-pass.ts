@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { failingTests } from '../play/failing.ts';
-import type { TestSubject } from '../subject.ts';
-import type { TestCase } from '../test-case.ts';
+import type { TestSubject } from '../steps/subject.ts';
+import type { TestCase } from '../steps/test-case.ts';
 
 /** Maximum failing tests named in the error. */
 const MAX_LISTED = 3;

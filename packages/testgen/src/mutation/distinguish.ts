@@ -1,11 +1,11 @@
 import { canonical } from '@synod/protocol/internal';
+import { type DirectChildEvents, NO_CHILD_EVENTS } from '../explore/direct.ts';
+import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
 import { RelevantContext } from '../search/deciding/deciding.ts';
 import type { ContextFieldSet } from '../search/deciding/reads.ts';
-import { type DirectChildEvents, NO_CHILD_EVENTS } from '../search/direct.ts';
-import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '../search/stimuli.ts';
-import type { Payloads, SubjectState, TestSubject } from '../subject.ts';
-import type { Stimulus } from '../test-case.ts';
-import { stepOrErrorCode } from './killed.ts';
+import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
+import { stepOrErrorCode } from '../world/try-step.ts';
 
 /** The result of comparing a mutant with the original machine. */
 export interface MutantComparison {

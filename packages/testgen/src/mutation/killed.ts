@@ -1,9 +1,9 @@
-import { isSynodError } from '@synod/protocol';
-import { AssertionError, canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { SubjectState, SubjectStep, TestSubject } from '../subject.ts';
-import type { TestCase } from '../test-case.ts';
+import type { SubjectState, TestSubject } from '../steps/subject.ts';
+import type { TestCase } from '../steps/test-case.ts';
 import { toTestSubject } from '../world/subject.ts';
+import { stepOrErrorCode } from '../world/try-step.ts';
 
 /** A test with the serialised observations of its start and of each step. */
 export interface TestRecording<T extends TestCase = TestCase> {
@@ -51,15 +51,4 @@ function replay(subject: TestSubject, test: TestCase, judge: (seen: string) => b
     world = taken.world;
   }
   return true;
-}
-
-/** Takes a step. If the machine throws, returns the error code. */
-export function stepOrErrorCode(take: () => SubjectStep): SubjectStep | string {
-  try {
-    return take();
-  } catch (error) {
-    if (isSynodError(error)) return error.code;
-    if (error instanceof AssertionError) return 'ASSERTION_BROKEN';
-    throw error;
-  }
 }

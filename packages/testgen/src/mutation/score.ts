@@ -1,13 +1,13 @@
 import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { type GenerateOptions, generateTests, generateTestsAsync } from '../generate.ts';
+import { childEventsSentIn } from '../explore/direct.ts';
+import { type GenerateOptions, generateTests, generateTestsAsync } from '../generate/generate.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { resolveSearchBounds } from '../search/bounds.ts';
-import { childEventsSentIn } from '../search/direct.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
-import type { TestSubject } from '../subject.ts';
+import type { TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { COVERAGE_KINDS, type CoverageKind } from '../targets/target.ts';
-import type { Stimulus } from '../test-case.ts';
 import { createSubject, toTestSubject } from '../world/subject.ts';
 import { fieldsAffectedBy } from './affected.ts';
 import { assertTestsPass } from './assert-pass.ts';

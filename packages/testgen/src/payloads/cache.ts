@@ -1,5 +1,5 @@
-import type { ValueInterner } from '../world/values.ts';
-import type { ContextLookup } from './infer/lens.ts';
+import type { ContextLookup } from '../code/lens.ts';
+import type { ValueInterner } from '../values/interner.ts';
 import { contextLookup } from './lookup.ts';
 
 /** The cache is cleared when it reaches this many contexts. */

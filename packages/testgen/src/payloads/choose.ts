@@ -1,7 +1,7 @@
 import { canonical, evaluatorsOn, type MachineEvaluator, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';
-import { memoizeWeak } from '../memoize.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { changedContextPaths } from './changed-paths.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { isPlain } from '@synod/protocol/internal';
-import { decodeFieldPath, encodeFieldPath } from './infer/term.ts';
+import { decodeFieldPath, encodeFieldPath } from '../code/term.ts';
 import { varyIdByIndex } from './names.ts';
 
 /** Values by the path of their field. `undefined` stands for a field that is absent. */

@@ -1,7 +1,7 @@
+import type { ContextLookup } from '../code/lens.ts';
+import { encodeFieldPath } from '../code/term.ts';
 import type { FieldValues } from './compose.ts';
-import type { ContextLookup } from './infer/lens.ts';
 import type { PayloadModel } from './infer/model.ts';
-import { encodeFieldPath } from './infer/term.ts';
 import { collectionKeys } from './lookup.ts';
 
 /** Maximum combinations to try. */

@@ -1,6 +1,6 @@
 import { contextFactoryOf } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { ActorView, SubjectState } from '../subject.ts';
+import type { ActorView, SubjectState } from '../steps/subject.ts';
 
 /** Returns a machine's initial context, or undefined if its factory throws. */
 export function tryInitialContext(machine: AnyStateMachine, input: unknown): unknown {

@@ -1,5 +1,5 @@
 import { ActorStandIn } from '@synod/statechart/internal';
-import { memoizeWeak } from '../memoize.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { SAMPLE_NUMBERS } from './infer/candidate.ts';
 import type { InferredType } from './infer/facts.ts';
 import type { PayloadModel } from './infer/model.ts';

@@ -1,5 +1,5 @@
-import { memoizeWeak } from '../memoize.ts';
-import { structuralKey } from './identity.ts';
+import { structuralKey } from '../values/identity.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 
 const beginningsOf = memoizeWeak((_: readonly unknown[]) => new Map<number, readonly unknown[]>());
 

@@ -1,7 +1,7 @@
 import { contextFactoryOf, evaluatorsOn, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { limitPayloads } from './first.ts';
-import { distinctByValue, structuralKey } from './identity.ts';
 import { inferInputModel } from './infer/model.ts';
 import { contextLookup } from './lookup.ts';
 import { proposePayloads } from './propose.ts';

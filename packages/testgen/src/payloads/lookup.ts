@@ -1,4 +1,4 @@
-import type { ContextLookup } from './infer/lens.ts';
+import type { ContextLookup } from '../code/lens.ts';
 
 /** Maximum elements to read from one collection. */
 const MAX_ELEMENTS = 8;

@@ -1,7 +1,8 @@
 import { invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { inferEventModel, inferInputModel, type PayloadModel } from './infer/model.ts';
-import { ACTOR_RESULT_EVENTS, eventDescriptorsOf, type MachineSchemas, type PayloadOptions } from './options.ts';
+import { ACTOR_RESULT_EVENTS, type MachineSchemas, type PayloadOptions } from './options.ts';
 import { ERROR_SHAPE, isUnknownAt, type TypeShape } from './types/shape.ts';
 
 /** Describes the values that had to be inferred, each with advice on how to supply them. */

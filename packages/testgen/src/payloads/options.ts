@@ -3,6 +3,7 @@ import { fitsDescriptor, functionsOf, invocationsOf, machineAndDescendants } fro
 import fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
 import { flattenStates } from '../targets/chart-index.ts';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { isStandardSchema, type PayloadSchema } from './schema/standard.ts';
 import type { MachineTypes } from './types/shape.ts';
 
@@ -139,9 +140,3 @@ const unknown = (what: string, known: readonly string[]): SynodError =>
     'PAYLOAD_UNKNOWN',
     `Values are given for ${what}, which does not exist in the machine; it has ${[...new Set(known)].sort().join(', ') || 'none'}.`,
   );
-
-/** Returns the event descriptors of all transitions, including wildcards. */
-export function eventDescriptorsOf(machine: AnyStateMachine): readonly string[] {
-  const transitions = flattenStates(chartOf(machine).root).flatMap((state) => state.transitions);
-  return [...new Set(transitions.filter(({ kind }) => kind === 'event').map(({ event }) => event))];
-}

@@ -1,15 +1,15 @@
 import { canonical } from '@synod/protocol/internal';
 import fc from 'fast-check';
-import { memoizeWeak } from '../memoize.ts';
+import type { ContextLookup } from '../code/lens.ts';
+import { encodeFieldPath } from '../code/term.ts';
+import { structuralKey } from '../values/identity.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { composePayload, type FieldValues } from './compose.ts';
 import { combineContextIds } from './context-ids.ts';
 import { defaultFieldValues, matchesInferredType } from './defaults.ts';
-import { structuralKey } from './identity.ts';
 import { USE_DEFAULT_VALUE } from './infer/candidate.ts';
 import type { ConstraintSet, FieldConstraint } from './infer/constraints.ts';
-import type { ContextLookup } from './infer/lens.ts';
 import type { PayloadModel } from './infer/model.ts';
-import { encodeFieldPath } from './infer/term.ts';
 
 /** A proposed value, and the fields in which it overrides the defaults. */
 export interface ProposedPayload {

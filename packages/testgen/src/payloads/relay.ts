@@ -1,9 +1,9 @@
 import { fitsDescriptor, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
-import type { ActorView } from '../subject.ts';
-import { astChildren, parseFunction, propertyKeyName } from './infer/source.ts';
-import { eventDescriptorsOf } from './options.ts';
+import { astChildren, parseFunction, propertyKeyName } from '../code/source.ts';
+import type { ActorView } from '../steps/subject.ts';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
 
 type Callable = (...args: never[]) => unknown;
 

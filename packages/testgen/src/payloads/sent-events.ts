@@ -1,8 +1,8 @@
 import { invocationsOf, logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { memoizeWeak } from '../memoize.ts';
-import { astChildren, parseFunction } from './infer/source.ts';
+import { astChildren, parseFunction } from '../code/source.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { eventTypesIn } from './relay.ts';
 
 /** The event types that the source code of one machine sends, by receiver. An unknown receiver counts as both `up` and `down`. */

@@ -1,7 +1,7 @@
 import type { AnyStateMachine } from 'xstate';
+import { structuralKey } from '../values/identity.ts';
 import type { PayloadCache } from './cache.ts';
 import type { EventEvaluators } from './choose.ts';
-import { structuralKey } from './identity.ts';
 import type { PayloadModel } from './infer/model.ts';
 import type { TypeShape } from './types/shape.ts';
 import { type PayloadSamples, payloadSamplesOfType } from './types/values.ts';

@@ -1,10 +1,10 @@
 import { SynodError } from '@synod/protocol';
 import fc from 'fast-check';
-import { ValueKeys } from '../world/value-keys.ts';
-import { ValueInterner } from '../world/values.ts';
+import type { ContextLookup } from '../code/lens.ts';
+import { distinctByValue, simplestFirst, structuralKey } from '../values/identity.ts';
+import { ValueInterner } from '../values/interner.ts';
+import { ValueKeys } from '../values/value-keys.ts';
 import { composePayload } from './compose.ts';
-import { distinctByValue, simplestFirst, structuralKey } from './identity.ts';
-import type { ContextLookup } from './infer/lens.ts';
 import type { PayloadModel } from './infer/model.ts';
 import type { SuppliedValues } from './options.ts';
 import { type ProposedPayload, proposePayloads } from './propose.ts';

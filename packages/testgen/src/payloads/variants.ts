@@ -1,7 +1,7 @@
 import type { AnyStateMachine } from 'xstate';
-import type { PayloadVariants } from '../subject.ts';
+import { bytesComparedBy, membersUsedBy } from '../code/used.ts';
+import type { PayloadVariants } from '../steps/subject.ts';
 import { withoutType } from './events.ts';
-import { bytesComparedBy, membersUsedBy } from './infer/used.ts';
 import type { TypeShape } from './types/shape.ts';
 import { type VariantHints, valueVariants } from './types/variants.ts';
 

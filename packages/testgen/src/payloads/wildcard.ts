@@ -1,9 +1,10 @@
 import { fitsDescriptor, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, EventObject } from 'xstate';
+import { astChildren, parseFunction, propertyKeyName } from '../code/source.ts';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { analyseWildcardHandlers } from './infer/model.ts';
-import { astChildren, parseFunction, propertyKeyName } from './infer/source.ts';
-import { eventDescriptorsOf, type PayloadOptions } from './options.ts';
+import type { PayloadOptions } from './options.ts';
 
 type Events = readonly EventObject[];
 

@@ -1,6 +1,6 @@
 import { canonical } from '@synod/protocol/internal';
-import type { ActorPath, Expectation } from '../test-case.ts';
-import { maskIgnoredValues } from '../write/instance.ts';
+import type { ActorPath, Expectation } from '../steps/test-case.ts';
+import { maskIgnoredValues } from '../values/instance.ts';
 
 /** A field whose observed value differs from the expected one. */
 export interface FieldMismatch {

@@ -5,7 +5,7 @@ export type {
   AnyAdapter,
   /** @deprecated Internal. */
   StateAssertion,
-} from '../implementation.ts';
+} from '../steps/implementation.ts';
 export type {
   /** @deprecated Internal. */
   ActorPath,
@@ -13,7 +13,7 @@ export type {
   AnyEvent,
   /** @deprecated Internal. */
   GuardResults,
-} from '../test-case.ts';
+} from '../steps/test-case.ts';
 export type {
   /** @deprecated Internal. */
   UnnamedTestCase as Played,

@@ -1,6 +1,6 @@
 import { describeError } from '@synod/protocol/internal';
-import type { TestSubject } from '../subject.ts';
-import type { TestCase } from '../test-case.ts';
+import type { TestSubject } from '../steps/subject.ts';
+import type { TestCase } from '../steps/test-case.ts';
 import { machineAdapter } from './machine-adapter.ts';
 import { play } from './play.ts';
 

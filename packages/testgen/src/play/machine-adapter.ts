@@ -25,12 +25,12 @@ import {
   type InspectionEvent,
   type Snapshot,
 } from 'xstate';
-import type { Adapter, Implementation } from '../implementation.ts';
+import { withErrorClasses } from '../code/error-classes.ts';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';
-import { withErrorClasses } from '../payloads/error-classes.ts';
-import type { ActorPath, AnyEvent, Expectation, GuardResults } from '../test-case.ts';
+import type { Adapter, Implementation } from '../steps/implementation.ts';
+import type { ActorPath, AnyEvent, Expectation, GuardResults } from '../steps/test-case.ts';
+import { withActorPaths } from '../values/refs.ts';
 import { withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
-import { withActorPaths } from './refs.ts';
 import {
   standInDoneEvent,
   standInFailEvent,

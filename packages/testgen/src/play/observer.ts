@@ -1,8 +1,8 @@
 import { canonical, describeError } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
-import type { AnyImplementation } from '../implementation.ts';
-import type { Expectation } from '../test-case.ts';
-import { displayValue } from '../write/literal.ts';
+import type { AnyImplementation } from '../steps/implementation.ts';
+import type { Expectation } from '../steps/test-case.ts';
+import { displayValue } from '../values/literal.ts';
 import { ExpectationChecker, type FieldMismatch } from './compare.ts';
 import { StepFailed } from './failure.ts';
 

@@ -1,11 +1,11 @@
 import { SynodError } from '@synod/protocol';
-import { deepCopy } from '../deep-copy.ts';
-import type { AnyAdapter, AnyImplementation } from '../implementation.ts';
-import { memoizeWeak } from '../memoize.ts';
-import { stimulusOfStep } from '../step.ts';
-import type { Expectation, GuardResults, Stimulus, TestCase, TestStep } from '../test-case.ts';
-import { splitGuardedInput } from '../world/guarded-input.ts';
-import { displayValueOnOneLine } from '../write/literal.ts';
+import type { AnyAdapter, AnyImplementation } from '../steps/implementation.ts';
+import { stimulusOfStep } from '../steps/step.ts';
+import type { Expectation, GuardResults, Stimulus, TestCase, TestStep } from '../steps/test-case.ts';
+import { deepCopy } from '../values/deep-copy.ts';
+import { splitGuardedInput } from '../values/guarded-input.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import type { ExpectationChecker } from './compare.ts';
 import { StepObserver, type SystemLag } from './observer.ts';
 

@@ -2,7 +2,7 @@ import { assert } from '@synod/protocol';
 import { supplyActors, withTimerTimestamp } from '@synod/protocol/internal';
 import { withExecutor, withRealEnvironment } from '@synod/statechart/internal';
 import type { AnyActorLogic, AnyActorScope, AnyEventObject, AnyStateMachine, EventObject, Snapshot } from 'xstate';
-import { memoizeWeak } from '../memoize.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 
 /** Control events for stand-ins. The prefix prevents clashes with a machine's events. */
 const END = 'synod.stand-in.done';

@@ -1,15 +1,15 @@
 import { type Address, isSynodError, type Protocol, type Specification } from '@synod/protocol';
 import { type Cases, canonical, validateMessage, viewOf } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
-import { memoizeWeak } from '../memoize.ts';
 import { createPayloads } from '../payloads/create.ts';
-import { distinctByValue } from '../payloads/identity.ts';
-import type { Payloads, SubjectState, TestSubject } from '../subject.ts';
+import { protocolOfRole } from '../play/role.ts';
+import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { ReachabilityGoal } from '../targets/tracker.ts';
+import { distinctByValue } from '../values/identity.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { createSubject } from '../world/subject.ts';
 import { type CandidateEvent, candidateEventsOf, eventsFromSimilarContexts, serialiseFields } from './pool.ts';
 import { type RoleRecording, recordRoleInputsAndEvents, valueStructure } from './record-role.ts';
-import { protocolOfRole } from './role.ts';
 
 /** Maximum inputs for first starts (one per kind of member) and for restarts. */
 const MAX_INPUTS = 4;

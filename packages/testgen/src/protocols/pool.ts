@@ -1,7 +1,7 @@
 import { type Address, nodeOf } from '@synod/protocol';
 import { canonical, isPlainObject } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
-import { distinctByValue } from '../payloads/identity.ts';
+import { distinctByValue } from '../values/identity.ts';
 import { MAX_RECORDED_EVENTS, type RecordedRoleEvent, type RoleRecording } from './record-role.ts';
 
 type Fields = Readonly<Record<string, unknown>>;

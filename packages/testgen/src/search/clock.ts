@@ -1,7 +1,7 @@
 import { VirtualEnvironment } from '@synod/statechart/internal';
-import { stepOrErrorCode } from '../mutation/killed.ts';
-import type { SubjectState, SubjectStep, TestSubject } from '../subject.ts';
-import type { Stimulus } from '../test-case.ts';
+import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
+import { stepOrErrorCode } from '../world/try-step.ts';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;

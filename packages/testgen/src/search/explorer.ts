@@ -1,11 +1,12 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { AssertionError } from '@synod/protocol/internal';
 import { EndlessDraws, VirtualEnvironment } from '@synod/statechart/internal';
-import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../subject.ts';
+import { missingChildEvents, NO_CHILD_EVENTS } from '../explore/direct.ts';
+import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
+import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
-import type { Stimulus } from '../test-case.ts';
 import type { SearchBounds } from './bounds.ts';
-import { missingChildEvents, NO_CHILD_EVENTS } from './direct.ts';
 import { classifyStateGrowth } from './growth.ts';
 import { NearMisses, type StimulusScript } from './near-misses.ts';
 import { SearchObservations } from './notes.ts';
@@ -13,7 +14,6 @@ import { RandomPlayouts } from './playouts.ts';
 import { SearchQueue } from './queue.ts';
 import type { CoverageSearchResult, SearchEndReason, SearchProgress } from './result.ts';
 import { type SearchNode, type SearchPath, searchPathLength, stimuliLeadingTo } from './run.ts';
-import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from './stimuli.ts';
 
 /** Once all known targets are covered, the search for new effects ends after this many states without one. */
 const OPEN_PATIENCE = 300;

@@ -1,7 +1,7 @@
-import { stepOrErrorCode } from '../mutation/killed.ts';
-import type { Payloads, SubjectState, TestSubject } from '../subject.ts';
-import type { Stimulus } from '../test-case.ts';
-import { possibleStimuli } from './stimuli.ts';
+import { possibleStimuli } from '../explore/stimuli.ts';
+import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
+import { stepOrErrorCode } from '../world/try-step.ts';
 
 /** Returns steps that each fill in more context fields, as in a form. Only the last step may change the state value. */
 export function formFillingSteps(

@@ -1,5 +1,5 @@
 import { isPlain } from '@synod/protocol/internal';
-import type { SubjectState } from '../subject.ts';
+import type { SubjectState } from '../steps/subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
 /** A step that adds more values than this to the context is too large for a test. */

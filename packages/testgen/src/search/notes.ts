@@ -1,7 +1,7 @@
 import type { SynodError } from '@synod/protocol';
-import type { GuardOutcome, SubjectStep } from '../subject.ts';
-import type { ActorPath, Stimulus } from '../test-case.ts';
-import { stimulusKey } from './stimuli.ts';
+import { stimulusKey } from '../explore/stimuli.ts';
+import type { GuardOutcome, SubjectStep } from '../steps/subject.ts';
+import type { ActorPath, Stimulus } from '../steps/test-case.ts';
 
 /** The number of example stimuli kept per guard. */
 const SAMPLES = 3;

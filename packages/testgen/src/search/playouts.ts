@@ -1,9 +1,9 @@
 import { nextRandom } from '@synod/statechart/internal';
-import { stepOrErrorCode } from '../mutation/killed.ts';
-import { minimiseSteps } from '../property/minimise.ts';
-import type { SubjectState, SubjectStep, TestSubject } from '../subject.ts';
-import type { Stimulus } from '../test-case.ts';
+import { minimiseSteps } from '../explore/minimise.ts';
+import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { toPureStepInput } from '../world/subject.ts';
+import { stepOrErrorCode } from '../world/try-step.ts';
 import { classifyStateGrowth } from './growth.ts';
 import type { StimulusScript } from './near-misses.ts';
 

@@ -1,4 +1,4 @@
-import type { SubjectState, TestSubject } from '../subject.ts';
+import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import { RelevantContext } from './deciding/deciding.ts';
 import { BucketQueue } from './frontier.ts';
 import { classifyStateGrowth } from './growth.ts';

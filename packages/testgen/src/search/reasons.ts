@@ -1,6 +1,7 @@
 import type { SynodError } from '@synod/protocol';
 import { describeError, truncateText } from '@synod/protocol/internal';
 import { describeStimulus } from '../play/play.ts';
+import type { ActorPath } from '../steps/test-case.ts';
 import {
   type ChartIndex,
   type IndexedTransition,
@@ -10,7 +11,6 @@ import {
 import type { CoverageTarget } from '../targets/target.ts';
 import { actorTitle, triggerTitle } from '../targets/titles.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
-import type { ActorPath } from '../test-case.ts';
 import type { GuardStatistics } from './notes.ts';
 import type { CoverageSearchResult } from './search.ts';
 

@@ -1,6 +1,6 @@
-import type { SubjectState, SubjectStep } from '../subject.ts';
+import type { SubjectState, SubjectStep } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import type { TransitionPredecessors } from '../targets/tracker.ts';
-import type { Stimulus } from '../test-case.ts';
 
 /** One step of a run, and the targets that it covers. */
 export interface SearchStep {

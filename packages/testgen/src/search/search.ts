@@ -1,4 +1,4 @@
-import type { Payloads, TestSubject } from '../subject.ts';
+import type { Payloads, TestSubject } from '../steps/subject.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { deadlineOf, type SearchBounds } from './bounds.ts';
 import { CoverageExplorer } from './explorer.ts';

@@ -1,4 +1,4 @@
-import { greedyCover } from '../greedy-cover.ts';
+import { greedyCover } from '../targets/greedy-cover.ts';
 import type { CandidateTest } from './candidates.ts';
 
 /** A selected test and the targets credited to it. */

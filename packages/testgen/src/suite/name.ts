@@ -1,10 +1,10 @@
 import type { StateValue } from 'xstate';
 import type { SearchStep } from '../search/run.ts';
-import type { SubjectState } from '../subject.ts';
+import type { SubjectState } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { actorTitle, triggerTitle } from '../targets/titles.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
-import type { Stimulus } from '../test-case.ts';
-import { displayValue } from '../write/literal.ts';
+import { displayValue } from '../values/literal.ts';
 
 /** A test name with more parts than this is shortened in the middle. */
 const MAX_PARTS = 5;

@@ -1,6 +1,6 @@
 import { canonical } from '@synod/protocol/internal';
 import type { SearchStep } from '../search/run.ts';
-import type { SubjectState, TestSubject } from '../subject.ts';
+import type { SubjectState, TestSubject } from '../steps/subject.ts';
 
 /** The smallest time step, in milliseconds. */
 const INSTANT = 1;

@@ -1,10 +1,10 @@
 import type { SearchStep } from '../search/run.ts';
 import type { CoverageSearchResult } from '../search/search.ts';
-import { toTestStep } from '../step.ts';
-import type { TestSubject } from '../subject.ts';
+import { toTestStep } from '../steps/step.ts';
+import type { TestSubject } from '../steps/subject.ts';
+import type { TestCase } from '../steps/test-case.ts';
 import { COVERAGE_KINDS, type CoverageKind, type CoverageTarget } from '../targets/target.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
-import type { TestCase } from '../test-case.ts';
 import { candidateTests } from './candidates.ts';
 import { selectTests } from './choose.ts';
 import { lastPayloadText, nameOfTest, uniqueTestNames } from './name.ts';

@@ -1,6 +1,6 @@
 import { guardConditions, invocationsOf, isMachine, type TransitionRef } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { ActorPath } from '../test-case.ts';
+import type { ActorPath } from '../steps/test-case.ts';
 
 /** Returns the conditions of each composed guard of the machine at `path`, or none if no machine is invoked there. */
 export function guardConditionsAt(

@@ -1,4 +1,4 @@
-import type { SubjectStep } from '../subject.ts';
+import type { SubjectStep } from '../steps/subject.ts';
 import type { CoverageTarget } from './target.ts';
 
 /** One observed effect of a macrostep. */

@@ -1,8 +1,8 @@
 import type { Chart } from '@synod/protocol';
 import type { TransitionRef } from '@synod/protocol/internal';
 import type { StateValue } from 'xstate';
-import { memoizeWeak } from '../memoize.ts';
-import type { ActorPath } from '../test-case.ts';
+import type { ActorPath } from '../steps/test-case.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { ChartIndex } from './chart-index.ts';
 import { type DeadChartParts, findDeadChartParts } from './dead.ts';
 import type { CoverageTarget } from './target.ts';

@@ -1,5 +1,5 @@
 import type { TransitionRef } from '@synod/protocol/internal';
-import type { ActorPath } from '../test-case.ts';
+import type { ActorPath } from '../steps/test-case.ts';
 import { type ChartIndex, type IndexedState, relativeStateName, selfAndDescendants } from './chart-index.ts';
 import { transientAncestor } from './dead.ts';
 import { successorTransitions } from './follow.ts';

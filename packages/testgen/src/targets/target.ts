@@ -1,5 +1,5 @@
 import type { TransitionRef } from '@synod/protocol/internal';
-import type { ActorPath } from '../test-case.ts';
+import type { ActorPath } from '../steps/test-case.ts';
 
 /** The kinds of coverage that find mistakes in a separate implementation of the machine. */
 export const CONFORMANCE_KINDS = ['refusals', 'boundaries', 'history'] as const;

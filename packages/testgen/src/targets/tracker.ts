@@ -1,7 +1,7 @@
 import type { TransitionRef } from '@synod/protocol/internal';
 import type { StateValue } from 'xstate';
-import type { SubjectState, SubjectStep, TestSubject } from '../subject.ts';
-import type { ActorPath, Stimulus } from '../test-case.ts';
+import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { ActorPath, Stimulus } from '../steps/test-case.ts';
 import { type ChartIndex, type IndexedTransition, selfAndAncestors } from './chart-index.ts';
 import { guardConditionsAt } from './conditions.ts';
 import { type DeadChartParts, isDeadTarget } from './dead.ts';

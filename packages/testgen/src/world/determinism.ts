@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { type ActorTreeState, canonical } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { ActorView, SubjectStep } from '../subject.ts';
+import type { ActorView, SubjectStep } from '../steps/subject.ts';
 import type { StateKeys } from './key.ts';
 import { maskNondeterminism } from './twin.ts';
 import type { LazySubjectState, LazySubjectStep } from './world.ts';

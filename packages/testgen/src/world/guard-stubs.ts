@@ -1,9 +1,9 @@
 import { isSynodError } from '@synod/protocol';
 import { guardNamesOf, MissingImplementation } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { memoizeWeak } from '../memoize.ts';
-import { parseFunction } from '../payloads/infer/source.ts';
-import type { GuardResults } from '../test-case.ts';
+import { parseFunction } from '../code/source.ts';
+import type { GuardResults } from '../steps/test-case.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 
 type Guard = (...args: unknown[]) => boolean;
 

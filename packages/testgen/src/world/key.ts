@@ -1,9 +1,9 @@
 import { type ActorTreeState, isRunning, type PureActorRef, type PureActorState } from '@synod/protocol/internal';
 import { activeStates } from '@synod/statechart/internal';
 import type { AnyStateMachine, Snapshot } from 'xstate';
+import { ValueInterner } from '../values/interner.ts';
+import { ValueKeys } from '../values/value-keys.ts';
 import { maskedContextOf } from './masked.ts';
-import { ValueKeys } from './value-keys.ts';
-import { ValueInterner } from './values.ts';
 
 interface StateNode {
   readonly id: string;

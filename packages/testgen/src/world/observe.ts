@@ -5,9 +5,9 @@ import {
   type PureStepResult,
   snapshotOf,
 } from '@synod/protocol/internal';
-import { memoizeWeak } from '../memoize.ts';
-import { withActorPaths } from '../play/refs.ts';
-import type { AnyEvent, Expectation } from '../test-case.ts';
+import type { AnyEvent, Expectation } from '../steps/test-case.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { withActorPaths } from '../values/refs.ts';
 import type { StateKeys } from './key.ts';
 
 /** Returns the observable results of a step. Empty fields are omitted; `state` is always present. */

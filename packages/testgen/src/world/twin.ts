@@ -1,7 +1,7 @@
 import { canonical, isPlain } from '@synod/protocol/internal';
-import { anything } from '../write/instance.ts';
+import { anything } from '../values/instance.ts';
+import type { ValueInterner } from '../values/interner.ts';
 import { maskedContexts } from './masked.ts';
-import type { ValueInterner } from './values.ts';
 import type { LazySubjectStep } from './world.ts';
 
 /**

@@ -1,10 +1,18 @@
+import { chartOf } from '@synod/protocol';
 import { fitsDescriptor } from '@synod/protocol/internal';
 import type { activeStates } from '@synod/statechart/internal';
-import { memoizeWeak } from '../memoize.ts';
-import { eventDescriptorsOf } from '../payloads/options.ts';
+import type { AnyStateMachine } from 'xstate';
+import { flattenStates } from '../targets/chart-index.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { typesTaken } from './subject.ts';
 
 type States = ReturnType<typeof activeStates>;
+
+/** Returns the event descriptors of all transitions, including wildcards. */
+export function eventDescriptorsOf(machine: AnyStateMachine): readonly string[] {
+  const transitions = flattenStates(chartOf(machine).root).flatMap((state) => state.transitions);
+  return [...new Set(transitions.filter(({ kind }) => kind === 'event').map(({ event }) => event))];
+}
 
 export const descriptorsOf = memoizeWeak(eventDescriptorsOf);
 

@@ -1,8 +1,8 @@
 import { type ActorTreeState, type PureActorState, type PureStepResult, snapshotOf } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, StateValue } from 'xstate';
-import { withActorPaths } from '../play/refs.ts';
-import type { ActorView, ArmedTimer, SubjectState, SubjectStep } from '../subject.ts';
-import type { Expectation } from '../test-case.ts';
+import type { ActorView, ArmedTimer, SubjectState, SubjectStep } from '../steps/subject.ts';
+import type { Expectation } from '../steps/test-case.ts';
+import { withActorPaths } from '../values/refs.ts';
 import type { StateKeys } from './key.ts';
 import { maskedContextOf } from './masked.ts';
 import { observeStep, runningDescendants } from './observe.ts';

@@ -1,5 +1,5 @@
-import type { GeneratedSuite } from '../generate.ts';
-import type { UnwritableValue } from './literal.ts';
+import type { GeneratedSuite } from '../generate/generate.ts';
+import type { UnwritableValue } from '../values/literal.ts';
 
 /** The parts of a generation result that a test file needs. */
 export type FileContents = Pick<GeneratedSuite, 'tests' | 'coverage' | 'unreached' | 'thrown'>;

@@ -1,12 +1,12 @@
 import { escapeText } from '@synod/protocol/internal';
+import type { TestStep } from '../steps/test-case.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
 import { COVERAGE_KINDS } from '../targets/target.ts';
-import type { TestStep } from '../test-case.ts';
-import { type ConstantCandidate, FileConstants } from './constants.ts';
+import { type ConstantCandidate, FileConstants } from '../values/constants.ts';
+import { layOutItems, stringLiteral, type UnwritableValue } from '../values/literal.ts';
 import type { FileContents, OmittedTest } from './contents.ts';
 import { testFileHeader, wrapComment } from './header.ts';
 import { formatImports } from './imports.ts';
-import { layOutItems, stringLiteral, type UnwritableValue } from './literal.ts';
 import type { FileOptions } from './options.ts';
 import { FilePreamble } from './preamble.ts';
 import { formatPendingTest, formatTest, RUNNER_SYNTAX, type RunnerSyntax, timeoutOfTest } from './runners.ts';

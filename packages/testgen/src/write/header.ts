@@ -1,7 +1,7 @@
 import { describeStimulus } from '../play/play.ts';
 import { COVERAGE_KINDS } from '../targets/target.ts';
+import { GENERATED_LINE_WIDTH, type UnwritableValue } from '../values/literal.ts';
 import type { FileContents } from './contents.ts';
-import { GENERATED_LINE_WIDTH, type UnwritableValue } from './literal.ts';
 import type { TestSourceWriter } from './steps.ts';
 
 /** Wraps text into comment lines that begin with `margin`. */

@@ -1,4 +1,4 @@
-import { stringLiteral } from './literal.ts';
+import { stringLiteral } from '../values/literal.ts';
 import type { TestSourceWriter } from './steps.ts';
 
 /** The names that a generated file imports from one module: `{ play }` from `@synod/testgen/play`. */

@@ -1,5 +1,5 @@
+import { stringLiteral } from '../values/literal.ts';
 import type { ImportClause } from './imports.ts';
-import { stringLiteral } from './literal.ts';
 import type { FileOptions } from './options.ts';
 import type { TestSourceWriter } from './steps.ts';
 

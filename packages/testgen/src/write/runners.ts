@@ -1,4 +1,4 @@
-import type { TestCase } from '../test-case.ts';
+import type { TestCase } from '../steps/test-case.ts';
 
 /** The test runners for which a file can be written. */
 export type TestRunner = 'vitest' | 'playwright' | 'node' | 'jest';

@@ -1,6 +1,12 @@
-import type { FileConstants } from './constants.ts';
+import type { FileConstants } from '../values/constants.ts';
+import {
+  layOutItems,
+  literal,
+  type SourceLiteral,
+  type TestHelperName,
+  type UnwritableValue,
+} from '../values/literal.ts';
 import type { OmittedTest } from './contents.ts';
-import { layOutItems, literal, type SourceLiteral, type TestHelperName, type UnwritableValue } from './literal.ts';
 
 /** The fields of a step that are passed to the machine. They need real values, not matchers. */
 const PAYLOAD_FIELDS: ReadonlySet<string> = new Set([

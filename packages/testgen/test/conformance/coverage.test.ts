@@ -22,7 +22,7 @@ import {
   generateTests,
   mutationScore,
 } from '../../src/index.ts';
-import type { TestCase } from '../../src/test-case.ts';
+import type { TestCase } from '../../src/steps/test-case.ts';
 
 type Args = { event: AnyEventObject };
 type Guard = (args: Args, params: number) => boolean;

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine } from 'xstate';
-import type { AnyAdapter } from '../../src/implementation.ts';
 import { explore, type MachineProperty, play, propertyTest } from '../../src/index.ts';
+import type { AnyAdapter } from '../../src/steps/implementation.ts';
 
 const door = createMachine({
   initial: 'shut',

@@ -1,8 +1,8 @@
 import { App } from '../../src/app/app.ts';
 import { searchApp } from '../../src/app/check.ts';
 import type { AppOptions, AppProperty } from '../../src/app/options.ts';
-import { explore } from '../../src/property/explore.ts';
-import type { MachineProperty } from '../../src/property/property.ts';
+import type { MachineProperty } from '../../src/properties/property.ts';
+import { explore } from '../../src/random/explore.ts';
 import { DATA } from './data.ts';
 import { hasChild, machineOf } from './machine.ts';
 import type { Oracle } from './oracle.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
-import type { Adapter, Implementation } from '../../src/implementation.ts';
 import { play } from '../../src/play/play.ts';
+import type { Adapter, Implementation } from '../../src/steps/implementation.ts';
 import { generated } from '../support/generated.ts';
 
 /** A turnstile that keeps its door open for three seconds, and counts who passes. */

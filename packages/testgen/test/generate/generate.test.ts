@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { generateTests, generateTestsAsync } from '../../src/generate.ts';
+import { generateTests, generateTestsAsync } from '../../src/generate/generate.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';
 import { COVERAGE_KINDS } from '../../src/targets/target.ts';

@@ -4,12 +4,12 @@ import type { Specification } from '@synod/protocol';
 import { few, isRelease } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
-import { generateTests } from '../../src/generate.ts';
-import type { Implementation } from '../../src/implementation.ts';
+import { generateTests } from '../../src/generate/generate.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';
+import { machineOf } from '../../src/play/role.ts';
 import { casesOf } from '../../src/protocols/cases.ts';
-import { machineOf } from '../../src/protocols/role.ts';
+import type { Implementation } from '../../src/steps/implementation.ts';
 import { writeTests } from '../../src/write/file.ts';
 
 /** Testing all roles takes a minute, so the default is a diverse subset. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise, not, setup } from 'xstate';
-import { generateTests } from '../../src/generate.ts';
+import { generateTests } from '../../src/generate/generate.ts';
 
 /** Validates the check digit of a card number. */
 function isNumber(text: string): boolean {

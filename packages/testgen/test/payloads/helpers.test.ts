@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, assertEvent, assign, createMachine } from 'xstate';
-import { generateTests } from '../../src/generate.ts';
+import { generateTests } from '../../src/generate/generate.ts';
 import { createPayloads } from '../../src/payloads/create.ts';
 import { worldOf } from './support.ts';
 

@@ -9,8 +9,8 @@ import {
   play,
   writeTests,
 } from '../../src/index.ts';
-import { decodeReplayValue, encodeReplayValue } from '../../src/property/encode.ts';
-import { literal } from '../../src/write/literal.ts';
+import { decodeReplayValue, encodeReplayValue } from '../../src/values/encode.ts';
+import { literal } from '../../src/values/literal.ts';
 import { device } from './fixtures/device.ts';
 import { kiosk } from './fixtures/services.ts';
 

@@ -1,4 +1,4 @@
-import type { ActorView, SubjectState } from '../../src/subject.ts';
+import type { ActorView, SubjectState } from '../../src/steps/subject.ts';
 
 /** Creates a dummy state with the given context. */
 export const worldOf = (context: unknown): SubjectState => ({

@@ -8,7 +8,7 @@ import { matchesType } from '../../src/payloads/types/fits.ts';
 import { samplesOfType } from '../../src/payloads/types/samples.ts';
 import type { MachineTypes } from '../../src/payloads/types/shape.ts';
 import { UNKNOWN_SHAPE } from '../../src/payloads/types/shape.ts';
-import { actor } from '../../src/write/instance.ts';
+import { actor } from '../../src/values/instance.ts';
 import { typed } from './fixtures/typed.ts';
 import { actorOf, worldOf } from './support.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { deepCopy } from '../../src/deep-copy.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';
+import { deepCopy } from '../../src/values/deep-copy.ts';
 import { createSubject } from '../../src/world/subject.ts';
 
 /** Mutates the event by popping its last order. */

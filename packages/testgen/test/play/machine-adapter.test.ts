@@ -13,10 +13,10 @@ import {
   setup,
   spawnChild,
 } from 'xstate';
-import { generateTests } from '../../src/generate.ts';
+import { generateTests } from '../../src/generate/generate.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';
-import type { TestStep } from '../../src/test-case.ts';
+import type { TestStep } from '../../src/steps/test-case.ts';
 
 const never = (): never => {
   throw new Error('a stand-in takes the place of this');

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Adapter, Implementation } from '../../src/implementation.ts';
 import { StepFailed } from '../../src/play/failure.ts';
 import { play } from '../../src/play/play.ts';
-import type { Expectation } from '../../src/test-case.ts';
-import { anything, instance } from '../../src/write/instance.ts';
+import type { Adapter, Implementation } from '../../src/steps/implementation.ts';
+import type { Expectation } from '../../src/steps/test-case.ts';
+import { anything, instance } from '../../src/values/instance.ts';
 
 class Money {
   readonly amount: bigint;

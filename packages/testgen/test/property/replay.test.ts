@@ -7,7 +7,7 @@ import {
   parsePropertyReplay,
   recordPropertyReplay,
   replayProperty,
-} from '../../src/property/replay.ts';
+} from '../../src/random/replay.ts';
 
 const machineTo = (most: number) =>
   createMachine({

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, createMachine, type StateValue } from 'xstate';
 import { createPayloads, createSubject, explore, type MachineProperty, searchMachine } from '../../src/index.ts';
-import { replayStimuli } from '../../src/property/shrink.ts';
-import { PropertyWalk } from '../../src/property/walk.ts';
+import { replayStimuli } from '../../src/random/shrink.ts';
+import { PropertyWalk } from '../../src/random/walk.ts';
 
 const door = (after = {}) =>
   createMachine({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, raise } from 'xstate';
 import { generateTests, machineAdapter, play } from '../../src/index.ts';
-import { anything, instance } from '../../src/write/instance.ts';
+import { anything, instance } from '../../src/values/instance.ts';
 
 const reasonsOf = (machine: AnyStateMachine): readonly string[] =>
   generateTests(machine, { coverage: ['transitions'], bounds: { patience: 300 } }).unreached.map(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { generateTests } from '../../src/generate.ts';
+import { generateTests } from '../../src/generate/generate.ts';
 import { createPayloads } from '../../src/payloads/create.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';

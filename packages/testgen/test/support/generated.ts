@@ -1,5 +1,5 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { type GeneratedSuite, type GenerateOptions, generateTests } from '../../src/generate.ts';
+import { type GeneratedSuite, type GenerateOptions, generateTests } from '../../src/generate/generate.ts';
 import type { CoverageKind } from '../../src/targets/target.ts';
 import { tablePayloads } from './payloads.ts';
 

@@ -1,5 +1,5 @@
 import type { EventObject } from 'xstate';
-import type { Payloads } from '../../src/subject.ts';
+import type { Payloads } from '../../src/steps/subject.ts';
 
 /** Returns payloads from a table. Unlisted event types get no payload. */
 export const tablePayloads = (

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { and, createMachine, not, or } from 'xstate';
-import type { TestSubject } from '../../src/subject.ts';
+import type { TestSubject } from '../../src/steps/subject.ts';
+import type { Stimulus } from '../../src/steps/test-case.ts';
 import { COVERAGE_KINDS, type CoverageKind } from '../../src/targets/target.ts';
 import { CoverageTracker, type TransitionPredecessors } from '../../src/targets/tracker.ts';
-import type { Stimulus } from '../../src/test-case.ts';
 import { createSubject } from '../../src/world/subject.ts';
 
 const titles = (config: object, kind: CoverageKind) =>

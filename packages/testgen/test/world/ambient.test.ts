@@ -2,10 +2,10 @@ import nodeCrypto, { randomBytes, randomInt, randomUUID } from 'node:crypto';
 import { inVirtualTime } from '@synod/protocol/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, raise } from 'xstate';
-import { generateTests } from '../../src/generate.ts';
+import { generateTests } from '../../src/generate/generate.ts';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';
-import type { Stimulus } from '../../src/test-case.ts';
+import type { Stimulus } from '../../src/steps/test-case.ts';
 import { createSubject } from '../../src/world/subject.ts';
 
 /** A machine with one action, which stores the result of `read`. */

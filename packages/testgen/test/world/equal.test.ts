@@ -6,8 +6,8 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { machineAdapter } from '../../src/play/machine-adapter.ts';
 import { play } from '../../src/play/play.ts';
-import type { PendingStimulus, SubjectState } from '../../src/subject.ts';
-import type { Stimulus, TestStep } from '../../src/test-case.ts';
+import type { PendingStimulus, SubjectState } from '../../src/steps/subject.ts';
+import type { Stimulus, TestStep } from '../../src/steps/test-case.ts';
 import { createSubject } from '../../src/world/subject.ts';
 import { samples } from './machines.ts';
 

@@ -12,7 +12,7 @@ import {
   setup,
   spawnChild,
 } from 'xstate';
-import type { Stimulus } from '../../src/test-case.ts';
+import type { Stimulus } from '../../src/steps/test-case.ts';
 import { createSubject } from '../../src/world/subject.ts';
 
 const A: Stimulus = { send: { type: 'A' } };

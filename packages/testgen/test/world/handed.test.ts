@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { type AnyEventObject, createMachine, sendTo } from 'xstate';
 import { createPayloads, generateTests, machineAdapter, play, writeTests } from '../../src/index.ts';
-import { actor, anything, instance } from '../../src/write/instance.ts';
+import { actor, anything, instance } from '../../src/values/instance.ts';
 
 it('an actor passed as input becomes a stand-in whose received events are checked', async () => {
   const machine = createMachine({

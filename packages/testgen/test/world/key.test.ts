@@ -2,8 +2,8 @@ import { canonical } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, cancel, createMachine, fromPromise, raise, spawnChild, stopChild } from 'xstate';
-import type { SubjectState } from '../../src/subject.ts';
-import type { Stimulus } from '../../src/test-case.ts';
+import type { SubjectState } from '../../src/steps/subject.ts';
+import type { Stimulus } from '../../src/steps/test-case.ts';
 import { StateKeys } from '../../src/world/key.ts';
 import { createSubject } from '../../src/world/subject.ts';
 

@@ -14,8 +14,8 @@ import {
   setup,
   stateIn,
 } from 'xstate';
-import type { PendingStimulus, SubjectState } from '../../src/subject.ts';
-import type { Stimulus } from '../../src/test-case.ts';
+import type { PendingStimulus, SubjectState } from '../../src/steps/subject.ts';
+import type { Stimulus } from '../../src/steps/test-case.ts';
 import { createSubject } from '../../src/world/subject.ts';
 import { samples } from './machines.ts';
 

@@ -2,8 +2,8 @@ import { Sequence } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal';
 import * as immutable from 'immutable';
 import { describe, expect, it } from 'vitest';
-import { anything, instance } from '../../src/write/instance.ts';
-import { literal } from '../../src/write/literal.ts';
+import { anything, instance } from '../../src/values/instance.ts';
+import { literal } from '../../src/values/literal.ts';
 
 class Card {
   readonly number: string;

@@ -1,7 +1,7 @@
 import type { AnyNode, SwitchStatement } from 'acorn';
+import { astChildren } from '../../code/source.ts';
+import type { VariableBindings } from '../../code/term.ts';
 import { resolveTerm } from './resolve.ts';
-import { astChildren } from './source.ts';
-import type { VariableBindings } from './term.ts';
 
 /** Evaluates a condition that depends only on constants, such as the event's type. Otherwise returns undefined. */
 function decided(test: AnyNode, names: VariableBindings): boolean | undefined {

@@ -1,12 +1,8 @@
 import type { AnyNode, CallExpression } from 'acorn';
 import fc from 'fast-check';
-import { collectionKeys } from '../lookup.ts';
-import { withBindings } from './bind.ts';
-import { nearbyValues, USE_DEFAULT_VALUE } from './candidate.ts';
-import { type ConditionSolutions, constrainField, orSolutions, UNCONSTRAINED, UNSATISFIABLE } from './constraints.ts';
-import type { ContextLookup } from './lens.ts';
-import { constantElements, operandValues, resolveTerm } from './resolve.ts';
-import { type FunctionNode, isFunctionNode, propertyKeyName } from './source.ts';
+import { withBindings } from '../../code/bind.ts';
+import type { ContextLookup } from '../../code/lens.ts';
+import { type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
 import {
   elementTerm,
   evaluateField,
@@ -14,7 +10,11 @@ import {
   nestedField,
   type SymbolicTerm,
   type VariableBindings,
-} from './term.ts';
+} from '../../code/term.ts';
+import { collectionKeys } from '../lookup.ts';
+import { nearbyValues, USE_DEFAULT_VALUE } from './candidate.ts';
+import { type ConditionSolutions, constrainField, orSolutions, UNCONSTRAINED, UNSATISFIABLE } from './constraints.ts';
+import { constantElements, operandValues, resolveTerm } from './resolve.ts';
 
 type Solve = (node: AnyNode, names: VariableBindings, want: boolean) => ConditionSolutions;
 type Values = (look: ContextLookup) => readonly unknown[];

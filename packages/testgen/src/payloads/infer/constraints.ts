@@ -1,5 +1,5 @@
-import type { ContextLookup } from './lens.ts';
-import { type FieldRoot, type FieldTerm, invertLenses } from './term.ts';
+import type { ContextLookup } from '../../code/lens.ts';
+import { type FieldRoot, type FieldTerm, invertLenses } from '../../code/term.ts';
 
 /** Requires a field to have one of the values that `draw` returns. */
 export interface FieldConstraint {

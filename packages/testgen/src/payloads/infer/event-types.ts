@@ -1,7 +1,7 @@
 import type { AnyNode } from 'acorn';
+import { propertyKeyName } from '../../code/source.ts';
+import type { SymbolicTerm, VariableBindings } from '../../code/term.ts';
 import { constantElements, resolveTerm } from './resolve.ts';
-import { propertyKeyName } from './source.ts';
-import type { SymbolicTerm, VariableBindings } from './term.ts';
 
 /** Functions and methods that forward an event. */
 const FORWARDING_CALLS = new Set(['send', 'sendTo', 'forwardTo', 'sendParent', 'raise']);

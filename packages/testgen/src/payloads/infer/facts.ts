@@ -1,5 +1,5 @@
+import { encodeFieldPath, type FieldRoot, type FieldTerm, type SymbolicTerm } from '../../code/term.ts';
 import type { ConditionSolutions } from './constraints.ts';
-import { encodeFieldPath, type FieldRoot, type FieldTerm, type SymbolicTerm } from './term.ts';
 
 /** The inferred type of a field. `digits` is a string that the code parses as a number. */
 export type InferredType = 'string' | 'number' | 'boolean' | 'bigint' | 'list' | 'object' | 'date' | 'actor' | 'digits';

@@ -1,11 +1,11 @@
 import type { AnyNode, Property } from 'acorn';
-import { ARGUMENTS_TERM, withBindings } from './bind.ts';
+import { ARGUMENTS_TERM, withBindings } from '../../code/bind.ts';
+import { followCall } from '../../code/called.ts';
+import { astChildren, type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import type { VariableBindings } from '../../code/term.ts';
 import { reachableAstChildren } from './branches.ts';
-import { followCall } from './called.ts';
 import type { DataFlow } from './facts.ts';
 import { resolveTerm, withLocalVariables } from './resolve.ts';
-import { astChildren, type FunctionNode, isFunctionNode, propertyKeyName } from './source.ts';
-import type { VariableBindings } from './term.ts';
 
 /** Returns the data flows of a function whose result is assigned to the context path `to`. An empty path means the whole context. */
 export function dataFlowsOf(node: FunctionNode, names: VariableBindings, to: readonly string[]): readonly DataFlow[] {

@@ -6,18 +6,11 @@ import {
   machineAndDescendants,
 } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { memoizeWeak } from '../../memoize.ts';
-import { collectionKeys, contextLookup } from '../lookup.ts';
-import { ARGUMENTS_TERM, argumentsTerm, termFromValue, withBindings } from './bind.ts';
-import { closureBindings } from './called.ts';
-import type { ConditionSolutions, FieldConstraint } from './constraints.ts';
-import { type DataFlow, type FieldFacts, type InferredType, pathStartsWith, SourceFacts } from './facts.ts';
-import type { ContextLookup } from './lens.ts';
-import { IDENTITY_LENS } from './lens.ts';
-import { recordReads } from './record.ts';
-import { resolveTerm } from './resolve.ts';
-import { solveFunction } from './solve.ts';
-import { parseFunction } from './source.ts';
+import { ARGUMENTS_TERM, argumentsTerm, termFromValue, withBindings } from '../../code/bind.ts';
+import { closureBindings } from '../../code/called.ts';
+import type { ContextLookup } from '../../code/lens.ts';
+import { IDENTITY_LENS } from '../../code/lens.ts';
+import { parseFunction } from '../../code/source.ts';
 import {
   encodeFieldPath,
   evaluateField,
@@ -25,7 +18,14 @@ import {
   type FieldTerm,
   invertLenses,
   type SymbolicTerm,
-} from './term.ts';
+} from '../../code/term.ts';
+import { memoizeWeak } from '../../values/memoize.ts';
+import { collectionKeys, contextLookup } from '../lookup.ts';
+import type { ConditionSolutions, FieldConstraint } from './constraints.ts';
+import { type DataFlow, type FieldFacts, type InferredType, pathStartsWith, SourceFacts } from './facts.ts';
+import { recordReads } from './record.ts';
+import { resolveTerm } from './resolve.ts';
+import { solveFunction } from './solve.ts';
 import { analyseFunction } from './walk.ts';
 
 /** The inferred fields and constraints of one payload: an event type, an actor's output or the machine's input. */

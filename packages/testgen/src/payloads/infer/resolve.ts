@@ -1,7 +1,6 @@
 import type { AnyNode, CallExpression, MemberExpression } from 'acorn';
-import { bindPattern } from './bind.ts';
-import { followCall } from './called.ts';
-import { compareConstants } from './candidate.ts';
+import { bindPattern } from '../../code/bind.ts';
+import { followCall } from '../../code/called.ts';
 import {
   applyArithmetic,
   arithmeticLens,
@@ -15,8 +14,8 @@ import {
   STRING_LENS,
   splitLens,
   TIME_LENS,
-} from './lens.ts';
-import { astChildren, type FunctionNode, isFunctionNode, propertyKeyName } from './source.ts';
+} from '../../code/lens.ts';
+import { astChildren, type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
 import {
   type CompositeTerm,
   type ConstantTerm,
@@ -29,7 +28,8 @@ import {
   tryReadProperty,
   type VariableBindings,
   withLens,
-} from './term.ts';
+} from '../../code/term.ts';
+import { compareConstants } from './candidate.ts';
 
 /** Methods whose result is treated as equal to their receiver. */
 const SAME_METHODS = new Set(

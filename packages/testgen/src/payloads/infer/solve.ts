@@ -1,7 +1,11 @@
 import type { AnyNode, BinaryExpression, CallExpression, Statement, SwitchStatement } from 'acorn';
-import { errorOfClass } from '../error-classes.ts';
-import { withBindings } from './bind.ts';
-import { followCall } from './called.ts';
+import { withBindings } from '../../code/bind.ts';
+import { followCall } from '../../code/called.ts';
+import { errorOfClass } from '../../code/error-classes.ts';
+import type { ContextLookup } from '../../code/lens.ts';
+import type { FunctionNode } from '../../code/source.ts';
+import { constantTerm, type FieldTerm, type SymbolicTerm, type VariableBindings } from '../../code/term.ts';
+import { isErrorClass } from '../../code/used.ts';
 import { solveCall, solveHasKey } from './calls.ts';
 import {
   boundaryValues,
@@ -23,11 +27,7 @@ import {
   UNCONSTRAINED,
   UNSATISFIABLE,
 } from './constraints.ts';
-import type { ContextLookup } from './lens.ts';
 import { initialiserTerm, operandValues, resolveTerm } from './resolve.ts';
-import type { FunctionNode } from './source.ts';
-import { constantTerm, type FieldTerm, type SymbolicTerm, type VariableBindings } from './term.ts';
-import { isErrorClass } from './used.ts';
 
 /** Returns the ways to make a condition evaluate to `want`. */
 export function solveCondition(node: AnyNode, names: VariableBindings, want: boolean): ConditionSolutions {

@@ -1,17 +1,17 @@
 import type { AnyNode, CallExpression } from 'acorn';
-import { bindPattern, withBindings } from './bind.ts';
+import { bindPattern, withBindings } from '../../code/bind.ts';
+import { followCall } from '../../code/called.ts';
+import { IDENTITY_LENS, NUMBER_LENS } from '../../code/lens.ts';
+import { type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import { elementTerm, type FieldTerm, nestedField, type SymbolicTerm, type VariableBindings } from '../../code/term.ts';
 import { alwaysExits, reachableAstChildren } from './branches.ts';
-import { followCall } from './called.ts';
 import { solveCallback, solveKeyExists } from './calls.ts';
 import type { ConditionSolutions } from './constraints.ts';
 import { testedEventTypes } from './event-types.ts';
 import { type InferredType, SourceFacts } from './facts.ts';
 import { dataFlowsOf, enqueuedAssignFlows, mutationFlows } from './flow.ts';
-import { IDENTITY_LENS, NUMBER_LENS } from './lens.ts';
 import { initialiserTerm, resolveTerm } from './resolve.ts';
 import { solveCondition } from './solve.ts';
-import { type FunctionNode, isFunctionNode, propertyKeyName } from './source.ts';
-import { elementTerm, type FieldTerm, nestedField, type SymbolicTerm, type VariableBindings } from './term.ts';
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 const OF_TEXT = words(

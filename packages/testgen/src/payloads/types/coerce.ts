@@ -1,4 +1,4 @@
-import { memoizeWeak } from '../../memoize.ts';
+import { memoizeWeak } from '../../values/memoize.ts';
 import { matchesType } from './fits.ts';
 import { fillUnknownParts, samplesOfType } from './samples.ts';
 import type { TypeShape } from './shape.ts';

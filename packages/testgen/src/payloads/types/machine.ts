@@ -3,7 +3,7 @@ import { referenceOf } from '@synod/files/internal/modules';
 import { describeError } from '@synod/protocol/internal';
 import type { Checker, Program, Type } from 'typescript/sync';
 import type { AnyStateMachine } from 'xstate';
-import { membersUsedBy } from '../infer/used.ts';
+import { membersUsedBy } from '../../code/used.ts';
 import { inlineInvocationsIn } from './invocations.ts';
 import { typeScriptProgramOf } from './project.ts';
 import { TypeReader } from './read.ts';

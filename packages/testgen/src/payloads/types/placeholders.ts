@@ -1,5 +1,5 @@
+import { decodeFieldPath } from '../../code/term.ts';
 import { type FieldValues, PLACEHOLDER_ELEMENT } from '../compose.ts';
-import { decodeFieldPath } from '../infer/term.ts';
 import { varyIdByIndex } from '../names.ts';
 
 /**

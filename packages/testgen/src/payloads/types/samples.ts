@@ -1,6 +1,6 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import { ActorStandIn } from '@synod/statechart/internal';
-import { returns } from '../../write/returns.ts';
+import { returns } from '../../values/returns.ts';
 import { defaultFieldValues } from '../defaults.ts';
 import { lastFieldName } from '../names.ts';
 import type { BuiltInClassName, TypeShape } from './shape.ts';

@@ -1,10 +1,10 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import type { ContextLookup } from '../../code/lens.ts';
+import { membersUsedBy } from '../../code/used.ts';
+import { distinctByValue, structuralKey } from '../../values/identity.ts';
 import { composePayload } from '../compose.ts';
-import { distinctByValue, structuralKey } from '../identity.ts';
-import type { ContextLookup } from '../infer/lens.ts';
 import type { PayloadModel } from '../infer/model.ts';
-import { membersUsedBy } from '../infer/used.ts';
 import { proposePayloads } from '../propose.ts';
 import { coerceToType } from './coerce.ts';
 import { matchesType } from './fits.ts';

@@ -1,5 +1,5 @@
 import { ActorStandIn } from '@synod/statechart/internal';
-import { isStub, returns, type StubCalls } from '../../write/returns.ts';
+import { isStub, returns, type StubCalls } from '../../values/returns.ts';
 import { matchesType } from './fits.ts';
 import { fillUnknownParts, interleaveLists, samplesOfType } from './samples.ts';
 import type { BuiltInClassName, TypeShape } from './shape.ts';

@@ -1,5 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
-import type { SubjectState, TestSubject } from '../../subject.ts';
+import type { SubjectState, TestSubject } from '../../steps/subject.ts';
 import type { StateKeys } from '../../world/key.ts';
 import type { LazySubjectState } from '../../world/world.ts';
 import { type RelevantFieldOptions, relevantContextFields } from './fields.ts';

@@ -1,6 +1,6 @@
 import { functionsOf, type MachineFunction, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { mayMutate, onlyMutatesContext } from '../../in-place/writes.ts';
+import { mayMutate, onlyMutatesContext } from '../../code/writes.ts';
 import {
   type AssignedFields,
   type ContextFieldSet,

@@ -1,7 +1,7 @@
 import type { AnyNode } from 'acorn';
-import { memoizeWeak } from '../../memoize.ts';
+import { astChildren, type FunctionNode, isFunctionNode, parseFunction } from '../../code/source.ts';
 import { recordReads } from '../../payloads/infer/record.ts';
-import { astChildren, type FunctionNode, isFunctionNode, parseFunction } from '../../payloads/infer/source.ts';
+import { memoizeWeak } from '../../values/memoize.ts';
 
 /** A set of context fields, or `all` if the analysis cannot narrow them down. */
 export type ContextFieldSet = ReadonlySet<string> | 'all';

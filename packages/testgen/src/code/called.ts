@@ -1,0 +1,99 @@
+import type { AnyNode, CallExpression, Super } from 'acorn';
+import { memoizeWeak } from '../values/memoize.ts';
+import { withBindings } from './bind.ts';
+import { closureOf } from './closure.ts';
+import { astChildren, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
+import { constantTerm, type SymbolicTerm, tryReadProperty, type VariableBindings } from './term.ts';
+
+type Callable = (...args: never[]) => unknown;
+type Resolve = (node: AnyNode, names: VariableBindings) => SymbolicTerm;
+
+/** A called function with its variable bindings. */
+export interface ResolvedCallee {
+  readonly syntax: FunctionNode;
+  readonly names: VariableBindings;
+}
+
+/** Maximum source length of a function to analyse. Longer ones are mostly library code, and not worth the time. */
+const MAX_SOURCE_LENGTH = 6_000;
+/** Limits on the depth of calls, and on the total calls followed from one outermost call. */
+const MAX_DEPTH = 6;
+const MAX_CALLS = 200;
+
+/** Returns the bindings that a function captures in its closure. */
+export const closureBindings = memoizeWeak((fn: Callable): VariableBindings => {
+  const syntax = parseFunction(fn);
+  if (!syntax) return new Map();
+  const seen = closureOf(fn, [...identifiersOf(syntax)]);
+  return new Map([...seen].map(([name, value]) => [name, constantTerm(value)]));
+});
+
+function identifiersOf(node: AnyNode, found = new Set<string>()): ReadonlySet<string> {
+  if (node.type === 'Identifier') found.add(node.name);
+  for (const child of astChildren(node)) identifiersOf(child, found);
+  return found;
+}
+
+const active: FunctionNode[] = [];
+let followed = 0;
+
+/** Calls `work` with the callee of a call. Returns undefined if the callee is unknown or recursive, or a limit is reached. */
+export function followCall<T>(
+  node: CallExpression,
+  names: VariableBindings,
+  resolve: Resolve,
+  work: (called: ResolvedCallee) => T,
+): T | undefined {
+  if (active.length === 0) followed = 0;
+  if (active.length >= MAX_DEPTH || followed >= MAX_CALLS) return undefined;
+  const called = calledBy(node, names, resolve);
+  if (!called || active.includes(called.syntax)) return undefined;
+  followed += 1;
+  active.push(called.syntax);
+  try {
+    return work(called);
+  } finally {
+    active.pop();
+  }
+}
+
+function calledBy(node: CallExpression, names: VariableBindings, resolve: Resolve): ResolvedCallee | undefined {
+  const found = functionOf(node.callee, names, resolve);
+  if (!found) return undefined;
+  const args = node.arguments.map((each) => (each.type === 'SpreadElement' ? undefined : resolve(each, names)));
+  return {
+    syntax: found.syntax,
+    names: found.syntax.params.reduce<VariableBindings>(
+      (before, pattern, index) => withBindings(before, pattern, args[index]),
+      found.names,
+    ),
+  };
+}
+
+function functionOf(callee: AnyNode | Super, names: VariableBindings, resolve: Resolve): ResolvedCallee | undefined {
+  if (callee.type === 'ParenthesizedExpression' || callee.type === 'ChainExpression')
+    return functionOf(callee.expression, names, resolve);
+  // Compilers emit calls of imported functions as `(0, module.check)(…)`.
+  if (callee.type === 'SequenceExpression') {
+    const last = callee.expressions.at(-1);
+    return last && functionOf(last, names, resolve);
+  }
+  if (callee.type === 'Identifier') {
+    const term = names.get(callee.name);
+    if (term?.kind === 'named' && isFunctionNode(term.node)) return { syntax: term.node, names: term.names };
+    return term?.kind === 'known' ? written(term.value) : undefined;
+  }
+  if (callee.type !== 'MemberExpression' || callee.object.type === 'Super') return undefined;
+  const owner = resolve(callee.object, names);
+  const key = callee.computed ? undefined : propertyKeyName(callee.property);
+  if (owner?.kind !== 'known' || key === undefined) return undefined;
+  const found = written(tryReadProperty(owner.value, key));
+  return found && { ...found, names: new Map([...found.names, ['this', owner]]) };
+}
+
+function written(value: unknown): ResolvedCallee | undefined {
+  if (typeof value !== 'function' || Function.prototype.toString.call(value).length > MAX_SOURCE_LENGTH)
+    return undefined;
+  const syntax = parseFunction(value as Callable);
+  return syntax && { syntax, names: closureBindings(value as Callable) };
+}

@@ -1,0 +1,53 @@
+import { type AnyNode, parseExpressionAt } from 'acorn';
+import { memoizeWeak } from '../values/memoize.ts';
+
+export type FunctionNode = Extract<
+  AnyNode,
+  { type: 'ArrowFunctionExpression' } | { type: 'FunctionExpression' } | { type: 'FunctionDeclaration' }
+>;
+
+export const isFunctionNode = (node: AnyNode | undefined): node is FunctionNode =>
+  node?.type === 'ArrowFunctionExpression' ||
+  node?.type === 'FunctionExpression' ||
+  node?.type === 'FunctionDeclaration';
+
+/**
+ * Parses a function's source code. Returns undefined for built-ins, bound functions and classes. A method is not a valid expression, so it
+ * is parsed inside an object literal.
+ */
+export const parseFunction = memoizeWeak((fn: (...args: never[]) => unknown): FunctionNode | undefined => {
+  const text = Function.prototype.toString.call(fn);
+  return asFunction(parse(`(${text})`)) ?? method(parse(`({${text}})`));
+});
+
+function parse(text: string): AnyNode | undefined {
+  try {
+    return parseExpressionAt(text, 0, { ecmaVersion: 'latest' });
+  } catch {
+    return undefined;
+  }
+}
+
+const asFunction = (node: AnyNode | undefined): FunctionNode | undefined => (isFunctionNode(node) ? node : undefined);
+
+function method(node: AnyNode | undefined): FunctionNode | undefined {
+  const [property] = node?.type === 'ObjectExpression' ? node.properties : [];
+  return property?.type === 'Property' ? asFunction(property.value) : undefined;
+}
+
+/** Returns the direct children of an AST node, in source order. */
+export function astChildren(node: AnyNode): readonly AnyNode[] {
+  const found: AnyNode[] = [];
+  for (const part of Object.values(node) as unknown[])
+    for (const each of Array.isArray(part) ? part : [part]) if (isNode(each)) found.push(each);
+  return found.sort((a, b) => a.start - b.start);
+}
+
+const isNode = (value: unknown): value is AnyNode =>
+  typeof value === 'object' && value !== null && typeof (value as AnyNode).type === 'string' && 'start' in value;
+
+/** Returns the name of a property key that is an identifier or a literal. */
+export function propertyKeyName(key: AnyNode): string | undefined {
+  if (key.type === 'Identifier') return key.name;
+  return key.type === 'Literal' ? String(key.value) : undefined;
+}

@@ -1,0 +1,121 @@
+import { contextFactoryOf, functionsOf, machineAndDescendants } from '@synod/protocol/internal';
+import type { AnyNode } from 'acorn';
+import type { AnyStateMachine } from 'xstate';
+import { memoizeWeak } from '../values/memoize.ts';
+import { closureBindings } from './called.ts';
+import { astChildren, parseFunction, propertyKeyName } from './source.ts';
+import { tryReadProperty } from './term.ts';
+import { onlyMutatesContext } from './writes.ts';
+
+type Callable = (...args: never[]) => unknown;
+
+/** Maximum helper functions to analyse, breadth-first. */
+const MAX_HELPERS = 150;
+
+/** Maps the AST nodes of functions and of their helpers to the function that contains them. */
+function nodesOf(roots: readonly unknown[]): ReadonlyMap<AnyNode, Callable> {
+  const nodes = new Map<AnyNode, Callable>();
+  const functions = new Set(roots.filter(isCallable));
+  const most = functions.size + MAX_HELPERS;
+  for (const fn of functions) {
+    const visit = (node: AnyNode): void => {
+      nodes.set(node, fn);
+      if (node.type === 'CallExpression' && functions.size < most)
+        for (const value of [node.callee, ...node.arguments].map((part) => valueAround(part, fn)))
+          if (isCallable(value)) functions.add(value);
+      for (const child of astChildren(node)) visit(child);
+    };
+    const syntax = parseFunction(fn);
+    if (syntax) visit(syntax);
+  }
+  return nodes;
+}
+
+/** Returns the AST nodes of a machine and its children, except those of actions that tests do not execute. */
+const nodesRunBy = memoizeWeak((machine: AnyStateMachine) => nodesOf(machineAndDescendants(machine).flatMap(runBy)));
+
+const membersIn = (nodes: ReadonlyMap<AnyNode, Callable>): ReadonlySet<string> =>
+  new Set([...nodes.keys()].flatMap((node) => keysOf(node).map((key) => propertyKeyName(key) ?? '')));
+
+/** Returns the property names that a machine's functions access on any object. */
+export const membersUsedBy = memoizeWeak((machine: AnyStateMachine) => membersIn(nodesRunBy(machine)));
+
+/** Returns the property names that a function and its helpers access on any object. */
+export const membersUsedByFunction = (fn: Callable): ReadonlySet<string> => membersIn(nodesOf([fn]));
+
+/** Returns the classes of errors that a machine's functions test for with `instanceof`, by name. */
+export const errorClassesUsedBy = memoizeWeak((machine: AnyStateMachine): ReadonlyMap<string, ErrorConstructor> => {
+  const named = [...nodesRunBy(machine)].flatMap(([node, fn]) => {
+    if (node.type !== 'BinaryExpression' || node.operator !== 'instanceof') return [];
+    return [valueAround(node.right, fn) ?? tryReadProperty(globalThis, propertyKeyName(node.right) ?? '')];
+  });
+  return new Map(named.filter(isErrorClass).map((each) => [each.name, each]));
+});
+
+/** Returns the objects in closures that a machine's functions may compare by identity, as in `draft !== DEFAULTS`. */
+export const constantsComparedBy = memoizeWeak((machine: AnyStateMachine): readonly object[] =>
+  [...nodesRunBy(machine)]
+    .flatMap(([node, fn]) => comparedIn(node).map((operand) => valueAround(operand, fn)))
+    .filter((value): value is object => typeof value === 'object' && value !== null),
+);
+
+const COMPARING_METHODS = new Set(['is', 'has', 'get', 'includes', 'indexOf', 'lastIndexOf']);
+
+function comparedIn(node: AnyNode): readonly AnyNode[] {
+  if (node.type === 'BinaryExpression') return /^[!=]==?$/.test(node.operator) ? [node.left, node.right] : [];
+  if (node.type === 'SwitchCase') return node.test ? [node.test] : [];
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return [];
+  const { object, property } = node.callee;
+  return COMPARING_METHODS.has(propertyKeyName(property) ?? '') ? [object, ...node.arguments] : [];
+}
+
+export const isErrorClass = (value: unknown): value is ErrorConstructor =>
+  typeof value === 'function' && (value === Error || value.prototype instanceof Error);
+
+/** Returns the byte sequences that a machine's functions test for, as in `code[0] === 0x90 && code[1] === 0x00`. */
+export const bytesComparedBy = memoizeWeak((machine: AnyStateMachine): readonly Uint8Array[] => {
+  const found: number[][] = [];
+  for (const node of nodesRunBy(machine).keys()) {
+    if (node.type !== 'BinaryExpression' || !/^[!=]==?$/.test(node.operator)) continue;
+    const index = node.left.type === 'MemberExpression' ? byteOf(node.left.property) : undefined;
+    const byte = byteOf(node.right);
+    if (index === undefined || byte === undefined) continue;
+    const last = found.at(-1);
+    const bytes = last && index >= last.length ? last : [];
+    if (bytes !== last) found.push(bytes);
+    bytes[index] = byte;
+  }
+  return found.map((bytes) => Uint8Array.from(bytes));
+});
+
+const byteOf = (node: AnyNode): number | undefined =>
+  node.type === 'Literal' && typeof node.value === 'number' && node.value === (node.value & 0xff)
+    ? node.value
+    : undefined;
+
+const isCallable = (value: unknown): value is Callable => typeof value === 'function';
+
+const runBy = (machine: AnyStateMachine): readonly unknown[] => [
+  contextFactoryOf(machine),
+  ...functionsOf(machine).flatMap(({ role, action, fn, params }) =>
+    role === 'action' && action === undefined && !onlyMutatesContext(fn) ? [params] : [fn, params],
+  ),
+];
+
+/** Returns the key `b` in `a.b`, `const { b } = a` and `'b' in a`. */
+function keysOf(node: AnyNode): readonly AnyNode[] {
+  if (node.type === 'MemberExpression') return [node.property];
+  if (node.type === 'BinaryExpression' && node.operator === 'in') return [node.left];
+  return node.type === 'ObjectPattern'
+    ? node.properties.flatMap((each) => (each.type === 'Property' ? [each.key] : []))
+    : [];
+}
+
+/** Looks up an expression such as `check` or `module.check` in a function's closure. */
+function valueAround(node: AnyNode | undefined, fn: Callable): unknown {
+  if (node?.type === 'SequenceExpression') return valueAround(node.expressions.at(-1), fn);
+  if (node?.type === 'MemberExpression')
+    return tryReadProperty(valueAround(node.object, fn), propertyKeyName(node.property) ?? '');
+  const term = node?.type === 'Identifier' ? closureBindings(fn).get(node.name) : undefined;
+  return term?.kind === 'known' ? term.value : undefined;
+}

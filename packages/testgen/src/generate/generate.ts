@@ -1,0 +1,162 @@
+import { SynodError } from '@synod/protocol';
+import { withPatchedGlobals } from '@synod/protocol/internal';
+import type { AnyStateMachine } from 'xstate';
+import { ConformanceSuite } from '../conformance/suite.ts';
+import { ModelSurvey } from '../conformance/survey.ts';
+import { createPayloads } from '../payloads/create.ts';
+import { deadlineOf, resolveSearchBounds, type SearchBounds } from '../search/bounds.ts';
+import type { ThrownError } from '../search/notes.ts';
+import { explainUncovered, type UncoveredTarget } from '../search/reasons.ts';
+import { type SearchEndReason, type SearchProgress, searchForCoverage } from '../search/search.ts';
+import { runSlice } from '../search/slice.ts';
+import type { Payloads, TestSubject } from '../steps/subject.ts';
+import { buildTestSuite, type GeneratedTest } from '../suite/suite.ts';
+import type { CoverageCount } from '../targets/count.ts';
+import { CONFORMANCE_KINDS, COVERAGE_KINDS, type CoverageKind, DEFAULT_COVERAGE } from '../targets/target.ts';
+import { CoverageTracker, type ReachabilityGoal } from '../targets/tracker.ts';
+import { toTestSubject } from '../world/subject.ts';
+
+/** The options of `generateTests`. */
+export interface GenerateOptions {
+  /** Default: `states`, `transitions`, `guards`, `regions`, `delays`, `sometimes`. For a separate system, use `ADAPTER_COVERAGE`. */
+  readonly coverage?: readonly CoverageKind[];
+  readonly bounds?: Partial<SearchBounds>;
+  /** The seed for the values of events and actors. Default 1. */
+  readonly seed?: number;
+  /** Additional conditions to reach, for `sometimes` coverage. */
+  readonly sometimes?: readonly ReachabilityGoal[];
+  /**
+   * The source of inputs, events and actor outputs. By default, they come from schemas and cases, or are inferred
+   * from the machine.
+   */
+  readonly payloads?: Payloads;
+  /** Whether tests may send a child machine the events that no actor sends it. The adapter then needs `sendTo`. Default false. */
+  readonly sendToChildren?: boolean;
+}
+
+/** Generated tests with their coverage. */
+export interface GeneratedSuite {
+  /** The tests, in document order of their targets. */
+  readonly tests: readonly GeneratedTest[];
+  /** One count for each requested kind of coverage. */
+  readonly coverage: readonly CoverageCount[];
+  /** The targets that no test covers, with the reasons. */
+  readonly unreached: readonly UncoveredTarget[];
+  /** The errors that the machine threw during the search. */
+  readonly thrown: readonly ThrownError[];
+  /** The number of distinct states explored. */
+  readonly worlds: number;
+  readonly steps: number;
+  readonly ended: SearchEndReason;
+}
+
+/**
+ * Generates tests that cover as many targets of a machine as possible.
+ * @throws SynodError `COVERAGE_UNKNOWN`, `BOUNDS_INVALID`, or the error that the machine throws when it starts.
+ */
+export function generateTests(machine: AnyStateMachine | TestSubject, options: GenerateOptions = {}): GeneratedSuite {
+  const generation = generating(machine, options);
+  for (;;) {
+    const { done, value } = withPatchedGlobals(() => generation.next(true));
+    if (done) return value;
+  }
+}
+
+/** How often generation yields to the event loop. */
+const YIELD_INTERVAL_MS = 50;
+
+/** Like `generateTests`, but yields to the event loop, reports progress and can be aborted. */
+export async function generateTestsAsync(
+  machine: AnyStateMachine | TestSubject,
+  options: GenerateOptions & {
+    readonly signal?: AbortSignal;
+    readonly onProgress?: (progress: SearchProgress) => void;
+  } = {},
+): Promise<GeneratedSuite> {
+  const generation = generating(machine, options);
+  for (let turn = performance.now(); ; ) {
+    const { done, value } = withPatchedGlobals(() => generation.next(options.signal?.aborted !== true));
+    if (done) return value;
+    if (performance.now() - turn < YIELD_INTERVAL_MS) continue;
+    options.onProgress?.(value);
+    await new Promise((resolve) => setImmediate(resolve));
+    turn = performance.now();
+  }
+}
+
+function* generating(
+  machine: AnyStateMachine | TestSubject,
+  options: GenerateOptions,
+): Generator<SearchProgress, GeneratedSuite, boolean> {
+  const kinds = kindsOf(options.coverage ?? DEFAULT_COVERAGE);
+  const bounds = resolveSearchBounds(options.bounds);
+  const subject = toTestSubject(machine);
+  const payloads = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
+  const coverage = new CoverageTracker(subject, kinds, options.sometimes);
+  const searched = yield* searchForCoverage(subject, payloads, coverage, bounds, options.sendToChildren);
+  let { ended } = searched;
+  const conformance = new ConformanceSuite();
+  const wanted = CONFORMANCE_KINDS.filter((kind) => kinds.includes(kind));
+  if (wanted.length > 0 && ended !== 'aborted') {
+    const survey = new ModelSurvey(subject, payloads, bounds);
+    const progress = { worlds: searched.worlds, covered: coverage.coveredCount, targets: coverage.targets.length };
+    for (const work of [
+      survey.explore(searched.witnesses.values()),
+      conformance.collect(survey, wanted, options.seed ?? 1),
+    ]) {
+      // Each phase has the time limit to itself, so that a long search leaves time for these tests.
+      const deadline = deadlineOf(bounds);
+      while (ended !== 'aborted') {
+        const slice = runSlice(work, bounds);
+        if (slice === 'done') break;
+        if (!(yield progress)) ended = 'aborted';
+        else if (slice === 'stuck' || performance.now() >= deadline) {
+          ended = slice === 'stuck' ? 'slow' : 'time';
+          break;
+        }
+      }
+    }
+  }
+  const tests = conformance.appendTo(buildTestSuite(subject, coverage, searched), subject, coverage);
+  return {
+    tests,
+    coverage: countsOf(coverage, conformance, kinds),
+    unreached: [...explainUncovered(coverage, searched), ...conformance.unreached],
+    thrown: searched.notes.thrown,
+    worlds: searched.worlds,
+    steps: searched.steps,
+    ended,
+  };
+}
+
+function kindsOf(wanted: readonly CoverageKind[]): readonly CoverageKind[] {
+  for (const kind of wanted) {
+    if (COVERAGE_KINDS.includes(kind)) continue;
+    throw new SynodError('COVERAGE_UNKNOWN', `Unknown kind of coverage "${kind}"; use ${COVERAGE_KINDS.join(', ')}.`);
+  }
+  const all = wanted.flatMap((kind) => [kind, ...(INCLUDED_KINDS[kind] ?? [])]);
+  return COVERAGE_KINDS.filter((kind) => all.includes(kind));
+}
+
+const INCLUDED_KINDS: Readonly<Partial<Record<CoverageKind, readonly CoverageKind[]>>> = {
+  // Edge-pair coverage includes all paths of up to two transitions (Ammann and Offutt, *Introduction to Software Testing*).
+  pairs: ['transitions', 'effects'],
+  // These kinds start from the runs to each transition.
+  refusals: ['transitions'],
+  boundaries: ['transitions'],
+  history: ['transitions'],
+};
+
+function countsOf(
+  coverage: CoverageTracker,
+  conformance: ConformanceSuite,
+  kinds: readonly CoverageKind[],
+): readonly CoverageCount[] {
+  const covered = [...coverage.targets.filter(({ id }) => coverage.isCovered(id)), ...conformance.covered];
+  const all = [...coverage.targets, ...conformance.covered, ...conformance.unreached.map(({ target }) => target)];
+  return kinds.map((kind) => ({
+    kind,
+    covered: covered.filter((target) => target.kind === kind).length,
+    total: all.filter((target) => target.kind === kind).length,
+  }));
+}

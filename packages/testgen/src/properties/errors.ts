@@ -1,0 +1,9 @@
+import type { SynodError } from '@synod/protocol';
+import type { MachineViolation } from './property.ts';
+
+export const NO_ERRORS = 'No errors are thrown';
+
+export const violationOfError = ({ message, details: { place } }: SynodError, loop: boolean): MachineViolation =>
+  loop
+    ? { property: 'No endless loops', kind: 'loop', message }
+    : { property: NO_ERRORS, kind: 'error', message, ...(typeof place === 'string' && { place }) };

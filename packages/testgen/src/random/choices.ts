@@ -1,0 +1,70 @@
+import { activeStates, snapshotOf } from '@synod/statechart/internal';
+import { stimulusOf, withGuardVariants } from '../explore/stimuli.ts';
+import type { PayloadSource } from '../payloads/create.ts';
+import { childEventTypesOf } from '../payloads/sent-events.ts';
+import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
+import { toPureStepInput } from '../world/subject.ts';
+import { hasEventless, typesUnhandled } from '../world/unhandled.ts';
+import type { LazySubjectState } from '../world/world.ts';
+
+/** Maximum values to try per event, output or error. */
+const VALUES = 8;
+
+/** One possible next step. Calling it returns a stimulus for each candidate payload. */
+export type StimulusChoice = () => readonly Stimulus[];
+
+/** Lists the possible next steps in a deterministic order. */
+export function stimulusChoices(
+  subject: TestSubject,
+  payloads: Payloads,
+  world: SubjectState,
+): readonly StimulusChoice[] {
+  if (world.status !== 'active') return [];
+  const sends = subject
+    .accepts(world)
+    .filter((type) => isOutside(subject, payloads, type))
+    .map(
+      (type): StimulusChoice =>
+        () =>
+          payloads.events(type, world, VALUES).map((send) => ({ send })),
+    );
+  const others = subject.pending(world).map((pending): StimulusChoice => {
+    if (pending.kind === 'wait')
+      return () => (pending.ms > 1 ? [{ wait: pending.ms }, { wait: pending.ms - 1 }] : [{ wait: pending.ms }]);
+    const { kind, actor } = pending;
+    return () => payloads.values(kind, actor, world, VALUES).map((value) => stimulusOf(kind, actor.path, value));
+  });
+  const choices = [...sends, ...others].map((choice) => () => withGuardVariants(subject, world, choice()));
+  if (!hasEventless(statesOf(world))) return choices;
+  const unhandled = withGuardVariants(subject, world, unhandledEvents(subject, payloads, world));
+  const effective = unhandled.filter((each) => !isIgnored(subject, world, each));
+  return effective.length > 0 ? [...choices, () => effective] : choices;
+}
+
+/** An event that children send comes from outside only if it has cases. */
+const isOutside = (subject: TestSubject, payloads: Payloads, type: string) =>
+  !childEventTypesOf(subject.machine).has(type) || (payloads as PayloadSource).options?.events?.[type];
+
+const statesOf = (world: SubjectState) => activeStates(snapshotOf((world as LazySubjectState).open));
+
+/** Lists the outside events for which the current state has no handler. */
+export const unhandledEvents = (subject: TestSubject, payloads: Payloads, world: SubjectState): readonly Stimulus[] =>
+  typesUnhandled(statesOf(world))
+    .filter((type) => isOutside(subject, payloads, type))
+    .flatMap((type) => payloads.events(type, world, VALUES).map((send) => ({ send })));
+
+/** Whether an event leaves the state as it is, without an error. */
+export function isIgnored(subject: TestSubject, world: SubjectState, stimulus: Stimulus): boolean {
+  try {
+    return subject.step(world, stimulus).world.key === world.key;
+  } catch {
+    return false;
+  }
+}
+
+/** Whether a stimulus is possible: the machine must be active, and the addressed actor must be running. */
+export function isStimulusPossible(world: SubjectState, stimulus: Stimulus): boolean {
+  const given = toPureStepInput(stimulus);
+  return world.status === 'active' && (!('path' in given) || world.actors.some(({ path }) => path === given.path));
+}

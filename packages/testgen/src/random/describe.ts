@@ -1,0 +1,33 @@
+import { describeStimulus } from '../play/play.ts';
+import { describePropertyExplanation } from '../properties/explain.ts';
+import { displayValue } from '../values/literal.ts';
+import type { ExploreResult, PropertyFailure } from './explored.ts';
+
+/** Formats a failing run, with one line for each stimulus and its resulting state. */
+export function describeSteps({ input, steps }: Pick<PropertyFailure, 'input' | 'steps'>): readonly string[] {
+  const start = input === undefined ? 'start' : `start with ${displayValue(input)}`;
+  return [
+    start,
+    ...steps.map((step, index) => {
+      const state = step.state === undefined ? '' : ` → ${displayValue(step.state)}`;
+      const changed = step.context && Object.keys(step.context).length > 0 ? `, ${displayValue(step.context)}` : '';
+      return `${index + 1}. ${describeStimulus(step)}${state}${changed}`;
+    }),
+  ];
+}
+
+/** Formats a failure: the violated property, the reason, and the steps. */
+export const describeFailure = (failure: PropertyFailure): readonly string[] => [
+  `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}: ${failure.message}`,
+  ...describeSteps(failure).map((line) => `  ${line}`),
+  ...describePropertyExplanation(failure.property, failure),
+];
+
+/** Explains why an exploration without failures is inconclusive. Returns undefined if it passed. */
+export function whyUnknown({ steps, unchecked, complete }: ExploreResult): string | undefined {
+  if (steps === 0 && !complete) return 'The runs were stopped before the first one had ended.';
+  if (steps === 0) return 'No run took a step; check the events that the machine accepts, and the options.';
+  if (unchecked.length === 0) return undefined;
+  const names = unchecked.map((name) => `"${name}"`).join(', ');
+  return `No run satisfied or violated ${names}; take more or longer runs, or give cases that lead there.`;
+}

@@ -1,0 +1,91 @@
+import type { PayloadOptions } from '../payloads/options.ts';
+import type { MachineProperty, MachineViolation, PropertyExplanation } from '../properties/property.ts';
+import type { AnyAdapter } from '../steps/implementation.ts';
+import type { Payloads } from '../steps/subject.ts';
+import type { TestStep } from '../steps/test-case.ts';
+
+/** The options of `explore`. */
+export interface ExploreOptions {
+  /** A real system to compare with the machine after each step. `errors` and `roundTrip` then default to false. */
+  readonly adapter?: AnyAdapter;
+  /** Overrides the adapter's `deadlineMs`. */
+  readonly deadlineMs?: number;
+  readonly properties?: readonly MachineProperty[];
+  /** The number of random runs. Default: 100; with an adapter, up to 500 for a large model. */
+  readonly runs?: number;
+  /** Maximum steps per run. Default: 50. */
+  readonly length?: number;
+  /** The same seed gives the same runs. Default: 1. */
+  readonly seed?: number;
+  /** Pass the `path` of a reported failure to start at the failing run. Default: 0. */
+  readonly path?: string;
+  /** Whether to repeat each run under XState and compare the states. Default: false. */
+  readonly real?: boolean;
+  /** Whether a thrown or unhandled error counts as a violation. Default: true. */
+  readonly errors?: boolean;
+  /** Whether the machine must survive being persisted as JSON and restored, in every state that is visited. Default: true. */
+  readonly roundTrip?: boolean;
+  /** Values for events, inputs and actors. Missing values are inferred. */
+  readonly values?: PayloadOptions;
+  readonly payloads?: Payloads;
+}
+
+export interface ExploreControl {
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (progress: ExploreProgress) => void;
+}
+
+export interface ExploreProgress {
+  readonly runs: number;
+  readonly of: number;
+  readonly worlds: number;
+  readonly steps: number;
+  /** The number of properties violated so far. */
+  readonly broken: number;
+  /** The property whose failing run is being shrunk. */
+  readonly shortening?: string;
+}
+
+/** A shrunk run that violates a property. */
+export interface PropertyFailure extends MachineViolation, PropertyExplanation {
+  readonly input: unknown;
+  readonly steps: readonly TestStep[];
+  /** The number of steps before shrinking. */
+  readonly foundIn: number;
+  /** The fast-check path of the failing run: its index, from 0. */
+  readonly path: string;
+}
+
+/** The result of the random runs of `explore`. */
+export interface ExploreResult {
+  readonly seed: number;
+  readonly runs: number;
+  readonly steps: number;
+  /** The number of distinct states visited. */
+  readonly worlds: number;
+  /** With an adapter: how many of the model's transitions the system has taken. */
+  readonly transitions?: { readonly covered: number; readonly total: number };
+  /** The first of `failures`. */
+  readonly failure?: PropertyFailure;
+  /**
+   * One failure per violated property: the user's properties first, then errors, then persistence. Within a group, shorter runs come first.
+   */
+  readonly failures: readonly PropertyFailure[];
+  /** The given properties that some run has satisfied or violated. */
+  readonly checked: readonly string[];
+  /**
+   * The properties that no run satisfied or violated, such as a `leadsTo` whose `when` never held. Excludes
+   * `sometimes` properties.
+   */
+  readonly unchecked: readonly string[];
+  /** The `sometimes` properties that held in no run. */
+  readonly unseen: readonly string[];
+  /** For each property, the number of runs that were cut off before deciding it. */
+  readonly undecided: Readonly<Record<string, number>>;
+  /** Timers that a restored machine would not have: XState leaves them out of persisted snapshots. */
+  readonly lostTimers: readonly string[];
+  /** Notes on skipped nondeterministic steps and on inferred values, each with advice. */
+  readonly notes: readonly string[];
+  /** False if the exploration was aborted. */
+  readonly complete: boolean;
+}

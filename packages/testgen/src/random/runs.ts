@@ -1,0 +1,130 @@
+import { describeError } from '@synod/protocol/internal';
+import type { PayloadSource } from '../payloads/create.ts';
+import type { MachineViolation } from '../properties/property.ts';
+import type { TestStep } from '../steps/test-case.ts';
+import { runWalkCommands, type WalkCommands } from './draw.ts';
+import type { ExploreControl, ExploreOptions, ExploreResult } from './explored.ts';
+import { XStateShadowRun } from './shadow-run.ts';
+import { PropertyWalk, type PropertyWalkOptions } from './walk.ts';
+
+/** How often the exploration yields to the event loop. */
+const YIELD_INTERVAL_MS = 50;
+
+/** The first run that violated a property, up to the violating step. */
+export interface FirstViolation {
+  readonly broken: MachineViolation;
+  readonly input: unknown;
+  readonly steps: readonly TestStep[];
+  /** The number of the run. */
+  readonly run: number;
+}
+
+/** Executes random runs and accumulates their results. */
+export class PropertyWalkRunner {
+  readonly #settings: PropertyWalkOptions;
+  readonly #options: ExploreOptions;
+  readonly #control: ExploreControl;
+  /** The number of the first run. */
+  readonly #from: number;
+  readonly #broken = new Map<string, FirstViolation>();
+  readonly #worlds = new Set<string>();
+  readonly #decided = new Set<string>();
+  readonly #undecided = new Map<string, number>();
+  readonly #lost = new Set<string>();
+  readonly #tried = new Set<string>();
+  readonly #refused = new Set<string>();
+  #runs = 0;
+  #steps = 0;
+  #halt: string | undefined;
+  #lastYield = performance.now();
+
+  constructor(settings: PropertyWalkOptions, options: ExploreOptions, control: ExploreControl, from: number) {
+    this.#settings = { ...settings, refused: (reason) => void this.#refused.add(reason) };
+    this.#options = options;
+    this.#control = control;
+    this.#from = from;
+  }
+
+  /** @throws SynodError if the machine cannot be explored, unless a violation was already found. */
+  async take(input: unknown, commands: WalkCommands): Promise<void> {
+    if (this.isOver) return;
+    await this.yieldIfDue();
+    const walk = new PropertyWalk(this.#nextSettings());
+    try {
+      await runWalkCommands(walk, input, commands);
+    } catch (error) {
+      this.#count(walk, input);
+      if (this.#broken.size === 0) throw error;
+      this.#halt = `Run ${this.#runs} was the last one: ${describeError(error)}`;
+      return;
+    }
+    this.#count(walk, input);
+  }
+
+  /** Whether no more runs can be taken. */
+  get isOver(): boolean {
+    return this.#halt !== undefined || this.#control.signal?.aborted === true;
+  }
+
+  get broken(): readonly FirstViolation[] {
+    return [...this.#broken.values()];
+  }
+
+  summary(of: number): Omit<ExploreResult, 'seed' | 'failures'> {
+    const properties = this.#settings.properties.filter(({ kind }) => kind === 'sometimes');
+    const { notes: inferred = [] } = this.#settings.payloads as Partial<PayloadSource>;
+    const notes = [...this.#refused, ...inferred];
+    return {
+      runs: this.#runs,
+      steps: this.#steps,
+      worlds: this.#worlds.size,
+      checked: [...this.#decided].sort(),
+      unchecked: this.#settings.properties
+        .filter(({ kind, name }) => kind !== 'sometimes' && !this.#decided.has(name))
+        .map(({ name }) => name),
+      unseen: properties.map(({ name }) => name).filter((name) => !this.#decided.has(name)),
+      undecided: Object.fromEntries([...this.#undecided].sort(([a], [b]) => (a < b ? -1 : 1))),
+      lostTimers: [...this.#lost].sort(),
+      notes: this.#halt === undefined ? notes : [...notes, this.#halt],
+      complete: this.#halt !== undefined || this.#runs >= of,
+    };
+  }
+
+  /** Periodically reports progress and yields to the event loop. */
+  async yieldIfDue(shortening?: string): Promise<void> {
+    if (performance.now() - this.#lastYield < YIELD_INTERVAL_MS) return;
+    this.#control.onProgress?.({
+      runs: this.#runs,
+      of: this.#options.runs ?? 100,
+      worlds: this.#worlds.size,
+      steps: this.#steps,
+      broken: this.#broken.size,
+      ...(shortening !== undefined && { shortening }),
+    });
+    await new Promise((resolve) => setImmediate(resolve));
+    this.#lastYield = performance.now();
+  }
+
+  /** Returns the options for the next run. Each comparison with XState is turned off after its first failure. */
+  #nextSettings(): PropertyWalkOptions {
+    const isKept = (kind: MachineViolation['kind']) => !this.broken.some(({ broken }) => broken.kind === kind);
+    const real = this.#options.real === true && isKept('real');
+    const roundTrip = this.#options.roundTrip !== false && isKept('roundTrip');
+    if (!real && !roundTrip) return this.#settings;
+    const options = { real, roundTrip, tried: this.#tried, lost: this.#lost };
+    return { ...this.#settings, shadow: () => new XStateShadowRun(this.#settings.subject, options) };
+  }
+
+  #count(walk: PropertyWalk, input: unknown): void {
+    for (const { broken, steps } of walk.broken) {
+      const key = JSON.stringify([broken.kind, broken.property, broken.place]);
+      if (this.#broken.has(key)) continue;
+      this.#broken.set(key, { broken, input, steps, run: this.#from + this.#runs });
+    }
+    this.#runs += 1;
+    this.#steps += walk.steps.length;
+    for (const key of walk.keys) this.#worlds.add(key);
+    for (const name of walk.decided) this.#decided.add(name);
+    for (const name of walk.undecided) this.#undecided.set(name, (this.#undecided.get(name) ?? 0) + 1);
+  }
+}

@@ -1,0 +1,153 @@
+import { isSynodError } from '@synod/protocol';
+import { withPatchedGlobals } from '@synod/protocol/internal';
+import { matchesState } from 'xstate';
+import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
+import { shrinkMismatch } from '../conformance/shrink.ts';
+import { recordModelRun } from '../conformance/suite.ts';
+import { ModelSurvey } from '../conformance/survey.ts';
+import { findMismatch, type SystemMismatch } from '../conformance/system.ts';
+import { BiasedWalker } from '../conformance/walker.ts';
+import { createImplementation, type PlayOptions } from '../play/play.ts';
+import { DEFAULT_BOUNDS, deadlineOf } from '../search/bounds.ts';
+import { searchForCoverage } from '../search/search.ts';
+import { runSlice } from '../search/slice.ts';
+import type { AnyAdapter } from '../steps/implementation.ts';
+import { stimulusOfStep } from '../steps/step.ts';
+import type { Payloads, TestSubject } from '../steps/subject.ts';
+import { CoverageTracker } from '../targets/tracker.ts';
+import type { ExploreControl, ExploreOptions, ExploreResult, PropertyFailure } from './explored.ts';
+
+/** The deadline of the first attempt to shrink. Each failing candidate costs a whole deadline. */
+const QUICK_DEADLINE_MS = 100;
+
+/** The bounds of each of the two searches of the model that precede the runs. */
+const SURVEY_BOUNDS = { ...DEFAULT_BOUNDS, seconds: 60 };
+
+const [RUNS_PER_TRANSITION, MIN_RUNS, MAX_RUNS] = [5, 100, 500];
+
+/** The number of runs with an adapter, unless the user gives one. It grows with the model. */
+export function defaultAdapterRuns(subject: TestSubject): number {
+  const transitions = new CoverageTracker(subject, ['transitions']).targets.length;
+  return Math.min(MAX_RUNS, Math.max(MIN_RUNS, RUNS_PER_TRANSITION * transitions));
+}
+
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+/** Compares a real system with its model on biased random runs, and shrinks the first run in which they differ. */
+export async function exploreSystem(
+  subject: TestSubject,
+  options: ExploreOptions & { readonly adapter: AnyAdapter; readonly payloads: Payloads },
+  { signal, onProgress }: ExploreControl,
+): Promise<Pick<ExploreResult, 'runs' | 'steps' | 'worlds' | 'failures' | 'notes' | 'complete' | 'transitions'>> {
+  const { payloads, runs = defaultAdapterRuns(subject), length = 50, seed = 1, deadlineMs } = options;
+  const coverage = new CoverageTracker(subject, ['transitions']);
+  const { survey, notes } = await surveyModel(subject, payloads, (worlds) => {
+    onProgress?.({ runs: 0, of: runs, steps: 0, worlds, broken: 0 });
+    return !signal?.aborted;
+  });
+  let unusedAssertions: readonly string[] | undefined;
+  const adapter: AnyAdapter = async () => {
+    const system = await createImplementation(options.adapter, undefined);
+    unusedAssertions ??= Object.keys((!system?.observe && system?.states) || {}).filter((key) => key !== '*');
+    return system;
+  };
+  const walker = new BiasedWalker(survey, seed);
+  const worlds = new Set<string>();
+  const counts = { runs: 0, steps: 0, worlds: 0 };
+  const failures: PropertyFailure[] = [];
+  let blind: unknown;
+  const attempt = async (path: ModelPath, timing: PlayOptions = deadlineMs === undefined ? {} : { deadlineMs }) => {
+    await nextTurn();
+    if (signal?.aborted) return undefined;
+    const { test } = withPatchedGlobals(() => recordModelRun(subject, path.input, stimuliOfPath(path)));
+    return findMismatch(adapter, test, { ...timing, ...(signal && { signal }) }).catch((error: unknown) => {
+      // An adapter with assertions for only some states may compare nothing in one run.
+      if (!isSynodError(error, 'ADAPTER_SEES_NOTHING')) throw error;
+      blind = error;
+      return undefined;
+    });
+  };
+  const first = Number.parseInt(options.path || '0', 10);
+  for (let run = 0; run < first + runs && failures.length === 0 && !signal?.aborted; run++) {
+    const path = withPatchedGlobals(() => walker.next(length));
+    if (run < first) continue;
+    blind = undefined;
+    const found = await attempt(path);
+    if (signal?.aborted && !found) break;
+    for (const { from, stimulus, taken } of blind ? [] : path.edges.slice(0, found?.test.steps.length)) {
+      coverage.cover(coverage.take(new Map(), stimulus, taken).covers);
+      counts.worlds = worlds.add(taken.world.key).size;
+      counts.steps++;
+      unusedAssertions = unusedAssertions?.filter(
+        (key) => ![from, taken.world].some(({ value }) => matchesState(key, value)),
+      );
+    }
+    counts.runs++;
+    onProgress?.({ ...counts, of: runs, broken: found ? 1 : 0, ...(found && { shortening: found.broken.property }) });
+    if (!found) continue;
+    const quickMs = Math.min(QUICK_DEADLINE_MS, deadlineMs ?? Infinity);
+    const shrunk = await shrinkAndConfirm(survey, found, attempt, quickMs).catch((error: unknown) => {
+      if (!isSynodError(error, 'ADAPTER_FAILED')) throw error;
+      notes.push(`The failing run was not shrunk. ${error.message}`);
+      return found;
+    });
+    if (!shrunk && !signal?.aborted) notes.push(NOT_REPEATED);
+    failures.push(toFailure(shrunk ?? found, found, run));
+  }
+  if (blind && counts.steps === 0 && failures.length === 0) throw blind;
+  if (unusedAssertions?.length && failures.length === 0)
+    notes.push(`The assertions for "${unusedAssertions.join('", "')}" never ran; check the names of these states.`);
+  const transitions = { covered: coverage.coveredCount, total: coverage.targets.length };
+  return { ...counts, failures, notes, transitions, complete: !signal?.aborted };
+}
+
+const NOT_REPEATED =
+  'The failing run passed when it was repeated. The system may keep state between runs, or need a longer deadline.';
+
+const toFailure = ({ broken, test }: SystemMismatch, original: SystemMismatch, run: number): PropertyFailure => ({
+  ...broken,
+  input: test.input,
+  steps: test.steps,
+  foundIn: original.test.steps.length,
+  path: String(run),
+});
+
+/** Returns undefined if the failure does not repeat. */
+async function shrinkAndConfirm(
+  survey: ModelSurvey,
+  found: SystemMismatch,
+  attempt: (path: ModelPath, timing?: PlayOptions) => Promise<SystemMismatch | undefined>,
+  deadlineMs: number,
+): Promise<SystemMismatch | undefined> {
+  // Each candidate that hangs would take another minute.
+  if (found.hangs) return found;
+  const repeat = ({ test }: SystemMismatch) => {
+    const start = survey.graph.start(test.input);
+    return start && attempt(survey.graph.follow(start, test.steps.map(stimulusOfStep)));
+  };
+  const quick = await repeat(await shrinkMismatch(survey, found, (path) => attempt(path, { deadlineMs })));
+  if (quick) return quick;
+  // The short deadline has mistaken a late answer for a failure.
+  const again = await repeat(found);
+  return again && shrinkMismatch(survey, again, attempt);
+}
+
+/** Explores the model within the time limit, while `proceed` returns true for the number of states so far. */
+async function surveyModel(subject: TestSubject, payloads: Payloads, proceed: (worlds: number) => boolean) {
+  const survey = withPatchedGlobals(() => new ModelSurvey(subject, payloads, SURVEY_BOUNDS));
+  const notes: string[] = [];
+  const work = (function* () {
+    const coverage = new CoverageTracker(subject, ['transitions', 'guards']);
+    const { witnesses, worlds, ended } = yield* searchForCoverage(subject, payloads, coverage, SURVEY_BOUNDS);
+    const [units, deadline] = [survey.explore(witnesses.values()), deadlineOf(SURVEY_BOUNDS)];
+    let slice = runSlice(units, SURVEY_BOUNDS);
+    for (; slice === 'more' && performance.now() < deadline; slice = runSlice(units, SURVEY_BOUNDS))
+      yield { worlds: Math.max(worlds, survey.states.size) };
+    if (slice !== 'done' || ended === 'time' || ended === 'slow')
+      notes.push('The search of the model reached its time limit, so the same seed may give other runs next time.');
+  })();
+  for (; ; await nextTurn()) {
+    const { done, value } = withPatchedGlobals(() => work.next(true));
+    if (done || !proceed(value.worlds)) return { survey, notes };
+  }
+}

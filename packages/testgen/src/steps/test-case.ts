@@ -1,0 +1,63 @@
+import type { GuardResults } from '../values/guarded-input.ts';
+
+export type { GuardResults };
+
+import type { EventObject, StateValue } from 'xstate';
+
+/** Any event. The index signature lets event literals in tests have extra fields. */
+export type AnyEvent = EventObject | { readonly type: string; readonly [field: string]: unknown };
+
+/** Identifies an actor: the empty path is the machine under test, `pay` is its child with this id, and `pay/retry` is a child of `pay`. */
+export type ActorPath = string;
+
+/** The action that a test step performs on the machine. `guards` holds for this step only. */
+export type Stimulus = StepAction & { readonly guards?: GuardResults };
+
+type StepAction =
+  /** Sends an event to the machine, or to the child machine `to`. */
+  | { readonly send: AnyEvent; readonly to?: ActorPath }
+  /** Advances time by this many milliseconds. Due timers fire in order. */
+  | { readonly wait: number }
+  /** Finishes an actor with an output, as when a promise resolves or an observable completes. */
+  | { readonly done: ActorPath; readonly output?: unknown }
+  /** Makes an actor fail. */
+  | { readonly fail: ActorPath; readonly error?: unknown }
+  /** Makes a callback or an event observable send an event to its parent. */
+  | { readonly relay: ActorPath; readonly event: AnyEvent }
+  /** Makes an observable yield a value. */
+  | { readonly next: ActorPath; readonly value: unknown };
+
+/**
+ * The expected result of a step. If omitted, `state` is not checked; `actions`, `emitted` and `told` must be empty; and `context` and
+ * `actors` must be unchanged. Fields that the implementation does not report are not checked.
+ */
+export interface Expectation {
+  readonly state?: StateValue;
+  /** Default: `active`. */
+  readonly status?: 'active' | 'done' | 'error';
+  readonly output?: unknown;
+  /** The context fields that this step changed; `undefined` marks a removed one. */
+  readonly context?: Readonly<Record<string, unknown>>;
+  /** The machine's custom actions, in order: names, or objects for actions with params. */
+  readonly actions?: readonly (string | { readonly type: string; readonly params: unknown })[];
+  /** The emitted events, in order. */
+  readonly emitted?: readonly AnyEvent[];
+  /** The events sent to stand-in actors, in order. */
+  readonly told?: readonly { readonly to: ActorPath; readonly event: AnyEvent }[];
+  /** The descendant actors that are running after the step. Actors that started in this step include their input. */
+  readonly actors?: readonly { readonly path: ActorPath; readonly input?: unknown }[];
+}
+
+/** A step of a test. `result` is the machine's expected output, because `output` belongs to the actor that a `done` step finishes. */
+export type TestStep = Stimulus & Omit<Expectation, 'output'> & { readonly result?: unknown };
+
+/** A test as data: the machine's input and a list of steps. */
+export interface TestCase {
+  /** A readable name, such as `follower → candidate on electionTimeout, then leader on a majority`. */
+  readonly name: string;
+  /** The machine's input; absent where it takes none. */
+  readonly input?: unknown;
+  /** The expectation right after the start. */
+  readonly start?: Expectation;
+  readonly steps: readonly TestStep[];
+}

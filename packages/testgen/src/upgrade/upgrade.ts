@@ -1,0 +1,252 @@
+import { isSynodError, SynodError } from '@synod/protocol';
+import { type ActorTreeState, describeError, isMachine, type PureActorRef } from '@synod/protocol/internal';
+import { activeStates } from '@synod/statechart/internal';
+import {
+  type ActorHost,
+  type ActorTree,
+  checkVersions,
+  type Migration,
+  restoreActor,
+  saveActor,
+  type Versions,
+} from '@synod/statechart/internal/host';
+import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import { possibleStimuli } from '../explore/stimuli.ts';
+import { createPayloads } from '../payloads/create.ts';
+import type { PayloadOptions } from '../payloads/options.ts';
+import { describeStimulus } from '../play/play.ts';
+import type { SubjectState, SubjectStep } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { createSubject } from '../world/subject.ts';
+import type { LazySubjectState } from '../world/world.ts';
+
+/**
+ * Options of `checkUpgrade`. `version` and `migrate` are as for `spawn`. The payload options supply values for
+ * exploring the old machine.
+ */
+export interface UpgradeOptions extends Versions, PayloadOptions {
+  /** The version of the old machine. Default: the one before `version`. */
+  readonly from?: number;
+  /** The search ends after this number of snapshots. Default 1,000. */
+  readonly maxSnapshots?: number;
+  /**
+   * Paths of the old machine's states that no stored actor can be in. For a state of a child machine, use the form
+   * `parcel/lost`.
+   */
+  readonly unreachable?: readonly string[];
+}
+
+/** The coverage that `checkUpgrade` reports. */
+export interface UpgradeReport {
+  /** How many distinct snapshots of the old machine were restored. */
+  readonly snapshots: number;
+  /** The paths of the states that were active in the restored snapshots. */
+  readonly states: readonly string[];
+  /** False if `maxSnapshots` ended the search, as it does for a context that can grow without end. */
+  readonly isComplete: boolean;
+  /** The timers, invokes and context fields that a restore adds. */
+  readonly added: readonly string[];
+}
+
+/** Maximum values to try per event or actor result. */
+const VALUES = 4;
+
+interface Reached {
+  readonly world: SubjectState;
+  readonly steps: readonly Stimulus[];
+}
+
+/**
+ * Explores the old machine, and restores each snapshot in the new one as `spawn` would. No promise or callback runs.
+ * @throws SynodError `UPGRADE_FAILED` with each kind of mismatch and the steps that lead to it; `UPGRADE_UNCHECKED`
+ * for states that the search did not reach; `MIGRATION_INVALID`.
+ */
+export function checkUpgrade(
+  before: AnyStateMachine,
+  after: AnyStateMachine,
+  options: UpgradeOptions = {},
+): UpgradeReport {
+  checkVersions(options);
+  const { version = 1, from = Math.max(1, version - 1), maxSnapshots = 1_000, unreachable = [] } = options;
+  const [states, added, failures] = [new Set<string>(), new Set<string>(), new Map<string, string>()];
+  const childIds = new Set<string>();
+  const machines = new Map([['', before]]);
+  const fieldsOf = memoizeWeak((machine: AnyStateMachine) => initialFields(machine, options));
+  let [snapshots, isComplete] = [0, true];
+  for (const { world, steps } of reachable(before, options)) {
+    isComplete = snapshots < maxSnapshots;
+    if (!isComplete) break;
+    snapshots++;
+    const { open } = world as LazySubjectState;
+    for (const { path: actor, src, snapshot, ref } of open.actors.values()) {
+      childIds.add(ref.id);
+      if (!snapshot.machine) continue;
+      const prefix = actor === '' ? '' : `${src}/`;
+      if (!machines.has(prefix)) machines.set(prefix, snapshot.machine);
+      for (const { path } of activeStates(snapshot)) if (path.length > 0) states.add(prefix + path.join('.'));
+    }
+    try {
+      const restored = restoreActor(after.id, after, saveActor(before.id, treeOf(open), from), options, IDLE_HOST);
+      saveActor(after.id, restored.actor, version);
+      for (const each of restored.added) added.add(each);
+      checkFields(restored.actor.snapshot, 'its context', fieldsOf);
+    } catch (error) {
+      const reason = isSynodError(error, 'SNAPSHOT_MISMATCH') ? String(error.details.reason) : describeError(error);
+      const way = steps.length === 0 ? 'At the start' : `After ${steps.map(describeStimulus).join(', ')}`;
+      const kind = isSynodError(error, 'NOT_SERIALISABLE') ? error.code : reason;
+      if (!failures.has(kind)) failures.set(kind, `${way}: ${reason}`);
+    }
+  }
+  for (const unknown of unknownKeys(before, options.migrate?.[from] ?? {}, childIds)) failures.set(unknown, unknown);
+  if (failures.size > 0) throw failed(before, [...failures.values()]);
+  const unreached = [...machines]
+    .flatMap(([prefix, { root }]) => restingStates(root, prefix !== '').map((path) => prefix + path))
+    .filter((path) => !states.has(path) && !unreachable.includes(path));
+  if (snapshots === 0 || unreached.length > 0) throw unchecked(snapshots, unreached);
+  return { snapshots, states: [...states].sort(), isComplete, added: [...added] };
+}
+
+/**
+ * Yields a machine's reachable snapshots. New combinations of states come first, so that a growing context cannot
+ * exhaust `maxSnapshots` early.
+ */
+function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
+  const [subject, payloads] = [createSubject(machine), createPayloads(machine, options)];
+  const [keys, shapes] = [new Set<string>(), new Set<string>()];
+  const [first, later]: [Reached[], Reached[]] = [[], []];
+  const add = (steps: readonly Stimulus[], take: () => SubjectStep) => {
+    const world = unlessRefused(take);
+    if (!world || keys.has(world.key)) return;
+    const shape = [...new Set(world.actors.map(({ src, value }) => JSON.stringify([src, value])))].join();
+    (shapes.has(shape) ? later : first).push({ world, steps });
+    keys.add(world.key);
+    shapes.add(shape);
+  };
+  for (const input of payloads.inputs) add([], () => subject.start(input));
+  for (let at = 0; first.length > 0 || at < later.length; ) {
+    const reached = (first.shift() ?? later[at++]) as Reached;
+    yield reached;
+    if (reached.world.status !== 'active') continue;
+    for (const stimulus of possibleStimuli(subject, payloads, reached.world, VALUES))
+      add([...reached.steps, stimulus], () => subject.step(reached.world, stimulus));
+  }
+}
+
+/** Takes a step. Returns undefined if it fails, because the runtime never stores a failed step. */
+function unlessRefused(take: () => SubjectStep): SubjectState | undefined {
+  try {
+    const { world } = take();
+    return world.status === 'error' ? undefined : world;
+  } catch (error) {
+    if (isSynodError(error) && /_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/.test(error.code))
+      return undefined;
+    throw error;
+  }
+}
+
+/** Returns the fields that the initial context has for every input tried, except those that are always undefined. */
+function initialFields(machine: AnyStateMachine, { inputs }: PayloadOptions): readonly string[] {
+  const subject = createSubject(machine);
+  const tried = [...(Array.isArray(inputs) ? inputs : []), ...createPayloads(machine).inputs];
+  const contexts = tried.flatMap((input) => unlessRefused(() => subject.start(input))?.context ?? []) as Record<
+    string,
+    unknown
+  >[];
+  return Object.keys(contexts[0] ?? {}).filter(
+    (field) => contexts.every((each) => field in each) && contexts.some((each) => each[field] !== undefined),
+  );
+}
+
+/** Throws if a restored machine, or a child machine, lacks a field that a new one has. */
+function checkFields(
+  { machine, context, children }: AnyMachineSnapshot,
+  what: string,
+  fieldsOf: (machine: AnyStateMachine) => readonly string[],
+): void {
+  if (!machine) return;
+  const lacking = fieldsOf(machine).filter((field) => !(field in context));
+  if (lacking.length > 0) throw new Error(`${what} lacks ${lacking.join(', ')}; add that in "context"`);
+  for (const child of Object.values<AnyActorRef>(children))
+    checkFields(child.getSnapshot(), `the context of its actor ${child.src}`, fieldsOf);
+}
+
+/**
+ * Describes the keys of a migration that match no state or actor of the old machine. A restore silently ignores such
+ * keys.
+ */
+function unknownKeys(
+  machine: AnyStateMachine,
+  { states = {}, actors = {} }: Migration,
+  childIds: ReadonlySet<string>,
+): readonly string[] {
+  const pathsOf = (state: AnyStateMachine['root']): string[] => [
+    state.path.join('.'),
+    ...Object.values(state.states).flatMap(pathsOf),
+  ];
+  const unknown = (what: string) => `The migration names ${what}, which "${machine.id}" does not have`;
+  const ofActors = Object.entries(actors).flatMap(([name, migration]) => {
+    const logic = machine.implementations.actors[name];
+    return isMachine(logic)
+      ? unknownKeys(logic, migration, childIds)
+      : childIds.has(name)
+        ? []
+        : unknown(`the child machine "${name}"`);
+  });
+  const paths = pathsOf(machine.root);
+  return [
+    ...Object.keys(states).flatMap((path) => (paths.includes(path) ? [] : unknown(`the state "${path}"`))),
+    ...ofActors,
+  ];
+}
+
+/** Returns the paths of the leaf states in which a machine can be between steps. */
+function restingStates(
+  { type, path, states, always, parent }: AnyStateMachine['root'],
+  isChild: boolean,
+): readonly string[] {
+  if (type === 'history' || always?.some(({ guard, target }) => !guard && target)) return [];
+  if (type === 'final' && (isChild || parent?.parent)) return [];
+  const inner = Object.values(states);
+  return inner.length === 0 && parent ? [path.join('.')] : inner.flatMap((state) => restingStates(state, isChild));
+}
+
+function treeOf({ actors, timers }: ActorTreeState): ActorTree {
+  const tree = {
+    root: actors.keys().next().value,
+    living: [],
+    unnamed: 0,
+    timers: timers.map(({ dueMs, current, ...timer }) => ({
+      ...timer,
+      delayMs: dueMs,
+      dueAt: dueMs,
+      isReplaced: !current,
+    })),
+    snapshotOf: (actor: PureActorRef) => actors.get(actor)?.snapshot ?? { ...actor.getSnapshot(), status: 'stopped' },
+  };
+  return tree as unknown as ActorTree;
+}
+
+/** The restored actors are never started. */
+const IDLE_HOST: ActorHost = {
+  defersEffects: true,
+  wallTime: () => 0,
+  setTimer: () => ({ cancel() {} }),
+  request() {},
+  log() {},
+  inspect() {},
+};
+
+const failed = ({ id }: AnyStateMachine, failures: readonly string[]) =>
+  new SynodError(
+    'UPGRADE_FAILED',
+    [`Stored actors of "${id}" would not restore in the new machine:`, ...failures.slice(0, 20)].join('\n- '),
+    { details: { failures } },
+  );
+
+const unchecked = (snapshots: number, unreached: readonly string[]) =>
+  new SynodError(
+    'UPGRADE_UNCHECKED',
+    `${snapshots} snapshots restore, but the search did not reach ${unreached.join(', ') || 'any state'}; give inputs, events or actors that lead there, raise maxSnapshots, or list the states in unreachable.`,
+    { details: { unreached } },
+  );

@@ -1,0 +1,14 @@
+/** The results of guards that the app provides later, by name. */
+export type GuardResults = Readonly<Record<string, boolean>>;
+
+/** Marks the result of `withGuards`. It is a string, so that the value can be copied and saved as plain data. */
+const GUARDS = 'synod.guards';
+
+/** Adds to a test's input the results of the provided guards that the machine evaluates while it starts. */
+export const withGuards = (guards: GuardResults, input?: unknown): unknown => ({ [GUARDS]: guards, input });
+
+/** The inverse of `withGuards`. Any other input has no `guards`. */
+export function splitGuardedInput(given: unknown): { readonly input: unknown; readonly guards?: GuardResults } {
+  const { [GUARDS]: guards } = Object(given) as { readonly [GUARDS]?: GuardResults };
+  return guards ? { guards, input: (given as { readonly input?: unknown }).input } : { input: given };
+}

@@ -1,0 +1,30 @@
+import { canonical } from '@synod/protocol/internal';
+import { memoizeWeak } from './memoize.ts';
+
+/** Returns a key that is equal for structurally equal values. It includes an error's own fields. */
+export const structuralKey = (value: unknown): string =>
+  typeof value === 'object' && value !== null ? identityOfObject(value) : canonical(value);
+
+const identityOfObject = memoizeWeak((value: object): string =>
+  value instanceof Error ? `${canonical(value)}${canonical({ ...value })}` : canonical(value),
+);
+
+/** Removes duplicates by value, keeping the first of each. */
+export function distinctByValue<T>(values: readonly T[], keyOf: (value: T) => string = structuralKey): readonly T[] {
+  const seen = new Set<string>();
+  return values.filter((value) => {
+    const key = keyOf(value);
+    if (seen.has(key)) return false;
+    seen.add(key);
+    return true;
+  });
+}
+
+/** Sorts short, printable values first. The sort is stable. */
+export const simplestFirst = (values: readonly unknown[]): readonly unknown[] =>
+  [...values].sort((a, b) => effort(a) - effort(b));
+
+function effort(value: unknown): number {
+  const text = canonical(value);
+  return text.length + 20 * (text.match(/[^\x20-\x7e]|\\/g)?.length ?? 0);
+}

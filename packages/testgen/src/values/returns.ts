@@ -1,0 +1,43 @@
+import { canonical } from '@synod/protocol/internal';
+import { deepCopy } from './deep-copy.ts';
+
+/** A stub for a function that is passed to a machine. */
+export interface FunctionStub {
+  (first?: unknown): unknown;
+  readonly result: unknown;
+  readonly except: Readonly<Record<string, unknown>> | undefined;
+}
+
+/** The strings that each stub received as its first argument. */
+export type StubCalls = ReadonlyMap<FunctionStub, ReadonlySet<string>>;
+
+const byResult = new Map<string, FunctionStub>();
+const stubs = new Set<unknown>();
+let calls: Map<FunctionStub, Set<string>> | undefined;
+
+/** Creates a stub function that returns `result`, or the entry of `except` for its first argument. Equal arguments give the same stub. */
+export function returns(result?: unknown, except?: FunctionStub['except']): FunctionStub {
+  const key = canonical([result, except]);
+  const answer = (first?: unknown): unknown => {
+    if (typeof first !== 'string') return deepCopy(result);
+    calls?.set(stub, (calls.get(stub) ?? new Set<string>()).add(first));
+    return deepCopy(except && Object.hasOwn(except, first) ? except[first] : result);
+  };
+  const stub: FunctionStub = byResult.get(key) ?? Object.assign(answer, { result, except });
+  byResult.set(key, stub);
+  stubs.add(stub);
+  return stub;
+}
+
+export const isStub = (value: unknown): value is FunctionStub => stubs.has(value);
+
+/** Records the calls of stubs while the synchronous `work` runs. */
+export function recordStubCalls(work: () => void): StubCalls {
+  calls = new Map();
+  try {
+    work();
+    return calls;
+  } finally {
+    calls = undefined;
+  }
+}

@@ -1,0 +1,150 @@
+import { canonical, isPlainObject } from '@synod/protocol/internal';
+import type { ValueInterner } from './interner.ts';
+import { memoizeWeak } from './memoize.ts';
+import { isActorRef } from './refs.ts';
+
+/** One object, with the objects that it refers to. */
+interface ObjectNode {
+  id: number;
+  isComplete: boolean;
+  readonly actor: object | undefined;
+  readonly parts: ObjectNode[];
+  /** Set if the machine's code compares values with this object. */
+  constant: number | undefined;
+  /** Its position in the last walk that reached it. */
+  position: number;
+}
+
+/**
+ * Identifies values by what code can observe. Unlike equality by value, this includes the order of keys, Maps and Sets,
+ * undefined fields, and all fields of errors and instances. Objects are assumed to be immutable.
+ */
+export class ValueKeys {
+  readonly #values: ValueInterner;
+  readonly #nodes = new WeakMap<object, ObjectNode>();
+  #lastUniqueId = 0;
+  #cycles = 0;
+
+  /** `constants` and their parts differ from their copies. */
+  constructor(values: ValueInterner, constants: readonly object[] = []) {
+    this.#values = values;
+    const nodes = new Set(constants.map((each) => this.#nodeOf(each)));
+    for (const node of nodes) {
+      node.constant = --this.#lastUniqueId;
+      for (const part of node.parts) nodes.add(part);
+    }
+  }
+
+  /**
+   * Returns the id of a value's contents.
+   * @throws SynodError `STATE_CYCLIC` as `ValueInterner.of`.
+   */
+  of(value: unknown): number {
+    if (!isReference(value)) return this.#values.of(value);
+    const cycles = this.#cycles;
+    const { id } = this.#nodeOf(value);
+    // Only cycles that a comparison by value never enters are allowed, such as those within errors.
+    if (this.#cycles > cycles) this.#values.of(value);
+    return id;
+  }
+
+  /** Describes which references within some values lead to the same object, to a constant, or to an actor. */
+  referencesIn(values: readonly unknown[], actorKeyOf?: (ref: object) => string): string {
+    const queue = values.filter(isReference).map((value) => this.#nodeOf(value));
+    let text = '';
+    for (let at = 0; at < queue.length; at++) {
+      const node = queue[at] as ObjectNode;
+      if (node.constant !== undefined) text += `${at}=${node.constant},`;
+      else if (node.position < at && queue[node.position] === node) text += `${at}=${node.position},`;
+      else {
+        node.position = at;
+        if (node.actor && actorKeyOf) text += `@${actorKeyOf(node.actor)},`;
+        for (const part of node.parts) queue.push(part);
+      }
+    }
+    return text && `&${this.#values.ofText(text)}`;
+  }
+
+  #nodeOf(value: object): ObjectNode {
+    const known = this.#nodes.get(value);
+    if (known && !known.isComplete) this.#cycles++;
+    if (known) return known;
+    const actor = isActorRef(value) ? value : undefined;
+    // An object that is unreadable or in a cycle equals only itself, because of this first id.
+    const id = --this.#lastUniqueId;
+    const node: ObjectNode = { id, isComplete: false, actor, parts: [], constant: undefined, position: 0 };
+    this.#nodes.set(value, node);
+    try {
+      node.id = this.#read(value, node);
+    } catch {
+      // A getter or `toJSON` threw, so the object is unreadable. The machine itself may never call it.
+    }
+    node.isComplete = true;
+    return node;
+  }
+
+  #read(value: object, node: ObjectNode): number {
+    if (node.actor) return this.#values.of(value);
+    if (Array.isArray(value)) return this.#listId('list', value, node);
+    if (isPlainObject(value)) return this.#listId(`record${this.#shapeOf(value)}`, Object.values(value), node);
+    return isReadable(value) ? this.#listId('instance', contentsOf(value), node) : node.id;
+  }
+
+  #shapeOf(record: object): number {
+    let shape = 0;
+    for (const key in record) shape = this.#values.ofPair(shape, this.#values.of(key));
+    return shape;
+  }
+
+  /** Returns the id of an object's contents, and adds the objects among them to its parts. */
+  #listId(kind: string, contents: readonly unknown[], { parts }: ObjectNode): number {
+    let text = kind;
+    for (const item of contents) {
+      const part = isReference(item) ? this.#nodeOf(item) : undefined;
+      if (part) parts.push(part);
+      text += `,${part ? part.id : this.#values.of(item)}`;
+    }
+    return this.#values.ofText(text);
+  }
+}
+
+const isReference = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+const hasPrivateFields: (type: object) => boolean = memoizeWeak(
+  (type) =>
+    typeof type === 'function' &&
+    (/this\.#|classPrivate|__private/.test(String(type)) || hasPrivateFields(Object.getPrototypeOf(type))),
+);
+
+/** Private fields cannot be read, but `toJSON` or iteration is assumed to show them. Reading an iterator would use it up. */
+function isReadable(instance: object): boolean {
+  if (Symbol.iterator in instance) return !/Iterator|Generator/.test(Object.prototype.toString.call(instance));
+  return 'toJSON' in instance || !hasPrivateFields(Object(instance.constructor));
+}
+
+/** Lists the class of an instance, what its methods show, and its own fields. */
+function contentsOf(instance: object): readonly unknown[] {
+  if (instance instanceof Date || instance instanceof RegExp || ArrayBuffer.isView(instance))
+    return [canonical(instance)];
+  if (instance instanceof ArrayBuffer) return [ArrayBuffer, canonical(new Uint8Array(instance))];
+  const shown = shownBy(instance);
+  const contents = [instance.constructor, shown.length, ...shown];
+  // The fields of Immutable.js hold caches and the layout of a tree.
+  if ('@@__IMMUTABLE_ITERABLE__@@' in instance || '@@__IMMUTABLE_RECORD__@@' in instance) return contents;
+  for (const name of Object.getOwnPropertyNames(instance)) {
+    if (name === 'stack' && instance instanceof Error) continue;
+    const field = Object.getOwnPropertyDescriptor(instance, name);
+    contents.push(name, field?.enumerable ? Reflect.get(instance, name) : field?.value);
+  }
+  return contents;
+}
+
+function shownBy(instance: object): readonly unknown[] {
+  if (instance instanceof Error) return [instance.name, instance.message];
+  if (Symbol.iterator in instance) {
+    const items = instance instanceof Map ? [...instance].flat() : [...(instance as Iterable<unknown>)];
+    // A collection finds a function by its identity, not by its source code.
+    return items.map((item) => (typeof item === 'function' ? canonical(item) : item));
+  }
+  return 'toJSON' in instance && typeof instance.toJSON === 'function' ? [instance.toJSON()] : [];
+}
