@@ -1,5 +1,5 @@
 interface Timer {
-  readonly due: number;
+  due: number;
   readonly fire: () => void;
 }
 
@@ -42,6 +42,12 @@ export class VirtualTimers {
     const end = this.now + ms;
     while (this.fireNext(end));
     this.now = end;
+  }
+
+  /** Advances the clock, while the timers stand still. */
+  suspend(ms: number): void {
+    this.now += ms;
+    for (const timer of this.#timers) timer.due += ms;
   }
 
   /** The number of timers that are due by `time`. */

@@ -121,6 +121,7 @@ const generate = (source: MachineSource, options: GenerateCommandOptions, output
       },
       payloads: source.payloads,
       sendToChildren: options.sendToChildren,
+      lateTimers: options.adapter === undefined,
       sometimes: source.sometimes,
       signal,
       onProgress: ({ worlds, covered, targets }) =>

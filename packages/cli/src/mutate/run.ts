@@ -43,6 +43,7 @@ const scored = (source: MachineSource, options: MutateCommandOptions, output: Ou
         pairs: options.pairs,
         payloads: source.payloads,
         sendToChildren: options.sendToChildren,
+        lateTimers: true,
         sometimes: source.sometimes,
         signal,
         onProgress: ({ done, mutants }) => {

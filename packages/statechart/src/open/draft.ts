@@ -203,4 +203,9 @@ export class ActorTreeDraft {
     this.#timers = isDue ? withFirstTimerFired(timers) : timers;
     return isDue ? { passedMs, timer: next } : { passedMs };
   }
+
+  /** Advances the clock, while the timers stand still. */
+  suspend(ms: number): void {
+    this.#now += ms;
+  }
 }

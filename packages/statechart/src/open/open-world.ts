@@ -134,7 +134,7 @@ export type PureStepInput = {
 } & (
   | { readonly kind: 'fire'; readonly index: number }
   | { readonly kind: 'send'; readonly event: EventObject; readonly path?: string }
-  | { readonly kind: 'wait'; readonly ms: number }
+  | { readonly kind: 'wait'; readonly ms: number; readonly lateMs?: number | undefined }
   | { readonly kind: 'done'; readonly path: string; readonly output: unknown }
   | { readonly kind: 'fail'; readonly path: string; readonly error: unknown }
   | { readonly kind: 'relay'; readonly path: string; readonly event: EventObject }

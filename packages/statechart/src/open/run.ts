@@ -46,8 +46,6 @@ export class StepExecution implements ActionHost {
     return this.#record.step(this.draft.finish(this.#environment?.drawn ?? this.#drawn));
   }
 
-  // --- External stimuli ----------------------------------------------------------------------------------------------
-
   start(machine: AnyStateMachine, input: unknown): void {
     const tellParent = (event: EventObject) => this.#shared.current.#record.told({ path: PARENT, event });
     const ref = createRootRef(this.#shared, machine, input, tellParent);
@@ -62,7 +60,7 @@ export class StepExecution implements ActionHost {
       const { ref } = stimulus.path ? this.draft.running(stimulus.path, stimulus.nth) : this.draft.root;
       return this.#deliver(ref, stimulus.event);
     }
-    if (stimulus.kind === 'wait') return this.#wait(stimulus.ms);
+    if (stimulus.kind === 'wait') return this.#wait(stimulus.ms, stimulus.lateMs);
     if (stimulus.kind === 'fire') {
       const { target, event } = this.draft.fire(stimulus.index);
       return this.relay(target, event);
@@ -80,8 +78,6 @@ export class StepExecution implements ActionHost {
         return this.#update(ref, { ...snapshot, context: stimulus.value } as unknown as State);
     }
   }
-
-  // --- Callbacks for XState's actors and actions ---------------------------------------------------------------------
 
   /** Takes over a new actor by redirecting its methods to the current step, so that XState never starts it. */
   adopt(ref: PureActorRef): void {
@@ -190,18 +186,17 @@ export class StepExecution implements ActionHost {
     this.draft.unregister(ref);
   }
 
-  #wait(ms: number): void {
+  #wait(ms: number, lateMs = 0): void {
     assert(ms >= 0, `a wait of ${ms} ms goes back in time`);
+    this.draft.suspend(lateMs);
     for (let left = ms; ; ) {
       const { passedMs, timer } = this.draft.pass(left);
       if (!timer) return;
       if (passedMs > 0) this.#events = 0;
       left -= passedMs;
-      this.relay(timer.target, this.#shared.hosted ? withTimerTimestamp(timer.event) : timer.event);
+      this.relay(timer.target, this.#shared.hosted ? withTimerTimestamp(timer.event, lateMs) : timer.event);
     }
   }
-
-  // --- Actor lifecycle -----------------------------------------------------------------------------------------------
 
   #initialise(ref: PureActorRef): void {
     const { logic, options } = ref;

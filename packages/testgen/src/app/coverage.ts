@@ -9,7 +9,7 @@ export class AppCoverage {
   readsClock = false;
   drawsRandom = false;
   isNondeterministic = false;
-  hasRacingTimers = false;
+  hasTimers = false;
   readonly skippedActions = new Set<string>();
   readonly #entered = new Set<string>();
   readonly #taken = new Set<string>();
@@ -22,7 +22,7 @@ export class AppCoverage {
       if (!world || !result) continue;
       for (const { transition } of result.transitions) this.#taken.add(transition);
       for (const { type } of result.actions) this.skippedActions.add(actionTitle(type));
-      this.hasRacingTimers ||= world.open.timers.length > 1;
+      this.hasTimers ||= world.open.timers.length > 0;
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;
       for (const { snapshot } of world.open.actors.values()) {

@@ -150,7 +150,7 @@ export class AppDraft {
   /** Steps a machine, or leaves it unchanged and returns its failure. */
   #attempt(member: AppMember, given: Input): MachineViolation | undefined {
     const before = given.action.kind === 'start' ? undefined : this.state.worlds.get(member);
-    const isLate = expiredTimersOf(this.state, member).length > 0;
+    const isLate = expiredTimersOf(this.state, member).length > 0 || Boolean(this.#app.options.lateMs);
     const input = { ...given, atMs: this.state.zone.nowMs, isLate };
     const taken = takeMemberStep(member, before, input);
     const { world, result, failure } = taken;

@@ -64,6 +64,8 @@ export interface AppOptions<TContext = unknown, TShared = unknown> {
   readonly reorder?: boolean;
   /** For an app that reads the clock, the pauses to try between steps, in milliseconds. */
   readonly waits?: readonly number[];
+  /** How many milliseconds a timer may fire late. Default: 0. */
+  readonly lateMs?: number;
   /** For an app that draws random numbers, how many sequences to try in each step that draws. */
   readonly draws?: number;
   /** Built-in checks to turn off. */
@@ -120,6 +122,7 @@ const schema = v.partial(
     drops: from(0),
     reorder: v.boolean(),
     waits: v.array(from(1)),
+    lateMs: from(0),
     draws: from(1),
     ignore: v.array(v.picklist(['error', 'stopped', 'deadlock'])),
     maxEvents: from(0),

@@ -91,7 +91,8 @@ function* boundsOf({ options, members, limits, coverage, assumptions, inputs, ma
     yield `Faults: at most ${counted(limits.crashes, 'crash', 'crashes')} and ${counted(limits.drops, 'dropped message')}; messages ${options.reorder ? 'may change' : 'keep'} their order.`;
   if (waits) yield `Pauses for code that reads the clock: ${waits.map((ms) => `${ms} ms`).join(', ') || 'none'}.`;
   if (draws) yield `Random numbers: ${counted(draws, 'sequence')} for each step that draws.`;
-  if (coverage.hasRacingTimers) yield 'Steps take no time, so they never delay a timer.';
+  if (options.lateMs) yield `Timers fire up to ${options.lateMs} ms late.`;
+  else if (coverage.hasTimers) yield 'Timers fire on time; "lateMs" lets them be late.';
   if (coverage.skippedActions.size > 0)
     yield `Custom actions that were not run: ${truncateText([...coverage.skippedActions].sort().join(', '), 200)}.`;
   yield* assumptions;

@@ -64,21 +64,21 @@ function finish(
     state.awaited = judged.awaited;
     if (state.expired.length > 0)
       state.expired = [...state.worlds.keys()].flatMap((member) => expiredTimersOf(state, member));
-    state.zone = state.zone.with(deadlinesOf(state));
+    state.zone = state.zone.with(deadlinesOf(state, app.options.lateMs));
   }
   app.coverage.add(members, step !== undefined, VirtualEnvironment.clockReads > draft.clockReads);
   return { step, timing, state, members, violations, isFatal };
 }
 
-function deadlinesOf({ worlds, awaited, down, expired }: AppState): readonly Deadline[] {
+function deadlinesOf({ worlds, awaited, down, expired }: AppState, lateMs = 0): readonly Deadline[] {
   const deadlines: Deadline[] = [];
   for (const [{ name, node, isDurable }, { open, status }] of worlds) {
     const isDown = down.includes(node);
     if (status !== 'active' || (isDown && !isDurable)) continue;
     // No time passes in the pure machine, so `dueMs` is still the whole delay.
     for (const { token, dueMs } of open.timers)
-      if (!expired.includes(token)) deadlines.push({ token, delayMs: effectiveDelay(dueMs), owner: name });
-      else if (!isDown) deadlines.push({ token, delayMs: 0 });
+      if (!expired.includes(token)) deadlines.push({ token, delayMs: effectiveDelay(dueMs), owner: name, lateMs });
+      else if (!isDown) deadlines.push({ token, delayMs: 0, lateMs });
   }
   for (const property of awaited.keys())
     if (property.kind === 'leadsTo' && Number.isFinite(Number(property.withinMs ?? Infinity)))

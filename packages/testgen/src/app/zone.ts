@@ -4,6 +4,8 @@ export interface Deadline {
   readonly delayMs: number;
   /** The machine of a timer. Its timers fire in the order in which they were set, if they are due together. */
   readonly owner?: string;
+  /** How late the timer may fire. Default: 0. */
+  readonly lateMs?: number;
 }
 
 /** When a step happens: at the deadline with the index `fires`, at least `afterMs` after the last step, or at the time `atMs`. */
@@ -57,16 +59,22 @@ export class TimeZone {
       next.#bounds[other * this.#size + NOW] = this.#bound(other, NOW) - afterMs;
     }
     const isPossible =
-      this.deadlines.every((_, index) => next.#limit(NOW, FIRST + index, -this.marginBefore(index, fires))) &&
+      this.deadlines.every(({ lateMs = 0 }, index) => {
+        const margin = this.marginBefore(index, fires);
+        return (
+          next.#limit(NOW, FIRST + index, lateMs) &&
+          (margin === undefined || next.#limit(FIRST + (fires as number), FIRST + index, -margin))
+        );
+      }) &&
       (fires === undefined || next.#limit(FIRST + fires, NOW, 0)) &&
       (atMs === undefined || (next.#limit(NOW, START, atMs) && next.#limit(START, NOW, -atMs)));
     return isPossible ? next : undefined;
   }
 
-  /** How many milliseconds a step must precede a deadline: 1 if that deadline wins a tie with the one that `fires`, otherwise 0. */
-  marginBefore(index: number, fires: number | undefined): number {
+  /** How many milliseconds the deadline that `fires` must precede another of its owner: 1 if the other wins a tie, otherwise 0. */
+  marginBefore(index: number, fires: number | undefined): number | undefined {
     const [other, firing] = [this.deadlines[index], this.deadlines[fires ?? -1]];
-    if (!other || !firing || other.owner === undefined || other.owner !== firing.owner) return 0;
+    if (!other || !firing || other.owner === undefined || other.owner !== firing.owner) return undefined;
     // Of two timers that are due together, the longer one was set first.
     return Number(other.delayMs === firing.delayMs ? index < (fires as number) : other.delayMs > firing.delayMs);
   }
@@ -115,9 +123,13 @@ export function earliestTimes(
   steps.forEach(({ zone, timing: { fires, afterMs = 0, atMs = 0 } }, last) => {
     setAt = new Map(zone.deadlines.map(({ token }) => [token, setAt.get(token) ?? last]));
     constraints.push([last + 1, last, afterMs], [last + 1, 0, atMs]);
-    zone.deadlines.forEach(({ token, delayMs }, index) => {
+    const firing = zone.deadlines[fires ?? -1];
+    zone.deadlines.forEach(({ token, delayMs, lateMs = 0 }, index) => {
       const set = setAt.get(token) as number;
-      constraints.push([set, last + 1, zone.marginBefore(index, fires) - delayMs]);
+      const margin = zone.marginBefore(index, fires);
+      constraints.push([set, last + 1, -delayMs - lateMs]);
+      if (firing && margin !== undefined)
+        constraints.push([set, setAt.get(firing.token) as number, firing.delayMs + margin - delayMs]);
       if (index === fires) constraints.push([last + 1, set, delayMs]);
     });
   });

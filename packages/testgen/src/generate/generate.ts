@@ -3,6 +3,7 @@ import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { ConformanceSuite } from '../conformance/suite.ts';
 import { ModelSurvey } from '../conformance/survey.ts';
+import { withLateTimers } from '../explore/late-timers.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { deadlineOf, resolveSearchBounds, type SearchBounds } from '../search/bounds.ts';
 import type { ThrownError } from '../search/notes.ts';
@@ -32,6 +33,8 @@ export interface GenerateOptions {
   readonly payloads?: Payloads;
   /** Whether tests may send a child machine the events that no actor sends it. The adapter then needs `sendTo`. Default false. */
   readonly sendToChildren?: boolean;
+  /** Whether tests may fire a timer late, if that changes the result of a guard. The adapter then needs `waitLate`. Default false. */
+  readonly lateTimers?: boolean;
 }
 
 /** Generated tests with their coverage. */
@@ -93,7 +96,8 @@ function* generating(
   const subject = toTestSubject(machine);
   const payloads = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
   const coverage = new CoverageTracker(subject, kinds, options.sometimes);
-  const searched = yield* searchForCoverage(subject, payloads, coverage, bounds, options.sendToChildren);
+  const timed = options.lateTimers ? withLateTimers(subject) : subject;
+  const searched = yield* searchForCoverage(timed, payloads, coverage, bounds, options.sendToChildren);
   let { ended } = searched;
   const conformance = new ConformanceSuite();
   const wanted = CONFORMANCE_KINDS.filter((kind) => kinds.includes(kind));

@@ -1,6 +1,7 @@
 import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { childEventsSentIn } from '../explore/direct.ts';
+import { withLateTimers } from '../explore/late-timers.ts';
 import { type GenerateOptions, generateTests, generateTestsAsync } from '../generate/generate.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { resolveSearchBounds } from '../search/bounds.ts';
@@ -98,7 +99,7 @@ export async function mutationScore(
   const payloads = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
   const tests = await suitesOf(subject, { ...options, payloads });
   const mutants = mutantsOf(subject.machine, options);
-  const tally = new Tally(subject, tests, {
+  const tally = new Tally(withLateTimers(subject), tests, {
     payloads,
     values: resolveSearchBounds(options.bounds).values,
     limit: options.pairs ?? DEFAULT_PAIRS,

@@ -12,6 +12,7 @@ import {
   VirtualEnvironment,
   VirtualTimers,
   type WholeAppOptions,
+  withTimerTimestamp,
   withVirtualEnvironment,
 } from '@synod/statechart/internal';
 import {
@@ -78,6 +79,7 @@ export class MachineRun implements Implementation {
   readonly #unnamed = new Map<string, number>();
   readonly #withClasses: <T>(value: T) => T;
   #guards: GuardResults | undefined;
+  #lateMs = 0;
   #root: AnyActorRef | undefined;
   /** Observations since the last call of `observe`. */
   #actions: NonNullable<Expectation['actions']>[number][] = [];
@@ -136,6 +138,12 @@ export class MachineRun implements Implementation {
   }
 
   wait(ms: number): void {
+    this.waitLate(ms, 0);
+  }
+
+  waitLate(ms: number, lateMs: number): void {
+    this.#lateMs = lateMs;
+    this.#clock.suspend(lateMs);
     this.step(() => this.#clock.advance(ms));
   }
 
@@ -229,7 +237,7 @@ export class MachineRun implements Implementation {
     actor.logic = isMachine(prepared)
       ? withRecordedActions(prepared, {
           runs: wholeApp?.runsAction ?? (() => runActions),
-          hosted: this.#options.hosted ?? false,
+          prepare: (event) => (this.#options.hosted ? withTimerTimestamp(event, this.#lateMs) : event),
           action: (type, params) => {
             if (!isChild) this.#actions.push(params === undefined ? type : { type, params: withActorPaths(params) });
           },

@@ -142,7 +142,7 @@ export const describeStimulus = (stimulus: Stimulus): string =>
 function describeAction(stimulus: Stimulus): string {
   if ('send' in stimulus)
     return `send ${displayValueOnOneLine(stimulus.send)}${stimulus.to ? ` to ${stimulus.to}` : ''}`;
-  if ('wait' in stimulus) return `wait ${stimulus.wait} ms`;
+  if ('wait' in stimulus) return `wait ${stimulus.wait} ms${stimulus.late ? `, ${stimulus.late} ms late` : ''}`;
   if ('done' in stimulus) return `${stimulus.done} ends with ${displayValueOnOneLine(stimulus.output)}`;
   if ('fail' in stimulus) return `${stimulus.fail} fails with ${displayValueOnOneLine(stimulus.error)}`;
   if ('relay' in stimulus) return `${stimulus.relay} tells ${displayValueOnOneLine(stimulus.event)}`;
@@ -185,6 +185,8 @@ function applyAction(to: AnyImplementation, step: Stimulus): void | Promise<void
   if ('send' in step && step.to)
     return needed(to.sendTo, 'sendTo', `sends an event to the actor "${step.to}"`).call(to, step.to, step.send);
   if ('send' in step) return needed(to.send, 'send', 'sends events').call(to, step.send);
+  if ('wait' in step && step.late)
+    return needed(to.waitLate, 'waitLate', 'fires a timer late').call(to, step.wait, step.late);
   if ('wait' in step) return needed(to.wait, 'wait', 'lets time pass').call(to, step.wait);
   if ('done' in step) return needed(to.done, 'done', `ends the actor "${step.done}"`).call(to, step.done, step.output);
   if ('fail' in step) return needed(to.fail, 'fail', `fails the actor "${step.fail}"`).call(to, step.fail, step.error);

@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import { supplyActors, withTimerTimestamp } from '@synod/protocol/internal';
+import { supplyActors } from '@synod/protocol/internal';
 import { withExecutor, withRealEnvironment } from '@synod/statechart/internal';
 import type { AnyActorLogic, AnyActorScope, AnyEventObject, AnyStateMachine, EventObject, Snapshot } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
@@ -64,8 +64,8 @@ export interface ActionRecorder {
   action(type: string, params: unknown): void;
   /** Whether a custom action is run as well. */
   runs(implementation: (...args: never[]) => unknown): boolean;
-  /** Whether timer events get a timestamp. */
-  readonly hosted: boolean;
+  /** Returns an event as the machine receives it. */
+  prepare(event: EventObject): EventObject;
 }
 
 /** Wraps a machine so that its custom actions are recorded. Built-in actions (timers, emits, messages, children) run normally. */
@@ -82,7 +82,7 @@ export function withRecordedActions(machine: AnyStateMachine, calls: ActionRecor
     transition: (snapshot, event, scope) =>
       event.type === FAIL
         ? { ...snapshot, status: 'error', error: event.error }
-        : logic.transition(snapshot, calls.hosted ? withTimerTimestamp(event) : event, scope),
+        : logic.transition(snapshot, calls.prepare(event), scope),
   };
 }
 

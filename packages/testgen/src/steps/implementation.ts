@@ -14,6 +14,8 @@ export interface Implementation {
   setGuards?(results: GuardResults): void | Promise<void>;
   /** Advances time, preferably on a virtual clock. */
   wait?(ms: number): void | Promise<void>;
+  /** Advances the clock by `lateMs` while the timers stand still, and then waits for `ms`. */
+  waitLate?(ms: number, lateMs: number): void | Promise<void>;
   done?(actor: ActorPath, output: unknown): void | Promise<void>;
   fail?(actor: ActorPath, error: unknown): void | Promise<void>;
   relay?(actor: ActorPath, event: EventObject): void | Promise<void>;

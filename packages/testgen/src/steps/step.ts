@@ -9,7 +9,7 @@ export const stimulusOfStep = (step: TestStep): Stimulus => ({
 
 function actionOf(step: TestStep): Stimulus {
   if ('send' in step) return step.to ? { send: step.send, to: step.to } : { send: step.send };
-  if ('wait' in step) return { wait: step.wait };
+  if ('wait' in step) return step.late ? { wait: step.wait, late: step.late } : { wait: step.wait };
   if ('done' in step) return 'output' in step ? { done: step.done, output: step.output } : { done: step.done };
   if ('fail' in step) return 'error' in step ? { fail: step.fail, error: step.error } : { fail: step.fail };
   if ('relay' in step) return { relay: step.relay, event: step.event };

@@ -16,8 +16,8 @@ export type Stimulus = StepAction & { readonly guards?: GuardResults };
 type StepAction =
   /** Sends an event to the machine, or to the child machine `to`. */
   | { readonly send: AnyEvent; readonly to?: ActorPath }
-  /** Advances time by this many milliseconds. Due timers fire in order. */
-  | { readonly wait: number }
+  /** Advances time by this many milliseconds. Due timers fire in order. With `late`, the process is first suspended for that long. */
+  | { readonly wait: number; readonly late?: number }
   /** Finishes an actor with an output, as when a promise resolves or an observable completes. */
   | { readonly done: ActorPath; readonly output?: unknown }
   /** Makes an actor fail. */

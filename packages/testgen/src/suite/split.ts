@@ -20,7 +20,7 @@ export class WaitSplitter {
 
   #one(before: SubjectState, step: SearchStep): readonly SearchStep[] {
     const { stimulus, taken } = step;
-    if (!('wait' in stimulus) || stimulus.wait <= INSTANT) return [step];
+    if (!('wait' in stimulus) || stimulus.late || stimulus.wait <= INSTANT) return [step];
     const fresh = taken.transitions.filter(({ actor, transition }) => !this.#done.has(`${actor}|${transition}`));
     if (fresh.length === 0) return [step];
     const almost = { ...stimulus, wait: stimulus.wait - INSTANT };

@@ -88,7 +88,7 @@ export const toTestSubject = (machine: AnyStateMachine | TestSubject): TestSubje
 
 export function toPureStepInput(stimulus: Stimulus): Exclude<PureStepInput, { kind: 'fire' }> {
   if ('send' in stimulus) return { kind: 'send', event: stimulus.send, ...(stimulus.to && { path: stimulus.to }) };
-  if ('wait' in stimulus) return { kind: 'wait', ms: stimulus.wait };
+  if ('wait' in stimulus) return { kind: 'wait', ms: stimulus.wait, lateMs: stimulus.late };
   if ('done' in stimulus) return { kind: 'done', path: stimulus.done, output: stimulus.output };
   if ('fail' in stimulus) return { kind: 'fail', path: stimulus.fail, error: stimulus.error };
   if ('relay' in stimulus) return { kind: 'relay', path: stimulus.relay, event: stimulus.event };

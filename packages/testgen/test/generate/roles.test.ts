@@ -17,12 +17,6 @@ const BOUNDS = isRelease ? { worlds: 3_000, patience: 1_500 } : { worlds: 200, p
 
 const DEFAULT = ['raft server', 'paxos acceptor', 'three-phase-commit participant', 'heartbeat-detector detector'];
 
-/**
- * For each role, the number of transitions that need a timer to fire late. Generated tests always fire timers on
- * time.
- */
-const NEED_LATE_TIMERS: Record<string, number> = { 'phi-accrual detector': 2 };
-
 const specificationOf = (name: string): Specification =>
   specifications.find((each) => each.name === name) as Specification;
 
@@ -38,6 +32,7 @@ describe('generated tests of a protocol role', () => {
       coverage: ['transitions', 'sometimes'],
       payloads,
       sometimes,
+      lateTimers: true,
       // Raft's server has many more transitions than the others.
       bounds: name === 'raft' && !isRelease ? { worlds: 1_500, patience: 800 } : BOUNDS,
     });
@@ -46,9 +41,8 @@ describe('generated tests of a protocol role', () => {
       (transitions?.covered ?? 0) + unreached.filter(({ target }) => target.kind === 'transitions').length,
     );
     for (const { reason } of unreached) expect(reason).not.toBe('');
-    // More than three quarters of the reachable transitions must be covered.
-    const reachable = (transitions?.total ?? 0) - (NEED_LATE_TIMERS[`${name} ${role}`] ?? 0);
-    expect(transitions?.covered ?? 0).toBeGreaterThan(0.75 * reachable);
+    expect(JSON.stringify(unreached)).not.toContain('stoodStill');
+    expect(transitions?.covered ?? 0).toBeGreaterThan(0.75 * (transitions?.total ?? 0));
     for (const test of tests) await play(machineAdapter(subject.machine, { hosted: true }), test);
     const { leftOut, source } = writeTests(
       { tests, coverage, unreached, thrown: rest.thrown },
