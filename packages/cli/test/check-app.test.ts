@@ -14,6 +14,7 @@ it.each(['check', 'sim'])('synod %s saves a run of a machine that repeats', asyn
   const file = join(await emptyDirectory(), 'found.json');
   const { code, out } = await synod(command, COUNTER, '--save', file);
   expect(out).toContain('1. JUMP { by: 7 } arrives');
+  expect(out).toMatch(/\nVerdict: violated \(.*\)\.\n?$/);
   expect(code).toBe(1);
   expect((await synod('replay', file)).out).toContain('The run repeats');
   expect((await refused('inspect', file)).says).toMatch(/replay file of a machine.*synod replay --inspect/);
@@ -22,6 +23,7 @@ it.each(['check', 'sim'])('synod %s saves a run of a machine that repeats', asyn
 it('ends with status 3 if the search was cut off', async () => {
   const { code, out } = await synod('check', SOUND, '--max-depth', '2');
   expect(out).toContain('It covered all runs of up to 2 steps');
+  expect(out).toMatch(/\nVerdict: unknown \(\d+ states; .*listed above\)\.\n?$/);
   expect(code).toBe(3);
 });
 

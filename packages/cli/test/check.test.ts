@@ -127,6 +127,7 @@ describe('synod check', () => {
     const { code, out } = await ended;
     expect(out).toContain('stopped by Ctrl-C; these are the results so far');
     expect(out).toContain('? always     TCConsistent: unknown');
+    expect(out).toMatch(/\nVerdict: unknown \(model .*; stopped after [\d,]+ states\)\.\n?$/);
     expect(code).toBe(3);
   });
 

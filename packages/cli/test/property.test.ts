@@ -23,6 +23,7 @@ describe('synod property', () => {
     expect(out).toMatch(/^seed 3: 50 runs, [\d,]+ steps, 4 distinct worlds in [\d.]+ s\./);
     expect(out).toContain('never reached: a hundred');
     expect(out).toContain('✓ no run violates a property');
+    expect(out).toMatch(/\nVerdict: passed \(50 random runs of at most 20 steps; seed 3\)\.\n?$/);
     expect(code).toBe(0);
   });
 

@@ -168,7 +168,7 @@ describe('synod sim with many seeds', () => {
     child.kill('SIGINT');
     const { code, out } = await ended;
     expect(out).toMatch(/^seeds 1\.\.1000000: [\d,]+ of 1,000,000 runs/);
-    expect(out).toContain('✓ no seed failed');
+    expect(out).toMatch(/✓ no seed failed\nVerdict: \w+ \(\d+ random runs? of .*\)\.\n?$/);
     expect(code).toBe(3);
   });
 });

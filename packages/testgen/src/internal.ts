@@ -1,8 +1,10 @@
 // For Synod's other packages. This entry is not published.
 
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
+export { DEFAULT_VALUES } from './app/app.ts';
 export { describeAppCoverage, describeAppFailure } from './app/describe.ts';
 export type { AppSnapshot } from './app/options.ts';
+export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
 export { inspectRun, replayRun } from './app/replay.ts';
 export type { AppFailure, AppRun } from './app/result.ts';
 export { writeRegressionTest } from './app/write.ts';

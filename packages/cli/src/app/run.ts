@@ -1,22 +1,21 @@
-import { join, parse } from 'node:path';
-import { writeText } from '@synod/files/internal';
-import { isSynodError } from '@synod/protocol';
 import { parseSeeds } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
-import { countWithNoun, EXIT, failureLine, type Output, paint, shellQuote, successLine } from '@synod/terminal/output';
+import { countWithNoun, failureLine, type Output, paint, shellQuote, successLine } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { type AppOptions, type AppResult, searchMachine } from '@synod/testgen';
 import {
   type AppFailure,
+  DEFAULT_RUN_LENGTH,
+  DEFAULT_VALUES,
   describeAppCoverage,
   describeAppFailure,
   describePropertyExplanation,
-  encodePropertyReplay,
   recordPropertyReplay,
 } from '@synod/testgen/internal';
-import { safeFileName } from '../property/run.ts';
+import { fileNameOf, saveMachineRun } from '../saved-runs/save.ts';
+import { VERDICT_EXIT, verdictLine } from '../verdict.ts';
 import { loadAppSource } from './source.ts';
 
 /** The options that a replay needs too, and those that only limit the search. */
@@ -48,66 +47,46 @@ export async function runAppCheck(
   if (typeof flags.trace === 'string') throw usageError('--trace does not apply to an ordinary machine; use --save.');
   if (flags.seed !== undefined && flags.seeds !== undefined) throw usageError('Give either --seed or --seeds.');
   const random = command === 'sim' && { seeds: parseSeeds(String(flags.seeds ?? flags.seed ?? DEFAULT_SEEDS)) };
-  const {
-    subject: { machine },
-    options,
-    ignoresCases,
-  } = await loadAppSource(module, flags);
-  if (ignoresCases)
+  const source = await loadAppSource(module, flags);
+  const { machine } = source.subject;
+  const options = { ...source.options, ...pick(flags, [...SETTINGS, ...LIMITS]), ...random };
+  if (source.ignoresCases)
     output.remark('The export "cases" is not used, because the module has several machines; add --cases MODULE#cases.');
   const begun = performance.now();
   const result = await interruptible((signal) => {
     const status = createStatusLine(output);
     const onProgress = (states: number) =>
       performance.now() - begun > 1_000 && status.update(countWithNoun(states, 'state'));
-    return searchMachine(machine, {
-      ...options,
-      ...pick(flags, [...SETTINGS, ...LIMITS]),
-      ...random,
-      signal,
-      onProgress,
-    }).finally(status.stop);
+    return searchMachine(machine, { ...options, signal, onProgress }).finally(status.stop);
   });
   const wallSeconds = (performance.now() - begun) / 1_000;
   const { save = true } = flags;
-  const { dir, name, ext } = parse(
-    typeof save === 'string' ? save : `synod-${command}-${safeFileName(machine.id)}.json`,
-  );
+  const path = typeof save === 'string' ? save : `synod-${command}-${fileNameOf(source)}.json`;
+  const about = { module, machine: machine.id, ...pick(flags, ['properties', 'cases']), real: true };
   const failures = result.failures.map((failure, index) => {
-    const path = join(dir, `${name}${index === 0 ? '' : `-${index + 1}`}${ext}`);
-    return {
-      ...failure,
-      replay: save && saveFailure(path, { module, machine: machine.id }, failure, flags, output) ? path : null,
-    };
+    const file = recordPropertyReplay(
+      { ...about, seed: failure.seed ?? 1 },
+      { ...failure, input: failure.input, steps: [], foundIn: 0, path: '' },
+    );
+    const run = { ...file, run: failure.steps, settings: pick(flags, SETTINGS) };
+    return { ...failure, replay: save ? saveMachineRun(path, index, run, output) : null };
   });
-  output.result(describeResult({ ...result, failures }, flags), {
-    machine: machine.id,
-    module,
-    ...result,
-    failures,
-    wallSeconds,
-  });
-  return { holds: EXIT.ok, violated: EXIT.failed, unknown: EXIT.unknown }[result.verdict];
+  const text = `${describeResult({ ...result, failures }, flags)}\n${describeVerdict(result, options)}`;
+  output.result(text, { machine: machine.id, module, ...result, failures, wallSeconds });
+  return VERDICT_EXIT[result.verdict];
 }
 
-/** Writes a replay file. Returns false if the run has values that a file cannot store. */
-function saveFailure(
-  path: string,
-  origin: { module: string; machine: string },
-  failure: AppFailure,
-  flags: AppCommandOptions,
-  output: Output,
-): boolean {
-  const about = { ...origin, ...pick(flags, ['properties', 'cases']), seed: failure.seed ?? 1, real: true };
-  const file = recordPropertyReplay(about, { ...failure, input: failure.input, steps: [], foundIn: 0, path: '' });
-  try {
-    writeText(path, encodePropertyReplay({ ...file, run: failure.steps, settings: pick(flags, SETTINGS) }));
-    return true;
-  } catch (error) {
-    if (!isSynodError(error, 'VALUE_UNWRITABLE')) throw error;
-    output.remark(forTerminal(error.message, process.stderr));
-    return false;
-  }
+function describeVerdict({ verdict, runs, states, gaps }: AppResult, options: AppOptions): string {
+  const { maxEvents, maxValues = DEFAULT_VALUES, maxDepth = DEFAULT_RUN_LENGTH } = options;
+  return verdictLine(runs && verdict === 'holds' ? 'passed' : verdict, [
+    runs
+      ? `${countWithNoun(runs, 'random run')} of at most ${countWithNoun(maxDepth, 'step')}`
+      : countWithNoun(states, 'state'),
+    maxEvents !== undefined && `at most ${countWithNoun(maxEvents, 'event')} in a run`,
+    `cases or up to ${countWithNoun(maxValues, 'sample')} for each value`,
+    options.deploy && 'faults as listed above',
+    gaps.length > 0 && `${countWithNoun(gaps.length, 'gap')}, listed above`,
+  ]);
 }
 
 function describeResult(

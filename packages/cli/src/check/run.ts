@@ -7,7 +7,7 @@ import { LINEARIZABILITY, type Model } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
-import { countWithNoun, EXIT, type Output, paint } from '@synod/terminal/output';
+import { countWithNoun, type Output, paint } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import {
   type CounterexampleOrigin,
@@ -22,6 +22,7 @@ import {
   locateSpecification,
   modelNodeCount,
 } from '../specifications.ts';
+import { VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
 import { describeCounterexample } from './counterexample.ts';
 import { describeCheckProgress, describeCheckResult } from './describe.ts';
 import { faultArguments, pickFaultOptions } from './faults.ts';
@@ -42,7 +43,7 @@ export interface CheckCommandOptions extends ModelSearchOptions {
 export async function runCheck(protocol: string, options: CheckCommandOptions, output: Output): Promise<number> {
   const specification = await loadNamedSpecification(protocol);
   const models = modelsOf(specification, options);
-  const codes: number[] = [];
+  const verdicts: Verdict[] = [];
   const announce = (model: Model) =>
     output.remark(
       forTerminal(
@@ -51,7 +52,7 @@ export async function runCheck(protocol: string, options: CheckCommandOptions, o
       ),
     );
   const tell = async (model: Model, result: CheckResult) =>
-    codes.push(await report(specification, model, result, options, output));
+    verdicts.push(await report(specification, model, result, options, output));
   await interruptible(async (signal) => {
     if (options.workers !== undefined) {
       const { distributeModels } = await import('../worker/spread.ts');
@@ -71,10 +72,12 @@ export async function runCheck(protocol: string, options: CheckCommandOptions, o
       if (signal.aborted) return;
     }
   });
-  const missing = models.length - codes.length;
+  const missing = models.length - verdicts.length;
   if (missing > 0) output.remark(`Stopped by Ctrl-C; ${countWithNoun(missing, 'model')} without a result.`);
-  if (codes.includes(EXIT.failed)) return EXIT.failed;
-  return missing > 0 || codes.includes(EXIT.unknown) ? EXIT.unknown : EXIT.ok;
+  const verdict = worstOf(verdicts, missing === 0);
+  if (options.allModels && !options.json)
+    output.result(verdictLine(verdict, [`${verdicts.length} of ${countWithNoun(models.length, 'model')}`]), {});
+  return VERDICT_EXIT[verdict];
 }
 
 /** The models to check. Validates the options before anything runs. */
@@ -93,14 +96,14 @@ function modelsOf(specification: Specification, options: CheckCommandOptions): r
   );
 }
 
-/** Prints the result of a model, and saves its run. Returns the exit code. */
+/** Prints the result of a model, and saves its run. */
 async function report(
   specification: Specification,
   model: Model,
   result: CheckResult,
   options: CheckCommandOptions,
   output: Output,
-): Promise<number> {
+): Promise<Verdict> {
   const { property, save, mutant } = options;
   const nodes = modelNodeCount(model, options.nodes);
   const faults = pickFaultOptions(options);
@@ -125,10 +128,14 @@ async function report(
     const { narrateCounterexample } = await import('../diagnosis/explain.ts');
     text.push(...describeExplanation(narrateCounterexample(specification, file)?.explanation));
   }
-  output.result(text.join('\n'), { ...facts, ...(options.trace ? result : withoutTraces(result)) });
   if (save) saveRun(save, about, shown[0], result.properties, output);
-  const code = checkExitCode(result);
-  return code === EXIT.ok && isFaultless ? EXIT.unknown : code;
+  const verdicts = result.properties.map((each) => each.verdict);
+  const verdict = worstOf(verdicts, result.complete && !isFaultless);
+  const search = `${result.complete ? 'all' : 'stopped after'} ${countWithNoun(result.distinct, 'state')}`;
+  const bounds = [`model ${model.name}`, countWithNoun(nodes, 'node'), faultArguments(faults).join(' '), search];
+  text.push(verdictLine(verdict, bounds));
+  output.result(text.join('\n'), { ...facts, ...(options.trace ? result : withoutTraces(result)) });
+  return verdict;
 }
 
 /** The command that repeats this search. */
@@ -168,10 +175,8 @@ export function saveRun(
   output.remark(`Saved ${shown}. To show it, run: synod replay ${shown} (add --inspect to open the inspector)`);
 }
 
-export function checkExitCode({ properties, complete }: CheckResult): number {
-  if (properties.some(({ verdict }) => verdict === 'violated')) return EXIT.failed;
-  return complete && properties.every(({ verdict }) => verdict === 'holds') ? EXIT.ok : EXIT.unknown;
-}
+const worstOf = (verdicts: readonly Verdict[], isComplete: boolean): Verdict =>
+  verdicts.includes('violated') ? 'violated' : isComplete && !verdicts.includes('unknown') ? 'holds' : 'unknown';
 
 const withoutTraces = (result: CheckResult) => ({
   ...result,

@@ -26,7 +26,8 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
   const remarks = [
     ...notes,
     ...Object.entries(undecided).map(
-      ([name, of]) => `${name}: undecided in ${formatCount(of)} runs, which were cut off too early.`,
+      ([name, of]) =>
+        `${name}: undecided in ${formatCount(of)} of ${formatCount(runs)} runs, which were cut off too early.`,
     ),
     ...(lostTimers.length > 0
       ? [
@@ -39,7 +40,7 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
     ...(transitions
       ? [`The runs on the system covered ${transitions.covered} of ${transitions.total} transitions.`]
       : []),
-    ...(given > 0 ? [`Properties decided: ${explored.checked.length} of ${given}.`] : []),
+    ...(given > 0 ? [`Properties that at least one run decided: ${explored.checked.length} of ${given}.`] : []),
     ...(given > 0 || transitions ? [] : ['No properties were given; only the built-in checks ran.']),
     ...forTerminal(remarks).map((remark) => paint('dim', remark, out)),
     ...(unseen.length > 0 ? [`never reached: ${forTerminal(unseen).join(', ')}`] : []),

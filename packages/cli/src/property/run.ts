@@ -1,19 +1,19 @@
 import { randomInt } from 'node:crypto';
-import { join, parse, relative, resolve } from 'node:path';
-import { writeText } from '@synod/files/internal';
+import { relative, resolve } from 'node:path';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
-import { EXIT, formatCount, type Output, shellQuote } from '@synod/terminal/output';
+import { countWithNoun, formatCount, type Output, shellQuote } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
 import { type ExploreResult, explore } from '@synod/testgen';
 import {
   type AnyAdapter,
   defaultAdapterRuns,
   type ExploreProgress,
-  encodePropertyReplay,
   recordPropertyReplay,
   whyUnknown,
 } from '@synod/testgen/internal';
+import { fileNameOf, saveMachineRun } from '../saved-runs/save.ts';
+import { VERDICT_EXIT, verdictLine } from '../verdict.ts';
 import { withAdapter } from './adapter.ts';
 import { describeExploreResult } from './describe.ts';
 import type { PropertyCommandOptions } from './options.ts';
@@ -59,7 +59,12 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
   const wallSeconds = (performance.now() - begun) / 1_000;
   const replays = save(machine, source, explored, options, output);
   const failures = explored.failures.map((failure, at) => ({ ...failure, replay: replays[at] ?? null }));
-  output.result(describeExploreResult(explored, wallSeconds), {
+  const verdict = explored.failure ? 'violated' : explored.complete && !whyUnknown(explored) ? 'passed' : 'unknown';
+  const bounds = [
+    `${countWithNoun(explored.runs, 'random run')} of at most ${countWithNoun(length, 'step')}`,
+    `seed ${seed}`,
+  ];
+  output.result(`${describeExploreResult(explored, wallSeconds)}\n${verdictLine(verdict, bounds)}`, {
     machine: source.subject.machine.id,
     module: machine,
     ...explored,
@@ -68,29 +73,25 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     failures,
     wallSeconds,
   });
-  if (explored.failure) return EXIT.failed;
-  return explored.complete && whyUnknown(explored) === undefined ? EXIT.ok : EXIT.unknown;
+  return VERDICT_EXIT[verdict];
 }
 
-/** Writes a replay file for each failure, and returns the paths. Files after the first get a numeric suffix. */
+/** Writes a replay file for each failure, and returns the paths. */
 function save(
   module: string,
-  { subject: { machine } }: PropertySource,
+  source: PropertySource,
   { failures, seed }: ExploreResult,
   { save: wanted, real = false, role, properties, setup, adapter, deadline }: PropertyCommandOptions,
   output: Output,
-): readonly string[] {
+): readonly (string | null)[] {
   if (wanted === false) return [];
-  const first = resolve(
-    typeof wanted === 'string' ? wanted : `synod-property-${safeFileName(machine.id)}-${seed}.json`,
-  );
+  const first = resolve(typeof wanted === 'string' ? wanted : `synod-property-${fileNameOf(source)}-${seed}.json`);
   const place = { ...(role !== undefined && { role }), ...(properties !== undefined && { properties }) };
-  const about = { module, machine: machine.id, seed, real, ...place };
+  const about = { module, machine: source.subject.machine.id, seed, real, ...place };
   return failures.map((failure, at) => {
-    const { dir, name, ext } = parse(first);
-    const path = at === 0 ? first : join(dir, `${name}-${at + 1}${ext}`);
     const system = failure.kind === 'adapter' && adapter !== undefined && { adapter };
-    writeText(path, encodePropertyReplay(recordPropertyReplay({ ...about, ...system }, failure)));
+    const path = saveMachineRun(first, at, recordPropertyReplay({ ...about, ...system }, failure), output);
+    if (path === null) return null;
     const shown = relative('', path);
     const flags = Object.entries({ setup, deadline }).map(([flag, value]) =>
       value === undefined ? '' : ` --${flag} ${shellQuote(String(value))}`,
@@ -99,7 +100,3 @@ function save(
     return path;
   });
 }
-
-/** Replaces characters that are not safe in a file name. */
-export const safeFileName = (id: string): string =>
-  id.replaceAll(/[^A-Za-z0-9._-]+/g, '-').replaceAll(/^-+|-+$/g, '') || 'machine';

@@ -13,6 +13,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, EXIT, type Output, paint } from '@synod/terminal/output';
 import { createProgressBar, createStatusLine } from '@synod/terminal/progress';
+import { VERDICT_EXIT, verdictLine } from '../verdict.ts';
 import { describeRunSize, describeSimulation, describeSwarm, describeSwarmProgress } from './describe.ts';
 import { runSimulation, type SimOutcome } from './run.ts';
 import { describeExplanation, describeStory } from './story.ts';
@@ -52,7 +53,11 @@ export async function runSingleSeed(plan: SimPlan, output: Output): Promise<numb
       const wallSeconds = (performance.now() - begun) / 1_000;
       const text = `seed ${seed}: stopped by Ctrl-C after ${wallSeconds.toFixed(1)} s, without a result.`;
       const nothing = { steps: null, simulatedSeconds: null, violations: [], wallSeconds, complete: false };
-      output.result(text, { ...about, ...nothing, replay: null });
+      output.result(`${text}\n${verdictLine('unknown', boundsOf(plan, 0, `seed ${seed}`))}`, {
+        ...about,
+        ...nothing,
+        replay: null,
+      });
       return EXIT.unknown;
     }
     const replay = save(plan, seed, outcome, output);
@@ -61,8 +66,9 @@ export async function runSingleSeed(plan: SimPlan, output: Output): Promise<numb
       : [describeSimulation(result), ...describeExplanation(explanation)];
     const verdict = verdictOf(result.violations.length > 0, result.coverage);
     const more = { ...verdict, complete: true, replay: replay ?? null, ...(story && { story }) };
+    text.push(verdictLine(verdict.verdict, boundsOf(plan, 1, `seed ${seed}`)));
     output.result(text.join('\n'), { ...about, ...result, ...more, ...(explanation && { explanation }) });
-    return EXIT_CODES[verdict.verdict];
+    return VERDICT_EXIT[verdict.verdict];
   });
 }
 
@@ -86,18 +92,23 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
     const about = { protocol: plan.specification.name, ...options, seed: seeds.from, seeds };
     const verdict = verdictOf(result.failing.length > 0, result.coverage, result.complete);
     const explanation = outcome?.story?.explanation?.map((line, at) => (at === 0 ? `Seed ${first}: ${line}` : line));
-    output.result([describeSwarm(result, range), ...describeExplanation(explanation)].join('\n'), {
+    const last = verdictLine(verdict.verdict, boundsOf(plan, result.runs, `seeds ${range}`));
+    output.result([describeSwarm(result, range), ...describeExplanation(explanation), last].join('\n'), {
       ...about,
       ...result,
       ...verdict,
       violations,
       replay: replay ?? null,
     });
-    return EXIT_CODES[verdict.verdict];
+    return VERDICT_EXIT[verdict.verdict];
   });
 }
 
-const EXIT_CODES = { passed: EXIT.ok, violated: EXIT.failed, unknown: EXIT.unknown } as const;
+const boundsOf = ({ options }: SimPlan, runs: number, seeds: string): readonly string[] => [
+  `${countWithNoun(runs, 'random run')} of ${options.seconds} s`,
+  `simulation ${options.simulation}`,
+  seeds,
+];
 
 /** Runs without a violation pass only if they are complete and have checked something. */
 function verdictOf(isViolated: boolean, coverage: Coverage, isComplete = true) {

@@ -1,0 +1,27 @@
+import { join, parse, relative } from 'node:path';
+import { writeText } from '@synod/files/internal';
+import { isSynodError } from '@synod/protocol';
+import { forTerminal } from '@synod/terminal/escape';
+import type { Output } from '@synod/terminal/output';
+import { encodePropertyReplay, type PropertyReplay } from '@synod/testgen/internal';
+import type { MachineSource } from '../generate/source.ts';
+
+/** Names a machine in a file name: by its id, or else by its module and export. */
+export function fileNameOf({ subject: { machine }, subjects: { module, name } }: MachineSource): string {
+  const safe = (text = '') => text.replaceAll(/[^\w.-]+/g, '-').replaceAll(/^[.-]+|-+$/g, '');
+  return safe(machine.config.id) || safe(`${relative('', module).replace(/\.\w+$/, '')}-${name}`.slice(-150));
+}
+
+/** Writes a run. Runs after the first get a number. Returns the path, or null if a file cannot store the run's values. */
+export function saveMachineRun(first: string, index: number, run: PropertyReplay, output: Output): string | null {
+  const { dir, name, ext } = parse(first);
+  const path = join(dir, `${name}${index === 0 ? '' : `-${index + 1}`}${ext}`);
+  try {
+    writeText(path, encodePropertyReplay(run));
+    return path;
+  } catch (error) {
+    if (!isSynodError(error, 'VALUE_UNWRITABLE')) throw error;
+    output.remark(forTerminal(error.message, process.stderr));
+    return null;
+  }
+}
