@@ -1,5 +1,6 @@
 import { canonical, fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
+import { canReachActor } from '../code/reach.ts';
 import { parseFunction } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
@@ -12,7 +13,6 @@ import { descriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.
 import type { LazySubjectState } from '../world/world.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
-import { canReachActor } from './reach.ts';
 import type { AppState } from './state.ts';
 import { planStep } from './transition.ts';
 

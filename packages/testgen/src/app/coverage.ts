@@ -1,6 +1,6 @@
 import { activeStates, transitionRefs } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { actionTitle } from './actions.ts';
+import { actionTitle } from '../code/actions.ts';
 import type { MemberStep } from './state.ts';
 
 /** Collects what the steps of a search have reached and depended on. */

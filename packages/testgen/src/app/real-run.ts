@@ -11,7 +11,8 @@ import type { AnyActorRef, AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { MachineRun } from '../play/machine-adapter.ts';
 import { standInDoneEvent, standInFailEvent, standInNextEvent } from '../play/stand-in.ts';
 import { withActorPaths } from '../values/refs.ts';
-import { type AppMember, activeActorsOf, drawnFor, type MemberInput } from './member.ts';
+import { drawnFor } from '../world/model.ts';
+import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import type { AppTransition, MemberStep } from './state.ts';
 import { effectiveDelay } from './zone.ts';
 

@@ -69,8 +69,7 @@ function* gapsOf({ coverage, options, members, used }: App): Generator<string> {
     yield 'The app draws random numbers, and only one sequence was tried; give the number of sequences as "draws", or 1 if they only make ids.';
   if (coverage.isNondeterministic)
     yield 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.';
-  for (const name of new Set([...members.values()].flatMap(({ skippedSenders }) => [...skippedSenders])))
-    yield `The action "${name}" can send to an actor, but was not run because it may have other effects; send with sendTo, and pass only data to other functions.`;
+  yield* new Set([...members.values()].flatMap(({ gaps }) => gaps));
   for (const name of Object.keys(options.fakes ?? {}))
     if (!used.has(name)) yield `No run started a promise "${name}", which has a fake; check its name.`;
 }

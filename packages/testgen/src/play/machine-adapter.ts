@@ -55,7 +55,7 @@ export interface MachineAdapterOptions {
 }
 
 interface MachineRunOptions extends MachineAdapterOptions {
-  readonly wholeApp?: WholeAppOptions;
+  readonly wholeApp?: WholeAppOptions | undefined;
   readonly clock?: VirtualTimers;
 }
 

@@ -1,5 +1,5 @@
 import { activeStates, snapshotOf } from '@synod/statechart/internal';
-import { stimulusOf, withGuardVariants } from '../explore/stimuli.ts';
+import { stimuliFor, withGuardVariants } from '../explore/stimuli.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import { childEventTypesOf } from '../payloads/sent-events.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
@@ -21,26 +21,19 @@ export function stimulusChoices(
   world: SubjectState,
 ): readonly StimulusChoice[] {
   if (world.status !== 'active') return [];
-  const sends = subject
-    .accepts(world)
-    .filter((type) => isOutside(subject, payloads, type))
-    .map(
-      (type): StimulusChoice =>
-        () =>
-          payloads.events(type, world, VALUES).map((send) => ({ send })),
-    );
-  const others = subject.pending(world).map((pending): StimulusChoice => {
-    if (pending.kind === 'wait')
-      return () => (pending.ms > 1 ? [{ wait: pending.ms }, { wait: pending.ms - 1 }] : [{ wait: pending.ms }]);
-    const { kind, actor } = pending;
-    return () => payloads.values(kind, actor, world, VALUES).map((value) => stimulusOf(kind, actor.path, value));
-  });
-  const choices = [...sends, ...others].map((choice) => () => withGuardVariants(subject, world, choice()));
+  const types = subject.accepts(world).filter((type) => isOutside(subject, payloads, type));
+  const choices = [...types, ...subject.pending(world)].map(
+    (choice) => () =>
+      withGuardVariants(subject, world, stimuliFor(payloads, world, VALUES, choice).flatMap(withShorterWait)),
+  );
   if (!hasEventless(statesOf(world))) return choices;
   const unhandled = withGuardVariants(subject, world, unhandledEvents(subject, payloads, world));
   const effective = unhandled.filter((each) => !isIgnored(subject, world, each));
   return effective.length > 0 ? [...choices, () => effective] : choices;
 }
+
+const withShorterWait = (stimulus: Stimulus): readonly Stimulus[] =>
+  'wait' in stimulus && stimulus.wait > 1 ? [stimulus, { wait: stimulus.wait - 1 }] : [stimulus];
 
 /** An event that children send comes from outside only if it has cases. */
 const isOutside = (subject: TestSubject, payloads: Payloads, type: string) =>
@@ -52,7 +45,7 @@ const statesOf = (world: SubjectState) => activeStates(snapshotOf((world as Lazy
 export const unhandledEvents = (subject: TestSubject, payloads: Payloads, world: SubjectState): readonly Stimulus[] =>
   typesUnhandled(statesOf(world))
     .filter((type) => isOutside(subject, payloads, type))
-    .flatMap((type) => payloads.events(type, world, VALUES).map((send) => ({ send })));
+    .flatMap((type) => stimuliFor(payloads, world, VALUES, type));
 
 /** Whether an event leaves the state as it is, without an error. */
 export function isIgnored(subject: TestSubject, world: SubjectState, stimulus: Stimulus): boolean {

@@ -24,10 +24,11 @@ export const describeFailure = (failure: PropertyFailure): readonly string[] => 
 ];
 
 /** Explains why an exploration without failures is inconclusive. Returns undefined if it passed. */
-export function whyUnknown({ steps, unchecked, complete }: ExploreResult): string | undefined {
+export function whyUnknown({ steps, unchecked, complete, gaps }: ExploreResult): string | undefined {
   if (steps === 0 && !complete) return 'The runs were stopped before the first one had ended.';
   if (steps === 0) return 'No run took a step; check the events that the machine accepts, and the options.';
   if (unchecked.length === 0) return undefined;
+  if (gaps) return gaps.join('\n');
   const names = unchecked.map((name) => `"${name}"`).join(', ');
   return `No run satisfied or violated ${names}; take more or longer runs, or give cases that lead there.`;
 }

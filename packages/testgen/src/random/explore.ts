@@ -5,7 +5,7 @@ import { createPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { TestSubject } from '../steps/subject.ts';
-import { toTestSubject } from '../world/subject.ts';
+import { toAppSubject, toTestSubject } from '../world/subject.ts';
 import { createWalkGenerator } from './draw.ts';
 import type { ExploreControl, ExploreOptions, ExploreResult, PropertyFailure } from './explored.ts';
 import { PropertyWalkRunner } from './runs.ts';
@@ -26,7 +26,7 @@ export async function explore(
   control: ExploreControl = {},
 ): Promise<ExploreResult> {
   const { runs = 100, length = 50, seed = 1, path = '', errors = true } = options;
-  const subject = toTestSubject(machine);
+  const subject = options.adapter ? toTestSubject(machine) : toAppSubject(machine);
   const payloads = options.payloads ?? createPayloads(subject.machine, { seed, ...options.values });
   const { adapter, ...ofModel } = options;
   if (adapter) {

@@ -78,6 +78,8 @@ export interface ExploreResult {
    * `sometimes` properties.
    */
   readonly unchecked: readonly string[];
+  /** Why the runs may differ from real ones, with advice. If set, each property that is not violated is `unchecked`. */
+  readonly gaps?: readonly string[];
   /** The `sometimes` properties that held in no run. */
   readonly unseen: readonly string[];
   /** For each property, the number of runs that were cut off before deciding it. */

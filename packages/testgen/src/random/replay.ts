@@ -12,7 +12,7 @@ import { stimulusOfStep } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import type { TestStep } from '../steps/test-case.ts';
 import { decodeReplayValue, encodeReplayValue } from '../values/encode.ts';
-import { toTestSubject } from '../world/subject.ts';
+import { toAppSubject } from '../world/subject.ts';
 import type { ExploreOptions, PropertyFailure } from './explored.ts';
 import { XStateShadowRun } from './shadow-run.ts';
 import { replayStimuli } from './shrink.ts';
@@ -83,7 +83,7 @@ export function replayProperty(
   file: PropertyReplay,
   options: Pick<ExploreOptions, 'properties' | 'values'> = {},
 ): PropertyReplayed {
-  const subject = toTestSubject(machine);
+  const subject = toAppSubject(machine);
   const roundTrip = file.broken.kind === 'roundTrip';
   const walk = new PropertyWalk({
     subject,

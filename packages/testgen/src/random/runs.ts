@@ -2,6 +2,7 @@ import { describeError } from '@synod/protocol/internal';
 import type { PayloadSource } from '../payloads/create.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { TestStep } from '../steps/test-case.ts';
+import { modelOf } from '../world/subject.ts';
 import { runWalkCommands, type WalkCommands } from './draw.ts';
 import type { ExploreControl, ExploreOptions, ExploreResult } from './explored.ts';
 import { XStateShadowRun } from './shadow-run.ts';
@@ -74,13 +75,16 @@ export class PropertyWalkRunner {
     const properties = this.#settings.properties.filter(({ kind }) => kind === 'sometimes');
     const { notes: inferred = [] } = this.#settings.payloads as Partial<PayloadSource>;
     const notes = [...this.#refused, ...inferred];
+    const gaps = this.#settings.properties.length > 0 ? (modelOf(this.#settings.subject)?.gaps ?? []) : [];
+    const isJudged = (name: string) => gaps.length === 0 || this.broken.some(({ broken }) => broken.property === name);
     return {
       runs: this.#runs,
       steps: this.#steps,
       worlds: this.#worlds.size,
-      checked: [...this.#decided].sort(),
+      checked: [...this.#decided].filter(isJudged).sort(),
+      ...(gaps.length > 0 && { gaps }),
       unchecked: this.#settings.properties
-        .filter(({ kind, name }) => kind !== 'sometimes' && !this.#decided.has(name))
+        .filter(({ kind, name }) => kind !== 'sometimes' && !(this.#decided.has(name) && isJudged(name)))
         .map(({ name }) => name),
       unseen: properties.map(({ name }) => name).filter((name) => !this.#decided.has(name)),
       undecided: Object.fromEntries([...this.#undecided].sort(([a], [b]) => (a < b ? -1 : 1))),

@@ -5,6 +5,7 @@ import type { MachineViolation } from '../properties/property.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
 import { findValueDifference } from '../values/difference.ts';
+import { modelOf } from '../world/subject.ts';
 
 export interface ShadowRunOptions {
   /** Whether to check that XState reaches the same states as the random run. */
@@ -29,7 +30,7 @@ export class XStateShadowRun {
   constructor(subject: TestSubject, options: ShadowRunOptions) {
     this.#subject = subject;
     this.#options = options;
-    this.#run = new MachineRun(subject.machine, undefined, subject);
+    this.#run = new MachineRun(subject.machine, undefined, modelOf(subject) ?? subject);
   }
 
   start(input: unknown, world: SubjectState): MachineViolation | undefined {
@@ -69,7 +70,7 @@ export class XStateShadowRun {
     for (const { actor, id } of world.timers) lost.add(actor === '' ? id : `${actor}: ${id}`);
     const stored = persisted(this.#run);
     if ('property' in stored) return stored;
-    const twin = new MachineRun(this.#subject.machine, stored.snapshot, this.#subject);
+    const twin = new MachineRun(this.#subject.machine, stored.snapshot, modelOf(this.#subject) ?? this.#subject);
     twin.continue(this.#run);
     try {
       twin.start(undefined);

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical, isPlain } from '@synod/protocol/internal';
 import { memoizeWeak } from './memoize.ts';
 
 /** Returns a key that is equal for structurally equal values. It includes an error's own fields. */
@@ -8,6 +8,23 @@ export const structuralKey = (value: unknown): string =>
 const identityOfObject = memoizeWeak((value: object): string =>
   value instanceof Error ? `${canonical(value)}${canonical({ ...value })}` : canonical(value),
 );
+
+/** Like `structuralKey`, but includes the order of keys, Maps and Sets, and the fields of nested errors. */
+export const orderedKey = (value: unknown): string =>
+  typeof value === 'object' && value !== null ? orderedKeyOfObject(value) : canonical(value);
+
+const orderedKeyOfObject = memoizeWeak((value: object): string => {
+  let key = canonical(value);
+  const objects = new Set([value]);
+  for (const each of objects) {
+    const hasFields = isPlain(each) || each instanceof Error;
+    const entries = each instanceof Map || each instanceof Set ? each.entries() : hasFields ? Object.entries(each) : [];
+    for (const part of [...entries].flat())
+      if (typeof part === 'object' && part !== null) objects.add(part);
+      else key += `,${canonical(part)}`;
+  }
+  return key;
+});
 
 /** Removes duplicates by value, keeping the first of each. */
 export function distinctByValue<T>(values: readonly T[], keyOf: (value: T) => string = structuralKey): readonly T[] {

@@ -1,29 +1,20 @@
 import { type Chart, chartOf } from '@synod/protocol';
 import {
   type ActorTreeState,
-  createPureMachine,
   invocationsOf,
   isMachine,
-  machineAndDescendants,
   type PureStepInput,
-  type PureStepResult,
   snapshotOf,
 } from '@synod/protocol/internal';
 import { activeStates } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { withErrorClasses } from '../code/error-classes.ts';
-import { constantsComparedBy } from '../code/used.ts';
-import { mutationsAsAssigns } from '../in-place/as-assign.ts';
-import type { PendingStimulus, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { ActorPath, Stimulus } from '../steps/test-case.ts';
-import { deepCopy } from '../values/deep-copy.ts';
 import { splitGuardedInput, withGuards } from '../values/guarded-input.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { DeterminismCheck } from './determinism.ts';
-import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
-import { StateKeys } from './key.ts';
+import { MachineModel } from './model.ts';
 import { runningDescendants } from './observe.ts';
-import { type LazySubjectState, LazySubjectStep } from './world.ts';
+import type { LazySubjectState } from './world.ts';
 
 /**
  * Wraps an XState v5 machine as a pure transition system with virtual time. Child machines run normally, and stand-ins replace all other
@@ -34,50 +25,48 @@ export function createSubject(
   machine: AnyStateMachine,
   { hosted = false, machine: original = machine }: Partial<Pick<TestSubject, 'hosted' | 'machine'>> = {},
 ): TestSubject {
-  const open = createPureMachine(
-    machine,
-    hosted ? { hosted } : { prepare: (each) => withGuardStubs(mutationsAsAssigns(each)) },
-  );
-  // The states of a protocol are compared as in the protocol checker.
-  const keys = new StateKeys(hosted ? { byValue: true } : { constants: constantsComparedBy(original) });
-  const charts = chartsOf(machine);
-  const repeats = new DeterminismCheck(machine, keys);
+  return subjectOf(new MachineModel(machine, { hosted, original }));
+}
 
-  const run = (compute: (from?: LazySubjectState) => PureStepResult, before?: LazySubjectState): SubjectStep => {
-    before?.record();
-    const taken = new LazySubjectStep(compute(before), before, keys);
-    const other = before?.twin ?? before;
-    repeats.check(taken, before, () => new LazySubjectStep(compute(other), other, keys));
-    return taken;
-  };
+const models = new WeakMap<TestSubject, MachineModel>();
 
-  // Skip the copy for protocols: they never mutate messages, and some messages are large.
-  const own: typeof deepCopy = hosted ? (value) => value : (value) => withErrorClasses(original, deepCopy(value));
-  const step = (from: SubjectState, stimulus: Stimulus) =>
-    open.step((from as LazySubjectState).open, toPureStepInput(own(stimulus)));
+/** Returns undefined for a subject that the user has built or changed. */
+export const modelOf = (subject: TestSubject): MachineModel | undefined => models.get(subject);
 
+function subjectOf(model: MachineModel): TestSubject {
+  const inputOf = (stimulus: Stimulus) => ({ action: toPureStepInput(stimulus), guards: stimulus.guards });
   const variants: Pick<TestSubject, 'guardVariants' | 'inputVariants'> = {
     guardVariants: (world, stimulus) =>
-      guardResultsOf(() => step(world, stimulus)).map((guards) => (guards ? { ...stimulus, guards } : stimulus)),
+      model
+        .guardResults(world as LazySubjectState, inputOf(stimulus))
+        .map((guards) => (guards ? { ...stimulus, guards } : stimulus)),
     inputVariants: (input) =>
-      guardResultsOf(() => open.start(own(input))).map((guards) => (guards ? withGuards(guards, input) : input)),
+      model
+        .guardResults(undefined, { action: { kind: 'start', input } })
+        .map((guards) => (guards ? withGuards(guards, input) : input)),
   };
-  const hasStubs = !hosted && machineAndDescendants(machine).some((each) => withGuardStubs(each) !== each);
-
-  return {
-    machine,
-    hosted,
-    charts,
+  const subject: TestSubject = {
+    machine: model.machine,
+    hosted: model.hosted,
+    charts: chartsOf(model.machine),
     start: (given) => {
       const { input, guards } = splitGuardedInput(given);
-      return withGuardResults(guards, () => run(() => open.start(own(input))));
+      return model.take(undefined, { action: { kind: 'start', input }, guards });
     },
-    step: (world, stimulus) =>
-      withGuardResults(stimulus.guards, () => run((from) => step(from ?? world, stimulus), world as LazySubjectState)),
-    ...(hasStubs && variants),
+    step: (world, stimulus) => model.take(world as LazySubjectState, inputOf(stimulus)),
+    ...(model.hasGuardStubs && variants),
     pending,
     accepts,
   };
+  models.set(subject, model);
+  return subject;
+}
+
+/** Like `toTestSubject`, but the machine runs as in an app, which is what properties describe. */
+export function toAppSubject(given: AnyStateMachine | TestSubject): TestSubject {
+  const subject = toTestSubject(given);
+  const { machine, hosted } = subject;
+  return hosted || !modelOf(subject) ? subject : subjectOf(new MachineModel(machine, { appId: machine.id }));
 }
 
 /** Wraps a machine with `createSubject`, unless it is already wrapped. */

@@ -87,28 +87,28 @@ export class LazySubjectState implements SubjectState {
 /** The result of a step. If nothing changed, `world` is the same object as before. */
 export class LazySubjectStep implements SubjectStep {
   readonly world: LazySubjectState;
-  readonly #step: PureStepResult;
+  readonly result: PureStepResult;
   readonly #before: LazySubjectState | undefined;
   readonly #keys: StateKeys;
   #seen: Expectation | undefined;
 
   constructor(step: PureStepResult, before: LazySubjectState | undefined, keys: StateKeys) {
     this.world = before && step.world === before.open ? before : new LazySubjectState(step.world, keys);
-    this.#step = step;
+    this.result = step;
     this.#before = before;
     this.#keys = keys;
   }
 
   get transitions(): SubjectStep['transitions'] {
-    return this.#step.transitions;
+    return this.result.transitions;
   }
 
   get guards(): SubjectStep['guards'] {
-    return this.#step.guards;
+    return this.result.guards;
   }
 
   get seen(): Expectation {
-    this.#seen ??= observeStep(this.#step, this.#before?.open, this.#keys);
+    this.#seen ??= observeStep(this.result, this.#before?.open, this.#keys);
     return this.#seen;
   }
 

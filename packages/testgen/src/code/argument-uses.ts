@@ -1,6 +1,6 @@
 import type { AnyNode } from 'acorn';
-import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 
 /** The keys that lead from a function's list of arguments to a value. Undefined stands for a computed key. */
 export type ArgumentPath = readonly (string | undefined)[];

@@ -1,6 +1,6 @@
 import type { AnyNode } from 'acorn';
-import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 
 const HARMLESS_METHODS = new Set(
   'send get getSnapshot matches can has forEach map filter find includes at keys values entries'.split(' '),

@@ -1,0 +1,135 @@
+import {
+  createPureMachine,
+  machineAndDescendants,
+  type PureMachine,
+  type PureStepInput,
+  type PureStepResult,
+  type WholeAppOptions,
+} from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
+import { actionTitle, sendingOf } from '../code/actions.ts';
+import { withErrorClasses } from '../code/error-classes.ts';
+import { canReachActor } from '../code/reach.ts';
+import { constantsComparedBy, membersUsedBy } from '../code/used.ts';
+import { mutationsAsAssigns } from '../in-place/as-assign.ts';
+import type { GuardResults } from '../steps/test-case.ts';
+import { deepCopy } from '../values/deep-copy.ts';
+import { DeterminismCheck } from './determinism.ts';
+import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
+import { StateKeys } from './key.ts';
+import { type LazySubjectState, LazySubjectStep } from './world.ts';
+
+/** What happens to a machine in one step. */
+export interface ModelInput {
+  readonly action: PureStepInput | { readonly kind: 'start'; readonly input: unknown };
+  /** The time of the step. Default: the time of the state before it. */
+  readonly atMs?: number;
+  readonly guards?: GuardResults | undefined;
+  readonly draw?: number | undefined;
+}
+
+interface ModelOptions {
+  readonly hosted?: boolean;
+  /** For a changed copy of a machine: the original, whose source code names its constants and error classes. */
+  readonly original?: AnyStateMachine;
+  /** The id of the root actor in an app. With it, reducers and the custom actions that only send events are run. */
+  readonly appId?: string;
+  /** As for `StateKeys`. */
+  readonly reachesReplaced?: boolean;
+}
+
+/** Returns the count that seeds a step's random numbers. The sequences of different `draw`s never overlap. */
+export const drawnFor = (drawn: number, { draw = 0 }: ModelInput): number => drawn + draw * 1_000_003;
+
+/** A machine with its children as a pure function. Every command takes its steps through this class. */
+export class MachineModel<TInput extends ModelInput = ModelInput> {
+  readonly machine: AnyStateMachine;
+  readonly hosted: boolean;
+  readonly wholeApp: WholeAppOptions | undefined;
+  hasGuardStubs: boolean;
+  readonly #skippedSenders = new Set<string>();
+  readonly #original: AnyStateMachine;
+  readonly #pure: PureMachine;
+  readonly #keys: StateKeys;
+  readonly #repeats: DeterminismCheck;
+
+  constructor(machine: AnyStateMachine, options: ModelOptions) {
+    const { hosted = false, original = machine, appId, reachesReplaced = false } = options;
+    this.machine = machine;
+    this.hosted = hosted;
+    this.#original = original;
+    this.wholeApp = appId === undefined ? undefined : this.#appOptions(appId);
+    this.hasGuardStubs = !hosted && machineAndDescendants(machine).some((each) => withGuardStubs(each) !== each);
+    const prepare = (each: AnyStateMachine) => {
+      this.hasGuardStubs ||= withGuardStubs(each) !== each;
+      return withGuardStubs(mutationsAsAssigns(each));
+    };
+    this.#pure = createPureMachine(
+      machine,
+      hosted ? { hosted } : { prepare, ...(this.wholeApp && { wholeApp: this.wholeApp }) },
+    );
+    // The states of a protocol are compared as in the protocol checker.
+    this.#keys = new StateKeys(
+      hosted ? { byValue: true } : { constants: constantsComparedBy(original), reachesReplaced },
+    );
+    this.#repeats = new DeterminismCheck(machine, this.#keys);
+  }
+
+  #appOptions(id: string): WholeAppOptions {
+    return {
+      id,
+      keepsRemoved: membersUsedBy(this.machine).has('getSnapshot'),
+      runsAction: (action, args = []) => {
+        if (sendingOf(action) === 'only') return true;
+        if (sendingOf(action) === 'mixed' || canReachActor(action, args))
+          this.#skippedSenders.add(actionTitle(action.name));
+        return false;
+      },
+    };
+  }
+
+  /** Describes the custom actions that could have sent events in the steps so far. */
+  get gaps(): readonly string[] {
+    return [...this.#skippedSenders].map(
+      (name) =>
+        `The action "${name}" can send to an actor, but was not run because it may have other effects; send with sendTo, and pass only data to other functions.`,
+    );
+  }
+
+  /** @throws SynodError as `TestSubject.step`. */
+  take(before: LazySubjectState | undefined, input: TInput): LazySubjectStep {
+    const stepFrom = (from = before) => new LazySubjectStep(this.#compute(from, input), from, this.#keys);
+    return withGuardResults(input.guards, () => {
+      before?.record();
+      const taken = stepFrom(before);
+      this.#repeats.check(taken, before, () => stepFrom(before?.twin));
+      return taken;
+    });
+  }
+
+  /** Returns the possible results of the guards that the app provides later. */
+  guardResults(before: LazySubjectState | undefined, input: TInput): readonly (GuardResults | undefined)[] {
+    return before && !this.hasGuardStubs ? [undefined] : guardResultsOf(() => this.#compute(before, input));
+  }
+
+  /** Whether a step draws random numbers. A step that throws may have drawn some. */
+  draws(before: LazySubjectState, input: TInput): boolean {
+    try {
+      return withGuardResults(input.guards, () => this.#compute(before, input)).world.drawn > before.open.drawn;
+    } catch {
+      return true;
+    }
+  }
+
+  /** Copies an action for the machine. Protocols need no copy, because they never mutate messages. */
+  prepare({ action }: TInput): ModelInput['action'] {
+    return this.hosted ? action : withErrorClasses(this.#original, deepCopy(action));
+  }
+
+  #compute(before: LazySubjectState | undefined, input: TInput): PureStepResult {
+    const [action, now] = [this.prepare(input), input.atMs];
+    if (action.kind === 'start') return this.#pure.start(action.input, now);
+    const { open } = before as LazySubjectState;
+    return this.#pure.step(now === undefined ? open : { ...open, now, drawn: drawnFor(open.drawn, input) }, action);
+  }
+}
