@@ -1,6 +1,6 @@
 import { fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { createPayloads } from '../payloads/create.ts';
+import { createCheckPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import { withGuards } from '../values/guarded-input.ts';
 import { ValueInterner } from '../values/interner.ts';
@@ -137,7 +137,7 @@ export class App {
     };
     const member = new AppMember(
       machine,
-      createPayloads(machine, { seed: 1, ...cases }),
+      createCheckPayloads(machine, { seed: 1, ...cases }, !this.options.seeds),
       this.#outsideOf(machine),
       place,
     );

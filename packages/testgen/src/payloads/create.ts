@@ -1,39 +1,32 @@
 import { isObject, VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { errorOfClass, withErrorClasses } from '../code/error-classes.ts';
-import { errorClassesUsedBy, membersUsedBy } from '../code/used.ts';
+import { errorOfClass } from '../code/error-classes.ts';
+import { membersUsedBy } from '../code/used.ts';
 import type { ActorView, Payloads, PayloadVariants, SubjectState } from '../steps/subject.ts';
-import { deepCopy } from '../values/deep-copy.ts';
 import { distinctByValue } from '../values/identity.ts';
-import { ValueInterner } from '../values/interner.ts';
 import type { StubCalls } from '../values/returns.ts';
-import { PayloadCache } from './cache.ts';
-import { type EventEvaluators, eventEvaluatorsOf, rankPayloads } from './choose.ts';
-import { parentContextOf, tryInitialContext } from './contexts.ts';
-import { eventFromCase, toActorError, withoutType } from './events.ts';
+import { rankPayloads } from './choose.ts';
+import { parentContextOf } from './contexts.ts';
 import { limitPayloads } from './first.ts';
-import { inferEventModel, inferInputModel, type PayloadModel } from './infer/model.ts';
+import { inferInputModel } from './infer/model.ts';
 import { inferInputs } from './inputs.ts';
 import { contextLookup } from './lookup.ts';
 import { inferenceNotes } from './notes.ts';
 import {
-  ACTOR_RESULT_EVENTS,
   classifyValueSource,
   type MachineSchemas,
   type PayloadOptions,
   rejectUnknownPayloads,
-  type SuppliedValues,
   schemasOf,
 } from './options.ts';
 import { proposePayloads } from './propose.ts';
 import { eventTypesSentToParent } from './relay.ts';
-import { type PayloadSlot, withTypeSamples } from './slot.ts';
+import type { PayloadSlot } from './slot.ts';
+import { type ActorValueKind, PayloadSlots } from './slots.ts';
 import { payloadsFromType } from './types/values.ts';
 import { drawValues, type PayloadValidator, payloadsFromSchema, payloadValidatorOf, validateCases } from './values.ts';
 import { createPayloadVariants } from './variants.ts';
 import { WildcardExpander } from './wildcard.ts';
-
-type Kind = 'done' | 'fail' | 'relay' | 'next';
 
 /** Maximum proposed values per payload. The lower limit applies if they must be recomputed for each context. */
 const MAX_PROPOSALS = 240;
@@ -54,8 +47,17 @@ export interface PayloadSource extends Payloads {
  * `PAYLOAD_REFUSED`.
  */
 export function createPayloads(machine: AnyStateMachine, options: PayloadOptions = {}): PayloadSource {
+  return createCheckPayloads(machine, options, false);
+}
+
+/** Like `createPayloads`. With `isBounded`, only a few values are derived from earlier ones, so that a search can end. */
+export function createCheckPayloads(
+  machine: AnyStateMachine,
+  options: PayloadOptions,
+  isBounded: boolean,
+): PayloadSource {
   rejectUnknownPayloads(machine, options);
-  const source = atStart(() => new PayloadGenerator(machine, options));
+  const source = atStart(() => new PayloadGenerator(machine, options, isBounded));
   return {
     inputs: source.inputs,
     notes: source.notes,
@@ -77,22 +79,19 @@ class PayloadGenerator implements PayloadSource {
   readonly #options: PayloadOptions;
   readonly #schemas: MachineSchemas;
   readonly #seed: number;
-  /** The machine's initial context, used to infer the types of fields. */
-  readonly #context: unknown;
-  readonly #places = new Map<string, PayloadSlot>();
-  readonly #contexts = new ValueInterner();
+  readonly #slots: PayloadSlots;
   readonly #wildcards: WildcardExpander;
 
-  constructor(machine: AnyStateMachine, options: PayloadOptions) {
+  constructor(machine: AnyStateMachine, options: PayloadOptions, isBounded: boolean) {
     this.#machine = machine;
     this.#options = options;
     this.#schemas = schemasOf(machine, options.schemas);
     this.#seed = options.seed ?? 0;
     this.#wildcards = new WildcardExpander(machine, options);
     this.inputs = this.#inputs();
-    this.#context = deepCopy(tryInitialContext(machine, this.inputs[0]));
+    this.#slots = new PayloadSlots(machine, options, this.inputs[0], isBounded);
     // Report invalid cases and schemas before anything runs.
-    for (const type of Object.keys({ ...options.events, ...this.#schemas.events })) this.#event(type);
+    for (const type of Object.keys({ ...options.events, ...this.#schemas.events })) this.#slots.event(type);
     this.notes = inferenceNotes(machine, options, this.#schemas);
   }
 
@@ -105,25 +104,12 @@ class PayloadGenerator implements PayloadSource {
   }
 
   #eventsOf(type: string, context: unknown, limit: number): readonly EventObject[] {
-    return this.#values(this.#event(type), context, limit) as readonly EventObject[];
+    return this.#values(this.#slots.event(type), context, limit) as readonly EventObject[];
   }
 
-  values(kind: Kind, actor: ActorView, world: SubjectState, limit: number): readonly unknown[] {
-    const key = `${kind} ${actor.path}`;
-    const known = this.#places.get(key);
-    if (known) return this.#values(known, parentContextOf(actor, world), limit);
-    const id = actor.path.split('/').at(-1) ?? actor.path;
-    const names = [actor.path, id, actor.src];
-    const { actors = {} } = this.#options;
-    const source = names.map((name) => actors[name]?.[kind]).find((each) => each !== undefined);
-    const schema = names.map((name) => this.#schemas.actors?.[name]?.[kind]).find((each) => each !== undefined);
-    const what = `${{ done: 'the output', fail: 'the error', relay: 'events', next: 'values' }[kind]} of actor "${id}"`;
-    if (kind === 'relay' && source === undefined && schema === undefined) return this.#relayed(actor, world, limit);
-    const given = classifyValueSource(source, schema, what);
-    const types = names.map((name) => this.#options.types?.actors.get(name)).find((each) => each !== undefined);
-    const place = withTypeSamples(this.#machine, this.#actor(kind, id, given, what), types?.[kind as 'done' | 'next']);
-    this.#places.set(key, place);
-    return this.#values(place, parentContextOf(actor, world), limit);
+  values(kind: ActorValueKind, actor: ActorView, world: SubjectState, limit: number): readonly unknown[] {
+    const place = this.#slots.actor(kind, actor);
+    return place ? this.#values(place, parentContextOf(actor, world), limit) : this.#relayed(actor, world, limit);
   }
 
   states(actor: ActorView, world: SubjectState, limit: number): readonly unknown[] {
@@ -136,81 +122,12 @@ class PayloadGenerator implements PayloadSource {
     return createPayloadVariants(
       this.#machine,
       inputs ? undefined : types?.input,
-      (key) => this.#places.get(key)?.typed?.shape,
+      (key) => this.#slots.known(key)?.typed?.shape,
       {
         calls,
         texts,
       },
     );
-  }
-
-  #event(type: string): PayloadSlot {
-    const known = this.#places.get(type);
-    if (known) return known;
-    const what = `event "${type}"`;
-    const given = classifyValueSource(this.#options.events?.[type], this.#schemas.events?.[type], what);
-    const validate = payloadValidatorOf(given.schema, what);
-    // A schema may describe the event with or without its `type`.
-    const validateEvent: PayloadValidator | undefined =
-      validate && ((event) => (validate(event) === undefined ? undefined : validate(withoutType(event))));
-    const place: PayloadSlot = {
-      ...this.#given(given, validateEvent, what, (value) => eventFromCase(type, value, what)),
-      model: inferEventModel(this.#machine, type, [], this.#context),
-      evaluators: eventEvaluatorsOf(this.#machine, type),
-      isEvent: true,
-      eventOf: errorClassesUsedBy(this.#machine).size === 0 ? same : (event) => withErrorClasses(this.#machine, event),
-    };
-    const whole = withTypeSamples(this.#machine, place, this.#options.types?.events.get(type));
-    this.#places.set(type, whole);
-    return whole;
-  }
-
-  #actor(kind: Kind, id: string, given: SuppliedValues, what: string): PayloadSlot {
-    const validate = payloadValidatorOf(given.schema, what);
-    if (kind === 'relay')
-      return {
-        ...this.#given(given, validate, what, same),
-        model: EMPTY,
-        evaluators: NO_EVALUATORS,
-        isEvent: true,
-        eventOf: same,
-      };
-    const { event, at } = ACTOR_RESULT_EVENTS[kind];
-    const type = `${event}${id}`;
-    const inferred = !given.cases && !given.schema && !given.arbitrary;
-    return {
-      ...this.#given(given, validate, what, kind === 'fail' && inferred ? toActorError : same),
-      model: inferEventModel(this.#machine, type, at, this.#context),
-      evaluators: eventEvaluatorsOf(this.#machine, type),
-      ...(kind === 'fail' && { errorClasses: [...errorClassesUsedBy(this.#machine).keys()] }),
-      isEvent: false,
-      eventOf: (value) => ({
-        type,
-        ...(at.reduceRight<unknown>(
-          (inner, key) => ({ [key]: inner }),
-          withErrorClasses(this.#machine, value),
-        ) as object),
-      }),
-    };
-  }
-
-  #given(
-    given: SuppliedValues,
-    validate: PayloadValidator | undefined,
-    what: string,
-    shape: (value: unknown) => unknown,
-  ) {
-    const { cases, schema, arbitrary } = given;
-    return {
-      what,
-      shape,
-      cached: new PayloadCache(this.#contexts),
-      ...(cases && { cases: validateCases(cases.map(shape), validate, what) }),
-      ...((schema || arbitrary) && {
-        drawn: drawValues(given, this.#seed, validate && ((value) => validate(shape(value)))).map(shape),
-      }),
-      ...(validate && { validate }),
-    };
   }
 
   #values(place: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
@@ -276,8 +193,3 @@ class PayloadGenerator implements PayloadSource {
     return inferInputs(this.#machine, this.#options.types?.input, { seed: this.#seed, most: MAX_PROPOSALS });
   }
 }
-
-const same = (value: unknown): unknown => value;
-
-const NO_EVALUATORS: EventEvaluators = { guards: [], assigns: [], later: [] };
-const EMPTY: PayloadModel = { fields: [], ways: [], usesContext: false, names: false };

@@ -32,6 +32,8 @@ import { analyseFunction } from './walk.ts';
 export interface PayloadModel {
   readonly fields: readonly (Pick<FieldFacts, 'path' | 'kinds'> & Partial<Pick<FieldFacts, 'shown'>>)[];
   readonly ways: readonly ConditionSolutions[];
+  /** The paths of the fields that are assigned to the context. */
+  readonly stored: readonly (readonly string[])[];
   /** Whether the values to try may depend on the context. */
   readonly usesContext: boolean;
   /** Whether one field holds the name of another, as in form events. Such payloads need more values. */
@@ -70,7 +72,7 @@ const isWhole = ({ from, to }: DataFlow): boolean => from.root === 'event' && fr
 /** Infers the fields and constraints of a machine's input from its context factory. */
 export function inferInputModel(machine: AnyStateMachine): PayloadModel {
   const factory = contextFactoryOf(machine);
-  if (!factory) return { fields: [], ways: [], usesContext: false, names: false };
+  if (!factory) return { fields: [], ways: [], stored: [], usesContext: false, names: false };
   const syntax = parseFunction(factory);
   const own = syntax ? analyseFunction(syntax, [ARGUMENTS_TERM], [], closureBindings(factory)) : new SourceFacts();
   for (const { path, kinds } of recordReads((input) => factory({ input })).values())
@@ -133,6 +135,10 @@ const contextFacts = memoizeWeak((machine: AnyStateMachine): SourceFacts => {
   for (const each of functionsOf(machine)) facts.add(read(each, undefined));
   return facts;
 });
+
+/** Returns the names of the context fields to which a machine and its children assign payloads. `*` stands for any. */
+export const fieldsWithPayloads = (machine: AnyStateMachine): ReadonlySet<string> =>
+  new Set(machineAndDescendants(machine).flatMap((each) => contextFacts(each).flows.map(({ to }) => to[0] ?? '*')));
 
 /** Propagates constraints on context fields back to the event or input fields that are assigned to them. */
 function propagateConstraints(own: SourceFacts, all: SourceFacts, root: FieldRoot, context: unknown): SourceFacts {
@@ -219,7 +225,10 @@ function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): Pa
   });
   const usesContext = facts.fields.some((field) => field.root === 'context');
   const names = facts.flows.some(({ key }) => key !== undefined);
-  return { fields: [...fields.values()], ways, usesContext, names };
+  const stored = facts.flows
+    .flatMap(({ from, key }) => (key ? [from, key] : [from]))
+    .map(({ path }) => path.slice(at.length));
+  return { fields: [...fields.values()], ways, stored, usesContext, names };
 }
 
 /** The event itself and its `type` are not payload fields. */

@@ -1,0 +1,54 @@
+import type { AnyStateMachine } from 'xstate';
+import type { ContextLookup } from '../code/lens.ts';
+import { encodeFieldPath } from '../code/term.ts';
+import { structuralKey } from '../values/identity.ts';
+import { USE_DEFAULT_VALUE } from './infer/candidate.ts';
+import type { FieldConstraint } from './infer/constraints.ts';
+import { pathStartsWith } from './infer/facts.ts';
+import { fieldsWithPayloads, type PayloadModel } from './infer/model.ts';
+import { collectionKeys, collectionValues } from './lookup.ts';
+
+/** The most values of one field that are derived from earlier payloads. */
+const MAX_DERIVED = 4;
+
+/**
+ * Limits the values that a model derives from stored payloads. For `event.id !== context.id`, it would otherwise derive a new id from each
+ * stored one. Values that the context already holds do not count.
+ */
+export function withFiniteValues(model: PayloadModel, machine: AnyStateMachine): PayloadModel {
+  const fields = fieldsWithPayloads(machine);
+  const pools = new Map<string, Map<string, unknown>>();
+  const limit = (constraint: FieldConstraint): FieldConstraint => {
+    const { path } = constraint;
+    if (!model.stored.some((each) => pathStartsWith(path, each) || pathStartsWith(each, path))) return constraint;
+    const pool = pools.get(encodeFieldPath(path)) ?? new Map<string, unknown>();
+    pools.set(encodeFieldPath(path), pool);
+    return { ...constraint, draw: (look) => drawFromPool(constraint, look, fields, pool) };
+  };
+  return { ...model, ways: model.ways.map((solutions) => solutions.map((solution) => solution.map(limit))) };
+}
+
+/** Draws the values of a constraint. A derived value joins the pool. If the pool is full, its members replace the value. */
+function drawFromPool(
+  { draw }: FieldConstraint,
+  look: ContextLookup,
+  fields: ReadonlySet<string>,
+  pool: Map<string, unknown>,
+): readonly unknown[] {
+  const held: unknown[] = [];
+  const values = draw((path) => {
+    const found = look(path);
+    if (fields.has('*') || fields.has(path[0] ?? '*')) held.push(...found.flatMap(withMembers));
+    return found;
+  });
+  if (held.length === 0) return values;
+  return values.flatMap((value) => {
+    if (value === USE_DEFAULT_VALUE || held.includes(value)) return [value];
+    const key = structuralKey(value);
+    if (pool.size < MAX_DERIVED) pool.set(key, value);
+    return pool.has(key) ? [value] : [...pool.values()];
+  });
+}
+
+const withMembers = (value: unknown): readonly unknown[] =>
+  typeof value === 'object' && value !== null ? [value, ...collectionKeys(value), ...collectionValues(value)] : [value];
