@@ -37,16 +37,6 @@ export const KNOWN_MISSES: readonly (readonly [tool: keyof typeof TOOLS, title: 
     },
   ],
   [
-    'property',
-    'sees an event that a custom action sends',
-    {
-      ...NEVER_S1,
-      features: ['helper'],
-      root: { ASK: [{ action: 'helper', target: '.s0' }], PONG: [{ target: '.s1' }] },
-      rules: [{ ...RULE, kind: 'step' }],
-    },
-  ],
-  [
     'check',
     'reports no violation that a skipped action would prevent',
     {
@@ -59,8 +49,8 @@ export const KNOWN_MISSES: readonly (readonly [tool: keyof typeof TOOLS, title: 
 ];
 
 /** Whether a random machine has an ingredient of `KNOWN_MISSES`. `sim` shares the state key of `check`. */
-export const isKnownMiss = (tool: string, { data, features }: Plan): boolean =>
-  tool === 'property' ? features.includes('helper') : data === 'function from a factory';
+export const isKnownMiss = (tool: string, { data }: Plan): boolean =>
+  tool !== 'property' && data === 'function from a factory';
 
 export const isKnownFalseAlarm = (fault: string, { features }: Plan): boolean =>
   fault.startsWith('false alarm') && features.includes('helper');
