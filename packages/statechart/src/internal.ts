@@ -37,6 +37,7 @@ export { type LiveActorReason, liveActorReasonOf, mayNeedActor } from './live/ne
 export type { StoredActor, StoredTimer } from './live/stored-actor.ts';
 export type { Address, Message } from './message.ts';
 export { guardConditions, guardNamesOf } from './open/conditions.ts';
+export type { Decision, DecisionCall } from './open/decisions.ts';
 export {
   assignmentOf,
   contextFactoryOf,

@@ -1,6 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { guardName, type TransitionRef, transitionRefs } from '../chart.ts';
 import { guardOperatorOf } from '../operator-of.ts';
+import type { Decision, DecisionCall } from './decisions.ts';
 import { MissingImplementation } from './missing.ts';
 import { InternedOutcomes } from './outcomes.ts';
 
@@ -11,6 +12,8 @@ export interface GuardListener {
   threw(transition: TransitionRef, condition: string, error: unknown): void;
   /** Receives each call of a user's function, before it is made. It may return a function to call instead. */
   calling?(call: GuardCall): Condition | undefined;
+  /** Receives each evaluation of a whole guard. */
+  decided?(call: DecisionCall): void;
 }
 
 /** A call of the function that implements a guard or one of its conditions. */
@@ -68,7 +71,12 @@ function wrapGuards(machine: AnyStateMachine, listener: GuardListener): WrappedG
       const { guard: own } = definition;
       if (own === undefined || own === null) continue;
       const transition = refOf(definition);
-      all.push({ definition, transition, own, wrapper: recorded(own, transition, listener) });
+      all.push({
+        definition,
+        transition,
+        own,
+        wrapper: recorded({ machine, place: transition, guard: own }, listener),
+      });
     }
     for (const child of Object.values(node.states)) visit(child);
   };
@@ -141,7 +149,8 @@ export class GuardTap {
 }
 
 /** Wraps a guard in the form of a built-in one, because only those receive the snapshot that `stateIn` needs. */
-function recorded(guard: unknown, transition: TransitionRef, listener: GuardListener): BuiltIn {
+function recorded(decision: Decision, listener: GuardListener): BuiltIn {
+  const { guard, place: transition } = decision;
   const outcomes = new InternedOutcomes(transition, '');
   let evaluate: Evaluate | undefined;
   let implementations: unknown;
@@ -154,6 +163,7 @@ function recorded(guard: unknown, transition: TransitionRef, listener: GuardList
       evaluate ??= new ConditionCompiler(snapshot.machine, transition, listener).of(guard, undefined, '', '');
       const outcome = Boolean(evaluate(snapshot, args));
       listener.asked(outcomes, outcome);
+      listener.decided?.({ decision, args, snapshot, outcome });
       return outcome;
     } catch (error) {
       listener.threw(transition, nameOf(guard), error);

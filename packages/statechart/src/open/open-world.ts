@@ -1,6 +1,7 @@
 import type { AnyActorLogic, AnyActorRef, AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { parentOf } from '../actor.ts';
 import type { TransitionRef } from '../chart.ts';
+import type { DecisionCall } from './decisions.ts';
 import type { LogicKind } from './logic.ts';
 
 /** An XState reference to the root machine or a descendant. XState never starts it. */
@@ -106,6 +107,8 @@ export interface WholeAppOptions {
   readonly id: string;
   /** Whether a removed actor's reference keeps its last snapshot, as in XState. */
   readonly keepsRemoved: boolean;
+  /** Receives each evaluation of a decision. It may run the decision's code again: events that are sent meanwhile are discarded. */
+  onDecision?(call: DecisionCall): void;
   /** Whether to run the custom action with this implementation and these arguments. */
   runsAction(implementation: (...args: never[]) => unknown, args?: readonly unknown[]): boolean;
 }

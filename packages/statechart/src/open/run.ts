@@ -133,6 +133,7 @@ export class StepExecution implements ActionHost {
   }
 
   relay(target: PureActorRef, event: EventObject): void {
+    if (this.#shared.isMuted) return;
     const other: unknown = target;
     if (other instanceof ParentStandIn) return other.send(event);
     if (other instanceof ActorStandIn) return this.#record.told({ path: other.id, event });

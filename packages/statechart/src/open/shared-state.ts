@@ -11,6 +11,8 @@ export interface SharedStepState<TStep> extends ErrorLocation {
   /** The step that is being taken. */
   readonly current: TStep;
   readonly hosted: boolean;
+  /** Whether sent events are discarded. */
+  readonly isMuted: boolean;
   readonly wholeApp: WholeAppOptions | undefined;
   instrumented(machine: AnyStateMachine): InstrumentedMachine;
   scopeOf(ref: PureActorRef): AnyActorScope;

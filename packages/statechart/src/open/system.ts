@@ -2,6 +2,7 @@ import type { AnyActorLogic, AnyActorScope, AnyStateMachine, EventObject, Snapsh
 import { transitionRefs } from '../chart.ts';
 import { isSynodError, SynodError } from '../errors.ts';
 import { transitionsOf } from '../inspection.ts';
+import { type DecisionCall, reportEnqueueCalls } from './decisions.ts';
 import type { ThrownGuardError } from './failures.ts';
 import { recordGuards } from './guards.ts';
 import type { InstrumentedMachine, MachineCompiler, PrepareMachine, StepLogic } from './instrumented.ts';
@@ -28,6 +29,7 @@ export class PureActorSystem implements SharedStepState<StepExecution> {
   run: StepExecution | undefined;
   guard: ThrownGuardError | undefined;
   place: ChartLocation | undefined;
+  isMuted = false;
   #tracksLocations = false;
   readonly #machines = new Map<AnyStateMachine, InstrumentedMachine>();
   readonly #scopes = new WeakMap<PureActorRef, AnyActorScope>();
@@ -88,7 +90,10 @@ export class PureActorSystem implements SharedStepState<StepExecution> {
     const known = this.#machines.get(machine);
     if (known) return known;
     const copy = this.#prepare(machine).provide({});
+    const decided = this.wholeApp?.onDecision && ((call: DecisionCall) => this.#report(call));
+    if (decided) reportEnqueueCalls(copy, decided);
     recordGuards(copy, {
+      ...(decided && { decided }),
       asked: (outcomes, outcome) => this.current.asked(outcomes, outcome),
       threw: (transition, condition, error) => {
         this.guard ??= { transition, condition, error };
@@ -104,6 +109,16 @@ export class PureActorSystem implements SharedStepState<StepExecution> {
     };
     this.#machines.set(machine, made);
     return made;
+  }
+
+  #report(call: DecisionCall): void {
+    if (this.isMuted) return;
+    this.isMuted = true;
+    try {
+      this.wholeApp?.onDecision?.(call);
+    } finally {
+      this.isMuted = false;
+    }
   }
 
   #logicOf(copy: AnyStateMachine): StepLogic {
