@@ -1,7 +1,6 @@
-import { setImmediate } from 'node:timers/promises';
 import { SynodError } from '@synod/protocol';
-import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine, ContextFrom } from 'xstate';
+import { runPaced } from '../explore/pace.ts';
 import { App } from './app.ts';
 import { counted, describeAppCoverage, describeAppFailure } from './describe.ts';
 import { Lookahead } from './lookahead.ts';
@@ -15,7 +14,6 @@ import { startApp } from './transition.ts';
 
 /** Once there is a violation, the search for others ends at this many states, or after this time. */
 const AFTER_VIOLATION = { states: 10_000, seconds: 3 };
-const YIELD_INTERVAL_MS = 50;
 
 /**
  * Searches all orders of a machine's outside events, promises, callbacks and timers, and returns what it found.
@@ -61,15 +59,10 @@ export async function checkMachine<TMachine extends AnyStateMachine, TShared>(
 /** Calls `work` until it returns false, and yields to the event loop in between. */
 async function repeat(app: App, outcome: SearchOutcome, work: () => boolean): Promise<void> {
   const { signal, first, onProgress } = app.options;
-  const slice = (end: number): boolean => {
-    while (!app.isStale && !signal?.aborted && !(first && outcome.suspects.size > 0) && work())
-      if (performance.now() > end) return true;
-    return false;
-  };
-  while (withPatchedGlobals(() => slice(performance.now() + YIELD_INTERVAL_MS))) {
-    onProgress?.(outcome.states);
-    await setImmediate();
+  function* units() {
+    while (!app.isStale && !signal?.aborted && !(first && outcome.suspects.size > 0) && work()) yield outcome.states;
   }
+  await runPaced(units(), onProgress);
 }
 
 async function takeAllRuns(app: App, seconds: () => number): Promise<SearchOutcome> {

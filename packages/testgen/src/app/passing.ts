@@ -1,6 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { walk } from '../explore/walk.ts';
 import { type AppStep, causeOf, withoutTime } from '../steps/app-step.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { App } from './app.ts';
@@ -85,14 +86,13 @@ function pendingSteps(app: App, state: AppState): readonly AppStep[] {
 
 /** Lets pending work finish, so that a run does not pass merely because it ends early. */
 function finishPending(app: App, begun: TakenRun): TakenRun {
-  const run = [...begun];
-  const extend = (step: AppStep) => {
-    const taken = tryAppStep(app, lastOf(run).state, step);
-    return typeof taken === 'object' && run.push(taken);
-  };
-  for (let count = 0; count < MAX_FINISHING_STEPS; count++)
-    if (lastOf(run).isFatal || !pendingSteps(app, lastOf(run).state).some(extend)) break;
-  return run;
+  function* movesAfter({ state, isFatal }: AppTransition) {
+    for (const step of isFatal ? [] : pendingSteps(app, state)) {
+      const taken = tryAppStep(app, state, step);
+      if (typeof taken === 'object') yield taken;
+    }
+  }
+  return [...begun, ...walk(lastOf(begun), MAX_FINISHING_STEPS, movesAfter)];
 }
 
 function passes(app: App, run: TakenRun, { property }: AppFailure): boolean {

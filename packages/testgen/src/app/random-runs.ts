@@ -1,6 +1,7 @@
 import { streamOf } from '@synod/protocol';
 import type { RandomStream } from '@synod/protocol/internal';
 import { minimiseSteps } from '../explore/minimise.ts';
+import { walk } from '../explore/walk.ts';
 import { type AppStep, causeOf, isEventStep } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
@@ -8,7 +9,7 @@ import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { goalsOf } from './goals.ts';
 import { Lookahead, searchOn } from './lookahead.ts';
 import { type Suspect, tryAppStep, violatingIgnoredEvents, violationKey } from './search.ts';
-import type { AppState, AppTransition } from './state.ts';
+import type { AppTransition } from './state.ts';
 import { startApp } from './transition.ts';
 
 export const DEFAULT_RUN_LENGTH = 100;
@@ -49,11 +50,11 @@ export class RandomAppRuns {
     const priorities = new Map<string, number>();
     const input = random.pick(app.inputs.get(app.main) ?? []);
     const run = [startApp(app, input)];
-    while (run.length <= maxDepth && !lastOf(run).isFatal) {
-      const [name, taken] = this.#choose(lastOf(run).state, priorities, random) ?? [];
-      if (name === undefined || !taken?.step) break;
+    const start = { name: '', taken: lastOf(run) };
+    for (const { name, taken } of walk(start, maxDepth, (last) => this.#moves(last.taken, priorities, random))) {
+      const step = taken.step as AppStep;
       // Events and repeating timers never run out, so a fixed priority would starve everything else.
-      if (isEventStep(taken.step) || 'fire' in taken.step) priorities.delete(name);
+      if (isEventStep(step) || 'fire' in step) priorities.delete(name);
       else if (changes.includes(run.length)) priorities.set(name, random.next() / maxDepth);
       run.push(taken);
     }
@@ -95,7 +96,8 @@ export class RandomAppRuns {
     }
   }
 
-  #choose(state: AppState, priorities: Map<string, number>, random: RandomStream): [string, AppTransition] | undefined {
+  *#moves({ state, isFatal }: AppTransition, priorities: Map<string, number>, random: RandomStream) {
+    if (isFatal) return;
     const choices = [...appChoices(this.#app, state)];
     for (const [name, [step]] of choices)
       if (!priorities.has(name) || (step && ('send' in step || 'crash' in step))) priorities.set(name, random.next());
@@ -109,10 +111,9 @@ export class RandomAppRuns {
       if (random.chance(0.7)) shuffled.sort((a, b) => Number('fail' in a) - Number('fail' in b));
       for (const step of shuffled) {
         const taken = tryAppStep(this.#app, state, step);
-        if (typeof taken === 'object') return [name, taken];
+        if (typeof taken === 'object') yield { name, taken };
       }
     }
-    return undefined;
   }
 
   #suspectIn(run: TakenRun, key: string): Suspect | undefined {

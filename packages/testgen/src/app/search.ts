@@ -1,6 +1,7 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { VirtualEnvironment } from '@synod/statechart/internal';
+import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { type AppStep, causeOf, isEventStep, type StepCause } from '../steps/app-step.ts';
 import type { App } from './app.ts';
@@ -19,9 +20,7 @@ export interface Suspect {
   readonly seed?: number | undefined;
 }
 
-interface SearchNode {
-  readonly parent: SearchNode | undefined;
-  readonly step: AppStep | undefined;
+interface SearchNode extends RunNode<AppStep> {
   readonly depth: number;
   readonly input: unknown;
   /** The state is dropped once the node is expanded. */
@@ -88,9 +87,8 @@ export class AppSearch {
   readonly suspects = new Map<string, Suspect>();
   readonly #app: App;
   readonly #causes: readonly StepCause[] | undefined;
-  readonly #known = new Map<string, SearchNode>();
-  readonly #nodes: SearchNode[] = [];
-  #expanded = 0;
+  readonly #search = new StateSearch<SearchNode>();
+  readonly #goals: OpenGoal[] = [];
 
   /** With `causes`, the search takes only steps that have one of them. */
   constructor(app: App, starts: readonly AppTransition[], causes?: readonly StepCause[]) {
@@ -100,17 +98,17 @@ export class AppSearch {
   }
 
   get states(): number {
-    return this.#nodes.length;
+    return this.#search.known.size;
   }
 
   /** All runs with this many steps are covered. Undefined once the search is complete. */
   get depth(): number | undefined {
-    return this.#nodes[this.#expanded]?.depth;
+    return this.#search.queue.first?.depth;
   }
 
   /** Takes all steps from the next state. */
   expand(): void {
-    const node = this.#nodes[this.#expanded++] as SearchNode;
+    const node = this.#search.queue.pop() as SearchNode;
     const state = node.state as AppState;
     node.state = undefined;
     for (const steps of appChoices(this.#app, state).values()) for (const step of steps) this.#take(node, state, step);
@@ -144,20 +142,17 @@ export class AppSearch {
       if (!this.suspects.has(violationKey(violation)))
         this.suspects.set(violationKey(violation), { violation, input: state.input, steps: stepsTo(node) });
     if (isFatal) return undefined;
-    const key = this.#app.keyOf(state);
-    const known = this.#known.get(key);
-    if (known) return known;
+    const known = this.#search.reach(this.#app.keyOf(state), node);
+    if (known !== node) return known;
     for (const goal of goalsOf(this.#app, state)) goals.push({ goal, node, next: [], earlier: [], hasExit: false });
-    this.#known.set(key, node);
-    this.#nodes.push(node);
+    this.#goals.push(...goals);
     return node;
   }
 
   /** After a complete search, calls `decide` for each doubtful state without a known way to its goal. Yields before each call. */
   *settleDoubts(decide: (state: AppState, goal: Goal, steps: () => AppStep[]) => boolean): Generator<void> {
-    const all = this.#nodes.flatMap(({ goals }) => goals);
-    const settled = withEarlier(all.filter(({ hasExit }) => hasExit));
-    for (const open of all) {
+    const settled = withEarlier(this.#goals.filter(({ hasExit }) => hasExit));
+    for (const open of this.#goals) {
       if (!open.doubtful || settled.has(open)) continue;
       yield;
       if (decide(open.doubtful, open.goal, () => stepsTo(open.node))) withEarlier([open], settled);
@@ -166,9 +161,8 @@ export class AppSearch {
 
   /** Adds a suspect for each goal that some state can no longer achieve. A state that is not expanded yet may achieve any. */
   findStuck(): void {
-    const all = this.#nodes.flatMap(({ goals }) => goals);
-    const hopeful = withEarlier(all.filter(({ hasExit, doubtful, node }) => hasExit || doubtful || node.state));
-    const stuck = all.filter((open) => !hopeful.has(open));
+    const hopeful = withEarlier(this.#goals.filter(({ hasExit, doubtful, node }) => hasExit || doubtful || node.state));
+    const stuck = this.#goals.filter((open) => !hopeful.has(open));
     // A dead end shows best what went wrong. Otherwise the run goes on until it repeats a state.
     for (const open of [...stuck.filter(({ next }) => next.length === 0), ...stuck]) {
       const { violation } = open.goal;
@@ -195,10 +189,4 @@ function withEarlier(goals: readonly OpenGoal[], all = new Set<OpenGoal>()): Set
     for (const each of open.earlier) if (!all.has(each)) added.add(each);
   }
   return all;
-}
-
-function stepsTo(last: SearchNode): AppStep[] {
-  const steps: AppStep[] = [];
-  for (let node: SearchNode | undefined = last; node?.step; node = node.parent) steps.push(node.step);
-  return steps.reverse();
 }

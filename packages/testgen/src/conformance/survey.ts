@@ -1,6 +1,7 @@
+import { StateSearch, stepsTo } from '../explore/search.ts';
 import { possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
 import type { SearchBounds } from '../search/bounds.ts';
-import { type SearchPath, searchPathSteps } from '../search/run.ts';
+import type { SearchNode } from '../search/run.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
@@ -41,15 +42,15 @@ export class ModelSurvey {
   readonly cases = new Map<string, ModelPath>();
   /** Runs that end with a slightly changed payload of an accepted event, or near the end of a computed delay. */
   readonly nearValues: ModelPath[] = [];
+  readonly #search = new StateSearch<ModelPath>();
   /** The shortest run found to each state, by its key. */
-  readonly states = new Map<string, ModelPath>();
+  readonly states = this.#search.known;
   dependencies: readonly StepDependency[] = [];
   longestDelayMs = 0;
   readonly #payloads: Payloads;
   readonly #bounds: SearchBounds;
   readonly #accepted = new Map<string, Map<string, Stimulus>>();
-  /** The keys of the states to expand. The index is the number of earlier states that the same behaviour led to. */
-  readonly #queues: string[][] = [];
+  /** How many states each behaviour has led to. The first states of all behaviours are expanded first. */
   readonly #arrivals = new Map<string, number>();
   /** The next state value, by state value and label. */
   readonly #targets = new Map<string, Map<string, string>>();
@@ -68,15 +69,12 @@ export class ModelSurvey {
   }
 
   /** Explores from the initial states and from the runs of a coverage search. Yields after each unit of work. */
-  *explore(known: Iterable<SearchPath>): Generator<void> {
+  *explore(known: Iterable<SearchNode>): Generator<void> {
     for (const start of this.starts) this.#reach(start, '');
-    for (const run of known) this.#recordAll(run.node.origin.input, searchPathSteps(run));
+    for (const run of known) this.#recordAll(run.origin.input, stepsTo(run));
     for (let round = 0; round < ROUNDS; round++) {
-      for (let left = Math.min(ROUND_STATES, this.#bounds.worlds); left > 0; left--) {
-        const key = this.#queues.find((queue) => queue?.length > 0)?.shift();
-        if (key === undefined) break;
-        yield this.#expand(this.states.get(key) as ModelPath);
-      }
+      for (const { world } of this.#search.nodes(Math.min(ROUND_STATES, this.#bounds.worlds)))
+        yield this.#expand(this.states.get(world.key) as ModelPath);
       for (const side of this.boundaries.sides) {
         yield this.boundaries.climb(side, (before, last, random) => [
           ...this.handledIn(before.world),
@@ -107,15 +105,13 @@ export class ModelSurvey {
 
   /** Returns the stimuli for which a state has a transition, a timer or an actor. */
   handledIn(world: SubjectState): readonly Stimulus[] {
-    return world.status === 'active'
-      ? possibleStimuli(this.graph.subject, this.#payloads, world, this.#bounds.values)
-      : [];
+    return possibleStimuli(this.graph.subject, this.#payloads, world, this.#bounds.values);
   }
 
   /** Like `handledIn`, with more payloads but only for some event types. Inferring payloads for a new context is slow. */
   sampleIn(world: SubjectState, types: readonly string[]): readonly Stimulus[] {
     const subject: TestSubject = { ...this.graph.subject, accepts: () => types };
-    return world.status === 'active' ? possibleStimuli(subject, this.#payloads, world, 4 * this.#bounds.values) : [];
+    return possibleStimuli(subject, this.#payloads, world, 4 * this.#bounds.values);
   }
 
   /** Returns events of a type that the model accepts in some state. A system that checks only the payload would accept them anywhere. */
@@ -206,13 +202,13 @@ export class ModelSurvey {
 
   #reach(path: ModelPath, behaviour: string): void {
     const { key, timers } = path.world;
-    if (!this.states.has(key) && path.edges.length < this.#bounds.depth) {
+    this.#search.reach(key, path, () => {
+      if (path.edges.length >= this.#bounds.depth) return undefined;
       const rank = this.#arrivals.get(behaviour) ?? 0;
       this.#arrivals.set(behaviour, rank + 1);
-      this.#queues[rank] ??= [];
-      this.#queues[rank].push(key);
       this.longestDelayMs = Math.max(this.longestDelayMs, timers.at(-1)?.dueMs ?? 0);
-    }
+      return rank;
+    });
     keepShortest(this.states, key, path);
   }
 }

@@ -1,6 +1,7 @@
 import { streamOf } from '@synod/protocol';
 import type { RandomStream } from '@synod/protocol/internal';
 import { stimulusKey } from '../explore/stimuli.ts';
+import { walk } from '../explore/walk.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ContinuationSource, withoutRefusals } from './continuations.ts';
 import type { StepDependency } from './dependencies.ts';
@@ -79,18 +80,19 @@ export class BiasedWalker {
     let path = this.#opening(length / 2);
     this.#count(path, 0);
     const repeats = ++this.#runs % REPEATING_RUNS === 0;
-    for (let known = -1; path.edges.length > known; ) {
-      known = path.edges.length;
-      path = this.#advance(repeats ? this.#repeatLastStep(path, length) : path, length);
-    }
+    const movesAfter = (last: ModelPath) => {
+      const from = repeats ? this.#repeatLastStep(last, length) : last;
+      return [...this.#advance(from, length), from].filter((each) => each !== last);
+    };
+    for (const next of walk(path, length, movesAfter)) path = next;
     this.#dependencies = this.#dependencies.filter((each) => !showsDependency(path, each));
     return path;
   }
 
   /** Takes the best of several continuations, if the run can go on. Prefers those that repeat the effect of `wanted`. */
-  #advance(path: ModelPath, length: number, wanted?: ModelEdge): ModelPath {
+  *#advance(path: ModelPath, length: number, wanted?: ModelEdge): Generator<ModelPath> {
     const from = path.edges.length;
-    if (from >= length || this.#isOver(path)) return path;
+    if (from >= length || this.#isOver(path)) return;
     let best = { path, score: -1 };
     for (const { edges: all } of [...this.#candidates(path), ...(wanted ? this.#repetitions(path, wanted) : [])]) {
       if (all.length === from || this.#survey.mixer.hasDoubtfulFraction(all.slice(from))) continue;
@@ -108,7 +110,7 @@ export class BiasedWalker {
       if (score > best.score) best = { path: next, score };
     }
     this.#count(best.path, from);
-    return best.path;
+    if (best.path !== path) yield best.path;
   }
 
   /** Takes the last step of a run many more times, unless other steps have been repeated less. */
@@ -120,12 +122,12 @@ export class BiasedWalker {
     // A turn near the end of a run has room for few repetitions, so it counts less.
     this.#repeated.set(effectOfEdge(wanted), turns + Math.max(0, 1 - from.edges.length / length));
     const times = Math.ceil(length * (wanted.isRefused ? 0.12 : this.#random.between(0.2, 0.5)));
-    for (let path = from; ; ) {
-      const next = this.#advance(path, length, wanted);
-      const hits = next.edges.slice(from.edges.length - 1).map((edge) => isAlike(edge, wanted));
-      if (next === path || hits.filter(Boolean).length > times || !hits.slice(-MAX_DETOUR).includes(true)) return next;
-      path = next;
+    let path = from;
+    for (path of walk(from, length, (last) => this.#advance(last, length, wanted))) {
+      const hits = path.edges.slice(from.edges.length - 1).map((edge) => isAlike(edge, wanted));
+      if (hits.filter(Boolean).length > times || !hits.slice(-MAX_DETOUR).includes(true)) break;
     }
+    return path;
   }
 
   /** Starts with a run to a dependency or a goal that no run has reached, to a rare transition, or in an initial state. */

@@ -27,6 +27,7 @@ export function possibleStimuli(
   limit: number,
   onCount?: ValueCountListener,
 ): readonly Stimulus[] {
+  if (world.status !== 'active') return [];
   const types = subject.accepts(world);
   const all: Stimulus[] = [];
   for (const choice of [...types, ...subject.pending(world)]) {

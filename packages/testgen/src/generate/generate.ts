@@ -4,12 +4,13 @@ import type { AnyStateMachine } from 'xstate';
 import { ConformanceSuite } from '../conformance/suite.ts';
 import { ModelSurvey } from '../conformance/survey.ts';
 import { withLateTimers } from '../explore/late-timers.ts';
+import { runPaced } from '../explore/pace.ts';
 import { createPayloads } from '../payloads/create.ts';
-import { deadlineOf, resolveSearchBounds, type SearchBounds } from '../search/bounds.ts';
+import { resolveSearchBounds, type SearchBounds } from '../search/bounds.ts';
 import type { ThrownError } from '../search/notes.ts';
 import { explainUncovered, type UncoveredTarget } from '../search/reasons.ts';
 import { type SearchEndReason, type SearchProgress, searchForCoverage } from '../search/search.ts';
-import { runSlice } from '../search/slice.ts';
+import { runPhase } from '../search/slice.ts';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
 import { buildTestSuite, type GeneratedTest } from '../suite/suite.ts';
 import type { CoverageCount } from '../targets/count.ts';
@@ -60,13 +61,10 @@ export interface GeneratedSuite {
 export function generateTests(machine: AnyStateMachine | TestSubject, options: GenerateOptions = {}): GeneratedSuite {
   const generation = generating(machine, options);
   for (;;) {
-    const { done, value } = withPatchedGlobals(() => generation.next(true));
+    const { done, value } = withPatchedGlobals(() => generation.next());
     if (done) return value;
   }
 }
-
-/** How often generation yields to the event loop. */
-const YIELD_INTERVAL_MS = 50;
 
 /** Like `generateTests`, but yields to the event loop, reports progress and can be aborted. */
 export async function generateTestsAsync(
@@ -76,50 +74,33 @@ export async function generateTestsAsync(
     readonly onProgress?: (progress: SearchProgress) => void;
   } = {},
 ): Promise<GeneratedSuite> {
-  const generation = generating(machine, options);
-  for (let turn = performance.now(); ; ) {
-    const { done, value } = withPatchedGlobals(() => generation.next(options.signal?.aborted !== true));
-    if (done) return value;
-    if (performance.now() - turn < YIELD_INTERVAL_MS) continue;
-    options.onProgress?.(value);
-    await new Promise((resolve) => setImmediate(resolve));
-    turn = performance.now();
-  }
+  return runPaced(generating(machine, options), options.onProgress);
 }
 
 function* generating(
   machine: AnyStateMachine | TestSubject,
-  options: GenerateOptions,
-): Generator<SearchProgress, GeneratedSuite, boolean> {
+  options: GenerateOptions & { readonly signal?: AbortSignal },
+): Generator<SearchProgress, GeneratedSuite> {
   const kinds = kindsOf(options.coverage ?? DEFAULT_COVERAGE);
   const bounds = resolveSearchBounds(options.bounds);
   const subject = toTestSubject(machine);
   const payloads = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
   const coverage = new CoverageTracker(subject, kinds, options.sometimes);
   const timed = options.lateTimers ? withLateTimers(subject) : subject;
-  const searched = yield* searchForCoverage(timed, payloads, coverage, bounds, options.sendToChildren);
+  const searched = yield* searchForCoverage(timed, payloads, coverage, bounds, options);
   let { ended } = searched;
   const conformance = new ConformanceSuite();
   const wanted = CONFORMANCE_KINDS.filter((kind) => kinds.includes(kind));
   if (wanted.length > 0 && ended !== 'aborted') {
     const survey = new ModelSurvey(subject, payloads, bounds);
     const progress = { worlds: searched.worlds, covered: coverage.coveredCount, targets: coverage.targets.length };
-    for (const work of [
+    const phases = [
       survey.explore(searched.witnesses.values()),
       conformance.collect(survey, wanted, options.seed ?? 1),
-    ]) {
-      // Each phase has the time limit to itself, so that a long search leaves time for these tests.
-      const deadline = deadlineOf(bounds);
-      while (ended !== 'aborted') {
-        const slice = runSlice(work, bounds);
-        if (slice === 'done') break;
-        if (!(yield progress)) ended = 'aborted';
-        else if (slice === 'stuck' || performance.now() >= deadline) {
-          ended = slice === 'stuck' ? 'slow' : 'time';
-          break;
-        }
-      }
-    }
+    ];
+    // Each phase has the limits to itself, so that a long search leaves time for these tests.
+    for (const work of phases)
+      if (ended !== 'aborted') ended = (yield* runPhase(work, bounds, () => progress, options.signal)) ?? ended;
   }
   const tests = conformance.appendTo(buildTestSuite(subject, coverage, searched), subject, coverage);
   return {

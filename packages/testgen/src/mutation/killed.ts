@@ -1,6 +1,7 @@
 import { canonical } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { SubjectState, TestSubject } from '../steps/subject.ts';
+import { follow } from '../explore/walk.ts';
+import type { SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { TestCase } from '../steps/test-case.ts';
 import { toTestSubject } from '../world/subject.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
@@ -16,14 +17,7 @@ export function recordTests<T extends TestCase>(
   subject: TestSubject,
   tests: readonly T[],
 ): readonly TestRecording<T>[] {
-  return tests.map((test) => {
-    const seen: string[] = [];
-    replay(subject, test, (each) => {
-      seen.push(each);
-      return true;
-    });
-    return { test, seen };
-  });
+  return tests.map((test) => ({ test, seen: [...observationsOf(subject, test)] }));
 }
 
 /** Returns the first test that a machine fails and the failing step (0 is the start), or undefined if it passes all tests. */
@@ -34,21 +28,16 @@ export function killedBy<T extends TestCase>(
   const subject = toTestSubject(machine);
   for (const { test, seen } of recordings) {
     let step = 0;
-    const passed = replay(subject, test, (each) => each === seen[step] && ++step > 0);
-    if (!passed) return { test, step };
+    for (const each of observationsOf(subject, test)) if (each !== seen[step++]) return { test, step: step - 1 };
   }
   return undefined;
 }
 
-/** Replays a test until `judge` rejects an observation. Returns true if it rejects none. */
-function replay(subject: TestSubject, test: TestCase, judge: (seen: string) => boolean): boolean {
-  let world: SubjectState | undefined;
-  for (const step of [undefined, ...test.steps]) {
-    const before = world;
-    const taken = stepOrErrorCode(() => (step && before ? subject.step(before, step) : subject.start(test.input)));
-    if (!judge(typeof taken === 'string' ? taken : canonical(taken.seen))) return false;
-    if (typeof taken === 'string') return true;
-    world = taken.world;
-  }
-  return true;
+const observationOf = (taken: SubjectStep | string): string =>
+  typeof taken === 'string' ? taken : canonical(taken.seen);
+
+function* observationsOf(subject: TestSubject, { input, steps }: TestCase): Generator<string> {
+  const start = stepOrErrorCode(() => subject.start(input));
+  yield observationOf(start);
+  if (typeof start !== 'string') for (const taken of follow(subject, start.world, steps)) yield observationOf(taken);
 }

@@ -1,53 +1,31 @@
-import { withPatchedGlobals } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import type { PropertyWalk } from './walk.ts';
 
 /** The upper bound of a command's random numbers. */
 const CHOICES = 2 ** 16;
 
-/** One step of a random run. Two numbers select the stimulus and its value; smaller numbers select simpler ones. */
-class Choose implements fc.AsyncCommand<PropertyWalk, undefined> {
-  readonly #which: number;
-  readonly #value: number;
+export type WalkCommands = Iterable<fc.Command<PropertyWalk, undefined>>;
 
-  constructor(which: number, value: number) {
-    this.#which = which;
-    this.#value = value;
-  }
+/** The inputs and commands of random runs. Users keep seeds and paths, so its structure must not change. */
+export type WalkArbitrary = readonly [fc.Arbitrary<unknown>, fc.Arbitrary<WalkCommands>];
 
-  check = (walk: Readonly<PropertyWalk>): boolean => walk.isOpen && walk.pick(this.#which, this.#value) !== undefined;
-
-  run = async (walk: PropertyWalk): Promise<void> => {
-    const stimulus = walk.pick(this.#which, this.#value);
-    withPatchedGlobals(() => {
+export function walkArbitrary(inputs: readonly unknown[], length: number): WalkArbitrary {
+  // Two numbers select the stimulus and its value. Smaller numbers select simpler ones.
+  const command = fc.tuple(fc.nat({ max: CHOICES }), fc.nat({ max: CHOICES })).map(([which, value]) => ({
+    check: (walk: Readonly<PropertyWalk>) => walk.isOpen && walk.pick(which, value) !== undefined,
+    run: (walk: PropertyWalk) => {
+      const stimulus = walk.pick(which, value);
       if (stimulus) walk.take(stimulus);
       walk.tryIgnoredEvents();
-    });
-  };
-
-  toString = (): string => `${this.#which}/${this.#value}`;
-}
-
-export type WalkCommands = Iterable<fc.AsyncCommand<PropertyWalk, undefined>>;
-
-/** A seeded fast-check generator of random runs, which can be shrunk and reproduced by index. */
-export interface WalkGenerator {
-  readonly seed: number;
-  property(run: (input: unknown, commands: WalkCommands) => Promise<void>): fc.IAsyncProperty<unknown>;
-}
-
-export function createWalkGenerator(inputs: readonly unknown[], length: number, seed: number): WalkGenerator {
-  const command = fc
-    .tuple(fc.nat({ max: CHOICES }), fc.nat({ max: CHOICES }))
-    .map(([which, value]): fc.AsyncCommand<PropertyWalk, undefined> => new Choose(which, value));
-  const commands = fc.commands([command], { maxCommands: length, size: 'max' });
-  return { seed, property: (run) => fc.asyncProperty(fc.constantFrom(...inputs), commands, run) };
+    },
+  }));
+  return [fc.constantFrom(...inputs), fc.commands([command], { maxCommands: length, size: 'max' })];
 }
 
 /** Executes the generated commands as one run. */
-export async function runWalkCommands(walk: PropertyWalk, input: unknown, commands: WalkCommands): Promise<void> {
+export function runWalkCommands(walk: PropertyWalk, input: unknown, commands: WalkCommands): void {
   walk.start(input);
-  withPatchedGlobals(() => walk.tryIgnoredEvents());
-  if (walk.isOpen) await fc.asyncModelRun(() => ({ model: walk, real: undefined }), commands);
+  walk.tryIgnoredEvents();
+  fc.modelRun(() => ({ model: walk, real: undefined }), commands);
   walk.end();
 }

@@ -1,18 +1,20 @@
 import fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
+import { runPaced } from '../explore/pace.ts';
 import { possibleInputs } from '../explore/stimuli.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import { toAppSubject, toTestSubject } from '../world/subject.ts';
-import { createWalkGenerator } from './draw.ts';
+import { type WalkCommands, walkArbitrary } from './draw.ts';
 import type { ExploreControl, ExploreOptions, ExploreResult, PropertyFailure } from './explored.ts';
 import { PropertyWalkRunner } from './runs.ts';
 import { shrinkViolation } from './shrink.ts';
 import { exploreSystem } from './system-runs.ts';
+import type { PropertyWalkOptions } from './walk.ts';
 
-/** Runs per batch. */
+/** How many runs are drawn at once. */
 const BATCH_SIZE = 50;
 
 /**
@@ -25,7 +27,7 @@ export async function explore(
   options: ExploreOptions = {},
   control: ExploreControl = {},
 ): Promise<ExploreResult> {
-  const { runs = 100, length = 50, seed = 1, path = '', errors = true } = options;
+  const { runs = 100, seed = 1, errors = true } = options;
   const subject = options.adapter ? toTestSubject(machine) : toAppSubject(machine);
   const payloads = options.payloads ?? createPayloads(subject.machine, { seed, ...options.values });
   const { adapter, ...ofModel } = options;
@@ -47,24 +49,30 @@ export async function explore(
     };
   }
   const settings = { subject, payloads, properties: validateProperties(options.properties ?? []), errors };
-  const draw = createWalkGenerator(possibleInputs(subject, payloads), length, seed);
+  return runPaced(takeRuns(settings, { ...options, runs, seed }, control), control.onProgress);
+}
+
+function* takeRuns(
+  settings: PropertyWalkOptions,
+  options: ExploreOptions & { runs: number; seed: number },
+  { signal }: ExploreControl,
+) {
+  const { runs, seed, length = 50, path = '' } = options;
+  const arbitrary = walkArbitrary(possibleInputs(settings.subject, settings.payloads), length);
   const from = Number(path.split(':')[0]);
-  const taken = new PropertyWalkRunner(settings, options, control, from);
-  const property = draw.property((input, commands) => taken.take(input, commands));
-  // Run in batches, because fast-check cannot be aborted during a check.
-  for (let at = from; at < from + runs && !taken.isOver; at += BATCH_SIZE) {
-    const numRuns = Math.min(BATCH_SIZE, from + runs - at);
-    const { failed, errorInstance } = await fc.check(property, { numRuns, seed, path: String(at), endOnFailure: true });
-    if (failed) throw errorInstance;
+  const taken = new PropertyWalkRunner(settings, options, from);
+  let batch: [unknown, WalkCommands][] = [];
+  for (let run = 0; run < runs && !taken.isHalted && !signal?.aborted; run++) {
+    const numRuns = Math.min(BATCH_SIZE, runs - run);
+    if (batch.length === 0) batch = fc.sample(fc.tuple(...arbitrary), { numRuns, seed, path: String(from + run) });
+    taken.take(...(batch.shift() as [unknown, WalkCommands]));
+    yield taken.progress(runs);
   }
   const failures: PropertyFailure[] = [];
-  for (const first of taken.broken)
-    failures.push(
-      await shrinkViolation(first, settings, draw, async () => {
-        await taken.yieldIfDue(first.broken.property);
-        return control.signal?.aborted === true;
-      }),
-    );
+  for (const first of taken.broken) {
+    yield { ...taken.progress(runs), shortening: first.broken.property };
+    failures.push(shrinkViolation(first, settings, signal?.aborted ? undefined : { arbitrary, seed }));
+  }
   const [failure] = failures.sort(byPriority);
   return { seed, ...taken.summary(runs), ...(failure && { failure }), failures };
 }

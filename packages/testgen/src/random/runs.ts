@@ -4,12 +4,9 @@ import type { MachineViolation } from '../properties/property.ts';
 import type { TestStep } from '../steps/test-case.ts';
 import { modelOf } from '../world/subject.ts';
 import { runWalkCommands, type WalkCommands } from './draw.ts';
-import type { ExploreControl, ExploreOptions, ExploreResult } from './explored.ts';
+import type { ExploreOptions, ExploreProgress, ExploreResult } from './explored.ts';
 import { XStateShadowRun } from './shadow-run.ts';
 import { PropertyWalk, type PropertyWalkOptions } from './walk.ts';
-
-/** How often the exploration yields to the event loop. */
-const YIELD_INTERVAL_MS = 50;
 
 /** The first run that violated a property, up to the violating step. */
 export interface FirstViolation {
@@ -24,7 +21,6 @@ export interface FirstViolation {
 export class PropertyWalkRunner {
   readonly #settings: PropertyWalkOptions;
   readonly #options: ExploreOptions;
-  readonly #control: ExploreControl;
   /** The number of the first run. */
   readonly #from: number;
   readonly #broken = new Map<string, FirstViolation>();
@@ -37,34 +33,28 @@ export class PropertyWalkRunner {
   #runs = 0;
   #steps = 0;
   #halt: string | undefined;
-  #lastYield = performance.now();
 
-  constructor(settings: PropertyWalkOptions, options: ExploreOptions, control: ExploreControl, from: number) {
+  constructor(settings: PropertyWalkOptions, options: ExploreOptions, from: number) {
     this.#settings = { ...settings, refused: (reason) => void this.#refused.add(reason) };
     this.#options = options;
-    this.#control = control;
     this.#from = from;
   }
 
   /** @throws SynodError if the machine cannot be explored, unless a violation was already found. */
-  async take(input: unknown, commands: WalkCommands): Promise<void> {
-    if (this.isOver) return;
-    await this.yieldIfDue();
+  take(input: unknown, commands: WalkCommands): void {
     const walk = new PropertyWalk(this.#nextSettings());
     try {
-      await runWalkCommands(walk, input, commands);
+      runWalkCommands(walk, input, commands);
     } catch (error) {
-      this.#count(walk, input);
-      if (this.#broken.size === 0) throw error;
-      this.#halt = `Run ${this.#runs} was the last one: ${describeError(error)}`;
-      return;
+      if (this.#broken.size + walk.broken.length === 0) throw error;
+      this.#halt = `Run ${this.#runs + 1} was the last one: ${describeError(error)}`;
     }
     this.#count(walk, input);
   }
 
-  /** Whether no more runs can be taken. */
-  get isOver(): boolean {
-    return this.#halt !== undefined || this.#control.signal?.aborted === true;
+  /** Whether an error prevents further runs. */
+  get isHalted(): boolean {
+    return this.#halt !== undefined;
   }
 
   get broken(): readonly FirstViolation[] {
@@ -94,19 +84,8 @@ export class PropertyWalkRunner {
     };
   }
 
-  /** Periodically reports progress and yields to the event loop. */
-  async yieldIfDue(shortening?: string): Promise<void> {
-    if (performance.now() - this.#lastYield < YIELD_INTERVAL_MS) return;
-    this.#control.onProgress?.({
-      runs: this.#runs,
-      of: this.#options.runs ?? 100,
-      worlds: this.#worlds.size,
-      steps: this.#steps,
-      broken: this.#broken.size,
-      ...(shortening !== undefined && { shortening }),
-    });
-    await new Promise((resolve) => setImmediate(resolve));
-    this.#lastYield = performance.now();
+  progress(of: number): ExploreProgress {
+    return { runs: this.#runs, of, worlds: this.#worlds.size, steps: this.#steps, broken: this.#broken.size };
   }
 
   /** Returns the options for the next run. Each comparison with XState is turned off after its first failure. */

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { minimiseSteps } from '../explore/minimise.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { stimulusOfStep } from '../steps/step.ts';
-import type { Stimulus, TestStep } from '../steps/test-case.ts';
-import { runWalkCommands, type WalkGenerator } from './draw.ts';
+import type { Stimulus } from '../steps/test-case.ts';
+import { runWalkCommands, type WalkArbitrary } from './draw.ts';
 import type { PropertyFailure } from './explored.ts';
 import type { FirstViolation } from './runs.ts';
 import { XStateShadowRun } from './shadow-run.ts';
@@ -12,45 +12,38 @@ import { PropertyWalk, type PropertyWalkOptions } from './walk.ts';
 /** The step budget for shrinking. It keeps shrinking to a few seconds, however long the runs are. */
 const MAX_STEPS = 10_000;
 
-/** Shrinks a failing run: first with fast-check, then by removing unnecessary steps. */
-export async function shrinkViolation(
+/** Shrinks a failing run: fast-check simplifies its values, then unnecessary steps are removed. Without `drawn`, the run stays as it is. */
+export function shrinkViolation(
   first: FirstViolation,
   settings: PropertyWalkOptions,
-  draw: WalkGenerator,
-  isOver: () => Promise<boolean>,
-): Promise<PropertyFailure> {
+  drawn?: { readonly arbitrary: WalkArbitrary; readonly seed: number },
+): PropertyFailure {
   const about = optionsForViolation(settings, first.broken);
-  let found: { readonly input: unknown; readonly steps: readonly TestStep[] } = first;
-  let steps = 0;
-  const property = draw.property(async (input, commands) => {
-    if (steps > MAX_STEPS || (await isOver())) return;
-    const walk = new PropertyWalk(about);
-    // Ignore unrelated errors in a shrunk run.
-    await runWalkCommands(walk, input, commands).catch(() => {});
-    steps += walk.steps.length;
-    if (!walk.found) return;
-    found = { input, steps: walk.steps };
-    throw new Error(first.broken.property);
-  });
-  await fc.check(property, { numRuns: 1, seed: draw.seed, path: String(first.run) });
-  const { input } = found;
-  const retake = (stimuli: readonly Stimulus[]): PropertyWalk | undefined => {
-    const walk = new PropertyWalk(about);
+  let { input, steps } = first;
+  let walk: PropertyWalk | undefined;
+  let spent = 0;
+  const fails = <T>(run: (walk: PropertyWalk, input: unknown, moves: T) => void, given: unknown, moves: T) => {
+    const tried = new PropertyWalk(about);
     try {
-      replayStimuli(walk, input, stimuli);
+      run(tried, given, moves);
     } catch {
-      return undefined;
+      // Ignore unrelated errors in a shrunk run.
     }
-    return walk.found && walk;
+    spent += tried.steps.length;
+    if (tried.found) [walk, input, steps] = [tried, given, tried.steps];
+    return tried === walk;
   };
-  const stimuli = found.steps.map(stimulusOfStep);
-  const shortest = (await isOver()) ? stimuli : minimiseSteps(stimuli, (each) => retake(each) !== undefined);
-  const walk = retake(shortest);
+  if (drawn) {
+    const passes = fc.property(...drawn.arbitrary, (...run) => spent > MAX_STEPS || !fails(runWalkCommands, ...run));
+    fc.check(passes, { numRuns: 1, seed: drawn.seed, path: String(first.run) });
+    minimiseSteps(steps.map(stimulusOfStep), (fewer) => fails(replayStimuli, input, fewer));
+  }
+  fails(replayStimuli, input, steps.map(stimulusOfStep));
   return {
     ...(walk?.found?.broken ?? first.broken),
     ...walk?.explain(),
     input,
-    steps: walk?.steps ?? found.steps,
+    steps,
     foundIn: first.steps.length,
     path: String(first.run),
   };

@@ -7,10 +7,11 @@ import { recordModelRun } from '../conformance/suite.ts';
 import { ModelSurvey } from '../conformance/survey.ts';
 import { findMismatch, type SystemMismatch } from '../conformance/system.ts';
 import { BiasedWalker } from '../conformance/walker.ts';
+import { runPaced } from '../explore/pace.ts';
 import { createImplementation, type PlayOptions } from '../play/play.ts';
-import { DEFAULT_BOUNDS, deadlineOf } from '../search/bounds.ts';
+import { DEFAULT_BOUNDS } from '../search/bounds.ts';
 import { searchForCoverage } from '../search/search.ts';
-import { runSlice } from '../search/slice.ts';
+import { runPhase } from '../search/slice.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
@@ -41,10 +42,9 @@ export async function exploreSystem(
 ): Promise<Pick<ExploreResult, 'runs' | 'steps' | 'worlds' | 'failures' | 'notes' | 'complete' | 'transitions'>> {
   const { payloads, runs = defaultAdapterRuns(subject), length = 50, seed = 1, deadlineMs } = options;
   const coverage = new CoverageTracker(subject, ['transitions']);
-  const { survey, notes } = await surveyModel(subject, payloads, (worlds) => {
-    onProgress?.({ runs: 0, of: runs, steps: 0, worlds, broken: 0 });
-    return !signal?.aborted;
-  });
+  const { survey, notes } = await runPaced(surveyModel(subject, payloads, signal), ({ worlds }) =>
+    onProgress?.({ runs: 0, of: runs, steps: 0, worlds, broken: 0 }),
+  );
   let unusedAssertions: readonly string[] | undefined;
   const adapter: AnyAdapter = async () => {
     const system = await createImplementation(options.adapter, undefined);
@@ -132,22 +132,12 @@ async function shrinkAndConfirm(
   return again && shrinkMismatch(survey, again, attempt);
 }
 
-/** Explores the model within the time limit, while `proceed` returns true for the number of states so far. */
-async function surveyModel(subject: TestSubject, payloads: Payloads, proceed: (worlds: number) => boolean) {
-  const survey = withPatchedGlobals(() => new ModelSurvey(subject, payloads, SURVEY_BOUNDS));
-  const notes: string[] = [];
-  const work = (function* () {
-    const coverage = new CoverageTracker(subject, ['transitions', 'guards']);
-    const { witnesses, worlds, ended } = yield* searchForCoverage(subject, payloads, coverage, SURVEY_BOUNDS);
-    const [units, deadline] = [survey.explore(witnesses.values()), deadlineOf(SURVEY_BOUNDS)];
-    let slice = runSlice(units, SURVEY_BOUNDS);
-    for (; slice === 'more' && performance.now() < deadline; slice = runSlice(units, SURVEY_BOUNDS))
-      yield { worlds: Math.max(worlds, survey.states.size) };
-    if (slice !== 'done' || ended === 'time' || ended === 'slow')
-      notes.push('The search of the model reached its time limit, so the same seed may give other runs next time.');
-  })();
-  for (; ; await nextTurn()) {
-    const { done, value } = withPatchedGlobals(() => work.next(true));
-    if (done || !proceed(value.worlds)) return { survey, notes };
-  }
+function* surveyModel(subject: TestSubject, payloads: Payloads, signal: AbortSignal | undefined) {
+  const survey = new ModelSurvey(subject, payloads, SURVEY_BOUNDS);
+  const coverage = new CoverageTracker(subject, ['transitions', 'guards']);
+  const { witnesses, worlds, ended } = yield* searchForCoverage(subject, payloads, coverage, SURVEY_BOUNDS, { signal });
+  const progress = () => ({ worlds: Math.max(worlds, survey.states.size) });
+  const stop = yield* runPhase(survey.explore(witnesses.values()), SURVEY_BOUNDS, progress, signal);
+  const note = 'The search of the model reached its time limit, so the same seed may give other runs next time.';
+  return { survey, notes: [ended, stop].some((each) => each === 'time' || each === 'slow') ? [note] : [] };
 }

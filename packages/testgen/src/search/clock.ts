@@ -1,4 +1,5 @@
 import { VirtualEnvironment } from '@synod/statechart/internal';
+import { follow } from '../explore/walk.ts';
 import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
@@ -72,15 +73,13 @@ export class ClockProbe {
   }
 
   #adds(from: SubjectState, stimuli: readonly Stimulus[]): boolean {
-    let world = from;
-    for (const stimulus of stimuli) {
-      if (this.#work > MAX_WORK || world.status !== 'active') break;
-      const taken = stepOrErrorCode(() => this.#subject.step(world, stimulus));
+    if (this.#work > MAX_WORK || from.status !== 'active') return false;
+    for (const taken of follow(this.#subject, from, stimuli)) {
       this.#work +=
         1 + (typeof taken === 'string' ? (taken === 'MACHINE_LOOPS' ? MAX_TRANSITIONS : 0) : taken.transitions.length);
       if (typeof taken === 'string') break;
       if (this.#isNew(taken)) return true;
-      world = taken.world;
+      if (taken.world.status !== 'active') break;
     }
     return false;
   }

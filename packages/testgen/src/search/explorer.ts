@@ -13,7 +13,7 @@ import { SearchObservations } from './notes.ts';
 import { RandomPlayouts } from './playouts.ts';
 import { SearchQueue } from './queue.ts';
 import type { CoverageSearchResult, SearchEndReason, SearchProgress } from './result.ts';
-import { type SearchNode, type SearchPath, searchPathLength, stimuliLeadingTo } from './run.ts';
+import { type SearchNode, stimuliLeadingTo } from './run.ts';
 
 /** Once all known targets are covered, the search for new effects ends after this many states without one. */
 const OPEN_PATIENCE = 300;
@@ -28,8 +28,7 @@ export class CoverageExplorer {
   readonly #coverage: CoverageTracker;
   readonly #bounds: SearchBounds;
   readonly #queue: SearchQueue;
-  readonly #visited = new Set<string>();
-  readonly #witnesses = new Map<string, SearchPath>();
+  readonly #witnesses = new Map<string, SearchNode>();
   readonly #notes = new SearchObservations();
   readonly #misses: NearMisses;
   readonly #playouts: RandomPlayouts;
@@ -108,7 +107,7 @@ export class CoverageExplorer {
     );
     if (isSynodError(taken)) return undefined;
     const { trail, covers } = this.#coverage.take(new Map(), undefined, taken);
-    return this.#reach(taken, covers, { world: taken.world, trail, depth: 0, origin: { input, taken, covers } });
+    return this.#reach({ world: taken.world, trail, depth: 0, origin: { input, taken, covers } });
   }
 
   *#vary(): Generator<void> {
@@ -203,44 +202,30 @@ export class CoverageExplorer {
         node.world,
       );
     const { trail, covers } = this.#coverage.take(node.trail, stimulus, taken);
-    return this.#reach(taken, covers, {
-      world: taken.world,
-      trail,
-      before: { node, step: { stimulus, taken, covers } },
-      depth: node.depth + 1,
-      origin: node.origin,
-    });
+    const step = { stimulus, taken, covers };
+    return this.#reach({ world: taken.world, trail, parent: node, step, depth: node.depth + 1, origin: node.origin });
   }
 
   /** Records a step's coverage, and queues the resulting state if it is new. */
-  #reach(taken: SubjectStep, covers: readonly string[], node: SearchNode): SearchNode {
-    const { world, trail, before } = node;
-    const isNewOutcome = this.#notes.guards(taken, before?.step.stimulus);
+  #reach(node: SearchNode): SearchNode {
+    const { world, trail, parent, step } = node;
+    const { taken, covers } = step ?? node.origin;
+    const isNewOutcome = this.#notes.guards(taken, step?.stimulus);
     const isNew = this.#cover(covers, node) || isNewOutcome;
     if (isNew) this.#newest = this.#worlds;
-    const from = before?.node.world ?? world;
+    const from = parent?.world ?? world;
     if ((this.#isLate && this.#misses.isNewPlace(taken.guards, from)) || isNewOutcome)
       this.#misses.asked({ input: node.origin.input, stimuli: stimuliLeadingTo(node) }, taken.guards, from);
-    const distinction = this.#coverage.distinction(world, trail);
-    const key = distinction === '' ? world.key : `${world.key}\n${distinction}`;
-    if (this.#visited.has(key)) return node;
-    this.#visited.add(key);
-    this.#notes.saw(world);
-    this.#queue.add(node, distinction, !isNew ? 'none' : this.#isLate ? 'late' : 'new');
+    const news = !isNew ? 'none' : this.#isLate ? 'late' : 'new';
+    if (this.#queue.add(node, this.#coverage.distinction(world, trail), news)) this.#notes.saw(world);
     return node;
   }
 
   /** Keeps the shortest run to each target. Returns whether any target is newly covered. */
   #cover(covers: readonly string[], node: SearchNode): boolean {
-    const { before, depth } = node;
-    let run: SearchPath | undefined;
-    for (const id of covers) {
-      const known = this.#witnesses.get(id);
-      if (known && searchPathLength(known) <= depth) continue;
-      run ??= before ? { node: before.node, last: before.step } : { node };
-      this.#witnesses.set(id, run);
-    }
-    return run !== undefined && this.#coverage.cover(covers).length > 0;
+    const shorter = covers.filter((id) => node.depth < (this.#witnesses.get(id)?.depth ?? Infinity));
+    for (const id of shorter) this.#witnesses.set(id, node);
+    return shorter.length > 0 && this.#coverage.cover(covers).length > 0;
   }
 
   /**

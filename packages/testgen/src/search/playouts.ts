@@ -1,5 +1,6 @@
 import { nextRandom } from '@synod/statechart/internal';
 import { minimiseSteps } from '../explore/minimise.ts';
+import { follow, walk } from '../explore/walk.ts';
 import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { toPureStepInput } from '../world/subject.ts';
@@ -15,6 +16,8 @@ export interface PlayoutOptions {
   stimuliIn(world: SubjectState): readonly Stimulus[];
   isNew(taken: SubjectStep): boolean;
 }
+
+type Move = { readonly stimulus?: Stimulus; readonly taken: SubjectStep };
 
 /**
  * Long random runs for targets too deep for breadth-first search, such as the end of a game. Each run favours a random subset of steps in
@@ -39,21 +42,20 @@ export class RandomPlayouts {
     if (typeof start === 'string') return undefined;
     const stimuli: Stimulus[] = [];
     const [favours, passed] = [new Map<string, number>(), new Set<string>()];
-    for (let { world } = start; stimuli.length < depth && world.status === 'active'; this.worlds++) {
-      passed.add(world.key);
-      const step = this.#step(world, favours, passed);
-      if (!step) break;
-      stimuli.push(step.stimulus);
-      if (isNew(step.taken))
-        return { input, stimuli: minimiseSteps(stimuli, (fewer) => this.#shows(start.world, fewer)) };
-      world = step.taken.world;
+    const first: Move = { taken: start };
+    for (const { stimulus, taken } of walk(first, depth, (last) => this.#moves(last.taken.world, favours, passed))) {
+      stimuli.push(stimulus as Stimulus);
+      if (isNew(taken)) return { input, stimuli: minimiseSteps(stimuli, (fewer) => this.#shows(start.world, fewer)) };
+      this.worlds++;
     }
     return undefined;
   }
 
-  /** Picks a step that adds coverage or leads to a state that this run has not visited. */
-  #step(world: SubjectState, favours: Map<string, number>, passed: ReadonlySet<string>) {
+  /** Yields the steps that add coverage or lead to a state that this run has not visited. */
+  *#moves(world: SubjectState, favours: Map<string, number>, passed: Set<string>): Generator<Move> {
     const { subject, stimuliIn, isNew } = this.#options;
+    if (world.status !== 'active') return;
+    passed.add(world.key);
     const states = JSON.stringify(world.value);
     const ranked = stimuliIn(world).map((stimulus) => {
       const kind = `${states} ${kindOf(stimulus)}`;
@@ -64,19 +66,13 @@ export class RandomPlayouts {
     for (const { stimulus } of ranked.sort((a, b) => b.rank - a.rank)) {
       const taken = stepOrErrorCode(() => subject.step(world, stimulus));
       if (typeof taken === 'string' || classifyStateGrowth(world, taken.world) !== 'little') continue;
-      if (isNew(taken) || !passed.has(taken.world.key)) return { stimulus, taken };
+      if (isNew(taken) || !passed.has(taken.world.key)) yield { stimulus, taken };
     }
-    return undefined;
   }
 
   #shows(start: SubjectState, stimuli: readonly Stimulus[]): boolean {
-    let world = start;
-    for (const stimulus of stimuli) {
-      const taken = stepOrErrorCode(() => this.#options.subject.step(world, stimulus));
-      if (typeof taken === 'string') return false;
-      if (this.#options.isNew(taken)) return true;
-      world = taken.world;
-    }
+    for (const taken of follow(this.#options.subject, start, stimuli))
+      if (typeof taken !== 'string' && this.#options.isNew(taken)) return true;
     return false;
   }
 

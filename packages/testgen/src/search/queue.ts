@@ -1,6 +1,7 @@
+import { BucketQueue } from '../explore/frontier.ts';
+import { StateSearch } from '../explore/search.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import { RelevantContext } from './deciding/deciding.ts';
-import { BucketQueue } from './frontier.ts';
 import { classifyStateGrowth } from './growth.ts';
 import { ContextExtremes } from './records.ts';
 import type { SearchNode } from './run.ts';
@@ -16,7 +17,7 @@ export type CoverageNovelty = 'none' | 'new' | 'late';
 
 /** The states to explore. The order is breadth-first, but each repeat of a state value gets a lower priority. */
 export class SearchQueue {
-  readonly #frontier = new BucketQueue<SearchNode>();
+  readonly #search = new StateSearch<SearchNode>();
   /**
    * Near-duplicates: states that differ from an earlier one only in context that does not affect transitions. They
    * are still explored last, in case the analysis is wrong.
@@ -43,38 +44,45 @@ export class SearchQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#frontier.size + this.#alike.size === 0;
+    return !this.hasUnlike && !this.#alike.first;
   }
 
   /** Whether any queued state is not a near-duplicate. */
   get hasUnlike(): boolean {
-    return this.#frontier.size > 0;
+    return this.#search.queue.first !== undefined;
   }
 
-  add(node: SearchNode, distinction: string, news: CoverageNovelty): void {
+  /** Returns whether the state is new. */
+  add(node: SearchNode, distinction: string, news: CoverageNovelty): boolean {
+    const key = distinction === '' ? node.world.key : `${node.world.key}\n${distinction}`;
+    return this.#search.reach(key, node, () => this.#admit(node, distinction, news)) === node;
+  }
+
+  #admit(node: SearchNode, distinction: string, news: CoverageNovelty): number | undefined {
     const isAlike = this.#isAlike(node.world, distinction) && news === 'none';
     if (!isAlike) this.#worlds++;
-    if (node.world.status !== 'active') return;
-    const before = node.before?.node;
+    if (node.world.status !== 'active') return undefined;
+    const before = node.parent;
     if ((before && this.#large.has(before)) || classifyStateGrowth(before?.world, node.world) !== 'little')
       this.#large.add(node);
     const cost = this.#cost(node, distinction, news) + (this.#large.has(node) && news === 'none' ? LARGE : 0);
     if (node.world.actors.some(({ path, kind }) => path !== '' && kind === 'machine')) this.#costs.set(node, cost);
-    (isAlike ? this.#alike : this.#frontier).push(cost, node);
+    if (isAlike) this.#alike.push(cost, node);
+    return isAlike ? undefined : cost;
   }
 
   /** Dequeues the next state. With `inTurns`, every second call takes from the queue of near-duplicates. */
   next(inTurns: boolean): SearchNode | undefined {
     const alike = !this.hasUnlike || (inTurns && ++this.#turns % 2 === 0) ? this.#alike.pop() : undefined;
     if (alike) this.#worlds++;
-    const node = alike ?? this.#frontier.pop();
+    const node = alike ?? this.#search.queue.pop();
     if (node && this.#costs.has(node)) this.#explored.push(node);
     return node;
   }
 
   /** Requeues the explored states that have child machines. */
   revisit(): void {
-    for (const node of this.#explored.splice(0)) this.#frontier.push(this.#costs.get(node) ?? 0, node);
+    for (const node of this.#explored.splice(0)) this.#search.queue.push(this.#costs.get(node) ?? 0, node);
   }
 
   /** Whether an earlier state differs from this one only in context that does not affect transitions. */
@@ -87,18 +95,18 @@ export class SearchQueue {
   }
 
   #cost(node: SearchNode, distinction: string, news: CoverageNovelty): number {
-    const { world, before } = node;
+    const { world, parent, step } = node;
     // Count states reached by a wait separately. Otherwise a run that only waits would queue behind every run that
     // sends events meanwhile.
-    const waited = before !== undefined && 'wait' in before.step.stimulus;
+    const waited = step !== undefined && 'wait' in step.stimulus;
     let signature = `${waited}\n${distinction}`;
     for (const { path, value } of world.actors) signature += `\n${path}=${JSON.stringify(value)}`;
     const crowd = this.#crowds.get(signature) ?? 0;
     this.#crowds.set(signature, crowd + 1);
-    const record = this.#records.set(node, before?.node, signature, this.#deciding.of(world));
+    const record = this.#records.set(node, parent, signature, this.#deciding.of(world));
     if (news === 'late') return 0;
     // Initial states get no penalty, so that every input is explored.
-    if (news === 'new' || !before || record === 'ever') return node.depth;
+    if (news === 'new' || !parent || record === 'ever') return node.depth;
     return node.depth + (record === 'since' ? Math.ceil(Math.sqrt(crowd)) : crowd);
   }
 }

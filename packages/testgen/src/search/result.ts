@@ -1,5 +1,5 @@
 import type { SearchObservations } from './notes.ts';
-import type { SearchPath } from './run.ts';
+import type { SearchNode } from './run.ts';
 
 export interface SearchProgress {
   readonly worlds: number;
@@ -25,7 +25,7 @@ export type SearchEndReason =
 
 export interface CoverageSearchResult {
   /** The shortest run found for each target. */
-  readonly witnesses: ReadonlyMap<string, SearchPath>;
+  readonly witnesses: ReadonlyMap<string, SearchNode>;
   readonly notes: SearchObservations;
   readonly worlds: number;
   /** The number of steps taken, including steps to already visited states. */

@@ -1,3 +1,4 @@
+import { type RunNode, stepsTo } from '../explore/search.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import type { TransitionPredecessors } from '../targets/tracker.ts';
@@ -10,11 +11,9 @@ export interface SearchStep {
 }
 
 /** A node of the search tree: a state and the step that led to it. */
-export interface SearchNode {
+export interface SearchNode extends RunNode<SearchStep> {
   readonly world: SubjectState;
   readonly trail: TransitionPredecessors;
-  /** The parent node and the step from it; absent for an initial state. */
-  readonly before?: { readonly node: SearchNode; readonly step: SearchStep };
   /** Steps from the start. */
   readonly depth: number;
   readonly origin: SearchOrigin;
@@ -27,22 +26,6 @@ export interface SearchOrigin {
   readonly covers: readonly string[];
 }
 
-/** A path from an initial state through the search tree. */
-export interface SearchPath {
-  readonly node: SearchNode;
-  /** An extra final step, which may lead to an already visited state. */
-  readonly last?: SearchStep;
-}
-
-export const searchPathLength = ({ node, last }: SearchPath): number => node.depth + (last ? 1 : 0);
-
-/** All steps of a run, in order. */
-export function searchPathSteps({ node, last }: SearchPath): readonly SearchStep[] {
-  const steps: SearchStep[] = last ? [last] : [];
-  for (let at = node.before; at; at = at.node.before) steps.push(at.step);
-  return steps.reverse();
-}
-
 /** Returns the stimuli on the path to a node. */
 export const stimuliLeadingTo = (node: SearchNode): readonly Stimulus[] =>
-  searchPathSteps({ node }).map(({ stimulus }) => stimulus);
+  stepsTo(node).map(({ stimulus }) => stimulus);

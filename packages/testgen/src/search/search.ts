@@ -3,34 +3,33 @@ import type { CoverageTracker } from '../targets/tracker.ts';
 import { deadlineOf, type SearchBounds } from './bounds.ts';
 import { CoverageExplorer } from './explorer.ts';
 import type { CoverageSearchResult, SearchProgress } from './result.ts';
-import { runSlice } from './slice.ts';
+import { runPhase } from './slice.ts';
 
 export type { CoverageSearchResult, SearchEndReason, SearchProgress } from './result.ts';
 
 /**
  * Explores a machine until all targets are covered or a bound is reached. The order is breadth-first, but repeats of a state value get
  * lower priority, so an ever-growing context cannot starve other states. States that add coverage come first. With `sendToChildren`, it
- * then sends events directly to child machines. It yields periodically, so that the caller can show progress or abort.
+ * then sends events directly to child machines. It yields periodically, so that the caller can show progress.
  */
 export function* searchForCoverage(
   subject: TestSubject,
   payloads: Payloads,
   coverage: CoverageTracker,
   bounds: SearchBounds,
-  sendToChildren = false,
-): Generator<SearchProgress, CoverageSearchResult, boolean | undefined> {
+  {
+    sendToChildren = false,
+    signal,
+  }: { readonly sendToChildren?: boolean; readonly signal?: AbortSignal | undefined } = {},
+): Generator<SearchProgress, CoverageSearchResult> {
   const explorer = new CoverageExplorer(subject, payloads, coverage, bounds);
   const deadline = deadlineOf(bounds);
   explorer.start();
-  let turns = explorer.turns(sendToChildren);
-  let hasSkipped = false;
-  for (let slice = runSlice(turns, bounds); slice !== 'done'; slice = runSlice(turns, bounds)) {
-    // The state that took too long has left the queue, so the search goes on without it.
-    if (slice === 'stuck') [turns, hasSkipped] = [explorer.turns(sendToChildren), true];
-    if (performance.now() >= deadline && explorer.ended !== 'covered')
-      return explorer.result(hasSkipped ? 'slow' : 'time');
-    if ((yield explorer.progress) === false) return explorer.result('aborted');
-  }
+  const run = () => runPhase(explorer.turns(sendToChildren), bounds, () => explorer.progress, signal, deadline);
+  const first = yield* run();
+  let stop = first;
+  // The state that took too long has left the queue, so the search goes on without it.
+  while (stop === 'slow' && performance.now() < deadline) stop = yield* run();
   const { ended = 'aborted' } = explorer;
-  return explorer.result(hasSkipped && ended !== 'covered' ? 'slow' : ended);
+  return explorer.result(stop === 'aborted' ? stop : ended === 'covered' ? ended : (first ?? ended));
 }

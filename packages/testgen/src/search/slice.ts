@@ -2,7 +2,7 @@ import { createContext, Script } from 'node:vm';
 import { withRealEnvironment } from '@synod/statechart/internal';
 import { withContextRollback } from '../in-place/as-assign.ts';
 import { withGuardResults } from '../world/guard-stubs.ts';
-import type { SearchBounds } from './bounds.ts';
+import { deadlineOf, type SearchBounds } from './bounds.ts';
 
 /** A slice ends after this many units of work or milliseconds. */
 const SLICE_UNITS = 200;
@@ -12,11 +12,28 @@ const SLICE_MS = 200;
 const UNIT_SHARE = 1 / 6;
 const MIN_UNIT_SECONDS = 10;
 
+/** Runs one phase of a search until it ends or must stop, and yields its progress. */
+export function* runPhase<T>(
+  work: Iterator<unknown>,
+  bounds: SearchBounds,
+  progress: () => T,
+  signal?: AbortSignal,
+  deadline = deadlineOf(bounds),
+): Generator<T, 'time' | 'slow' | 'aborted' | undefined> {
+  for (let slice = runSlice(work, bounds); slice !== 'done'; slice = runSlice(work, bounds)) {
+    yield progress();
+    if (signal?.aborted) return 'aborted';
+    if (slice === 'stuck') return 'slow';
+    if (performance.now() >= deadline) return 'time';
+  }
+  return undefined;
+}
+
 /**
  * Advances `work` for a moment. With a time limit, a unit that takes too long is interrupted, such as a game's search for a move on a huge
  * board. The result is then `stuck`, and `work` cannot continue.
  */
-export function runSlice(work: Iterator<unknown>, { seconds }: SearchBounds): 'more' | 'done' | 'stuck' {
+function runSlice(work: Iterator<unknown>, { seconds }: SearchBounds): 'more' | 'done' | 'stuck' {
   const slice = () => {
     const end = performance.now() + SLICE_MS;
     for (let units = 0; units < SLICE_UNITS && performance.now() < end; units++) if (work.next().done) return 'done';

@@ -1,10 +1,5 @@
-import {
-  type SearchOrigin,
-  type SearchPath,
-  type SearchStep,
-  searchPathLength,
-  searchPathSteps,
-} from '../search/run.ts';
+import { stepsTo } from '../explore/search.ts';
+import type { SearchNode, SearchOrigin, SearchStep } from '../search/run.ts';
 import type { CoverageTracker, TransitionPredecessors } from '../targets/tracker.ts';
 
 /** A candidate test: its start, its steps, and the targets that it covers. */
@@ -38,20 +33,16 @@ export function candidateTestOf(
  */
 export function candidateTests(
   coverage: CoverageTracker,
-  witnesses: ReadonlyMap<string, SearchPath>,
+  witnesses: ReadonlyMap<string, SearchNode>,
 ): readonly CandidateTest[] {
   const runs = new Set(witnesses.values());
-  const loops = new Map<SearchPath['node'], SearchStep[]>();
+  const loops = new Map<SearchNode, SearchStep[]>();
   const plans: CandidateTest[] = [];
-  for (const run of [...runs].sort((a, b) => searchPathLength(a) - searchPathLength(b))) {
-    const { node, last } = run;
-    if (last && last.taken.world.key === node.world.key) {
-      const known = loops.get(node);
-      if (known) known.push(last);
-      else loops.set(node, [last]);
-    } else plans.push(candidateTestOf(coverage, node.origin, searchPathSteps(run)));
+  for (const run of [...runs].sort((a, b) => a.depth - b.depth)) {
+    const { parent, step, world, origin } = run;
+    if (step && parent?.world.key === world.key) loops.set(parent, [...(loops.get(parent) ?? stepsTo(parent)), step]);
+    else plans.push(candidateTestOf(coverage, origin, stepsTo(run)));
   }
-  for (const [node, steps] of loops)
-    plans.push(candidateTestOf(coverage, node.origin, [...searchPathSteps({ node }), ...steps]));
+  for (const [{ origin }, steps] of loops) plans.push(candidateTestOf(coverage, origin, steps));
   return plans;
 }

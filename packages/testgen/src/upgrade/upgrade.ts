@@ -11,6 +11,7 @@ import {
   type Versions,
 } from '@synod/statechart/internal/host';
 import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
 import { possibleStimuli } from '../explore/stimuli.ts';
 import { createPayloads } from '../payloads/create.ts';
 import type { PayloadOptions } from '../payloads/options.ts';
@@ -52,9 +53,8 @@ export interface UpgradeReport {
 /** Maximum values to try per event or actor result. */
 const VALUES = 4;
 
-interface Reached {
+interface Reached extends RunNode<Stimulus> {
   readonly world: SubjectState;
-  readonly steps: readonly Stimulus[];
 }
 
 /**
@@ -74,11 +74,11 @@ export function checkUpgrade(
   const machines = new Map([['', before]]);
   const fieldsOf = memoizeWeak((machine: AnyStateMachine) => initialFields(machine, options));
   let [snapshots, isComplete] = [0, true];
-  for (const { world, steps } of reachable(before, options)) {
+  for (const reached of reachable(before, options)) {
     isComplete = snapshots < maxSnapshots;
     if (!isComplete) break;
     snapshots++;
-    const { open } = world as LazySubjectState;
+    const { open } = reached.world as LazySubjectState;
     for (const { path: actor, src, snapshot, ref } of open.actors.values()) {
       childIds.add(ref.id);
       if (!snapshot.machine) continue;
@@ -93,7 +93,7 @@ export function checkUpgrade(
       checkFields(restored.actor.snapshot, 'its context', fieldsOf);
     } catch (error) {
       const reason = isSynodError(error, 'SNAPSHOT_MISMATCH') ? String(error.details.reason) : describeError(error);
-      const way = steps.length === 0 ? 'At the start' : `After ${steps.map(describeStimulus).join(', ')}`;
+      const way = reached.step ? `After ${stepsTo(reached).map(describeStimulus).join(', ')}` : 'At the start';
       const kind = isSynodError(error, 'NOT_SERIALISABLE') ? error.code : reason;
       if (!failures.has(kind)) failures.set(kind, `${way}: ${reason}`);
     }
@@ -113,23 +113,21 @@ export function checkUpgrade(
  */
 function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
   const [subject, payloads] = [createSubject(machine), createPayloads(machine, options)];
-  const [keys, shapes] = [new Set<string>(), new Set<string>()];
-  const [first, later]: [Reached[], Reached[]] = [[], []];
-  const add = (steps: readonly Stimulus[], take: () => SubjectStep) => {
-    const world = unlessRefused(take);
-    if (!world || keys.has(world.key)) return;
-    const shape = [...new Set(world.actors.map(({ src, value }) => JSON.stringify([src, value])))].join();
-    (shapes.has(shape) ? later : first).push({ world, steps });
-    keys.add(world.key);
-    shapes.add(shape);
+  const [search, shapes] = [new StateSearch<Reached>(), new Set<string>()];
+  const costOf = ({ world }: Reached) => {
+    const { size } = shapes;
+    shapes.add([...new Set(world.actors.map(({ src, value }) => JSON.stringify([src, value])))].join());
+    return shapes.size > size ? 0 : 1;
   };
-  for (const input of payloads.inputs) add([], () => subject.start(input));
-  for (let at = 0; first.length > 0 || at < later.length; ) {
-    const reached = (first.shift() ?? later[at++]) as Reached;
+  const add = (take: () => SubjectStep, parent?: Reached, step?: Stimulus) => {
+    const world = unlessRefused(take);
+    if (world) search.reach(world.key, { world, parent, step }, costOf);
+  };
+  for (const input of payloads.inputs) add(() => subject.start(input));
+  for (const reached of search.nodes()) {
     yield reached;
-    if (reached.world.status !== 'active') continue;
-    for (const stimulus of possibleStimuli(subject, payloads, reached.world, VALUES))
-      add([...reached.steps, stimulus], () => subject.step(reached.world, stimulus));
+    for (const step of possibleStimuli(subject, payloads, reached.world, VALUES))
+      add(() => subject.step(reached.world, step), reached, step);
   }
 }
 

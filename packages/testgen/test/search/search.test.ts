@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, type EventObject, setup } from 'xstate';
 import { resolveSearchBounds, type SearchBounds } from '../../src/search/bounds.ts';
 import { explainUncovered } from '../../src/search/reasons.ts';
-import { searchPathLength } from '../../src/search/run.ts';
 import { type CoverageSearchResult, searchForCoverage } from '../../src/search/search.ts';
 import type { CoverageKind } from '../../src/targets/target.ts';
 import { CoverageTracker } from '../../src/targets/tracker.ts';
@@ -18,8 +17,8 @@ function explore(
   const subject = createSubject(machine);
   const coverage = new CoverageTracker(subject, kinds);
   const run = searchForCoverage(subject, tablePayloads(events), coverage, resolveSearchBounds(bounds));
-  let next = run.next(true);
-  while (next.done !== true) next = run.next(true);
+  let next = run.next();
+  while (next.done !== true) next = run.next();
   const searched = next.value as CoverageSearchResult;
   const reasons = explainUncovered(coverage, searched).map(({ target, code, reason }) => ({
     title: target.title,
@@ -73,7 +72,7 @@ describe('the search', () => {
     });
     const { searched } = explore(machine);
     const witness = searched.witnesses.get('transitions||m.d#END[0]');
-    expect(witness && searchPathLength(witness)).toBe(2);
+    expect(witness?.depth).toBe(2);
     expect(searched.ended).toBe('covered');
   });
 
@@ -175,10 +174,7 @@ describe('the search', () => {
 
   it('is deterministic', () => {
     const once = () =>
-      [...explore(counter(3), {}, {}, ['transitions', 'pairs']).searched.witnesses].map(([id, run]) => [
-        id,
-        searchPathLength(run),
-      ]);
+      [...explore(counter(3), {}, {}, ['transitions', 'pairs']).searched.witnesses].map(([id, run]) => [id, run.depth]);
     expect(once()).toEqual(once());
   });
 });

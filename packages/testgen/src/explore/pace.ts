@@ -1,0 +1,21 @@
+import { setImmediate } from 'node:timers/promises';
+import { withPatchedGlobals } from '@synod/protocol/internal';
+
+const YIELD_INTERVAL_MS = 50;
+
+/** Runs a task to its end. At intervals, it reports the last value that the task yielded and lets the event loop run. */
+export async function runPaced<TProgress, TResult>(
+  task: Iterator<TProgress, TResult>,
+  onProgress?: (progress: TProgress) => void,
+): Promise<TResult> {
+  for (; ; await setImmediate()) {
+    const end = performance.now() + YIELD_INTERVAL_MS;
+    const last = withPatchedGlobals(() => {
+      let next = task.next();
+      while (!next.done && performance.now() < end) next = task.next();
+      return next;
+    });
+    if (last.done) return last.value;
+    onProgress?.(last.value);
+  }
+}
