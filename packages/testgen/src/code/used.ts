@@ -1,9 +1,10 @@
-import { contextFactoryOf, functionsOf, machineAndDescendants } from '@synod/protocol/internal';
+import { contextFactoryOf, functionsOf, isPlain, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 import { closureBindings } from './called.ts';
-import { astChildren, parseFunction, propertyKeyName } from './source.ts';
+import { unbound } from './captured.ts';
+import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { tryReadProperty } from './term.ts';
 import { onlyMutatesContext } from './writes.ts';
 
@@ -54,10 +55,35 @@ export const errorClassesUsedBy = memoizeWeak((machine: AnyStateMachine): Readon
 
 /** Returns the objects in closures that a machine's functions may compare by identity, as in `draft !== DEFAULTS`. */
 export const constantsComparedBy = memoizeWeak((machine: AnyStateMachine): readonly object[] =>
-  [...nodesRunBy(machine)]
-    .flatMap(([node, fn]) => comparedIn(node).map((operand) => valueAround(operand, fn)))
-    .filter((value): value is object => typeof value === 'object' && value !== null),
+  constantsIn(nodesRunBy(machine)),
 );
+
+/** The same for other functions, such as those of properties. */
+export const constantsComparedIn = (functions: readonly unknown[]): readonly object[] =>
+  constantsIn(nodesOf(functions.filter(isCallable).map(unbound)));
+
+function constantsIn(nodes: ReadonlyMap<AnyNode, Callable>): readonly object[] {
+  const valuesOf = (partsOf: typeof comparedIn) =>
+    [...nodes].flatMap(([node, fn]) => partsOf(node).map((part) => valueAround(part, fn)));
+  const comparesVariables = [...nodes.keys()]
+    .map(comparedIn)
+    .some((all) => all.some(({ type }) => type === 'Identifier') && !all.some(isPrimitiveNode));
+  return [...valuesOf(comparedIn), ...(comparesVariables ? valuesOf(boundIn).filter(isPlain) : [])].filter(
+    (value): value is object => typeof value === 'object' && value !== null,
+  );
+}
+
+const isPrimitiveNode = (node: AnyNode): boolean =>
+  /Literal$|^Unary/.test(node.type) || propertyKeyName(node) === 'undefined';
+
+/** Lists the expressions whose values, or their items, become parameters or local variables. */
+function boundIn(node: AnyNode): readonly AnyNode[] {
+  if (node.type === 'VariableDeclarator') return node.init ? [node.init] : [];
+  if (node.type === 'ForOfStatement' || node.type === 'AssignmentPattern') return [node.right];
+  if (node.type !== 'CallExpression') return [];
+  const { callee, arguments: args } = node;
+  return callee.type === 'MemberExpression' && args.some(isFunctionNode) ? [callee.object, ...args] : args;
+}
 
 const COMPARING_METHODS = new Set(['is', 'has', 'get', 'includes', 'indexOf', 'lastIndexOf']);
 

@@ -9,7 +9,7 @@ type Callable = (...args: never[]) => unknown;
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 
 /** Methods that change a list, a map or a set. */
-const CHANGING = words('push pop shift unshift splice sort reverse fill copyWithin set add delete clear');
+export const CHANGING = words('push pop shift unshift splice sort reverse fill copyWithin set add delete clear');
 /** Methods that call a function for each item. */
 const CALLING = words('forEach map flatMap reduce');
 /** JavaScript globals that cannot affect the rest of the app. */

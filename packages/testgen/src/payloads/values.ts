@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import fc from 'fast-check';
+import { hiddenPartsOf } from '../code/captured.ts';
 import type { ContextLookup } from '../code/lens.ts';
 import { distinctByValue, simplestFirst, structuralKey } from '../values/identity.ts';
 import { ValueInterner } from '../values/interner.ts';
@@ -36,7 +37,7 @@ export function validateCases(
       `Case ${index + 1} of ${what} does not match its schema: ${why}. Correct the case or the schema.`,
     );
   }
-  const keys = new ValueKeys(new ValueInterner());
+  const keys = new ValueKeys(new ValueInterner(), [], hiddenPartsOf);
   return distinctByValue(cases, (each) => `${structuralKey(each)} ${keys.of(each)}${keys.referencesIn([each])}`);
 }
 

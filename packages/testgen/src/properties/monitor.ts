@@ -3,6 +3,7 @@ import { describeError } from '@synod/protocol/internal';
 import type { RunEnd } from './explain.ts';
 import type { LeadsToProperty, MachineProperty, MachineViolation } from './property.ts';
 import { UnknownStateError } from './state-names.ts';
+import { MachineView } from './view.ts';
 
 /** The `eventually` and `leadsTo` properties that must still hold, with the steps counted towards `withinSteps`. */
 export type AwaitedProperties = ReadonlyMap<MachineProperty, number>;
@@ -33,6 +34,7 @@ export function judgeProperties(
   for (const property of properties) {
     const ask = (predicate: () => boolean) => evaluateProperty(property.name, predicate);
     const violate = (message: string) => violations.push({ property: property.name, kind: property.kind, message });
+    if (!step) evaluateProperty(property.name, () => MachineView.assertComparedNames(property, after));
     if (property.kind === 'step') {
       if (!step) continue;
       if (ask(() => property.holds(step.before, after, step.stimulus))) run.onSatisfied(property);
@@ -119,13 +121,13 @@ export class MachinePropertyMonitor {
  * Evaluates a property.
  * @throws SynodError `PROPERTY_THREW`, `PROPERTY_UNKNOWN_STATE`, or `PROPERTY_INVALID` for a promise, which would count as true.
  */
-export function evaluateProperty(name: string, ask: () => boolean): boolean {
+export function evaluateProperty(name: string, ask: () => unknown): boolean {
   let answer: unknown;
   try {
     answer = ask();
   } catch (cause) {
     if (cause instanceof UnknownStateError)
-      throw new SynodError('PROPERTY_UNKNOWN_STATE', `The property "${name}" calls matches(), but ${cause.message}`, {
+      throw new SynodError('PROPERTY_UNKNOWN_STATE', `The property "${name}" ${cause.message}`, {
         cause,
       });
     throw new SynodError(

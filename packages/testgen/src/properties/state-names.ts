@@ -2,12 +2,15 @@ import { distance } from 'fastest-levenshtein';
 import type { AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 
-/** Thrown by `matches`. The evaluator turns it into an error that names the property. */
+/** A property uses an unknown state or tag. The evaluator turns it into an error that names the property. */
 export class UnknownStateError extends Error {}
 
-const namesBelow = ({ states }: AnyStateNode): readonly string[] =>
-  Object.values(states).flatMap((node) => [node.path.join('.'), ...namesBelow(node)]);
-const stateNamesOf = memoizeWeak(({ root }: AnyStateMachine) => new Set(namesBelow(root)));
+const nodesBelow = ({ states }: AnyStateNode): readonly AnyStateNode[] =>
+  Object.values(states).flatMap((node) => [node, ...nodesBelow(node)]);
+const statesOf = memoizeWeak(
+  ({ root }: AnyStateMachine) => new Map(nodesBelow(root).map((node) => [node.path.join('.'), node])),
+);
+const tagsOf = memoizeWeak(({ root }: AnyStateMachine) => [root, ...nodesBelow(root)].flatMap(({ tags }) => tags));
 
 /** Lists the innermost states of a state value as dotted paths, without XState's escapes. */
 function namesIn(value: StateValue | undefined): readonly string[] {
@@ -18,11 +21,37 @@ function namesIn(value: StateValue | undefined): readonly string[] {
   });
 }
 
-/** @throws UnknownStateError if the value names a state that none of the machines has. */
-export function assertKnownState(value: StateValue, machines: readonly AnyStateMachine[]): void {
-  const unknown = namesIn(value).find((name) => !machines.some((machine) => stateNamesOf(machine).has(name)));
-  if (unknown === undefined) return;
+/** Says that a name is not among the known ones, and suggests the closest. */
+function describeUnknown(what: string, unknown: string, known: readonly string[]): string {
   const distanceTo = (name: string) => (name.endsWith(`.${unknown}`) ? 0 : distance(name, unknown));
-  const [closest] = machines.flatMap((each) => [...stateNamesOf(each)]).sort((a, b) => distanceTo(a) - distanceTo(b));
-  throw new UnknownStateError(`there is no state "${unknown}"${closest ? `; did you mean "${closest}"?` : '.'}`);
+  const [closest] = known.toSorted((a, b) => distanceTo(a) - distanceTo(b));
+  return `there is no ${what} "${unknown}"${closest ? `; did you mean "${closest}"?` : '.'}`;
+}
+
+/** @throws UnknownStateError if the value names a state that none of the machines has. */
+export function assertKnownState(
+  value: StateValue,
+  machines: readonly AnyStateMachine[],
+  use = 'calls matches()',
+): void {
+  const unknown = namesIn(value).find((name) => !machines.some((machine) => statesOf(machine).has(name)));
+  if (unknown === undefined) return;
+  const known = machines.flatMap((each) => [...statesOf(each).keys()]);
+  throw new UnknownStateError(`${use}, but ${describeUnknown('state', unknown, known)}`);
+}
+
+/** @throws UnknownStateError if no state of the machines has the tag. */
+export function assertKnownTag(tag: string, machines: readonly AnyStateMachine[]): void {
+  if (machines.some((machine) => tagsOf(machine).includes(tag))) return;
+  throw new UnknownStateError(`calls hasTag(), but ${describeUnknown('tag', tag, machines.flatMap(tagsOf))}`);
+}
+
+/** @throws UnknownStateError if no state value has the last text of `path` under the keys before it. */
+export function assertPossibleValue(path: readonly string[], machines: readonly AnyStateMachine[]): void {
+  const name = path.join('.');
+  const nodes = machines.map((machine) => statesOf(machine).get(name));
+  if (nodes.some((node) => node?.path.length === path.length && Object.keys(node.states).length === 0)) return;
+  const use = `compares value with "${path.at(-1)}"`;
+  assertKnownState(name, machines, use);
+  throw new UnknownStateError(`${use}, but the value is an object in that state; use matches("${name}").`);
 }

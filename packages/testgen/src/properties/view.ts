@@ -1,8 +1,9 @@
 import { snapshotOf, VirtualEnvironment } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { LazySubjectState } from '../world/world.ts';
-import type { MachineState } from './property.ts';
-import { assertKnownState } from './state-names.ts';
+import { namesComparedBy } from './compared-names.ts';
+import type { MachineProperty, MachineState } from './property.ts';
+import { assertKnownState, assertKnownTag, assertPossibleValue } from './state-names.ts';
 
 /** The view of one machine that properties get. Most read few fields, so the costly ones are getters. */
 export class MachineView implements MachineState {
@@ -25,6 +26,15 @@ export class MachineView implements MachineState {
     this.output = world.output;
   }
 
+  /** @throws UnknownStateError if the property compares `value` with a text that it never has. */
+  static assertComparedNames(property: MachineProperty, state: MachineState): void {
+    const functions = property.kind === 'leadsTo' ? [property.when, property.holds] : [property.holds];
+    for (const { path, isDeployed } of functions.flatMap(namesComparedBy)) {
+      const view = isDeployed ? Object.values(Object(state).machines ?? {})[0] : state;
+      if (view instanceof MachineView) assertPossibleValue(path, view.#machines);
+    }
+  }
+
   get actors(): MachineState['actors'] {
     return this.#world.actors;
   }
@@ -38,7 +48,10 @@ export class MachineView implements MachineState {
   }
 
   get hasTag(): MachineState['hasTag'] {
-    return (tag) => snapshotOf(this.#world.open).hasTag(tag);
+    return (tag) => {
+      assertKnownTag(tag, this.#machines);
+      return snapshotOf(this.#world.open).hasTag(tag);
+    };
   }
 
   get atMs(): number {

@@ -15,6 +15,9 @@ interface ObjectNode {
   position: number;
 }
 
+/** Reads what a function has captured, or the private fields of an instance. */
+type HiddenParts = (value: object) => readonly unknown[] | undefined;
+
 /**
  * Identifies values by what code can observe. Unlike equality by value, this includes the order of keys, Maps and Sets,
  * undefined fields, and all fields of errors and instances. Objects are assumed to be immutable.
@@ -22,11 +25,16 @@ interface ObjectNode {
 export class ValueKeys {
   readonly #values: ValueInterner;
   readonly #nodes = new WeakMap<object, ObjectNode>();
+  readonly #hiddenPartsOf: HiddenParts;
+  /** The first function with each source text. */
+  readonly #firstFunctions = new Map<number, object>();
+  readonly #functions = new WeakMap<object, number>();
   #lastUniqueId = 0;
   #cycles = 0;
 
   /** `constants` and their parts differ from their copies. */
-  constructor(values: ValueInterner, constants: readonly object[] = []) {
+  constructor(values: ValueInterner, constants: readonly object[] = [], hiddenPartsOf: HiddenParts = () => undefined) {
+    this.#hiddenPartsOf = memoizeWeak(hiddenPartsOf);
     this.#values = values;
     const nodes = new Set(constants.map((each) => this.#nodeOf(each)));
     for (const node of nodes) {
@@ -40,7 +48,7 @@ export class ValueKeys {
    * @throws SynodError `STATE_CYCLIC` as `ValueInterner.of`.
    */
   of(value: unknown): number {
-    if (!isReference(value)) return this.#values.of(value);
+    if (!isReference(value)) return this.#idOf(value);
     const cycles = this.#cycles;
     const { id } = this.#nodeOf(value);
     // Only cycles that a comparison by value never enters are allowed, such as those within errors.
@@ -65,6 +73,27 @@ export class ValueKeys {
     return text && `&${this.#values.ofText(text)}`;
   }
 
+  #idOf(value: unknown): number {
+    if (typeof value === 'function') return this.#functions.get(value) ?? this.#readFunction(value);
+    return isReference(value) ? this.#nodeOf(value).id : this.#values.of(value);
+  }
+
+  /** Identifies a function by how it differs from the first with its source. So the modules that both use are not read. */
+  #readFunction(fn: object): number {
+    const source = this.#values.of(fn);
+    const first = this.#firstFunctions.get(source) ?? fn;
+    this.#firstFunctions.set(source, first);
+    this.#functions.set(fn, source);
+    if (first === fn) return source;
+    const usual = this.#hiddenPartsOf(first) ?? [];
+    const differences = (this.#hiddenPartsOf(fn) ?? []).flatMap((part, at) =>
+      Object.is(part, usual[at]) || this.#idOf(part) === this.#idOf(usual[at]) ? [] : `${at}=${this.#idOf(part)}`,
+    );
+    const id = differences.length > 0 ? this.#values.ofText(`function${source},${differences}`) : source;
+    this.#functions.set(fn, id);
+    return id;
+  }
+
   #nodeOf(value: object): ObjectNode {
     const known = this.#nodes.get(value);
     if (known && !known.isComplete) this.#cycles++;
@@ -86,7 +115,10 @@ export class ValueKeys {
   #read(value: object, node: ObjectNode): number {
     if (node.actor) return this.#values.of(value);
     if (Array.isArray(value)) return this.#listId('list', value, node);
-    if (isPlainObject(value)) return this.#listId(`record${this.#shapeOf(value)}`, Object.values(value), node);
+    if (isPlainObject(value))
+      return this.#listId(`record${this.#shapeOf(value)}`, withSymbolFields(value, Object.values(value)), node);
+    const hidden = this.#hiddenPartsOf(value);
+    if (hidden && !isIterator(value)) return this.#listId('instance', [...hidden, ...contentsOf(value)], node);
     return isReadable(value) ? this.#listId('instance', contentsOf(value), node) : node.id;
   }
 
@@ -102,7 +134,7 @@ export class ValueKeys {
     for (const item of contents) {
       const part = isReference(item) ? this.#nodeOf(item) : undefined;
       if (part) parts.push(part);
-      text += `,${part ? part.id : this.#values.of(item)}`;
+      text += `,${part ? part.id : this.#idOf(item)}`;
     }
     return this.#values.ofText(text);
   }
@@ -116,9 +148,12 @@ const hasPrivateFields: (type: object) => boolean = memoizeWeak(
     (/this\.#|classPrivate|__private/.test(String(type)) || hasPrivateFields(Object.getPrototypeOf(type))),
 );
 
-/** Private fields cannot be read, but `toJSON` or iteration is assumed to show them. Reading an iterator would use it up. */
+const isIterator = (value: object) => /Iterator|Generator/.test(Object.prototype.toString.call(value));
+
+/** Compiled private fields cannot be read, but `toJSON` or iteration is assumed to show them. Reading an iterator would use it up. */
 function isReadable(instance: object): boolean {
-  if (Symbol.iterator in instance) return !/Iterator|Generator/.test(Object.prototype.toString.call(instance));
+  if (instance instanceof WeakMap || instance instanceof WeakSet) return false;
+  if (Symbol.iterator in instance) return !isIterator(instance);
   return 'toJSON' in instance || !hasPrivateFields(Object(instance.constructor));
 }
 
@@ -135,6 +170,17 @@ function contentsOf(instance: object): readonly unknown[] {
     if (name === 'stack' && instance instanceof Error) continue;
     const field = Object.getOwnPropertyDescriptor(instance, name);
     contents.push(name, field?.enumerable ? Reflect.get(instance, name) : field?.value);
+  }
+  // Node's classes keep ids and timestamps under symbols.
+  return Symbol.toStringTag in instance || Symbol.toPrimitive in instance
+    ? contents
+    : withSymbolFields(instance, contents);
+}
+
+function withSymbolFields(value: object, contents: unknown[]): readonly unknown[] {
+  for (const symbol of Object.getOwnPropertySymbols(value)) {
+    const field = Object.getOwnPropertyDescriptor(value, symbol);
+    if (field?.enumerable) contents.push(symbol, field.value);
   }
   return contents;
 }

@@ -1,6 +1,7 @@
 import { type ActorTreeState, isRunning, type PureActorRef, type PureActorState } from '@synod/protocol/internal';
 import { activeStates } from '@synod/statechart/internal';
 import type { AnyStateMachine, Snapshot } from 'xstate';
+import { hiddenPartsOf } from '../code/captured.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { ValueKeys } from '../values/value-keys.ts';
 import { maskedContextOf } from './masked.ts';
@@ -49,7 +50,7 @@ export class StateKeys {
     this.#options = options;
     this.byValue = options.byValue ? this : new StateKeys({ byValue: true });
     this.values = options.byValue ? new ValueInterner() : this.byValue.values;
-    this.#ids = options.byValue ? this.values : new ValueKeys(this.values, options.constants);
+    this.#ids = options.byValue ? this.values : new ValueKeys(this.values, options.constants, hiddenPartsOf);
   }
 
   /** Returns keys that ignore the rest of each context, and the inputs of actors that are not machines. */

@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, createMachine, type StateValue } from 'xstate';
-import { createPayloads, createSubject, explore, type MachineProperty, searchMachine } from '../../src/index.ts';
+import {
+  createPayloads,
+  createSubject,
+  explore,
+  type MachineProperty,
+  type MachineState,
+  searchMachine,
+} from '../../src/index.ts';
 import { replayStimuli } from '../../src/random/shrink.ts';
 import { PropertyWalk } from '../../src/random/walk.ts';
 
@@ -61,6 +68,30 @@ describe.each(['check', 'sim', 'property'])('%s', (tool) => {
       code: 'PROPERTY_UNKNOWN_STATE',
       message: expect.stringMatching(`"Never".*did you mean "${closest}"`),
     });
+  });
+
+  const isIn = (state: MachineState, name: string) => state.value === name;
+  const isNot = (name: string) => (state: MachineState) => name !== state.value;
+
+  it.each<[(state: MachineState) => boolean, string]>([
+    [(state) => state.value !== 'clsoed', 'did you mean "closed"'],
+    [({ value }) => !['closed', 'clsoed'].includes(String(value)), 'did you mean "closed"'],
+    [({ value }) => Object(value).open !== 'ajra', 'did you mean "open.ajar"'],
+    [(state) => !isIn(state, 'clsoed'), 'did you mean "closed"'],
+    [isNot('clsoed').bind(null), 'did you mean "closed"'],
+    [isNot('open'), 'use matches("open")'],
+    [({ hasTag }) => !hasTag('drafy'), 'no tag "drafy"; did you mean'],
+  ])('refuses a name that can never match (%#)', async (holds, advice) => {
+    await expect(messagesOf(door(), { name: 'Never', kind: 'always', holds })).rejects.toMatchObject({
+      code: 'PROPERTY_UNKNOWN_STATE',
+      message: expect.stringContaining(advice),
+    });
+  });
+
+  it('takes no other field called value for the state', async () => {
+    const holds = ({ value, context }: MachineState) =>
+      value && Object(context).value !== 'x' && [{ value: 'y' }].every(({ value }) => value !== 'x');
+    expect(await messagesOf(door(), { name: 'Any', kind: 'always', holds: holds as () => boolean })).toEqual([]);
   });
 });
 

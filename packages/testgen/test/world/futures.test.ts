@@ -23,10 +23,18 @@ class Box<T> {
   }
 }
 
+class SerialisedSecret extends Secret {
+  toJSON(): string {
+    return 'secret';
+  }
+}
+
 class Refusal extends Error {}
 
 const DEFAULTS = { on: false };
 const OPTIONS = [{ on: true }];
+const MARK = Symbol('mark');
+const isSame = (a: unknown, b: unknown) => a === b;
 const letters = (isOdd: boolean) => (isOdd ? ['b', 'a'] : ['a', 'b']);
 const entries = (isOdd: boolean) => letters(isOdd).map((letter) => [letter, 1] as const);
 const pair = (isOdd: boolean, first = {}) => [first, isOdd ? first : {}];
@@ -70,6 +78,13 @@ describe.each([
   row('a field of a cyclic error', cyclicError, (error) => error.response.isOdd),
   row('a private field', (odd) => new Secret(odd), (secret) => secret.isSet),
   row('a field that toJSON omits', (odd) => new Box(odd), (box) => box.content),
+  row('a private field that toJSON omits', (odd) => new SerialisedSecret(odd), (secret) => secret.isSet),
+  row('a field named by a symbol', (odd) => ({ [MARK]: odd }), (all) => all[MARK]),
+  row('the contents of a WeakSet', (odd) => new WeakSet(odd ? [DEFAULTS] : []), (set) => set.has(DEFAULTS)),
+  row('a captured variable', (odd) => () => odd, (read) => read()),
+  row('a captured list', (odd, all = letters(odd)) => () => all.join(), (read) => read() === 'b,a'),
+  row('a bound argument', (odd) => isSame.bind(null, odd), (is) => is(true)),
+  row('a copy of a constant that a helper gets', (odd) => (odd ? { ...DEFAULTS } : DEFAULTS), (value) => !isSame(value, DEFAULTS)),
   row('a shared reference', pair, ([a, b]) => a === b),
   row('a shared reference in an instance', (odd) => new Box(pair(odd)), ({ content: [a, b] }) => a === b),
   row('a copy of a constant', (odd) => (odd ? { ...DEFAULTS } : DEFAULTS), (value) => value !== DEFAULTS),
@@ -113,6 +128,13 @@ it('checks each of two cases that differ only in their causes', async () => {
     properties: [{ name: 'never odd', kind: 'always', holds: ({ value }) => value !== 'odd' }],
   });
   expect(failures).toHaveLength(1);
+});
+
+it('merges new functions and instances with equal contents', async () => {
+  const actions = assign(({ context }) => ({ read: () => context.id, secret: new Secret(true) }));
+  const machine = createMachine({ context: { id: 1 }, on: { RENEW: { actions } } } as never);
+  const properties = [{ name: 'any', kind: 'always', holds: (state: object) => JSON.stringify(state) !== '' }] as const;
+  expect(await searchMachine(machine, { properties, maxStates: 9 })).toMatchObject({ verdict: 'holds', states: 2 });
 });
 
 it('neither uses up an iterator in an error nor fails on a getter that throws', () => {

@@ -1,0 +1,59 @@
+import { functionsOf, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
+import type { AnyStateMachine } from 'xstate';
+import { memoizeWeak } from '../values/memoize.ts';
+import { type Capture, capturesWithHelpers } from './captured.ts';
+import { CHANGING } from './writes.ts';
+
+type Callable = (...args: never[]) => unknown;
+
+const isCollection = (value: unknown) => Array.isArray(value) || value instanceof Map || value instanceof Set;
+const changesCollection = ({ use, owner, path }: Capture) =>
+  use === 'call' && isCollection(owner) && CHANGING.has(path.at(-1) as string);
+const writes = (capture: Capture) => capture.use === 'write' || capture.use === 'update' || changesCollection(capture);
+const reads = (capture: Capture) => capture.use !== 'write' && !changesCollection(capture);
+
+/** Whether a write can change the result of a read. Variables are known only by their names and values. */
+function affects(write: Capture, read: Capture): boolean {
+  if (write.path.length === 1) {
+    const [name] = write.path;
+    // A compiler may turn an imported variable into a field of its module.
+    return read.path.at(-1) === name ? Object.is(read.value, write.value) : read.path[0] === name;
+  }
+  if (write.owner === undefined) return false;
+  if (write.owner === read.value) return true;
+  if (write.owner === read.owner) return isCollection(write.owner) || write.path.at(-1) === read.path.at(-1);
+  return read.path.length > write.path.length && write.path.every((key, at) => key === read.path[at]);
+}
+
+const codeOf = (roots: readonly Callable[]) => new Map(roots.flatMap((each) => [...capturesWithHelpers(each)]));
+
+/** Lists what `readers` read and `writers` write. A plain write in a helper of the readers is taken for a cache. */
+function conflicts(readers: readonly Callable[], writers: readonly Callable[]): readonly string[] {
+  if (readers.length === 0 || writers.length === 0) return [];
+  const reading = codeOf(readers);
+  const read = [...reading.values()].flat().filter((each) => !each.isGlobal && reads(each));
+  if (read.length === 0) return [];
+  return [...codeOf(writers)]
+    .flatMap(([fn, captures]) =>
+      captures.filter(({ use }) => use === 'update' || !reading.has(fn) || writers.includes(fn)),
+    )
+    .filter((write) => writes(write) && read.some((each) => affects(write, each)))
+    .map(({ path, use }) => path.at(use === 'call' ? -2 : -1) as string);
+}
+
+/** Names the variables and fields outside a machine that its own code changes, and on which its steps depend. */
+export const outerStateOf = memoizeWeak((root: AnyStateMachine): readonly string[] => {
+  const machines = machineAndDescendants(root);
+  const all = machines.flatMap(functionsOf);
+  const actors = machines
+    .flatMap((each) => [
+      ...Object.values(each.implementations.actors),
+      ...invocationsOf(each).map(({ logic }) => logic),
+    ])
+    .map((logic) => Object(logic).config)
+    .filter((code) => typeof code === 'function');
+  const custom = all.filter(({ role, action }) => role === 'action' && action === undefined).map(({ fn }) => fn);
+  const run = all.map(({ fn }) => fn).filter((fn) => !custom.includes(fn));
+  const guards = all.filter(({ role }) => role === 'guard').map(({ fn }) => fn);
+  return [...new Set([...conflicts(run, [...custom, ...actors]), ...conflicts(guards, run)])];
+});

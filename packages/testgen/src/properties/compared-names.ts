@@ -1,0 +1,102 @@
+import type { AnyNode } from 'acorn';
+import { bindPattern } from '../code/bind.ts';
+import { closureBindings, followCall } from '../code/called.ts';
+import { unbound } from '../code/captured.ts';
+import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from '../code/source.ts';
+import {
+  constantTerm,
+  fieldTerm,
+  nestedField,
+  type SymbolicTerm,
+  tryReadProperty,
+  type VariableBindings,
+} from '../code/term.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+
+/** A text with which a property compares a state's `value`, or a region of it. */
+export interface ComparedName {
+  /** The keys after `value`, and then the text. */
+  readonly path: readonly string[];
+  /** Whether the state is one of `machines`. */
+  readonly isDeployed: boolean;
+}
+
+/** Finds comparisons such as `state.value === 'open'` in a function of a property, and in its helpers. */
+export const namesComparedBy = memoizeWeak((given: (...args: never[]) => unknown): readonly ComparedName[] => {
+  const fn = unbound(given);
+  const syntax = parseFunction(fn);
+  if (!syntax) return [];
+  const names = new Map(closureBindings(fn));
+  // The third argument of a `step` property is no state.
+  for (const [at, param] of syntax.params.entries()) bindPattern(param, at < 2 ? fieldTerm('input') : undefined, names);
+  return comparedIn(syntax.body, names);
+});
+
+function comparedIn(node: AnyNode, outer: Map<string, SymbolicTerm>): readonly ComparedName[] {
+  const names = isFunctionNode(node) || /^(Block|For)/.test(node.type) ? new Map(outer) : outer;
+  if (isFunctionNode(node)) for (const param of node.params) bindPattern(param, undefined, names);
+  if (node.type === 'VariableDeclarator') bindPattern(node.id, termOf(node.init, names), names);
+  if (node.type === 'AssignmentExpression') bindPattern(node.left, undefined, names);
+  const inHelper =
+    node.type === 'CallExpression' &&
+    node.arguments.some((each) => termOf(each, names)?.kind === 'field') &&
+    followCall(node, names, termOf, (helper) =>
+      // A helper that tests the type of a value also handles nested states.
+      hasTypeTest(helper.syntax) ? [] : comparedIn(helper.syntax.body, new Map(helper.names)),
+    );
+  return [
+    ...operandsOf(node).flatMap(([state, name]) => namesOf(termOf(state, names), termOf(name, names))),
+    ...(inHelper || []),
+    ...astChildren(node).flatMap((child) => comparedIn(child, names)),
+  ];
+}
+
+const hasTypeTest = (node: AnyNode): boolean =>
+  (node.type === 'UnaryExpression' && node.operator === 'typeof') || astChildren(node).some(hasTypeTest);
+
+type Operand = AnyNode | null | undefined;
+
+function operandsOf(node: AnyNode): readonly (readonly Operand[])[] {
+  if (node.type === 'SwitchStatement') return node.cases.map(({ test }) => [node.discriminant, test]);
+  if (node.type === 'BinaryExpression' && /^[!=]==?$/.test(node.operator)) {
+    const sides = [node.left, node.right];
+    return [sides, sides.toReversed()];
+  }
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return [];
+  const isLookup = /^(includes|has)$/.test(propertyKeyName(node.callee.property) ?? '');
+  return isLookup ? [[node.arguments[0], node.callee.object]] : [];
+}
+
+function namesOf(state: SymbolicTerm, name: SymbolicTerm): readonly ComparedName[] {
+  if (state?.kind !== 'field' || name?.kind !== 'known') return [];
+  const isDeployed = state.path[0] === 'machines';
+  const [field, ...regions] = state.path.slice(isDeployed ? 2 : 0);
+  if (field !== 'value' || regions.some((key) => /^(\*|\d+)$/.test(key))) return [];
+  return (name.value instanceof Set ? [...name.value] : [name.value].flat())
+    .filter((text) => typeof text === 'string')
+    .map((text) => ({ path: [...regions, text], isDeployed }));
+}
+
+function termOf(node: Operand, names: VariableBindings): SymbolicTerm {
+  const constantOf = (part: Operand): unknown => Object(termOf(part, names)).value;
+  switch (node?.type) {
+    case 'Identifier':
+      return names.get(node.name);
+    case 'Literal':
+      return constantTerm(node.value);
+    case 'ArrayExpression':
+      return constantTerm(node.elements.map(constantOf));
+    case 'ChainExpression':
+      return termOf(node.expression, names);
+    case 'CallExpression':
+      return /^(String|Object)$/.test(Object(node.callee).name) ? termOf(node.arguments[0], names) : undefined;
+    case 'MemberExpression': {
+      const owner = termOf(node.object, names);
+      const key = String((node.computed ? constantOf(node.property) : propertyKeyName(node.property)) ?? '*');
+      if (owner?.kind === 'known') return constantTerm(tryReadProperty(owner.value, key));
+      return owner?.kind === 'field' ? nestedField(owner, key) : undefined;
+    }
+    default:
+      return undefined;
+  }
+}
