@@ -1,5 +1,7 @@
 import { fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { hiddenPartsOf } from '../code/captured.ts';
+import { constantsComparedIn } from '../code/used.ts';
 import { createCheckPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import { withGuards } from '../values/guarded-input.ts';
@@ -44,7 +46,7 @@ export class App {
   readonly #descriptors: readonly string[];
   readonly #machine: AnyStateMachine;
   readonly #values = new ValueInterner();
-  readonly #keys = new ValueKeys(this.#values);
+  readonly #keys = new ValueKeys(this.#values, [], hiddenPartsOf);
   readonly #outsideOf = memoizeWeak((root: AnyStateMachine) => {
     const { deploy = [], outside } = this.options;
     const machines = deploy.map((place) => place.machine ?? this.#machine);
@@ -140,6 +142,7 @@ export class App {
       createCheckPayloads(machine, { seed: 1, ...cases }, !this.options.seeds),
       this.#outsideOf(machine),
       place,
+      constantsComparedIn(this.properties.flatMap((each) => [each.holds, Object(each).when])),
     );
     this.members.set(member.name, member);
     return member;

@@ -35,11 +35,17 @@ export class AppMember extends MachineModel<MemberInput> {
   readonly payloads: PayloadSource;
   readonly outside: OutsideEvents;
 
-  constructor(machine: AnyStateMachine, payloads: PayloadSource, outside: OutsideEvents, place?: DeployedMachine) {
+  constructor(
+    machine: AnyStateMachine,
+    payloads: PayloadSource,
+    outside: OutsideEvents,
+    place: DeployedMachine | undefined,
+    constants: readonly object[],
+  ) {
     const actor = place && 'address' in place ? place : undefined;
     const entity = place && 'entity' in place ? place : undefined;
     const name = entity ? `${entity.entity}/${entity.id}` : (actor?.address ?? '');
-    super(machine, { appId: actor ? actorOf(name as Address) : name || machine.id, reachesReplaced: true });
+    super(machine, { appId: actor ? actorOf(name as Address) : name || machine.id, reachesReplaced: true, constants });
     this.name = name;
     this.node = actor ? nodeOf(this.name as Address) : this.name;
     this.isEntity = entity !== undefined;

@@ -1,43 +1,62 @@
-import type { AnyNode } from 'acorn';
+import type { AnyNode, CallExpression } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
+import { internFunction } from '../values/refs.ts';
+import { type Capture, capturesWithHelpers } from './captured.ts';
+import { canReachActor, canReachForeignMethod } from './reach.ts';
 import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 
-const HARMLESS_METHODS = new Set(
-  'send get getSnapshot matches can has forEach map filter find includes at keys values entries'.split(' '),
-);
+type Callable = (...args: never[]) => unknown;
+
+const CALLING_METHODS = 'forEach map filter find some every'.split(' ');
+const HARMLESS_METHODS = 'send get getSnapshot matches can hasTag has includes at keys values entries'.split(' ');
+const HARMLESS_GLOBALS = /^((console|Math)\.\w+|Date\.now|Object\.(keys|values|entries)|String|Number|Boolean)$/;
 
 /** Replaces the names that JavaScript and XState give to an inline action. */
 export const actionTitle = (name: string): string =>
   ['', '(anonymous)', 'actions', 'entry', 'exit'].includes(name) ? '(inline)' : name;
 
-const nodesIn = (node: AnyNode): readonly AnyNode[] => [node, ...astChildren(node).flatMap(nodesIn)];
-
-/** Returns the variable with which an expression such as `system.get('a').send` begins. */
-function variableOf(node: AnyNode): string | undefined {
-  if (node.type === 'MemberExpression') return variableOf(node.object);
-  if (node.type === 'CallExpression') return variableOf(node.callee);
-  if (node.type === 'ChainExpression') return variableOf(node.expression);
-  return node.type === 'Identifier' ? node.name : undefined;
+/**
+ * Decides what a check does with a custom action. It `runs` if it and its helpers only log and send to the app's actors. Otherwise it is
+ * skipped, although it `sends` to such an actor, `passes` one to other code, or reaches `none`.
+ */
+export function sendingOf(action: Callable, args: readonly unknown[]): 'runs' | 'sends' | 'passes' | 'none' {
+  const names = namesUsedBy(action);
+  if (names.has('send') && onlyCallsHarmlessNames(action) && !canReachForeignMethod(action, args, names)) return 'runs';
+  if (!canReachActor(action, args)) return 'none';
+  return names.has('send') ? 'sends' : 'passes';
 }
 
-/** Whether a function calls `send` on something that it got as an argument: never, as its only effect besides logging, or among other effects. */
-export const sendingOf = memoizeWeak((fn: (...args: never[]) => unknown): 'never' | 'only' | 'mixed' => {
-  const syntax = parseFunction(fn);
-  const nodes = syntax ? nodesIn(syntax) : [];
-  const patterns = nodes.flatMap((node): AnyNode[] =>
-    isFunctionNode(node) ? node.params : node.type === 'VariableDeclarator' ? [node.id] : [],
-  );
-  const locals = new Set([...patterns.flatMap(nodesIn).flatMap((node) => variableOf(node) ?? []), 'Object']);
-  const isLocal = (node: AnyNode) => locals.has(variableOf(node) ?? '');
-  const methods = nodes.flatMap((node) => {
-    if (node.type !== 'CallExpression' || variableOf(node) === 'console') return [];
-    const { callee } = node;
-    return (callee.type === 'MemberExpression' && isLocal(callee) && propertyKeyName(callee.property)) || '';
+const nodesIn = (node: AnyNode | undefined): readonly AnyNode[] =>
+  node ? [node, ...astChildren(node).flatMap(nodesIn)] : [];
+const nodesOfSource = memoizeWeak((fn: Callable) => nodesIn(parseFunction(fn)));
+const nodesOf = (fn: Callable) => nodesOfSource(internFunction(fn));
+
+const namesUsedBy = memoizeWeak(
+  (fn: Callable): ReadonlySet<string> =>
+    new Set([...capturesWithHelpers(fn).keys()].flatMap(nodesOf).flatMap((node) => propertyKeyName(node) ?? [])),
+);
+
+const hasEffect = (node: AnyNode): boolean =>
+  /^(Assignment|Update|Await|New|TaggedTemplate|Import)Expression$/.test(node.type) ||
+  (node.type === 'UnaryExpression' && node.operator === 'delete');
+
+const onlyCallsHarmlessNames = memoizeWeak((action: Callable): boolean => {
+  const code = capturesWithHelpers(action);
+  const isKnown = ({ isGlobal, path, value }: Capture) =>
+    isGlobal ? HARMLESS_GLOBALS.test(path.join('.')) : code.has(value as Callable);
+  return [...code].every(([fn, captures]) => {
+    const isHarmlessFunction = (node: AnyNode | undefined) =>
+      isFunctionNode(node) || captures.some((each) => each.node === node && isKnown(each));
+    const isHarmless = ({ callee, arguments: [first] }: CallExpression) => {
+      if (isHarmlessFunction(callee)) return true;
+      const method = callee.type === 'MemberExpression' && !callee.computed && propertyKeyName(callee.property);
+      return (
+        HARMLESS_METHODS.includes(method || '') || (CALLING_METHODS.includes(method || '') && isHarmlessFunction(first))
+      );
+    };
+    return (
+      captures.every((each) => !each.isGlobal || each.use !== 'call' || isKnown(each)) &&
+      nodesOf(fn).every((node) => !hasEffect(node) && (node.type !== 'CallExpression' || isHarmless(node)))
+    );
   });
-  if (!methods.includes('send')) return 'never';
-  const hasEffect = (node: AnyNode) =>
-    /^(Assignment|Update|Await|New|TaggedTemplate)Expression$/.test(node.type) ||
-    (node.type === 'VariableDeclarator' && node.init && variableOf(node.init) && !isLocal(node.init)) ||
-    (node.type === 'ForOfStatement' && !isLocal(node.right));
-  return methods.every((name) => HARMLESS_METHODS.has(name)) && !nodes.some(hasEffect) ? 'only' : 'mixed';
 });

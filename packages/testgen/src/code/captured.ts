@@ -13,8 +13,7 @@ interface OuterName {
   readonly path: readonly string[];
   /** `update` reads and writes, as in `id = next++`. */
   readonly use: 'read' | 'call' | 'write' | 'update';
-  /** The position of its end in the function's syntax. */
-  readonly end: number;
+  readonly node: AnyNode;
 }
 
 /** An `OuterName` with its value. */
@@ -61,7 +60,7 @@ function useOf(child: AnyNode, node: AnyNode, use: OuterName['use'], isStatement
 
 function outerNamesIn(node: AnyNode, outer: VariableBindings, use: OuterName['use'], parent?: AnyNode): OuterName[] {
   const path = pathOf(node);
-  if (path) return outer.has(path[0] as string) ? [] : [{ path, use, end: node.end }];
+  if (path) return outer.has(path[0] as string) ? [] : [{ path, use, node }];
   const locals = new Map(outer);
   for (const pattern of patternsDeclaredIn(node)) bindPattern(pattern, undefined, locals);
   const { computed, object, value } = Object(node);
@@ -91,14 +90,16 @@ function capturesOf(fn: Callable, variables: ReadonlyMap<string, unknown>, self?
   });
 }
 
+/** Whether a function is a mock of Vitest or Jest. */
+export const isMock = (fn: Callable): boolean => Object.hasOwn(fn, 'getMockImplementation');
+
 /** Maps a function and its helpers to what they take from outside. A variable has the value of the first call. */
 export const capturesWithHelpers = memoizeWeak((root: Callable): ReadonlyMap<Callable, readonly Capture[]> => {
   const found = new Map<Callable, readonly Capture[]>();
   const queue: [fn: Callable, self: unknown, depth: number][] = [[root, undefined, 0]];
   for (const [fn, self, depth] of queue) {
     if (found.has(fn) || found.size > MAX_HELPERS || depth > MAX_DEPTH) continue;
-    // A mock of Vitest or Jest keeps its calls, which is no effect of the app.
-    if (Object.hasOwn(fn, 'getMockImplementation') || !parseFunction(internFunction(fn))) continue;
+    if (isMock(fn) || !parseFunction(internFunction(fn))) continue;
     const captures = capturesOf(fn, firstVariablesOf(fn), self);
     found.set(fn, captures);
     for (const { value, owner, isGlobal } of captures)
@@ -128,6 +129,7 @@ export function hiddenPartsOf(value: object): readonly unknown[] | undefined {
   if (typeof value !== 'function')
     return hasNativePrivateFields(Object(value.constructor)) ? internalsOf(value) : undefined;
   const fn = value as Callable;
+  if (isMock(fn)) return undefined;
   if (isBound(fn)) return internalsOf(fn);
   return capturesOf(fn, variablesOf(fn)).flatMap(({ use, value, owner, isGlobal }) => {
     if (isGlobal) return [];

@@ -63,19 +63,19 @@ function initial(original: AnyActorLogic | undefined, scope: AnyActorScope, inpu
 export interface ActionRecorder {
   action(type: string, params: unknown): void;
   /** Whether a custom action is run as well. */
-  runs(implementation: (...args: never[]) => unknown): boolean;
+  runs(implementation: (...args: never[]) => unknown, args: readonly unknown[]): boolean;
   /** Returns an event as the machine receives it. */
   prepare(event: EventObject): EventObject;
 }
 
 /** Wraps a machine so that its custom actions are recorded. Built-in actions (timers, emits, messages, children) run normally. */
 export function withRecordedActions(machine: AnyStateMachine, calls: ActionRecorder): AnyActorLogic {
-  const logic = withExecutor(machine, ({ type, params, exec }, proceed) => {
+  const logic = withExecutor(machine, ({ type, params, exec, info }, proceed) => {
     const own = !type.startsWith('xstate.');
     if (own) calls.action(type === '(anonymous)' ? '(inline)' : type, params);
     // XState gives an unnamed timer a random id. That must not consume the machine's seeded random numbers.
     if (!own && isDelayed(params)) withRealEnvironment(proceed);
-    else if (!own || (exec && calls.runs(exec))) proceed();
+    else if (!own || (exec && calls.runs(exec, [info, params]))) proceed();
   });
   return {
     ...logic,

@@ -3,6 +3,7 @@ import { type ActorTreeState, canonical } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectStep } from '../steps/subject.ts';
 import type { StateKeys } from './key.ts';
+import { PrivateFieldWatch } from './private-fields.ts';
 import { maskNondeterminism } from './twin.ts';
 import type { LazySubjectState, LazySubjectStep } from './world.ts';
 
@@ -33,6 +34,7 @@ interface Refusal {
  * those values.
  */
 export class DeterminismCheck {
+  readonly privateFields = new PrivateFieldWatch();
   readonly #machine: AnyStateMachine;
   readonly #keys: StateKeys;
   readonly #tried = new Set<unknown>();
@@ -55,6 +57,8 @@ export class DeterminismCheck {
     if (fresh.length === 0 && !isTwin) return;
     for (const mark of fresh) this.#tried.add(mark);
     if (before && fresh.length > 0) assertKept(this.#machine, before.open, this.#keys, taken);
+    if (fresh.length > 0)
+      this.privateFields.look([...taken.world.open.actors.values()].map(({ snapshot }) => snapshot.context));
     const other = again();
     if (isTwin || !isSame(taken, other, this.#keys)) {
       const mayDiffer = isTwin || !before || statesOf(before) !== statesOf(taken.world);

@@ -9,7 +9,7 @@ import {
 import type { AnyStateMachine } from 'xstate';
 import { actionTitle, sendingOf } from '../code/actions.ts';
 import { withErrorClasses } from '../code/error-classes.ts';
-import { canReachActor } from '../code/reach.ts';
+import { outerStateOf } from '../code/outer-state.ts';
 import { constantsComparedBy, membersUsedBy } from '../code/used.ts';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';
 import type { GuardResults } from '../steps/test-case.ts';
@@ -34,6 +34,8 @@ interface ModelOptions {
   readonly original?: AnyStateMachine;
   /** The id of the root actor in an app. With it, reducers and the custom actions that only send events are run. */
   readonly appId?: string;
+  /** The objects that properties compare by identity. */
+  readonly constants?: readonly object[];
   /** As for `StateKeys`. */
   readonly reachesReplaced?: boolean;
 }
@@ -47,6 +49,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   readonly hosted: boolean;
   readonly wholeApp: WholeAppOptions | undefined;
   hasGuardStubs: boolean;
+  /** How often code that sends to an actor was not run. */
+  skippedSends = 0;
   readonly #skippedSenders = new Set<string>();
   readonly #original: AnyStateMachine;
   readonly #pure: PureMachine;
@@ -70,7 +74,9 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     );
     // The states of a protocol are compared as in the protocol checker.
     this.#keys = new StateKeys(
-      hosted ? { byValue: true } : { constants: constantsComparedBy(original), reachesReplaced },
+      hosted
+        ? { byValue: true }
+        : { constants: [...constantsComparedBy(original), ...(options.constants ?? [])], reachesReplaced },
     );
     this.#repeats = new DeterminismCheck(machine, this.#keys);
   }
@@ -80,20 +86,27 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       id,
       keepsRemoved: membersUsedBy(this.machine).has('getSnapshot'),
       runsAction: (action, args = []) => {
-        if (sendingOf(action) === 'only') return true;
-        if (sendingOf(action) === 'mixed' || canReachActor(action, args))
-          this.#skippedSenders.add(actionTitle(action.name));
-        return false;
+        const sending = sendingOf(action, args);
+        if (sending === 'sends') this.skippedSends++;
+        if (sending === 'sends' || sending === 'passes') this.#skippedSenders.add(actionTitle(action.name));
+        return sending === 'runs';
       },
     };
   }
 
-  /** Describes the custom actions that could have sent events in the steps so far. */
+  /** Describes where the steps so far may differ from those of the real app. */
   get gaps(): readonly string[] {
-    return [...this.#skippedSenders].map(
+    const senders = [...this.#skippedSenders].map(
       (name) =>
         `The action "${name}" can send to an actor, but was not run because it may have other effects; send with sendTo, and pass only data to other functions.`,
     );
+    const variables = outerStateOf(this.#original).map(
+      (name) => `The machine reads and changes "${name}", which is outside its context; keep it in the context.`,
+    );
+    const classes = [...this.#repeats.privateFields.changed].map(
+      (name) => `A step changes the private fields of an instance of ${name}; assign a new instance instead.`,
+    );
+    return [...senders, ...variables, ...classes];
   }
 
   /** @throws SynodError as `TestSubject.step`. */

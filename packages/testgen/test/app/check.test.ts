@@ -395,7 +395,7 @@ describe('liveness', () => {
     const run = failures[0] as AppRun;
     expect(() => checkRun(loader('spin'), run, ends())).toThrow('"ends" is violated');
     expect(() => checkRun(loader('pause'), run, ends())).not.toThrow();
-    expect(() => checkRun(chart({ other: {}, busy: {} }), run, ends())).toThrow('No step of the run');
+    expect(() => checkRun(chart({ other: {}, busy: {}, ok: {} }), run, ends())).toThrow('No step of the run');
   });
 });
 

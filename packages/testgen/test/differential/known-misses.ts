@@ -24,26 +24,11 @@ const NEVER_S1: Plan = {
 export const KNOWN_MISSES: readonly (readonly [tool: keyof typeof TOOLS, title: string, plan: Plan])[] = [
   [
     'check',
-    'tells functions in the context apart by their closures',
-    { ...NEVER_S1, data: 'function from a factory', root: { A: [{ test: true, target: '.s1' }, { action: 'a' }] } },
-  ],
-  [
-    'check',
     'finds a value for each guard of an event without cases',
     {
       ...NEVER_S1,
       infersStatuses: true,
       root: { REPORT: STATUSES.map((status) => ({ status, target: status === 'disputed' ? '.s1' : '.s0' })) },
-    },
-  ],
-  [
-    'check',
-    'reports no violation that a skipped action would prevent',
-    {
-      ...NEVER_S1,
-      features: ['helper'],
-      root: { ASK: [{ action: 'helper' }], PONG: [{ target: '.s1' }] },
-      rules: [{ ...RULE, name: 'Reaches s1', kind: 'eventually' }],
     },
   ],
 ];
