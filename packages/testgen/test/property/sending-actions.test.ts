@@ -31,7 +31,7 @@ it('random runs deliver the event that a custom action sends, as XState does', a
 });
 
 it('a property does not pass if an action that can send was skipped', async () => {
-  const answer = (actor: AnyActorRef) => actor.send({ type: 'ANSWER' });
+  const answer = (actor: AnyActorRef) => setTimeout(() => actor.send({ type: 'ANSWER' }));
   await expect(
     propertyTest(
       asking(({ self }) => answer(self)),
