@@ -20,7 +20,15 @@ it('the copied test of every event passes, with timers, children, inline actors,
   for (const type of ['STAMP', 'SELF', 'LATER', 'HIRE', 'LOAD', '\'"\\\n\u2028*/`']) actor.send({ type });
   await expect.poll(() => actor.getSnapshot().context.count).toBe(17);
   const odd = [new Map([[{}, 1n]]), new Set([Number.NaN]), undefined, -0, /a\/'/g, new File(['x'], 'a'), { $: 1 }];
-  for (const data of [odd, Array(150).fill(1), { password: 'x' }, actor, { ...Array(150).fill(1) }])
+  for (const data of [
+    odd,
+    new URLSearchParams('a=1'),
+    new Set([{ password: 'x' }, new Date(5)]),
+    Array(150).fill(1),
+    { password: 'x' },
+    actor,
+    { ...Array(150).fill(1) },
+  ])
     actor.send({ type: 'KEEP', data });
   for (const password of ['wrong', 'hunter2']) actor.getSnapshot().children.lock.send({ type: 'UNLOCK', password });
   for (const type of ['THROW', 'COUNT']) actor.send({ type });
@@ -33,6 +41,7 @@ it('the copied test of every event passes, with timers, children, inline actors,
     "toEqual('failed')",
     "toBe('error')",
     "'worker#1'",
+    "run.take({ fail: 'promise', error: new RangeError('too far') })",
   ])
     expect(code).toContain(part);
   expect(code).not.toContain('hunter2');
@@ -66,4 +75,26 @@ it('a copied test compares whole values, and names an inline guard that read a h
   expect(code).toContain("expect(snapshot.context.video).toEqual({ quality: 'hd' })");
   expect(code).toContain("expect(Object.keys(snapshot.context).sort()).toEqual(['pin', 'video'])");
   expect(code).toContain("The guard of 'm#GO[0]' read 'context.pin', which is hidden. Replace it");
+});
+
+it('a copied test compares sets, maps and sums of fractions', () => {
+  const actions = assign({ all: () => [new Set([7]), new Map([['a', Date.now()]]), 0.1 + 0.2] });
+  const { actor, records } = observeApp(createMachine({ context: {}, on: { GO: { actions } } }));
+  actor.send({ type: 'GO' });
+  expect(replayTest(records, 1).code).toContain(
+    "toEqual([new Set([7]), new Map([['a', expect.any(Number)]]), 0.30000000000000004])",
+  );
+});
+
+it('the calls in the copied tests of 0.3.0 still work', () => {
+  const run = replayMachine(machine, { input: 0 });
+  run.setGuards({ isAllowed: true });
+  for (const type of ['LATER', 'LOAD']) run.send({ type });
+  run.fire('COUNT');
+  run.send({ type: 'xstate.observable.next', data: 7 }, 'observable');
+  run.reject('promise', new Error('again'));
+  run.send({ type: 'LOAD' });
+  run.resolve('promise', 5);
+  expect(run.actor('promise#2').getSnapshot()).toEqual({ status: 'done', output: 5 });
+  expect(run.actor().getSnapshot().context).toEqual({ count: 1, data: 7 });
 });

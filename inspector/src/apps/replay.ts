@@ -1,6 +1,12 @@
 import { SynodError } from '@synod/protocol';
 import { type ActorLike, logicKindOf, preferredActorName, timersOf } from '@synod/protocol/internal';
-import { filterActorActions } from '@synod/statechart/internal';
+import {
+  type ActorStep,
+  filterActorActions,
+  standInLogic,
+  type TimerStep,
+  takeActorStep,
+} from '@synod/statechart/internal';
 import type {
   AnyActor,
   AnyActorLogic,
@@ -26,11 +32,15 @@ export interface ReplayOptions {
 export interface MachineReplay {
   /** @throws SynodError `REPLAY_DIVERGED` if no such actor has started. */
   actor(name?: string): AnyActorRef;
+  /** Takes a step. `fire` also accepts a timer's id. @throws SynodError `REPLAY_DIVERGED` if its actor or timer is missing. */
+  take(step: ActorStep | TimerStep): void;
+  /** @deprecated Use `take({ send, to })`. */
   send(event: AnyEventObject, to?: string): void;
-  /** Resolves a promise actor. */
+  /** @deprecated Use `take({ done, output })`. */
   resolve(name: string, output: unknown): void;
+  /** @deprecated Use `take({ fail, error })`. */
   reject(name: string, error: unknown): void;
-  /** Fires the timer with this id or type of event. @throws SynodError `REPLAY_DIVERGED` if it is not running. */
+  /** @deprecated Use `take({ fire, of })`. */
   fire(timer: string, owner?: string): void;
   /** Fixes the results of an actor's named guards from now on. */
   setGuards(results: Readonly<Record<string, boolean>>, owner?: string): void;
@@ -38,16 +48,12 @@ export interface MachineReplay {
   withActions(steps: () => void): void;
 }
 
-/** Returns logic of the same kind that does nothing by itself. */
+/** Returns logic that does nothing by itself. */
 function inert(logic: AnyActorLogic): AnyActorLogic {
   const kind = logicKindOf(logic);
   // `setGuards` changes this copy.
   if (kind === 'machine') return (logic as AnyStateMachine).provide({});
-  if (kind === 'transition' || kind === 'other') return logic;
-  if (kind === 'promise') return { ...logic, start: () => {} };
-  return kind === 'callback'
-    ? xstate.fromCallback(() => {})
-    : xstate.fromObservable(() => ({ subscribe: () => ({ unsubscribe() {} }) }));
+  return kind === 'transition' || kind === 'other' ? logic : standInLogic(logic);
 }
 
 const divergedError = (what: string): SynodError =>
@@ -83,20 +89,22 @@ export function replayMachine(machine: AnyStateMachine, { input, snapshot }: Rep
     if (!found) throw divergedError(`No actor "${name}" has started`);
     return found;
   };
+  const fire = (id: string, name?: string): void => {
+    const owner = actor(name);
+    const timer = timersOf(owner).find((each) => each.id === id || each.event.type === id);
+    // A persisted snapshot has no timers.
+    if (!timer && snapshot) return owner.send({ type: id });
+    if (!timer) throw divergedError(`The timer "${id}" is not running`);
+    owner.system.scheduler.cancel(owner, timer.id);
+    (Reflect.get(timer, 'target') as AnyActorRef).send(timer.event);
+  };
   return {
     actor,
+    take: (step) => ('fire' in step ? fire(step.fire, step.of) : takeActorStep(step, actor)),
     send: (event, to) => actor(to).send(event),
-    resolve: (name, data) => actor(name).send({ type: 'xstate.promise.resolve', data }),
-    reject: (name, data) => actor(name).send({ type: 'xstate.promise.reject', data }),
-    fire(id, name) {
-      const owner = actor(name);
-      const timer = timersOf(owner).find((each) => each.id === id || each.event.type === id);
-      // A persisted snapshot has no timers.
-      if (!timer && snapshot) return owner.send({ type: id });
-      if (!timer) throw divergedError(`The timer "${id}" is not running`);
-      owner.system.scheduler.cancel(owner, timer.id);
-      (Reflect.get(timer, 'target') as AnyActorRef).send(timer.event);
-    },
+    resolve: (done, output) => takeActorStep({ done, output }, actor),
+    reject: (fail, error) => takeActorStep({ fail, error }, actor),
+    fire,
     setGuards(results, owner) {
       const { guards } = ((actor(owner) as AnyActor).logic as AnyStateMachine).implementations;
       for (const [name, result] of Object.entries(results)) guards[name] = () => result;

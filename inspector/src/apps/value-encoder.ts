@@ -150,9 +150,10 @@ export class ValueEncoder {
     // Other iterables may be endless, or be consumed by reading.
     if (Symbol.iterator in value && ('has' in value || 'length' in value)) {
       const items = Array.from(value as Iterable<unknown>);
+      const custom = 'has' in value && value.constructor !== Map && value.constructor !== Set;
       if ('get' in value && 'set' in value && !('push' in value) && items.every(Array.isArray))
-        return { $: 'map', entries: this.#entries(items, depth) };
-      return { $: 'list', name, items: this.#items(items, depth) };
+        return { $: 'map', entries: this.#entries(items, depth), ...(custom && { custom }) };
+      return { $: 'list', name, items: this.#items(items, depth), ...(custom && { custom }) };
     }
     // A class may define `toJSON` to keep fields private.
     const shown: unknown = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON() : value;

@@ -83,6 +83,7 @@ export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './
 export { redactRecord, withoutSecrets } from './hide-secrets.ts';
 export { LINEARIZABILITY } from './history.ts';
 export { impureProtocol, refuseImpure } from './impure.ts';
+export * from './literal.ts';
 export type {
   FactChanged,
   GossipRequest,

@@ -1,4 +1,4 @@
-import { escapeText } from '@synod/protocol/internal';
+import { escapeText, sourceOf, stringLiteral } from '@synod/protocol/internal';
 import { optionsOfReplay, type ReplayFile } from './replay.ts';
 
 export interface AsTestOptions {
@@ -19,40 +19,16 @@ export function asTest(file: ReplayFile, { module = `@synod/machines/${file.prot
     : `finds mutant ${mutant} with seed ${seed}: ${property}`;
   const expectation = !mustFail
     ? `expect(violations).toEqual([]);`
-    : `expect(violations.map(({ property }) => property)).toContain(${quoted(property)});`;
+    : `expect(violations.map(({ property }) => property)).toContain(${stringLiteral(property)});`;
   return escapeText(`import { simulate } from '@synod/simulator/run';
 import { expect, it } from 'vitest';
-import { specification } from ${quoted(module)};
+import { specification } from ${stringLiteral(module)};
 
-${violation ? `// ${oneLine(violation.message)} At ${violation.atMs} ms of simulated time.\n` : ''}it(${quoted(oneLine(title))}, () => {
-  const { violations } = simulate(specification, ${literal(optionsOfReplay(file), '  ')});
+${violation ? `// ${oneLine(violation.message)} At ${violation.atMs} ms of simulated time.\n` : ''}it(${stringLiteral(oneLine(title))}, () => {
+  const { violations } = simulate(specification, ${sourceOf(JSON.parse(JSON.stringify(optionsOfReplay(file))), 2, 49)});
   ${expectation}
 });
 `);
 }
 
 const oneLine = (text: string): string => text.replaceAll(/\s+/g, ' ');
-
-const quoted = (text: string): string =>
-  `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
-
-/** A value as a TypeScript literal in this project's style. */
-function literal(value: unknown, indent: string): string {
-  if (typeof value === 'string') return quoted(value);
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  const inner = `${indent}  `;
-  if (Array.isArray(value)) {
-    const items = value.map((item) => literal(item, inner));
-    const flat = `[${items.join(', ')}]`;
-    return flat.length <= 80 && !flat.includes('\n')
-      ? flat
-      : `[\n${items.map((item) => `${inner}${item},\n`).join('')}${indent}]`;
-  }
-  const fields = Object.entries(value)
-    .filter(([, field]) => field !== undefined)
-    .map(([key, field]) => `${/^[A-Za-z_$][\w$]*$/.test(key) ? key : quoted(key)}: ${literal(field, inner)}`);
-  const flat = `{ ${fields.join(', ')} }`;
-  return flat.length <= 80 && !flat.includes('\n')
-    ? flat
-    : `{\n${fields.map((field) => `${inner}${field},\n`).join('')}${indent}}`;
-}

@@ -102,7 +102,7 @@ describe('a test generated from a replay file', () => {
     expect(text).toContain("import { specification } from './toys.mjs';");
     expect(text).toContain("it('keeps One Leader with seed 1', () => {");
     expect(text).toContain('expect(violations).toEqual([]);');
-    expect(text).toMatch(/schedule: \[\n {6}\{ kind: '\w+', atMs: \d+/);
+    expect(text).toMatch(/schedule: \[\{ kind: '\w+', atMs: \d+/);
   });
 
   it('escapes control characters, and keeps the exact name of the property', () => {

@@ -75,6 +75,8 @@ export {
   type TransitionConfig,
   type TransitionLocation,
 } from './open/rebuild.ts';
+export * from './play/player.ts';
+export * from './play/steps.ts';
 export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryView } from './protocol-view.ts';
 export { nextRandom, type RandomState, seedFrom } from './random.ts';
 export { applyRuleEffects, type Effects, rulesFor } from './rules.ts';

@@ -3,6 +3,10 @@
 export {
   /** @deprecated Use `inVirtualTime` of `synod/testgen/play`. */
   inVirtualTime,
+  /** @deprecated Internal. */
+  stringLiteral,
+  /** @deprecated Internal. */
+  stringLiteral as quoted,
 } from '@synod/protocol/internal';
 export {
   /** @deprecated Internal. */
@@ -437,10 +441,6 @@ export {
   type SourceLiteral,
   /** @deprecated Internal. */
   type SourceLiteral as Written,
-  /** @deprecated Internal. */
-  stringLiteral,
-  /** @deprecated Internal. */
-  stringLiteral as quoted,
   /** @deprecated Internal. */
   type UnwritableValue,
   /** @deprecated Internal. */

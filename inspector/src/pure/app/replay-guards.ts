@@ -1,6 +1,5 @@
-import { SECRET_PLACEHOLDER, type TracedGuard } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER, stringLiteral, type TracedGuard } from '@synod/protocol/internal';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
-import { stringCode } from './value-code.ts';
 
 type Step = readonly ActorRecord[];
 
@@ -28,8 +27,8 @@ export function guardsOnSecrets(
   for (const { condition, transition, reads = [] } of asked.flat())
     for (const { path, value } of reads) {
       if (!JSON.stringify(value ?? null).includes(SECRET_PLACEHOLDER)) continue;
-      const guard = INLINE.test(condition) ? `of ${stringCode(transition)}` : stringCode(condition);
-      const read = `The guard ${guard} read ${stringCode(path.join('.'))}`;
+      const guard = INLINE.test(condition) ? `of ${stringLiteral(transition)}` : stringLiteral(condition);
+      const read = `The guard ${guard} read ${stringLiteral(path.join('.'))}`;
       if (typeof value !== 'string') warnings.add(`${read}, which contains a hidden value.`);
       else if (names.has(condition) || canSet(condition)) {
         names.add(condition);

@@ -1,9 +1,10 @@
 import type { TraceRecord } from '@synod/protocol';
-import { describeState } from '@synod/protocol/internal';
+import { describeState, isIdentifier, SourceCode, sourceOf, stringLiteral } from '@synod/protocol/internal';
+import { type ActorStep, stepOfEvent, type TimerStep } from '@synod/statechart/internal';
 import { guardsInStep, guardsOnSecrets } from './replay-guards.ts';
 import { type ActorRecord, type ReplayedActor, recordsOfActorTree } from './replay-steps.ts';
 import { EVENTS_FILTERED } from './run.ts';
-import { isIdentifier, objectCode, plainCode, stringCode, ValueCode } from './value-code.ts';
+import { TestValues } from './value-code.ts';
 import { decodeFieldName, encodeFieldName } from './values.ts';
 
 export interface ReplayTest {
@@ -17,6 +18,8 @@ export interface ReplayTest {
 const GAPS = [EVENTS_FILTERED, 'TRACE_SKIPPED', 'RECORD_TOO_LARGE'];
 /** Names that the machine's import cannot have in the test. */
 const RESERVED = ['default', 'run', 'snapshot', 'test', 'expect', 'replayMachine', 'createEmptyActor'];
+
+const call = (name: string, ...args: unknown[]): string => sourceOf(new SourceCode(name, args));
 
 /** Writes a Vitest test that replays one run of an app up to the `receive` or `drop` record at `index`. */
 export function replayTest(records: readonly TraceRecord[], index: number): ReplayTest {
@@ -33,7 +36,7 @@ export function replayTest(records: readonly TraceRecord[], index: number): Repl
 }
 
 class TestWriter {
-  readonly #values = new ValueCode();
+  readonly #values = new TestValues();
   readonly #root: ReplayedActor;
   readonly #selected: ActorRecord;
   readonly #actors: readonly ReplayedActor[];
@@ -61,53 +64,52 @@ class TestWriter {
         ?.replace(/\.[jt]sx?$/, '') ?? 'machine';
     const name = exported?.name && isIdentifier(exported.name) ? exported.name : 'machine';
     const local = RESERVED.includes(name) ? 'machine' : name;
-    if (!exported?.name) warnings.add(`Export the machine ${stringCode(protocol)}, and correct its import here.`);
+    if (!exported?.name) warnings.add(`Export the machine ${stringLiteral(protocol)}, and correct its import here.`);
     if (hasGaps) warnings.add('The trace lacks some events, which were filtered or skipped.');
     for (const provided of exported?.provided ?? [])
       if (!provided.startsWith('guards.'))
-        warnings.add(`The app provides ${stringCode(provided)}. Provide it here too.`);
-    let options = '';
-    if (resumed) options = `, ${objectCode([['snapshot', this.#snapshot(this.#root)]])}`;
-    else if (startedWith !== undefined) options = `, ${this.#input({ input: startedWith }, 0)}`;
+        warnings.add(`The app provides ${stringLiteral(provided)}. Provide it here too.`);
+    const start = resumed ? { snapshot: this.#snapshot(this.#root) } : this.#input({ input: startedWith }, 0);
+    const options = resumed || startedWith !== undefined ? [start] : [];
     const steps = this.#steps();
     const { title, checks } = this.#expectations();
-    const body = [`const run = replayMachine(${local}${options});`, ...steps, '', ...checks];
+    const body = [`const run = ${call('replayMachine', new SourceCode(local), ...options)};`, ...steps, '', ...checks];
     const lines = [
       ...[...warnings].map((warning) => `// ${warning}`),
       "import { replayMachine } from '@synod/inspector/replay';",
       "import { expect, test } from 'vitest';",
       ...(this.#needsEmptyActor ? ["import { createEmptyActor } from 'xstate';"] : []),
-      `import { ${name === local ? name : `${name} as ${local}`} } from ${stringCode(`./${module}`)};`,
+      `import { ${name === local ? name : `${name} as ${local}`} } from ${stringLiteral(`./${module}`)};`,
       '',
-      `test(${stringCode(title)}, () => {`,
+      `test(${stringLiteral(title)}, () => {`,
       body.join('\n').replace(/^(?=.)/gm, '  '),
       '});\n',
     ];
     return { code: lines.join('\n'), file: `${module}.replay.test.ts`, warnings: [...warnings] };
   }
 
-  /** The argument that names an actor at the record `index`. Empty for the root. */
-  #name(actor: ReplayedActor, index: number): string {
-    if (actor === this.#root) return '';
+  /** The name of an actor at the record `index`, as a list of arguments. Empty for the root. */
+  #name(actor: ReplayedActor, index: number): readonly string[] {
+    if (actor === this.#root) return [];
     const namesakes = this.#actors.filter((each) => each.name === actor.name && each.index < index);
     const isPlain = namesakes.at(-1) === actor && !actor.name.includes('#');
-    return stringCode(isPlain ? actor.name : `${actor.name}#${namesakes.indexOf(actor) + 1}`);
+    return [isPlain ? actor.name : `${actor.name}#${namesakes.indexOf(actor) + 1}`];
   }
 
-  #input(value: unknown, index: number): string {
+  #input(value: unknown, index: number): unknown {
     return this.#values.input(value, (id) => {
       const actor = this.#actors.findLast((each) => each.spawn.identity?.id === id && each.index < index);
-      return actor ? `run.actor(${this.#name(actor, index)})` : this.#emptyActor();
+      return actor ? new SourceCode('run.actor', this.#name(actor, index)) : this.#emptyActor();
     });
   }
 
-  #emptyActor(): string {
+  #emptyActor(): SourceCode {
     this.#needsEmptyActor = true;
-    return 'createEmptyActor()';
+    return new SourceCode('createEmptyActor()');
   }
 
-  /** Writes the persisted snapshot of an actor that did not start in its initial state. */
-  #snapshot(actor: ReplayedActor): string {
+  /** Returns the persisted snapshot of an actor that did not start in its initial state. */
+  #snapshot(actor: ReplayedActor): unknown {
     const { state, context, history = {} } = actor.spawn;
     if (!actor.isMachine) return this.#input({ status: state, ...Object(context) }, 0);
     const children = this.#actors.flatMap((child) => {
@@ -116,25 +118,21 @@ class TestWriter {
       const { id, name, ...source } = identity;
       if (source.src === undefined) {
         this.#values.warnings.add(
-          `The actor ${stringCode(name)} cannot be restored. Reload the app and repeat the steps.`,
+          `The actor ${stringLiteral(name)} cannot be restored. Reload the app and repeat the steps.`,
         );
         return [];
       }
-      const fields = Object.entries(source).map(([key, text]) => [key, stringCode(text)] as const);
-      return [[id, objectCode([...fields, ['snapshot', this.#snapshot(child)]])] as const];
+      return [[id, { ...source, snapshot: this.#snapshot(child) }] as const];
     });
     const reference = (id: string) =>
-      children.some(([child]) => child === id) ? plainCode({ xstate$$type: 1, id }) : this.#emptyActor();
-    return objectCode([
-      ['status', "'active'"],
-      ['value', plainCode(state)],
-      ['context', this.#values.input(context, reference)],
-      [
-        'historyValue',
-        objectCode(Object.entries(history).map(([key, ids]) => [key, plainCode(ids.map((id) => ({ id })))])),
-      ],
-      ['children', objectCode(children)],
-    ]);
+      children.some(([child]) => child === id) ? { xstate$$type: 1, id } : this.#emptyActor();
+    return {
+      status: 'active',
+      value: state,
+      context: this.#values.input(context, reference),
+      historyValue: Object.fromEntries(Object.entries(history).map(([key, ids]) => [key, ids.map((id) => ({ id }))])),
+      children: Object.fromEntries(children),
+    };
   }
 
   #steps(): readonly string[] {
@@ -157,32 +155,26 @@ class TestWriter {
           .filter(({ condition }) => fixed.includes(`guards.${condition}`))
           .map(({ condition, outcome }) => [condition, outcome]);
         if (results.length === 0) return [];
-        const name = this.#name(actor, stimulus.index);
-        return `run.setGuards(${plainCode(Object.fromEntries(results))}${name && `, ${name}`});`;
+        return `${call('run.setGuards', Object.fromEntries(results), ...this.#name(actor, stimulus.index))};`;
       });
-      const call = this.#call(stimulus);
+      const code = stimulus.record.type === 'stop' ? 'run.actor().stop()' : call('run.take', this.#step(stimulus));
       const threw = effects.some(({ record, actor }) => record.type === 'crash' && actor.isMachine);
-      return [...settings, threw ? `run.withActions(() => ${call});` : `${call};`];
+      return [...settings, threw ? `run.withActions(() => ${code});` : `${code};`];
     });
   }
 
-  #call({ record, actor, index }: ActorRecord): string {
-    const name = this.#name(actor, index);
-    const last = name && `, ${name}`;
-    if (record.type === 'timer.fired') return `run.fire(${stringCode(record.id.replace(/#\d+$/, ''))}${last})`;
-    if (record.type === 'stop') return 'run.actor().stop()';
-    const event = eventOf(record);
-    const method = /^xstate\.promise\.(resolve|reject)$/.exec(event.type)?.[1];
-    return method && name
-      ? `run.${method}(${name}, ${this.#input(event.data, index)})`
-      : `run.send(${this.#input(event, index)}${last})`;
+  #step({ record, actor, index }: ActorRecord): ActorStep | TimerStep {
+    const [name] = this.#name(actor, index);
+    if (record.type === 'timer.fired') return { fire: record.id.replace(/#\d+$/, ''), ...(name && { of: name }) };
+    const send = this.#input(eventOf(record), index) as ReturnType<typeof eventOf>;
+    return name === undefined ? { send } : stepOfEvent(send, name);
   }
 
   /** Checks the actor's state, and the fields of its context that the event changed or its guards read. */
   #expectations(): { readonly title: string; readonly checks: readonly string[] } {
     const { actor, record: selected, index: start } = this.#selected;
     const { type } = eventOf(selected);
-    const checks = [`const snapshot = run.actor(${this.#name(actor, this.#end)}).getSnapshot();`];
+    const checks = [`const snapshot = ${call('run.actor', ...this.#name(actor, this.#end))}.getSnapshot();`];
     if (selected.type === 'drop')
       return {
         title: `${actor.name} has stopped before ${type}`,
@@ -205,22 +197,22 @@ class TestWriter {
       for (const { path } of record.guards?.flatMap(({ reads = [] }) => reads) ?? [])
         if (path[0] === 'context') fields.add(encodeFieldName(path[1] ?? ''));
     }
-    checks.push(`expect(snapshot.${actor.isMachine ? 'value' : 'status'}).toEqual(${plainCode(state)});`);
+    checks.push(`expect(snapshot.${actor.isMachine ? 'value' : 'status'}).toEqual(${sourceOf(state)});`);
     checks.push(...this.#contextChecks(actor, context, fields));
     return { title: `after ${type}, ${actor.name} is in ${describeState(state)}`, checks };
   }
 
   #contextChecks({ isMachine, spawn }: ReplayedActor, context: object, fields: ReadonlySet<string>): readonly string[] {
-    const { expected } = this.#values;
+    const expected = (value: unknown) => sourceOf(this.#values.expected(value), 0, 30);
     const checked = Object.entries(context).filter(([field]) => fields.has(field));
     const subject = isMachine ? 'snapshot.context' : 'snapshot';
     // `serialize` may have dropped fields.
     if (spawn.serialized) return [`expect(${subject}).toMatchObject(${expected(Object.fromEntries(checked))});`];
     const checks = checked.map(([field, value]) => {
       const name = decodeFieldName(field);
-      return `expect(${subject}${isIdentifier(name) ? `.${name}` : `[${stringCode(name)}]`}).toEqual(${expected(value)});`;
+      return `expect(${subject}${isIdentifier(name) ? `.${name}` : `[${stringLiteral(name)}]`}).toEqual(${expected(value)});`;
     });
-    const names = plainCode(Object.keys(context).map(decodeFieldName).sort());
+    const names = sourceOf(Object.keys(context).map(decodeFieldName).sort());
     return isMachine ? [...checks, `expect(Object.keys(${subject}).sort()).toEqual(${names});`] : checks;
   }
 }

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { BUILT_IN_ERRORS, isObject } from '@synod/protocol/internal';
 
 /** A value in an app's trace. JSON stands for itself, and any other value is an object with the key `$`. */
 export type EncodedValue = null | boolean | number | string | readonly EncodedValue[] | EncodedFields | TaggedValue;
@@ -21,9 +21,14 @@ export type TaggedValue =
       readonly $: 'number' | 'bigint' | 'symbol' | 'function' | 'date' | 'regexp' | 'url' | 'node' | 'actor' | 'opaque';
       readonly text: string;
     }
-  | { readonly $: 'map'; readonly entries: readonly (readonly [EncodedValue, EncodedValue] | OmittedValue)[] }
+  /** `custom` marks a map or set of a library or a subclass. */
+  | {
+      readonly $: 'map';
+      readonly custom?: true;
+      readonly entries: readonly (readonly [EncodedValue, EncodedValue] | OmittedValue)[];
+    }
   /** A set, a typed array or another iterable. `name` is its class. */
-  | { readonly $: 'list'; readonly name: string; readonly items: readonly EncodedValue[] }
+  | { readonly $: 'list'; readonly name: string; readonly custom?: true; readonly items: readonly EncodedValue[] }
   | { readonly $: 'instance'; readonly name: string; readonly fields: EncodedFields }
   /** An error. Its `fields` include `cause`. */
   | {
@@ -46,6 +51,30 @@ export const isTaggedValue = (value: unknown): value is TaggedValue => isObject(
 export const encodeFieldName = (name: string): string => (/^\$*[$…]$/.test(name) ? `$${name}` : name);
 
 export const decodeFieldName = (key: string): string => key.replace(/^\$(?=\$*[$…]$)/, '');
+
+export const isOmittedRest = (value: unknown): boolean => isTaggedValue(value) && 'count' in value;
+
+/** Restores the top level of a value, without an omitted rest. `part` restores its parts, and `lost` replaces a value that cannot be restored. */
+export function decodeWith(value: unknown, part: (value: unknown) => unknown, lost: (value: TaggedValue) => unknown) {
+  if (Array.isArray(value)) return value.filter((item) => !isOmittedRest(item)).map((item) => part(item));
+  if (!isObject(value)) return value;
+  if (!isTaggedValue(value)) {
+    const fields = Object.entries(value).filter(([, inner]) => !isOmittedRest(inner));
+    return Object.fromEntries(fields.map(([key, inner]) => [decodeFieldName(key), part(inner)]));
+  }
+  if (value.$ === 'undefined') return undefined;
+  if (value.$ === 'number') return Number(value.text);
+  if (value.$ === 'bigint') return BigInt(value.text);
+  if (value.$ === 'date') return new Date(part(value.text) as string);
+  if (value.$ === 'url' && URL.canParse(part(value.text) as string)) return new URL(value.text);
+  if (value.$ === 'regexp') return new RegExp(value.text.replace(/^\/|\/\w*$/g, ''), value.text.split('/').at(-1));
+  if (value.$ === 'map') return new Map(part(value.entries) as [unknown, unknown][]);
+  if (value.$ === 'list' && value.name === 'Set') return new Set(part(value.items) as unknown[]);
+  if (value.$ !== 'error') return lost(value);
+  const builtIn = BUILT_IN_ERRORS.find(({ name }) => name === value.name);
+  const error = new (builtIn ?? Error)(part(value.message) as string);
+  return Object.assign(error, !builtIn && { name: value.name }, part(value.fields));
+}
 
 /** The URL of an omitted value's JSON, relative to the page. The status is 410 if the app no longer has the value. */
 export const omittedValueUrl = (node: string, { id }: OmittedValue): string =>

@@ -14,6 +14,9 @@ import { machineLabelOf, PureStepRecorder } from './record.ts';
 import { createRootRef, type SharedStepState } from './shared-state.ts';
 import { ActorWorkQueue } from './work-queue.ts';
 
+/** XState removes the input from the snapshot of an actor that has ended. */
+const NO_INPUT = { input: undefined };
+
 type State = PureActorState['snapshot'];
 
 /**
@@ -68,9 +71,9 @@ export class StepExecution implements ActionHost {
     const { ref, snapshot } = this.draft.running(stimulus.path, stimulus.nth);
     switch (stimulus.kind) {
       case 'done':
-        return this.#update(ref, { ...snapshot, status: 'done', output: stimulus.output } as State);
+        return this.#update(ref, { ...snapshot, status: 'done', output: stimulus.output, ...NO_INPUT } as State);
       case 'fail':
-        return this.#update(ref, { ...snapshot, status: 'error', error: stimulus.error } as State);
+        return this.#update(ref, { ...snapshot, status: 'error', error: stimulus.error, ...NO_INPUT } as State);
       case 'relay':
         assert(ref._parent, `${stimulus.path} has a parent`);
         return this.#deliver(ref._parent, stimulus.event);

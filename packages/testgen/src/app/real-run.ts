@@ -1,15 +1,15 @@
 import { canonical } from '@synod/protocol/internal';
 import {
+  type ActorStep,
   isProcessingEvents,
   type PureStepInput,
-  parentOf,
   pathOf,
   snapshotOf,
+  takeActorStep,
   VirtualTimers,
 } from '@synod/statechart/internal';
 import type { AnyActorRef, AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { MachineRun } from '../play/machine-adapter.ts';
-import { standInDoneEvent, standInFailEvent, standInNextEvent } from '../play/stand-in.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { drawnFor } from '../world/model.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
@@ -131,13 +131,9 @@ class RealMember {
   #apply(action: PureStepInput): boolean {
     if (action.kind === 'fire' || action.kind === 'wait') return this.#clock.fireNext(this.#clock.now);
     const ref = this.#active(action.path ?? '')[action.nth ?? 0];
-    if (!ref) return false;
-    if (action.kind === 'send') ref.send(action.event);
-    else if (action.kind === 'relay') parentOf(ref)?.send(action.event);
-    else if (action.kind === 'done') ref.send(standInDoneEvent(action.output));
-    else if (action.kind === 'fail') ref.send(standInFailEvent(action.error));
-    else ref.send(standInNextEvent(action.value));
-    return true;
+    const step = action.kind === 'send' ? { send: action.event } : { ...action, [action.kind]: action.path };
+    if (ref) takeActorStep(step as ActorStep, () => ref);
+    return ref !== undefined;
   }
 
   #active(path: string): readonly AnyActorRef[] {

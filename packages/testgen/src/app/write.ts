@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { escapeText } from '@synod/protocol/internal';
-import { stringLiteral, type UnwritableValue } from '../values/literal.ts';
+import { escapeText, stringLiteral } from '@synod/protocol/internal';
+import type { UnwritableValue } from '../values/literal.ts';
 import { formatUnwritable } from '../write/header.ts';
 import { formatImports } from '../write/imports.ts';
 import type { FileOptions } from '../write/options.ts';

@@ -1,6 +1,6 @@
 import { type Address, nodeOf } from '@synod/protocol';
-import { escapeText } from '@synod/protocol/internal';
-import { layOutItems, stringLiteral, type UnwritableValue } from '../values/literal.ts';
+import { escapeText, layOutItems, stringLiteral } from '@synod/protocol/internal';
+import type { UnwritableValue } from '../values/literal.ts';
 import type { OmittedTest } from '../write/contents.ts';
 import { coverageSummary, formatUncovered, formatUnwritable, headerComment, wrapComment } from '../write/header.ts';
 import { formatImports } from '../write/imports.ts';
@@ -147,5 +147,4 @@ class Routes {
   }
 }
 
-const listOf = (items: readonly string[]): string =>
-  layOutItems({ open: '[', items, close: ']', spaced: false }, 2, 43);
+const listOf = (items: readonly string[]): string => layOutItems('[', items, ']', 2, 43);

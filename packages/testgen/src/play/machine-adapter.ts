@@ -2,6 +2,7 @@ import { assert, SynodError } from '@synod/protocol';
 import { describeLogicAs, isMachine, withPatchedGlobals } from '@synod/protocol/internal';
 import {
   ActorStandIn,
+  type ActorStep,
   logicKindOf,
   nameUnnamed,
   PARENT,
@@ -9,6 +10,8 @@ import {
   parentOf,
   pathOf,
   setParentStandIn,
+  standInLogic,
+  takeActorStep,
   VirtualEnvironment,
   VirtualTimers,
   type WholeAppOptions,
@@ -32,14 +35,7 @@ import type { Adapter, Implementation } from '../steps/implementation.ts';
 import type { ActorPath, AnyEvent, Expectation, GuardResults } from '../steps/test-case.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
-import {
-  standInDoneEvent,
-  standInFailEvent,
-  standInLogic,
-  standInNextEvent,
-  withPlaceholderActors,
-  withRecordedActions,
-} from './stand-in.ts';
+import { withPlaceholderActors, withRecordedActions } from './stand-in.ts';
 
 // Patch `node:crypto` before the test file imports its machine, because `uuid` captures its functions on load.
 withPatchedGlobals(() => {});
@@ -130,11 +126,7 @@ export class MachineRun implements Implementation {
 
   send(event: EventObject): void {
     // XState ignores events in a final state, but warns about each.
-    if (this.#running.getSnapshot().status !== 'done') this.step(() => this.#running.send(this.#withClasses(event)));
-  }
-
-  sendTo(path: ActorPath, event: EventObject): void {
-    this.step(() => this.#actor(path).send(this.#withClasses(event)));
+    if (this.#running.getSnapshot().status !== 'done') this.#take({ send: event });
   }
 
   wait(ms: number): void {
@@ -147,22 +139,15 @@ export class MachineRun implements Implementation {
     this.step(() => this.#clock.advance(ms));
   }
 
-  done(path: ActorPath, output: unknown): void {
-    this.step(() => this.#actor(path).send(standInDoneEvent(this.#withClasses(output))));
-  }
+  readonly sendTo = (to: ActorPath, send: EventObject): void => this.#take({ send, to });
+  readonly done = (done: ActorPath, output: unknown): void => this.#take({ done, output });
+  readonly fail = (fail: ActorPath, error: unknown): void => this.#take({ fail, error });
+  readonly relay = (relay: ActorPath, event: EventObject): void => this.#take({ relay, event });
+  readonly next = (next: ActorPath, value: unknown): void => this.#take({ next, value });
 
-  fail(path: ActorPath, error: unknown): void {
-    this.step(() => this.#actor(path).send(standInFailEvent(this.#withClasses(error))));
-  }
-
-  relay(path: ActorPath, event: EventObject): void {
-    const parent = parentOf(this.#actor(path));
-    assert(parent, `${path} has no parent`);
-    this.step(() => parent.send(this.#withClasses(event)));
-  }
-
-  next(path: ActorPath, value: unknown): void {
-    this.step(() => this.#actor(path).send(standInNextEvent(this.#withClasses(value))));
+  #take(step: ActorStep): void {
+    const fields = Object.entries(step).map(([key, value]) => [key, this.#withClasses(value)]);
+    this.step(() => takeActorStep(Object.fromEntries(fields), (path) => (path ? this.#actor(path) : this.#running)));
   }
 
   observe(): Expectation {

@@ -1,11 +1,11 @@
+import type { TimerStep } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { ActorPath, AnyEvent, GuardResults, Stimulus } from './test-case.ts';
 
 /** One step of an app's run. Local actors handle all events that it causes before the next step. */
 export type AppStep = (
   | Stimulus
-  /** The timer that sends this event type fires, or ends while its node is down. */
-  | { readonly fire: string; readonly of?: ActorPath }
+  | TimerStep
   /** The fake of a promise runs. `abandoned` means that its actor has stopped, crashed or rejected. */
   | { readonly effect: ActorPath; readonly input?: unknown; readonly abandoned?: true }
   | { readonly deliver: AnyEvent; readonly from: string }

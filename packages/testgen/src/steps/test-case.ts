@@ -1,31 +1,12 @@
+import type { ActorPath, ActorStep, AnyEvent, WaitStep } from '@synod/statechart/internal';
+
+import type { StateValue } from 'xstate';
 import type { GuardResults } from '../values/guarded-input.ts';
 
-export type { GuardResults };
-
-import type { EventObject, StateValue } from 'xstate';
-
-/** Any event. The index signature lets event literals in tests have extra fields. */
-export type AnyEvent = EventObject | { readonly type: string; readonly [field: string]: unknown };
-
-/** Identifies an actor: the empty path is the machine under test, `pay` is its child with this id, and `pay/retry` is a child of `pay`. */
-export type ActorPath = string;
+export type { ActorPath, AnyEvent, GuardResults };
 
 /** The action that a test step performs on the machine. `guards` holds for this step only. */
-export type Stimulus = StepAction & { readonly guards?: GuardResults };
-
-type StepAction =
-  /** Sends an event to the machine, or to the child machine `to`. */
-  | { readonly send: AnyEvent; readonly to?: ActorPath }
-  /** Advances time by this many milliseconds. Due timers fire in order. With `late`, the process is first suspended for that long. */
-  | { readonly wait: number; readonly late?: number }
-  /** Finishes an actor with an output, as when a promise resolves or an observable completes. */
-  | { readonly done: ActorPath; readonly output?: unknown }
-  /** Makes an actor fail. */
-  | { readonly fail: ActorPath; readonly error?: unknown }
-  /** Makes a callback or an event observable send an event to its parent. */
-  | { readonly relay: ActorPath; readonly event: AnyEvent }
-  /** Makes an observable yield a value. */
-  | { readonly next: ActorPath; readonly value: unknown };
+export type Stimulus = (ActorStep | WaitStep) & { readonly guards?: GuardResults };
 
 /**
  * The expected result of a step. If omitted, `state` is not checked; `actions`, `emitted` and `told` must be empty; and `context` and

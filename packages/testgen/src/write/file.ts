@@ -1,9 +1,9 @@
-import { escapeText } from '@synod/protocol/internal';
+import { escapeText, layOutItems, stringLiteral } from '@synod/protocol/internal';
 import type { TestStep } from '../steps/test-case.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
 import { COVERAGE_KINDS } from '../targets/target.ts';
 import { type ConstantCandidate, FileConstants } from '../values/constants.ts';
-import { layOutItems, stringLiteral, type UnwritableValue } from '../values/literal.ts';
+import type { UnwritableValue } from '../values/literal.ts';
 import type { FileContents, OmittedTest } from './contents.ts';
 import { testFileHeader, wrapComment } from './header.ts';
 import { formatImports } from './imports.ts';
@@ -84,7 +84,7 @@ function dataOf(
     return source.constants.use({ ...each, word: `${wordOf(step)} step`, type: 'TestStep' }, 8, 8);
   });
   const list = items.every((item) => !item.startsWith('{'))
-    ? layOutItems({ open: '[', items, close: ']', spaced: false }, 6, 12)
+    ? layOutItems('[', items, ']', 6, 12)
     : `[\n${items.map((item) => `        ${item},\n`).join('')}      ]`;
   return `{\n${given}${field('start', expected)}${field('steps', list)}    }`;
 }

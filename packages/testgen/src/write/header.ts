@@ -1,6 +1,7 @@
+import { GENERATED_LINE_WIDTH } from '@synod/protocol/internal';
 import { describeStimulus } from '../play/play.ts';
 import { COVERAGE_KINDS } from '../targets/target.ts';
-import { GENERATED_LINE_WIDTH, type UnwritableValue } from '../values/literal.ts';
+import type { UnwritableValue } from '../values/literal.ts';
 import type { FileContents } from './contents.ts';
 import type { TestSourceWriter } from './steps.ts';
 

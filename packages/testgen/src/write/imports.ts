@@ -1,4 +1,4 @@
-import { stringLiteral } from '../values/literal.ts';
+import { stringLiteral } from '@synod/protocol/internal';
 import type { TestSourceWriter } from './steps.ts';
 
 /** The names that a generated file imports from one module: `{ play }` from `@synod/testgen/play`. */

@@ -1,4 +1,4 @@
-import { stringLiteral } from '../values/literal.ts';
+import { stringLiteral } from '@synod/protocol/internal';
 import type { ImportClause } from './imports.ts';
 import type { FileOptions } from './options.ts';
 import type { TestSourceWriter } from './steps.ts';

@@ -1,11 +1,6 @@
+import { layOutItems } from '@synod/protocol/internal';
 import type { FileConstants } from '../values/constants.ts';
-import {
-  layOutItems,
-  literal,
-  type SourceLiteral,
-  type TestHelperName,
-  type UnwritableValue,
-} from '../values/literal.ts';
+import { literal, type SourceLiteral, type TestHelperName, type UnwritableValue } from '../values/literal.ts';
 import type { OmittedTest } from './contents.ts';
 
 /** The fields of a step that are passed to the machine. They need real values, not matchers. */
@@ -78,7 +73,7 @@ export function stepLiteral(
       : source.expected(value, key, indent + 2, before);
     return `${key}: ${text}`;
   });
-  return layOutItems({ open: '{', items, close: '}', spaced: true }, indent, column);
+  return layOutItems('{', items, '}', indent, column);
 }
 
 /** Formats an expectation as an object literal. */
@@ -91,5 +86,5 @@ export function expectationLiteral(
   const items = Object.entries(expectation).map(
     ([key, value]) => `${key}: ${source.expected(value, key, indent + 2, indent + 4 + key.length)}`,
   );
-  return layOutItems({ open: '{', items, close: '}', spaced: true }, indent, before);
+  return layOutItems('{', items, '}', indent, before);
 }
