@@ -2,7 +2,7 @@
 
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
 export { DEFAULT_VALUES } from './app/app.ts';
-export { describeAppCoverage, describeAppFailure } from './app/describe.ts';
+export { describeAppCoverage, describeAppFailure, describeStory } from './app/describe.ts';
 export type { AppSnapshot } from './app/options.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
 export { inspectRun, replayRun } from './app/replay.ts';
@@ -15,6 +15,8 @@ export type { ClusterTestOptions, ExploredModel, GeneratedCluster, ModelSelectio
 export { playCluster } from './cluster/play.ts';
 export type { WrittenCluster } from './cluster/write.ts';
 export { stimulusOf } from './explore/stimuli.ts';
+export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
+export { type FoundMachine, findMachines, type ProjectMachines } from './load/project/find.ts';
 export { killedBy, recordTests } from './mutation/killed.ts';
 export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';

@@ -1,8 +1,9 @@
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { parseFilePath, usageError, wholeNumber } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
 import { casesOption, withSetupOption } from '../commands/machine-options.ts';
+import { isSpecificationName, specificationIn } from '../specifications.ts';
 
 const MACHINE_ONLY = ['properties', 'cases', 'outside', 'maxEvents', 'maxValues'];
 const SHARED = 'setup dom crashes drops maxDepth maxStates maxSeconds first trace save json'.split(' ');
@@ -22,15 +23,30 @@ export const withAppOptions = (command: Command): Command =>
 export async function runIfMachine(reference: string, command: Command, output: Output): Promise<boolean> {
   const isApp = await namesMachine(reference);
   const allowed = [...MACHINE_ONLY, ...SHARED, ...(command.name() === 'sim' ? ['seed', 'seeds'] : [])];
-  for (const option of command.options) {
-    const name = option.attributeName();
-    if (command.getOptionValueSource(name) === 'cli' && (isApp ? !allowed.includes(name) : MACHINE_ONLY.includes(name)))
-      throw usageError(`${option.long} does not apply to ${isApp ? 'an ordinary machine' : 'a protocol'}; remove it.`);
-  }
+  if (isApp) refuseFlags(command, 'an ordinary machine', (name) => !allowed.includes(name));
+  else refuseFlags(command, 'a protocol', (name) => MACHINE_ONLY.includes(name));
   if (!isApp) return false;
   const { runAppCheck } = await import('./run.ts');
   process.exitCode = await runAppCheck(reference, command.name(), command.opts(), output);
   return true;
+}
+
+/** Runs `check` if the argument names a folder that is not a protocol's. */
+export async function runIfProject(folder: string, command: Command, output: Output): Promise<boolean> {
+  const isFolder = existsSync(folder) && statSync(folder).isDirectory();
+  if (isSpecificationName(folder) || !isFolder || specificationIn(folder)) return false;
+  refuseFlags(command, 'a folder of machines', (name) => ![...SHARED, 'maxEvents', 'maxValues'].includes(name));
+  const { runProjectCheck } = await import('../project/run.ts');
+  process.exitCode = await runProjectCheck(folder, command.opts(), output);
+  return true;
+}
+
+function refuseFlags(command: Command, subject: string, isRefused: (name: string) => boolean): void {
+  for (const option of command.options) {
+    const name = option.attributeName();
+    if (command.getOptionValueSource(name) === 'cli' && isRefused(name))
+      throw usageError(`${option.long} does not apply to ${subject}; remove it.`);
+  }
 }
 
 async function namesMachine(reference: string): Promise<boolean> {

@@ -1,7 +1,7 @@
 import { parseFilePath, usageError, wholeNumber } from '@synod/terminal/options';
 import { Output, verdictHelp } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
-import { runIfMachine, withAppOptions } from '../app/dispatch.ts';
+import { runIfMachine, runIfProject, withAppOptions } from '../app/dispatch.ts';
 import type { CheckCommandOptions } from '../check/run.ts';
 import { groupFlags } from '../help.ts';
 import { listSpecifications } from '../specifications.ts';
@@ -11,8 +11,10 @@ const LARGEST = Number.MAX_SAFE_INTEGER;
 
 const EXAMPLES = `
 For a search that is too large, use synod sim. For many different values, use synod property.
+A folder passes only if each of its machines holds. Warnings do not change the exit status.
 
 Examples:
+  synod check src/                        (every XState machine in a folder)
   synod check ./shop.ts --max-events 4    (an ordinary XState machine)
   synod check two-phase-commit --model gray-lamport --nodes 5
   synod check 3pc --partition --save counterexample.json
@@ -33,8 +35,8 @@ const FLAG_GROUPS = {
 export function addCheckCommand(program: Command): void {
   const command = groupFlags(program.command('check'), FLAG_GROUPS)
     .argument(
-      '[machine|protocol]',
-      'a module with an XState machine or a protocol, or the name of a built-in protocol; without it, list all protocols and their models',
+      '[folder|machine|protocol]',
+      'a folder with XState machines, a module with an XState machine or a protocol, or the name of a built-in protocol; without it, list all protocols and their models',
     )
     .description('model checking: try every order of events, replies, timers and faults, and check the properties')
     .option('--model <name>', "model to check; default: the protocol's first")
@@ -58,7 +60,7 @@ export function addCheckCommand(program: Command): void {
     .option('--no-trace', 'do not print counterexamples')
     .option(
       '--save <file>',
-      'file for synod replay: the first counterexample of a protocol, or each violation of a machine',
+      'file for synod replay: the first counterexample of a protocol, or each violation of a machine; for a folder, each name gets that of its machine',
       parseFilePath,
     )
     .option('--no-save', 'for a machine: do not save each violation as synod-check-MACHINE.json')
@@ -72,6 +74,7 @@ export function addCheckCommand(program: Command): void {
     .action(async (protocol: string | undefined, options: CheckCommandOptions) => {
       const output = new Output(options.json === true);
       if (protocol === undefined) return list(output);
+      if (await runIfProject(protocol, command, output)) return;
       if (await runIfMachine(protocol, command, output)) return;
       if (options.seed !== undefined && options.search !== 'walk')
         throw usageError('--seed applies only to random walks; add --search walk, or remove --seed.');

@@ -18,10 +18,17 @@ export const withSetupOption = (command: Command): Command =>
   command
     .option('--setup <module>', 'module to load first; it defines what browsers have and Node has not', parseFilePath)
     .option('--dom', "define a browser's globals first, with the project's happy-dom or jsdom")
-    .hook('preAction', async () => {
-      const { setup, dom } = command.opts<{ readonly dom?: boolean; readonly setup?: string }>();
-      if (setup === undefined && !dom) return;
-      const { installDom, loadModule } = await import('@synod/files/internal/modules');
-      if (dom) await installDom(resolve('package.json'));
-      if (setup !== undefined) await loadModule(resolve(setup));
-    });
+    .hook('preAction', () => defineGlobals(command.opts()));
+
+export async function defineGlobals({
+  setup,
+  dom,
+}: {
+  readonly dom?: boolean;
+  readonly setup?: string;
+}): Promise<void> {
+  if (setup === undefined && !dom) return;
+  const { installDom, loadModule } = await import('@synod/files/internal/modules');
+  if (dom) await installDom(resolve('package.json'));
+  if (setup !== undefined) await loadModule(resolve(setup));
+}

@@ -32,6 +32,16 @@ const compiler: Jiti = createJiti(import.meta.url, {
 
 export const importCompiled = (file: string): Promise<object> => compiler.import(pathToFileURL(file).href);
 
+/** Runs a changed text of a module, whether or not the module is loaded already. */
+export const evaluateCompiled = async (file: string, source: string): Promise<object> =>
+  (await compiler.evalModule(source, { filename: file, async: true, forceTranspile: true })) as object;
+
+/** Compiles a module to CommonJS without running it. Code keeps its line. Undefined if the module has a syntax error. */
+export function compileModule(file: string, source: string): string | undefined {
+  const code = compiler.transform({ filename: file, source, ts: /\.[cm]?tsx?$/.test(file), jsx: true });
+  return code.startsWith('exports.__JITI_ERROR__') ? undefined : code;
+}
+
 /** Resolves an import to a project file or an asset stub. Other imports are left to Node. */
 function targetOf(specifier: string, importer: string): string {
   const { candidates, tsconfig } = tsProjectOf(importer);

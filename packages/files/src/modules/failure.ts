@@ -55,6 +55,10 @@ export function withUserCause(error: unknown): unknown {
 export const describeUserCause = (error: unknown): string | undefined =>
   causesOf(error).some((each) => placeOf(each) !== undefined) ? describeCauses(error) : undefined;
 
+/** Returns `FILE:LINE` of the user's code that threw an error or its cause. */
+export const userPlaceOf = (error: unknown): string | undefined =>
+  placeOf(causesOf(error).find((each) => !isSynodError(each)));
+
 /** An error, followed by its causes and the members of an `AggregateError`. */
 function causesOf(error: unknown): unknown[] {
   const all = new Set([error]);
@@ -105,6 +109,7 @@ function placeOf(error: unknown): string | undefined {
   return undefined;
 }
 
-const isLibrary = (path: string): boolean =>
+/** Whether a file belongs to an installed package or to Synod. */
+export const isLibrary = (path: string): boolean =>
   /[\\/](node_modules|\.package)[\\/]/.test(path) ||
   (path.startsWith(SYNOD) && /^[\\/](packages[\\/])?[\w-]+[\\/](dist|src)[\\/]/.test(path.slice(SYNOD.length)));

@@ -1,8 +1,8 @@
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal';
-import { importCompiled } from './compiler.ts';
+import { evaluateCompiled, importCompiled } from './compiler.ts';
 import { isDomInstalled } from './dom.ts';
 import { moduleLoadError } from './failure.ts';
 import { type ExportReference, referenceOf } from './reference.ts';
@@ -26,6 +26,19 @@ export async function loadModule(file: string): Promise<ModuleExports> {
     const error = moduleLoadError(file, cause);
     if (error.code === 'MODULE_NOT_FOUND' && (await readViteAliases(file, importCompiled))) return loadModule(file);
     throw error;
+  }
+}
+
+/**
+ * Runs a module again, and returns its exports together with a top-level variable, or a field of one: `machines.door`.
+ * @throws SynodError as `loadModule`.
+ */
+export async function loadWithVariable(file: string, path: string): Promise<ModuleExports> {
+  const source = `${readFileSync(file, 'utf8')}\n;module.exports = { ...module.exports, ${JSON.stringify(path)}: ${path} };`;
+  try {
+    return exportsOf(await evaluateCompiled(file, source));
+  } catch (cause) {
+    throw moduleLoadError(file, cause);
   }
 }
 

@@ -4,6 +4,7 @@ import { hiddenPartsOf } from '../code/captured.ts';
 import { constantsComparedIn } from '../code/used.ts';
 import { createCheckPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
+import type { AppStep } from '../steps/app-step.ts';
 import { withGuards } from '../values/guarded-input.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { memoizeWeak } from '../values/memoize.ts';
@@ -43,6 +44,8 @@ export class App {
   used = new Set<unknown>();
   /** Set when the app sends an event that was already sent from outside, so that the search must start again. */
   isStale = false;
+  /** Is told of each state that the search expands. */
+  visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
   readonly #descriptors: readonly string[];
   readonly #machine: AnyStateMachine;
   readonly #values = new ValueInterner();
@@ -104,6 +107,7 @@ export class App {
     this.undecided.clear();
     this.gaps.clear();
     this.used.clear();
+    this.visited?.clear();
   }
 
   keyOf({ input, worlds, calls, messages, shared, zone, awaited, left, down, expired }: AppState): string {

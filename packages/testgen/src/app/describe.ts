@@ -123,6 +123,13 @@ const changedFields = (before: unknown, after: unknown): readonly string[] =>
     .filter(([field, value]) => canonical(withActorPaths(value)) !== canonical(withActorPaths(Object(before)[field])))
     .map(([field, value]) => `${field} = ${show(value)}`);
 
+/** Formats the numbered steps of a run. */
+export const describeStory = (story: AppFailure['story']): readonly string[] =>
+  story.flatMap(([step, ...consequences], index) => [
+    `${String(index).padStart(3)}. ${step}`,
+    ...consequences.map((line) => `       ${line}`),
+  ]);
+
 /** Formats a failure: the violated property, the reason, the run, and its explanation. */
 export const describeAppFailure = ({
   property,
@@ -134,10 +141,7 @@ export const describeAppFailure = ({
   ...explanation
 }: AppFailure): readonly string[] => [
   `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`,
-  ...story.flatMap(([step, ...consequences], index) => [
-    `${String(index).padStart(3)}. ${step}`,
-    ...consequences.map((line) => `       ${line}`),
-  ]),
+  ...describeStory(story),
   ...describePropertyExplanation(property, explanation),
   ...(deciding ? describeDecidingStep(deciding, story) : []),
 ];

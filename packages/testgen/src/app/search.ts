@@ -111,6 +111,7 @@ export class AppSearch {
     const node = this.#search.queue.pop() as SearchNode;
     const state = node.state as AppState;
     node.state = undefined;
+    if (!this.#causes) this.#app.visited?.add(state, () => stepsTo(node));
     for (const steps of appChoices(this.#app, state).values()) for (const step of steps) this.#take(node, state, step);
     if (!this.#causes) for (const taken of violatingIgnoredEvents(this.#app, state)) this.#add(taken, node);
   }

@@ -6,6 +6,7 @@ import { loadParameterTypes } from '../payloads/types/machine.ts';
 import { fillUnknownParts, samplesOfType } from '../payloads/types/samples.ts';
 import { withoutOptionalFields } from '../payloads/types/shape.ts';
 import { returns } from '../values/returns.ts';
+import { dottedNameOf } from './module-syntax.ts';
 import type { MachineFactory } from './to-machine.ts';
 
 /** Returns lists of arguments to try on a factory: from its types, from its use of its parameters, and none. Defaults stay in force. */
@@ -31,13 +32,6 @@ export async function inferFactoryArguments(
 
 const descendantsOf = (node: AnyNode): readonly AnyNode[] => [node, ...astChildren(node).flatMap(descendantsOf)];
 
-/** Returns `a.b.c` for such an expression. */
-function pathOf(node: AnyNode | null | undefined): string | undefined {
-  if (node?.type === 'Identifier') return node.name;
-  const owner = node?.type === 'MemberExpression' && !node.computed && pathOf(node.object);
-  return owner ? `${owner}.${pathOf(node.property)}` : undefined;
-}
-
 const LIST_METHOD = /^(map|flatMap|forEach|filter|reduce|some|every|find|length)$/;
 const STRING_METHOD = /^(trim|toLowerCase|toUpperCase|startsWith|endsWith|split|replace|includes)$/;
 /** Limits the nesting, because a variable may shadow the one that it is taken from. */
@@ -52,9 +46,9 @@ function valueFor(node: AnyNode, nodes: readonly AnyNode[], depth = MAX_DEPTH): 
         .filter(([, value]) => value !== undefined),
     );
   if (node.type === 'ObjectPattern') return objectOf(partsOf(node));
-  const path = pathOf(node);
+  const path = dottedNameOf(node);
   if (path === undefined || depth === 0) return undefined;
-  const is = (other: AnyNode | null | undefined) => pathOf(other) === path;
+  const is = (other: AnyNode | null | undefined) => dottedNameOf(other) === path;
   if (nodes.some((each) => each.type === 'LogicalExpression' && each.operator === '??' && is(each.left)))
     return undefined;
   if (nodes.some((each) => each.type === 'CallExpression' && is(each.callee))) return returns(true);

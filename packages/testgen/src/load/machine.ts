@@ -5,6 +5,7 @@ import {
   isDomInstalled,
   loadExport,
   loadModule,
+  loadWithVariable,
   type ModuleExports,
   referenceOf,
   withDomIfNeeded,
@@ -36,6 +37,8 @@ export interface LoadedMachine {
   readonly exports: ModuleExports;
   /** Whether this is the module's only machine. If so, exports such as `cases` apply to it. */
   readonly isOnly: boolean;
+  /** Whether `name` is a variable or a field, and not an export. */
+  readonly isLocal?: boolean;
   /** Whether the module reads the time, the time zone or random numbers while loading. If so, tests load it with `inVirtualTime`. */
   readonly inVirtualTime: boolean;
   /** Whether the module was loaded with the globals of a browser. */
@@ -56,12 +59,14 @@ const readsTimeOnLoad = new Set<string>();
  */
 export async function loadMachine(from: string | URL, args?: readonly unknown[]): Promise<LoadedMachine> {
   const text = referenceText(from);
-  const [, reference = text, list] = /^(.*?#[\w$]+)\((.*)\)$/s.exec(text) ?? [];
+  const [, reference = text, list] = /^(.*?#[\w$.]+)\((.*)\)$/s.exec(text) ?? [];
   const given = args ?? (list === undefined ? undefined : parseArguments(list));
   const { file, name: wanted } = referenceOf(reference);
   return withDomIfNeeded(file, async () => {
-    const exports = await exportsOf(file);
-    const name = wanted ?? onlyMachine(exports, file);
+    const exported = await exportsOf(file);
+    const name = wanted ?? onlyMachine(exported, file);
+    const isLocal = !Object.hasOwn(exported, name) && (await isVariable(file, name));
+    const exports = isLocal ? await withVariable(file, name, exported) : exported;
     const made = await machineOfExport(exportOf(exports, { file, name }), file, name, given);
     const all = machinesOf(exports);
     const isOnly = all.length <= 1 && all.every((each) => exports[each] === exports[name]);
@@ -71,6 +76,7 @@ export async function loadMachine(from: string | URL, args?: readonly unknown[])
       name,
       exports,
       isOnly,
+      ...(isLocal && { isLocal }),
       inVirtualTime: readsTimeOnLoad.has(file),
       needsDom: isDomInstalled(),
     };
@@ -110,6 +116,20 @@ async function exportsOf(file: string): Promise<ModuleExports> {
   const { value, asked } = await loadInVirtualTime(() => loadModule(file));
   if (asked) readsTimeOnLoad.add(file);
   return value;
+}
+
+/** Whether a name is that of a top-level variable of a module, or of a field of one. */
+async function isVariable(file: string, name: string): Promise<boolean> {
+  const [root = '', ...fields] = name.split('.');
+  if (!fields.every((field) => /^[\p{ID_Continue}$]+$/u.test(field))) return false;
+  const { ModuleSyntax } = await import('./module-syntax.ts');
+  return /^(module\.)?exports\./.test(name) || ModuleSyntax.of(file)?.declarationOf(root) !== undefined;
+}
+
+/** Loads a variable as if it were exported. If the module exports a machine, its properties and cases belong to that one. */
+async function withVariable(file: string, name: string, exported: ModuleExports): Promise<ModuleExports> {
+  const { value } = await loadInVirtualTime(() => loadWithVariable(file, name));
+  return machinesOf(exported).length > 0 ? { [name]: value[name] } : value;
 }
 
 async function machineOfExport(

@@ -7,6 +7,8 @@ export interface MachineImport {
   readonly module: string;
   /** The name of the export, `default` for the default one. */
   readonly name: string;
+  /** Whether `name` is a variable or a field, and not an export. */
+  readonly isLocal?: boolean;
   /** The role, if the machine belongs to a specification. */
   readonly role?: string;
   /** Whether the module reads the time, the time zone or random numbers while loading. */

@@ -9,6 +9,8 @@ import { typeScriptProgramOf } from './project.ts';
 import { TypeReader } from './read.ts';
 import { constrainsValues, type MachineTypes, type TypeShape, unionShape, withoutUndefined } from './shape.ts';
 
+type Compiler = typeof import('typescript/sync');
+
 const TYPESCRIPT = /\.[cm]?tsx?$/;
 /** A JavaScript file has types only if it has JSDoc tags. */
 const JSDOC = /@(type|typedef|param|satisfies|import)\b/;
@@ -29,7 +31,7 @@ export async function loadTypes(text: string, machine?: AnyStateMachine): Promis
         checker,
         new TypeReader(compiler, checker, machine && membersUsedBy(machine)),
       );
-      const type = machineType(checker, file, name);
+      const type = machineType(checker, namedTypes(compiler, checker, file, name));
       if (type) reader.machine(type);
       const source = program.getSourceFile(file);
       for (const { id, logic } of source ? inlineInvocationsIn(await import('typescript/ast'), source) : [])
@@ -54,7 +56,7 @@ export const loadParameterTypes = (
   withProgram(file, async (compiler, program) => {
     const { checker } = program.getProject();
     const reader = new TypeReader(compiler, checker, used);
-    const [signature] = exportedTypes(checker, file, name).flatMap(signaturesOf);
+    const [signature] = namedTypes(compiler, checker, file, name).flatMap(signaturesOf);
     return signature
       ?.getParameters()
       .map((each) => [each.name, reader.shapeOfUsed(checker.getTypeOfSymbol(each))] as const);
@@ -63,7 +65,7 @@ export const loadParameterTypes = (
 /** Calls `read` with the TypeScript program of a module, if the module has types. */
 async function withProgram<T>(
   file: string,
-  read: (compiler: typeof import('typescript/sync'), program: Program) => Promise<T>,
+  read: (compiler: Compiler, program: Program) => Promise<T>,
 ): Promise<T | undefined> {
   if (!TYPESCRIPT.test(file) && !JSDOC.test(await readFile(file, 'utf8'))) return undefined;
   // The compiler is large, so it is loaded on demand.
@@ -88,16 +90,23 @@ class Found implements MachineTypes {
   }
 }
 
-function exportedTypes(checker: Checker, file: string, wanted: string | undefined): readonly Type[] {
+/** Returns the types of all exports, or that of one export, top-level variable or field. */
+function namedTypes(compiler: Compiler, checker: Checker, file: string, wanted: string | undefined): readonly Type[] {
   const module = checker.getSymbolOfSourceFile(file);
   const exports = module ? checker.getExportsOfModule(module) : [];
   const named = exports.filter(({ name }) => wanted === undefined || name === wanted);
-  return named.map((each) => checker.getTypeOfSymbol(each));
+  if (named.length > 0 || wanted === undefined) return named.map((each) => checker.getTypeOfSymbol(each));
+  const [root = '', ...fields] = wanted.replace(/^(module\.)?exports\./, '').split('.');
+  const variable =
+    exports.find(({ name }) => name === root) ??
+    checker.resolveName(root, compiler.SymbolFlags.Value, { document: file, position: 0 }, true);
+  let type = variable && checker.getTypeOfSymbol(variable);
+  for (const field of fields) type = type && checker.getTypeOfPropertyOfType(type, field);
+  return type ? [type] : [];
 }
 
 /** Returns the type of the named machine, or of the first exported machine. It may be the result of a factory, or the logic of an actor. */
-function machineType(checker: Checker, file: string, wanted: string | undefined): Type | undefined {
-  const types = exportedTypes(checker, file, wanted);
+function machineType(checker: Checker, types: readonly Type[]): Type | undefined {
   return (
     types.find(isMachine) ??
     types

@@ -1,0 +1,76 @@
+import type { Output } from '@synod/terminal/output';
+import type { AppOptions } from '@synod/testgen';
+import {
+  type AppFindings,
+  type PayloadSource,
+  recordPropertyReplay,
+  searchLoadedMachine,
+} from '@synod/testgen/internal';
+import { saveMachineRun } from '../saved-runs/save.ts';
+import type { AppSource } from './source.ts';
+
+/** The options that a replay needs too, and those that only limit the search. */
+const SETTINGS = ['crashes', 'drops', 'maxEvents', 'outside'] as const;
+const LIMITS = ['maxValues', 'maxDepth', 'maxStates', 'maxSeconds', 'first'] as const;
+
+export interface AppCommandOptions extends Pick<AppOptions, (typeof SETTINGS | typeof LIMITS)[number]> {
+  readonly properties?: string;
+  readonly cases?: string;
+  readonly setup?: string;
+  readonly dom?: boolean;
+  readonly seed?: number;
+  readonly seeds?: string;
+  readonly save?: string | boolean;
+  readonly trace?: string | boolean;
+}
+
+const pick = <T extends object, K extends keyof T>(from: T, keys: readonly K[]) =>
+  Object.fromEntries(Object.entries(from).filter(([key]) => keys.includes(key as K))) as Pick<T, K>;
+
+/** The result of one machine, as `--json` prints it. */
+export interface AppReport extends AppFindings {
+  readonly machine: string;
+  readonly module: string;
+  readonly failures: readonly (AppFindings['failures'][number] & { readonly replay: string | null })[];
+  /** Remarks on how the machine was loaded. */
+  readonly notes: readonly string[];
+  readonly wallSeconds: number;
+}
+
+/** The options of the module, with the flags in their place. */
+export const appOptionsOf = (source: AppSource, flags: AppCommandOptions): AppOptions => ({
+  ...source.options,
+  ...pick(flags, [...SETTINGS, ...LIMITS]),
+});
+
+/** Checks a machine, and saves its violations if `flags.save` is a path. */
+export async function checkAppSource(
+  module: string,
+  source: AppSource,
+  flags: AppCommandOptions,
+  control: Pick<AppOptions, 'seeds' | 'signal' | 'onProgress'>,
+  output: Output,
+): Promise<AppReport> {
+  const { machine } = source.subject;
+  const { save } = flags;
+  const begun = performance.now();
+  const result = await searchLoadedMachine(machine, source.subjects, { ...appOptionsOf(source, flags), ...control });
+  const wallSeconds = (performance.now() - begun) / 1_000;
+  const about = { module, machine: machine.id, ...pick(flags, ['properties', 'cases']), real: true };
+  const failures = result.failures.map((failure, index) => {
+    const file = recordPropertyReplay(
+      { ...about, seed: failure.seed ?? 1 },
+      { ...failure, input: failure.input, steps: [], foundIn: 0, path: '' },
+    );
+    const run = { ...file, run: failure.steps, settings: pick(flags, SETTINGS) };
+    return { ...failure, replay: typeof save === 'string' ? saveMachineRun(save, index, run, output) : null };
+  });
+  return { machine: machine.id, module, ...result, failures, notes: loadingNotesOf(source), wallSeconds };
+}
+
+export const loadingNotesOf = ({ ignoresCases, notes, payloads }: AppSource): readonly string[] => [
+  ...notes.filter((note) => !(payloads as PayloadSource).notes.includes(note)),
+  ...(ignoresCases
+    ? ['The export "cases" is not used, because the module has several machines; add --cases MODULE#cases.']
+    : []),
+];

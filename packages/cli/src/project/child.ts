@@ -1,0 +1,49 @@
+// The process that loads and checks one machine of a folder.
+import { withUserCause } from '@synod/files/internal/modules';
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { Output } from '@synod/terminal/output';
+import { type AppCommandOptions, type AppReport, checkAppSource } from '../app/check.ts';
+import { loadAppSource } from '../app/source.ts';
+import { defineGlobals } from '../commands/machine-options.ts';
+
+export interface MachineTask {
+  readonly module: string;
+  readonly flags: AppCommandOptions;
+}
+
+/** A machine's report, or why there is none. */
+export type MachineOutcome =
+  | AppReport
+  | { readonly verdict: 'unchecked'; readonly reason: string; readonly code?: string };
+
+/** `states` is first sent when the machine is loaded. */
+export type ChildMessage = { readonly states: number } | { readonly outcome: MachineOutcome };
+
+const PROGRESS_INTERVAL_MS = 250;
+
+const send = process.send?.bind(process) as (message: ChildMessage) => void;
+// Some modules report to their process manager if they seem to have one.
+Reflect.deleteProperty(process, 'send');
+// The parent handles Ctrl-C. As in the check of one machine, a module's background work may fail.
+for (const event of ['SIGINT', 'uncaughtException']) process.on(event, () => {});
+process.on('disconnect', () => process.exit());
+// Node can then end if a module waits for something that never happens.
+process.channel?.unref();
+
+try {
+  const { module, flags } = JSON.parse(process.argv.pop() as string) as MachineTask;
+  await defineGlobals(flags);
+  const source = await loadAppSource(module, flags);
+  let states = 0;
+  send({ states });
+  setInterval(() => send({ states }), PROGRESS_INTERVAL_MS);
+  const onProgress = (count: number) => {
+    states = count;
+  };
+  send({ outcome: await checkAppSource(module, source, flags, { onProgress }, new Output(true)) });
+} catch (thrown) {
+  const error = withUserCause(thrown);
+  const code = isSynodError(error) ? error.code : 'INTERNAL';
+  send({ outcome: { verdict: 'unchecked', code, reason: describeError(error) } });
+}

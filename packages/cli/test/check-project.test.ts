@@ -1,0 +1,94 @@
+/** @module-tag exhaustive */
+
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { appFolder } from '@synod/test-support/app-folder';
+import { refused } from '@synod/test-support/command/refused';
+import { startCommand, synod } from '@synod/test-support/command/synod';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { checkInOwnProcess } from '../src/project/isolate.ts';
+
+const moduleOf = (config: string, rest = '') =>
+  `import { assign, createMachine, fromPromise } from 'xstate';\nexport const app = createMachine(${config});\n${rest}`;
+const SOUND = "{ initial: 'a', states: { a: { on: { GO: 'b' } }, b: {} } }";
+const REJECTS = '{\ninvoke: { src: fromPromise(async () => {}) } }';
+const LOOPS = '{ on: { GO: { actions: assign(() => { for (;;); }) } } }';
+const DROPS = `{ initial: 'a', states: { a: { on: { SET: { target: 'b', actions: assign({ n: ({ event }) => event.n }) } } },
+  b: { invoke: { src: fromPromise(async () => {}), onDone: 'a', onError: 'a' } } } }`;
+
+it('checks each machine although other files fail, and saves runs that repeat', async () => {
+  const folder = appFolder({
+    'a.mjs': moduleOf(SOUND, 'process.exit(0);'),
+    'b.mjs': moduleOf(SOUND, "throw new Error('no');"),
+    'c.mjs': moduleOf(SOUND, 'await new Promise(() => {});'),
+    'd.mjs': "import { Machine } from 'xstate4';\nexport const old = Machine({});",
+    'e.mjs': moduleOf(REJECTS),
+    'f.mjs': moduleOf(REJECTS).replace('export ', ''),
+  });
+  const { code, out } = await synod('check', folder, '--json', '--save', join(folder, 'run.json'));
+  const replay = join(folder, 'run-app_5.json');
+  expect(JSON.parse(out).machines).toMatchObject([
+    { verdict: 'unchecked', reason: expect.stringContaining('ended the process') },
+    { verdict: 'unchecked', code: 'MODULE_THREW', reason: expect.stringContaining('b.mjs:3') },
+    { verdict: 'unchecked', reason: expect.stringContaining('never happens') },
+    { verdict: 'unchecked', code: 'MACHINE_V4' },
+    { verdict: 'violated', line: 2, failures: [{ line: 3, replay: join(folder, 'run-app_4.json') }] },
+    { verdict: 'violated', failures: [{ replay }] },
+  ]);
+  expect(code).toBe(1);
+  expect((await synod('replay', replay)).out).toContain('The run repeats');
+});
+
+it('passes with a warning, whatever a module prints or leaves running', async () => {
+  const folder = appFolder({
+    'setup.mjs': 'globalThis.noise = "noise";',
+    'src/a.mjs': moduleOf(
+      DROPS,
+      "console.log(noise); setInterval(() => {}, 9); process.send?.('up'); Promise.reject();",
+    ),
+  });
+  const { code, out } = await startCommand(['check', 'src', '--setup', 'setup.mjs'], undefined, folder).ended;
+  expect(out).toMatch(/^src\/a.mjs#app\nWarning: SET is dropped .*\n {2}at src\/a.mjs:3\n {2}0\. start/);
+  expect(out).toMatch(/\napp +src\/a.mjs:2 +holds +\d+ +1\nVerdict: holds \(1 machine: 1 holds; 1 warning.*\n?$/);
+  expect(code).toBe(0);
+  expect(readdirSync(folder)).toEqual(['node_modules', 'setup.mjs', 'src']);
+});
+
+it.each([
+  [{ 'a.js': '' }, 'no machine in 1 source file'],
+  [{ 'a.svelte': `<script>${moduleOf(SOUND)}</script>` }, '1 machine: 1 unchecked'],
+])('does not pass a folder in which it checked nothing: case %#', async (files, says) => {
+  const result = await synod('check', appFolder(files));
+  expect(result).toMatchObject({ code: 3, out: expect.stringContaining(`Verdict: unknown (${says}).`) });
+});
+
+it('takes a folder with a specification as a protocol, and refuses the flags of one machine', async () => {
+  const protocol = appFolder({ 'a.mjs': moduleOf(SOUND), 'verify/specification.mjs': '' });
+  expect((await refused('check', protocol)).says).toContain('SPECIFICATION_NOT_FOUND');
+  expect((await refused('check', appFolder({}), '--outside', 'GO')).says).toContain('does not apply to a folder');
+});
+
+it('prints the table after Ctrl-C, although a module never returns', async () => {
+  const folder = appFolder({
+    'a.mjs': moduleOf(SOUND, "(await import('node:fs')).writeFileSync('begun', ''); for (;;);"),
+  });
+  const { child, ended } = startCommand(['check', '.'], undefined, folder);
+  await vi.waitUntil(() => existsSync(join(folder, 'begun')), 60_000);
+  child.kill('SIGINT');
+  expect(await ended).toMatchObject({ code: 3, out: expect.stringMatching(/a.mjs:2 +unchecked .* interrupted/) });
+});
+
+it.each([
+  ['The module did not finish loading', moduleOf(SOUND, 'for (;;);'), false],
+  ['A step of the machine did not end', moduleOf(LOOPS), true],
+])('gives up: %s', async (says, text, loads) => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const wait = () => vi.advanceTimersByTime(30_000);
+  const outcome = checkInOwnProcess(
+    { module: join(appFolder({ 'a.mjs': text }), 'a.mjs'), flags: {} },
+    { signal: new AbortController().signal, patienceSeconds: 30, onProgress: wait },
+  );
+  if (!loads) wait();
+  expect(await outcome).toMatchObject({ verdict: 'unchecked', reason: expect.stringContaining(says) });
+});

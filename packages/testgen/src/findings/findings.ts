@@ -1,0 +1,57 @@
+import { relative } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { withPatchedGlobals } from '@synod/protocol/internal';
+import type { AnyStateMachine } from 'xstate';
+import { App } from '../app/app.ts';
+import { searchApp } from '../app/check.ts';
+import { followSteps, lastOf, stepsOf } from '../app/confirm.ts';
+import { tellRun } from '../app/describe.ts';
+import type { AppOptions } from '../app/options.ts';
+import { withDecidingStep } from '../app/passing.ts';
+import type { AppFailure, AppResult } from '../app/result.ts';
+import { type ChartPart, ChartSource, type SourceLine } from '../load/chart-source.ts';
+import { placeOfRun } from './place.ts';
+import { PromiseSamples, type WarningKind } from './warnings.ts';
+
+/** A run that violates no property, but is likely to be a race. */
+export interface AppWarning extends SourceLine, Pick<AppFailure, 'message' | 'input' | 'steps' | 'story'> {
+  readonly kind: WarningKind;
+}
+
+/** A result whose findings have a line, and a file relative to the working directory. */
+export interface AppFindings extends AppResult {
+  readonly failures: readonly (AppFailure & SourceLine)[];
+  readonly warnings: readonly AppWarning[];
+}
+
+/** Like `searchMachine`, for a machine that was loaded from a module. Adds warnings, and the place of each finding. */
+export async function searchLoadedMachine(
+  machine: AnyStateMachine,
+  { module, name }: { readonly module: string; readonly name: string },
+  options: AppOptions,
+): Promise<AppFindings> {
+  const app = new App(machine, options);
+  const samples = new PromiseSamples();
+  app.visited = samples;
+  const result = await searchApp(app);
+  const source = new ChartSource(module, name);
+  const locate = (place: ChartPart | SourceLine = { state: machine.root, keys: [] }): SourceLine => {
+    const { file, line } = 'state' in place ? source.locate(place) : place;
+    return { file: relative('', file), line };
+  };
+  const failures: (AppFailure & SourceLine)[] = [];
+  for (const failure of result.failures) {
+    const place = placeOfRun(followSteps(app, failure.input, failure.steps), failure);
+    failures.push({ ...withDecidingStep(machine, options, failure), ...locate(place) });
+    await setImmediate();
+  }
+  const warnings = withPatchedGlobals(() => samples.warnings(app)).map(({ kind, message, run, part }) => ({
+    kind,
+    message,
+    ...locate(part ?? placeOfRun(run)),
+    input: lastOf(run).state.input,
+    steps: stepsOf(run),
+    story: tellRun(run),
+  }));
+  return { ...result, failures, warnings };
+}

@@ -1,0 +1,108 @@
+import { isSynodError } from '@synod/protocol';
+import { type PureActorRef, parentOf } from '@synod/statechart/internal';
+import type { App } from '../app/app.ts';
+import { followSteps, lastOf, timedStepsOf } from '../app/confirm.ts';
+import { type AppMember, activeActorsOf } from '../app/member.ts';
+import { repeatsUnderXState } from '../app/real-run.ts';
+import type { AppState } from '../app/state.ts';
+import type { ChartPart } from '../load/chart-source.ts';
+import type { AppStep } from '../steps/app-step.ts';
+import { findDroppedEvent } from './dropped-event.ts';
+import { invocationOf, PromiseProbe, type Suspicion } from './probe.ts';
+import { findStaleResult } from './stale-result.ts';
+
+const FINDERS = { dropped: findDroppedEvent, stale: findStaleResult };
+
+export type WarningKind = keyof typeof FINDERS;
+
+/** A suspicion whose run XState has repeated. */
+interface Warning extends Suspicion {
+  readonly kind: WarningKind;
+  readonly promise: string;
+  /** Undefined for a spawned promise. */
+  readonly part: ChartPart | undefined;
+}
+
+/** The most states to keep for one promise, and the most of them that have the same state value and the same cause. */
+const MAX_SAMPLES = 12;
+const MAX_SIMILAR = 2;
+
+/** A run at whose end a promise is running. */
+interface Sample {
+  readonly input: unknown;
+  readonly steps: readonly AppStep[];
+  readonly member: AppMember;
+  /** The index of the promise among the active actors. */
+  readonly index: number;
+  readonly similarity: string;
+}
+
+/** Keeps the first states of a search in which each promise runs. They are probed afterwards, so the search stays the same. */
+export class PromiseSamples {
+  readonly #byPromise = new Map<object, Sample[]>();
+
+  add({ worlds, input }: AppState, stepsTo: () => readonly AppStep[]): void {
+    for (const [member, world] of worlds)
+      for (const [index, { kind, ref }] of activeActorsOf(world).entries()) {
+        if (kind !== 'promise') continue;
+        const owner = world.open.actors.get(parentOf(ref) as PureActorRef);
+        const key = invocationOf(owner, ref)?.definition ?? ref.logic;
+        const samples = this.#byPromise.get(key) ?? [];
+        if (samples.length >= MAX_SAMPLES) continue;
+        const steps = stepsTo();
+        const similarity = JSON.stringify([owner?.snapshot.value, Object(steps.at(-1)).send?.type]);
+        if (samples.filter((each) => each.similarity === similarity).length < MAX_SIMILAR)
+          this.#byPromise.set(key, [...samples, { input, steps, member, index, similarity }]);
+      }
+  }
+
+  clear(): void {
+    this.#byPromise.clear();
+  }
+
+  /** Returns at most one warning of each kind for each promise. */
+  warnings(app: App): readonly Warning[] {
+    const kinds = (Object.keys(FINDERS) as WarningKind[]).filter((kind) => !app.options.ignore?.includes(kind));
+    return kinds.flatMap((kind) =>
+      mergeRepetitions(
+        [...this.#byPromise.values()].flatMap((samples) => {
+          for (const sample of samples) {
+            const found = probeSample(app, kind, sample);
+            if (found) return found;
+          }
+          return [];
+        }),
+      ),
+    );
+  }
+}
+
+/** Merges each warning into the first one that has all of its subjects. */
+function mergeRepetitions(warnings: readonly Warning[]): readonly Warning[] {
+  const sorted = warnings.toSorted((a, b) => b.subjects.length - a.subjects.length);
+  const firstLike = ({ subjects }: Warning) =>
+    sorted.find((other) => subjects.every((each) => other.subjects.includes(each)));
+  return warnings.flatMap((warning) => {
+    const [own, ...others] = sorted.filter((each) => firstLike(each) === warning).map(({ promise }) => promise);
+    const also = others.length > 0 ? ` This also concerns ${[...new Set(others)].join(', ')}.` : '';
+    return own === undefined ? [] : { ...warning, message: warning.message + also };
+  });
+}
+
+function probeSample(app: App, kind: WarningKind, { input, steps, member, index }: Sample): Warning | undefined {
+  try {
+    const start = followSteps(app, input, steps);
+    const world = lastOf(start).state.worlds.get(member);
+    const promise = world && activeActorsOf(world)[index];
+    const probe = promise && new PromiseProbe(app, start, member, promise);
+    const found = probe && FINDERS[kind](probe);
+    if (!found) return undefined;
+    const run = followSteps(app, input, timedStepsOf(found.run));
+    const repeats = run.length === found.run.length && repeatsUnderXState(run);
+    return repeats ? { ...found, run, kind, promise: probe.title, part: probe.invocation } : undefined;
+  } catch (error) {
+    // A probe can go beyond the bounds of the search, where a property or a fake may throw. That must not change the verdict.
+    if (isSynodError(error)) return undefined;
+    throw error;
+  }
+}

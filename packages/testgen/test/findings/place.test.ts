@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs';
+import { appFolder } from '@synod/test-support/app-folder';
+import { expect, it } from 'vitest';
+import type { AppProperty } from '../../src/app/options.ts';
+import { searchLoadedMachine } from '../../src/findings/findings.ts';
+import { loadMachine } from '../../src/load/machine.ts';
+
+const IMPORT = "import { assign, createMachine, fromPromise, sendTo } from 'xstate';\n";
+const properties: AppProperty[] = [
+  { name: 'Never bad', kind: 'always', holds: ({ value }) => value !== 'bad' },
+  { name: 'Leaves', kind: 'leadsTo', when: ({ value }) => value === 'stuck', holds: ({ value }) => value !== 'stuck' },
+];
+
+it.each([
+  ['a transition', "a: { on: {\nGO: [{ guard: ({ context }) => context.no },\n{ target: 'bad' }, // here\n] } }", ''],
+  ['a timer', "a: { after: {\n200: 'a',\n100: 'bad', // here\n} }", ''],
+  ['a result', "a: { invoke: { src: part, onError: 'a',\nonDone: 'bad', // here\n} }", 'fromPromise(async () => {})'],
+  ['an invocation without onError', 'a: {\ninvoke: { // here\nsrc: part } }', 'fromPromise(async () => {})'],
+  ['a stuck state', "a: { on: { GO: 'stuck' } },\nstuck: {} // here", ''],
+  ['a missing actor', "a: { on: {\nGO: { actions: sendTo('gone', { type: 'X' }) } // here\n} }", ''],
+  [
+    'a loop',
+    "a: { on: { GO: 'b' } }, b: {\nalways: { target: 'b', reenter: true, actions: assign({}) } // here\n}",
+    '',
+  ],
+  ['computed keys', "[part.a]: { on: { STAY: {},\n[part.go]: 'bad' // here\n} }", "{ a: 'a', go: 'GO' }"],
+  ['a state of another file', '...part', "{ a: { on: {\nGO: 'bad' // here\n} } }"],
+  [
+    'code that throws',
+    'a: { on: { GO: { actions: assign(() => part()) } } }',
+    "() => {\nthrow new Error('no'); // here\n}",
+  ],
+  [
+    'a child',
+    'a: { invoke: { src: part } }',
+    "createMachine({ id: 'child',\ninvoke: { src: fromPromise(async () => {}) } // here\n})",
+  ],
+])('names the line of %s', async (_, states, part) => {
+  const folder = appFolder({
+    'index.ts': "export * from './app';",
+    'part.ts': `${IMPORT}export const part = ${part || 0};`,
+    'app.ts': `${IMPORT}import { part } from './part';
+      interface Removed {
+        by: 'the compiler';
+      }
+      export const similar = createMachine({ initial: 'a', states: { a: {}, bad: {} } });
+      const config = { initial: 'a', states: { bad: {},\n${states}\n} } as const;
+      export const app = createMachine(config);`,
+  });
+  const { machine, file: module, name } = await loadMachine(`${folder}/index.ts#app`);
+  const { failures } = await searchLoadedMachine(machine, { module, name }, { properties });
+  const lines = failures.map(({ file, line }) => readFileSync(file, 'utf8').split('\n')[line - 1]);
+  expect(lines).toEqual([expect.stringContaining('// here')]);
+});

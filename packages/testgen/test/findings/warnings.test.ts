@@ -1,0 +1,86 @@
+import { expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromPromise, spawnChild } from 'xstate';
+import { searchMachine } from '../../src/app/check.ts';
+import type { AppOptions } from '../../src/app/options.ts';
+import { searchLoadedMachine } from '../../src/findings/findings.ts';
+
+type Args = { context: { text: string; result: string }; event: { text: string; output: string } };
+
+const cases = { events: { TYPE: [{ text: 'a' }, { text: 'b' }] }, actors: { find: { done: ['a', 'b'], fail: [] } } };
+const actors = { find: fromPromise(async () => '') };
+const setText = assign(({ event }) => ({ text: event.text }));
+const apply = { target: 'idle', actions: assign(({ event }) => ({ result: event.output })) };
+const context = { text: '', result: '' };
+
+const search = (on: object, invoke: object = {}, idle: object = {}) =>
+  createMachine(
+    {
+      context,
+      initial: 'idle',
+      states: {
+        idle: { on: { TYPE: { target: 'busy', actions: setText }, REFRESH: 'busy' }, ...idle },
+        busy: { on, invoke: { src: 'find', input: ({ context }: Args) => context.text, onDone: apply, ...invoke } },
+        next: { on: { PAY: { actions: setText } } },
+      },
+    } as never,
+    { actors },
+  );
+
+const check = (machine: AnyStateMachine, options: AppOptions = {}) =>
+  searchLoadedMachine(machine, { module: 'none.js', name: 'search' }, { cases, ...options });
+
+const EDITS = { TYPE: { actions: setText } };
+
+it.each([
+  ['dropped', search({}), 'TYPE is dropped with its data while find runs.', []],
+  ['stale', search(EDITS), 'its input has changed (context.text).', ["find ('a') resolves with 'a'"]],
+] as const)('the warning %s has a run, changes no result, and can be ignored', async (kind, machine, message, end) => {
+  const { warnings, ...result } = await check(machine);
+  expect(warnings).toMatchObject([{ kind, message: expect.stringContaining(message) }]);
+  expect(warnings[0]?.story.map(([step]) => step)).toEqual([
+    'start',
+    "TYPE { text: 'a' } arrives",
+    "TYPE { text: 'b' } arrives",
+    ...end,
+  ]);
+  expect(result).toEqual(await searchMachine(machine, { cases }));
+  expect(result.verdict).toBe('holds');
+  expect((await check(machine, { ignore: [kind] })).warnings).toEqual([]);
+});
+
+it.each([
+  ['inferred values', { cases: {} }],
+  ['a fake', { shared: { calls: 0 }, fakes: { find: () => 'a' } }],
+])('warns with %s', async (_, options) => {
+  expect((await check(search({}), options)).warnings).toMatchObject([{ kind: 'dropped' }]);
+  expect((await check(search(EDITS), options)).warnings).toMatchObject([{ kind: 'stale' }]);
+});
+
+it.each([
+  ['ignores the event on purpose', search({ TYPE: {} })],
+  ['goes on to a state with other events', search({}, { onDone: 'next' })],
+  ['restarts the promise', search({ TYPE: { target: 'busy', reenter: true, actions: setText } })],
+  [
+    'compares the result',
+    search(EDITS, {
+      onDone: [{ ...apply, guard: ({ context, event }: Args) => event.output === context.text }, 'idle'],
+    }),
+  ],
+  ['polls', search(EDITS, {}, { after: { 100: 'busy' } })],
+  ['does not use the result', search(EDITS, { onDone: undefined })],
+  ['changes a field that the promise does not read', search(EDITS, { input: ({ context }: Args) => context })],
+])('does not warn if the machine %s', async (_, machine) => {
+  expect((await check(machine)).warnings).toEqual([]);
+});
+
+it.each([
+  ['replaces', ({ event }: Args) => event.output, ['stale']],
+  ['is added to', ({ context, event }: Args) => context.result + event.output, []],
+])('judges a spawned promise whose result %s a newer one', async (_, result, kinds) => {
+  const on = {
+    TYPE: { actions: spawnChild('find', { id: 'find', input: ({ event }: Args) => event.text }) },
+    'xstate.done.actor.find': { actions: assign({ result } as never) },
+  };
+  const { warnings } = await check(createMachine({ context, on } as never, { actors }), { maxEvents: 2 });
+  expect(warnings.map(({ kind }) => kind)).toEqual(kinds);
+});
