@@ -3,6 +3,9 @@ interface Timer {
   readonly fire: () => void;
 }
 
+/** Sums of fractional delays differ by less than this, depending on their order. */
+const ROUNDING_MS = 1e-6;
+
 /** Timers in virtual time, usable as XState's clock. They fire ordered by due time, and then by when they were set. */
 export class VirtualTimers {
   /** The time in milliseconds. While a timer fires, it is that timer's due time. */
@@ -40,8 +43,8 @@ export class VirtualTimers {
   /** Lets `ms` milliseconds pass, and fires the timers that become due, including those that are set meanwhile. */
   advance(ms: number): void {
     const end = this.now + ms;
-    while (this.fireNext(end));
-    this.now = end;
+    while (this.fireNext(end + ROUNDING_MS));
+    this.now = Math.max(this.now, end);
   }
 
   /** Advances the clock, while the timers stand still. */

@@ -13,3 +13,14 @@ export const recorderCases: Cases = {
     { type: 'snapshot.end', snapshot: 'first' },
   ],
 };
+
+const over = { snapshot: 'over', members: ['process@n1', 'process@n2'] };
+
+/** Cases for generated tests: a snapshot that begins again after its end. */
+export const processCases: Cases = {
+  events: [
+    { type: 'snapshot.end', snapshot: 'over' },
+    { type: 'snapshot.begin', ...over },
+    { type: 'Marker', from: 'process@n2', ...over },
+  ],
+};

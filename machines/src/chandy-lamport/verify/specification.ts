@@ -17,7 +17,7 @@ import { type Account, bank } from '../bank.ts';
 import type { Transfer } from '../messages.ts';
 import { recorder } from '../recorder.ts';
 import { act, type RecorderContext, type SnapshotRecording } from '../rules.ts';
-import { recorderCases } from './cases.ts';
+import { processCases, recorderCases } from './cases.ts';
 
 type Cut = readonly (readonly [Address, SnapshotRecording<Account>])[];
 
@@ -163,7 +163,7 @@ export const specification = defineSpecification({
   name: 'chandy-lamport',
   title: "Chandy and Lamport's snapshots",
   roles: { process: bank, recorder },
-  cases: { recorder: recorderCases },
+  cases: { process: processCases, recorder: recorderCases },
   models: [
     {
       name: 'bank',

@@ -1,4 +1,8 @@
 import type { Cases } from '@synod/protocol/internal';
+import { MAX_RUMOR_LENGTH } from '../limits.ts';
+
+/** A case for generated tests: a rumour that is too long. */
+export const rumorCases: Cases = { events: [{ type: 'rumor.start', update: 'x'.repeat(MAX_RUMOR_LENGTH + 1) }] };
 
 /** Cases for generated tests: a replica without peers, and one that loses its last peer. */
 export const replicaCases: Cases = {

@@ -1,6 +1,6 @@
 import { defineSpecification } from '@synod/protocol';
 import { replicaProtocol, rumorProtocol } from '../protocol.ts';
-import { replicaCases } from './cases.ts';
+import { replicaCases, rumorCases } from './cases.ts';
 import { gossipModels } from './model.ts';
 import { gossipMutants } from './mutants.ts';
 import { gossipSimulations } from './simulation.ts';
@@ -13,5 +13,5 @@ export const specification = defineSpecification({
   models: gossipModels,
   simulations: gossipSimulations,
   mutants: gossipMutants,
-  cases: { replica: replicaCases },
+  cases: { rumor: rumorCases, replica: replicaCases },
 });

@@ -212,10 +212,22 @@ export const specification = defineSpecification({
   cases: {
     clock: {
       inputs: [{ self: 'ntp@n1', seed: 1, servers: ['s1', 's2'], minSamples: 1 }],
-      events: ['DENY', 'RATE'].map((refid) => ({
-        ...{ type: 'Response', from: 'ntp@s1', stratum: 0, refid, rootDelay: 0, rootDispersion: 0 },
-        ...{ origin: 0, receive: 0, transmit: 0 },
-      })),
+      events: [
+        ...['DENY', 'RATE'].map((refid) => ({
+          ...{ type: 'Response', from: 'ntp@s1', stratum: 0, refid, rootDelay: 0, rootDispersion: 0 },
+          ...{ origin: 0, receive: 0, transmit: 0 },
+        })),
+        // A small offset and two different spikes.
+        ...[10, 200, 300].map((offset) => ({
+          type: 'update',
+          at: 1_000 + offset,
+          offset,
+          stratum: 2,
+          refid: 's1',
+          rootDelay: 0,
+          rootDispersion: 0,
+        })),
+      ],
     },
   },
   mutants: [

@@ -163,7 +163,7 @@ export class CoverageExplorer {
     if (this.#misses.areLeft && (!this.#queue.hasUnlike || this.#worlds - this.#newest >= stalled))
       return yield* this.#vary();
     // Effect coverage needs near-duplicate states too, because any context change is an effect.
-    const node = this.#queue.next(this.#coverage.isOpen);
+    const node = this.#queue.next(this.#coverage.isOpen, this.#worlds - this.#newest >= this.#bounds.patience / 2);
     if (!node) return;
     if (node.depth >= this.#bounds.depth) {
       this.#isCut = true;

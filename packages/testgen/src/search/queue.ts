@@ -1,6 +1,7 @@
 import { BucketQueue } from '../explore/frontier.ts';
 import { StateSearch } from '../explore/search.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { RelevantContext } from './deciding/deciding.ts';
 import { classifyStateGrowth } from './growth.ts';
 import { ContextExtremes } from './records.ts';
@@ -31,6 +32,9 @@ export class SearchQueue {
   readonly #costs = new WeakMap<SearchNode, number>();
   readonly #explored: SearchNode[] = [];
   readonly #large = new WeakSet<SearchNode>();
+  /** The unexplored states that were the first with their state values, or the first of their input that a wait led to. */
+  readonly #firsts = new Set<SearchNode>();
+  readonly #valuesOf = memoizeWeak((_origin: object) => new Set<string>());
   #turns = 0;
   #worlds = 0;
 
@@ -71,8 +75,18 @@ export class SearchQueue {
     return isAlike ? undefined : cost;
   }
 
-  /** Dequeues the next state. With `inTurns`, every second call takes from the queue of near-duplicates. */
-  next(inTurns: boolean): SearchNode | undefined {
+  /**
+   * Dequeues the next state. With `inTurns`, every second call takes from the queue of near-duplicates. A stalled search first takes the
+   * states with new state values, which may wait behind many shorter runs.
+   */
+  next(inTurns: boolean, isStalled: boolean): SearchNode | undefined {
+    const [first] = isStalled ? this.#firsts : [];
+    const node = first ?? this.#pop(inTurns);
+    if (node) this.#firsts.delete(node);
+    return node;
+  }
+
+  #pop(inTurns: boolean): SearchNode | undefined {
     const alike = !this.hasUnlike || (inTurns && ++this.#turns % 2 === 0) ? this.#alike.pop() : undefined;
     if (alike) this.#worlds++;
     const node = alike ?? this.#search.queue.pop();
@@ -99,8 +113,12 @@ export class SearchQueue {
     // Count states reached by a wait separately. Otherwise a run that only waits would queue behind every run that
     // sends events meanwhile.
     const waited = step !== undefined && 'wait' in step.stimulus;
-    let signature = `${waited}\n${distinction}`;
-    for (const { path, value } of world.actors) signature += `\n${path}=${JSON.stringify(value)}`;
+    let values = '';
+    for (const { path, value } of world.actors) values += `\n${path}=${JSON.stringify(value)}`;
+    const known = this.#valuesOf(waited ? node.origin : this);
+    if (!known.has(values) && !this.#large.has(node)) this.#firsts.add(node);
+    known.add(values);
+    const signature = `${waited}\n${distinction}${values}`;
     const crowd = this.#crowds.get(signature) ?? 0;
     this.#crowds.set(signature, crowd + 1);
     const record = this.#records.set(node, parent, signature, this.#deciding.of(world));

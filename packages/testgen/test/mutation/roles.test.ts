@@ -8,7 +8,13 @@ import { mutationScore } from '../../src/mutation/score.ts';
 import { casesOf } from '../../src/protocols/cases.ts';
 
 /** The roles tested by default, which take about a second. `npm run test:release` adds the roles in `SURVIVORS`. */
-const DEFAULT = ['paxos acceptor', 'two-phase-commit resource', 'two-phase-commit transactionManager', 'raft client'];
+const DEFAULT = [
+  'lamport-mutex process',
+  'paxos acceptor',
+  'two-phase-commit resource',
+  'two-phase-commit transactionManager',
+  'raft client',
+];
 
 /** The mutants that survive pair coverage, by role, with the reasons. */
 const SURVIVORS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -16,6 +22,21 @@ const SURVIVORS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'undecided → decided on Decision when isFromPeer: leads to undecided':
       'equivalent: idle goes on to decided, as after a restart',
     'undecided.counting → decided always when moreThanTPropose: leads to undecided': 'the same',
+  },
+  'causal-broadcast member': {
+    'pending → pending after probeInterval: leads to stable':
+      'equivalent: stable goes on to pending, since a message is still pending',
+  },
+  'chandy-lamport process': {},
+  'chandy-lamport recorder': {},
+  'gossip rumor': {},
+  'heartbeat-detector detector': {},
+  'multi-paxos replica': {},
+  'ntp clock': {},
+  'phi-accrual detector': {},
+  'swim member': {
+    'member.detector.probing.indirect → member.detector.probing.answered always when isAnswered: leads to member.detector.probing.direct':
+      'equivalent: direct goes on to answered by the same guard',
   },
   'causal-store replica': {
     'spreading → spreading after probeInterval: leads to stable':
@@ -60,6 +81,7 @@ describe('the mutation score of a role at pair coverage', () => {
         coverage: ['pairs'],
         operators: CHART_OPERATORS,
         bounds: { values: 12 },
+        lateTimers: true,
         payloads,
         sometimes,
       });
