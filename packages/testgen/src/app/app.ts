@@ -42,10 +42,12 @@ export class App {
   readonly assumptions = new Set<string>();
   /** The properties and fakes that some run has put to use. */
   used = new Set<unknown>();
-  /** Set when the app sends an event that was already sent from outside, so that the search must start again. */
+  /** Set when the app sends an event that was already sent from outside, or when a value is added, so that the search must start again. */
   isStale = false;
   /** Is told of each state that the search expands. */
   visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
+  /** How often further values have been looked for. */
+  valueRounds = 0;
   readonly #descriptors: readonly string[];
   readonly #machine: AnyStateMachine;
   readonly #values = new ValueInterner();
@@ -110,6 +112,17 @@ export class App {
     this.visited?.clear();
   }
 
+  /** Takes steps that lie beyond the bounds, and so stay out of the report. */
+  offRecord<T>(takeSteps: () => T): { readonly result: T; readonly coverage: AppCoverage } {
+    const { coverage, gaps, used, visited } = this;
+    Object.assign(this, { coverage: new AppCoverage(), gaps: new Set(), used: new Set(), visited: undefined });
+    try {
+      return { result: takeSteps(), coverage: this.coverage };
+    } finally {
+      Object.assign(this, { coverage, gaps, used, visited });
+    }
+  }
+
   keyOf({ input, worlds, calls, messages, shared, zone, awaited, left, down, expired }: AppState): string {
     const id = (value: unknown) => this.#keys.of(value) + this.#keys.referencesIn([value]);
     const parts: unknown[] = [id(shared), zone.key, id(left)];
@@ -148,6 +161,7 @@ export class App {
       place,
       constantsComparedIn(this.properties.flatMap((each) => [each.holds, Object(each).when])),
     );
+    member.onDecision = (call) => this.coverage.decisions.add(call);
     this.members.set(member.name, member);
     return member;
   }

@@ -8,9 +8,10 @@ import type { AppOptions } from './options.ts';
 import { withDecidingStep } from './passing.ts';
 import { RandomAppRuns } from './random-runs.ts';
 import type { AppResult } from './result.ts';
-import { AppSearch } from './search.ts';
+import { AppSearch, type Suspect } from './search.ts';
 import { type SearchOutcome, summarise } from './summary.ts';
 import { startApp } from './transition.ts';
+import { tryOtherValues } from './untried.ts';
 
 /** Once there is a violation, the search for others ends at this many states, or after this time. */
 const AFTER_VIOLATION = { states: 10_000, seconds: 3 };
@@ -92,6 +93,7 @@ async function takeAllRuns(app: App, seconds: () => number): Promise<SearchOutco
   if (search.depth !== undefined)
     app.gaps.add(`The search was cut off. It covered all runs of up to ${counted(search.depth, 'step')}.${advice}`);
   else await settleDoubts(app, search, () => seconds() > maxSeconds);
+  await settleValues(app, search.suspects, search.depth === undefined, seconds);
   return search;
 }
 
@@ -118,5 +120,21 @@ async function takeRandomRuns(
     return true;
   });
   if (from + random.runs <= to) app.gaps.add(`The runs were cut off before seed ${from + random.runs}.`);
+  await settleValues(app, random.suspects, false, seconds);
   return random;
+}
+
+/** How often a search starts again with added values. */
+const MAX_VALUE_ROUNDS = 6;
+
+async function settleValues(
+  app: App,
+  suspects: Map<string, Suspect>,
+  isComplete: boolean,
+  seconds: () => number,
+): Promise<void> {
+  if (app.isStale) return;
+  const { signal, maxSeconds = Infinity } = app.options;
+  const mayRestart = ++app.valueRounds <= MAX_VALUE_ROUNDS && seconds() <= maxSeconds && !signal?.aborted;
+  await runPaced(tryOtherValues(app, suspects, isComplete, mayRestart));
 }

@@ -18,6 +18,7 @@ import { planStep } from './transition.ts';
 
 /** Lists the steps to try in a state, grouped by the event type, actor, timer or message that they belong to. */
 export function appChoices(app: App, state: AppState): ReadonlyMap<string, readonly AppStep[]> {
+  app.coverage.visit(state);
   const choices = new Map<string, readonly AppStep[]>();
   const add = (name: string, steps: readonly AppStep[], member?: AppMember): void => {
     let nth = 0;
@@ -187,8 +188,21 @@ class ActorChoices {
       ...relays,
       ...(kind === 'observable' || (kind === 'other' && ref.options.syncSnapshot) ? this.#values(actor, 'next') : []),
       ...(isFaked ? [{ done: path }] : this.#values(actor, 'done')),
-      ...this.#values(actor, 'fail'),
+      ...(this.#mayFail(actor) ? this.#values(actor, 'fail') : []),
     ];
+  }
+
+  /** Most observables, such as timers and DOM events, never fail. A handler for the error shows that one can. */
+  #mayFail(actor: PureActorState): boolean {
+    const { kind, ref } = actor;
+    if ((kind !== 'observable' && kind !== 'events') || this.#hasCases(actor, 'fail')) return true;
+    const parent = this.#world.open.actors.get(parentOf(ref) as typeof ref);
+    const descriptors = parent
+      ? activeStates(parent.snapshot).flatMap(({ transitions }) => [...transitions.keys()])
+      : [];
+    if (descriptors.some((each) => fitsDescriptor(`xstate.error.actor.${ref.id}`, each))) return true;
+    this.#app.assumptions.add('An observable fails only if it has onError or "fail" cases.');
+    return false;
   }
 
   unhandled(actor: PureActorState): readonly AppStep[] {

@@ -1,7 +1,8 @@
 import { activeStates, transitionRefs } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { actionTitle } from '../code/actions.ts';
-import type { MemberStep } from './state.ts';
+import { DecisionCoverage } from '../payloads/decisions/coverage.ts';
+import type { AppState, MemberStep } from './state.ts';
 
 /** Collects what the steps of a search have reached and depended on. */
 export class AppCoverage {
@@ -11,9 +12,27 @@ export class AppCoverage {
   isNondeterministic = false;
   hasTimers = false;
   readonly skippedActions = new Set<string>();
+  readonly decisions = new DecisionCoverage<AppState>();
+  /** For each state node and actor, the first expanded state in which it is active. */
+  readonly landmarks = new Set<AppState>();
+  readonly #marked = new Set<unknown>();
   readonly #entered = new Set<string>();
   readonly #taken = new Set<string>();
   readonly #counted = new WeakSet<object>();
+
+  /** Records the state whose steps come next. */
+  visit(state: AppState): void {
+    const { size } = this.#marked;
+    this.decisions.state = state;
+    for (const [{ name, node }, { open }] of state.worlds) {
+      if (state.down.includes(node)) continue;
+      for (const { path, src, snapshot } of open.actors.values()) {
+        this.#marked.add(name + path + src);
+        for (const each of activeStates(snapshot)) this.#marked.add(each);
+      }
+    }
+    if (this.#marked.size > size) this.landmarks.add(state);
+  }
 
   add(members: readonly MemberStep[], isStep: boolean, readsClock: boolean): void {
     if (isStep) this.steps++;

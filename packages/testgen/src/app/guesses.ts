@@ -1,15 +1,17 @@
 import { canonical } from '@synod/protocol/internal';
 import { schemasOf } from '../payloads/options.ts';
-import { constrainsValues } from '../payloads/types/shape.ts';
+import { constrainsValues, isUnknownAt } from '../payloads/types/shape.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf } from './confirm.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
+import { RESULT_FIELDS } from './sampled.ts';
 import type { Suspect } from './search.ts';
 import type { AppState } from './state.ts';
 
-const RESULT_FIELDS = { done: 'output', fail: 'error', next: 'value' } as const;
+/** Errors that show a value of the wrong type or format, even steps after it has arrived. */
+const WRONG_KIND = /is not (a function|iterable|valid JSON)|Invalid (time value|URL)/;
 
 /** The value of a step that has no cases, schema or type. */
 interface Guess {
@@ -26,7 +28,7 @@ export function gapOfGuessedValue(app: App, { violation, input, steps }: Suspect
   const { kind, message } = violation;
   if (kind !== 'error' || message.endsWith('add onError.')) return undefined;
   const isInferred = input !== undefined && app.main.payloads.options?.inputs === undefined;
-  if (isInferred && (steps.length === 0 || message.includes('is not a function')))
+  if (isInferred && (steps.length === 0 || WRONG_KIND.test(message)))
     return `The machine fails with an inferred input; give real ones as the cases "inputs". ${message}`;
   const run = followSteps(app, input, steps);
   for (const [index, step] of steps.entries()) {
@@ -37,7 +39,11 @@ export function gapOfGuessedValue(app: App, { violation, input, steps }: Suspect
       const again = followSteps(app, input, steps.with(index, other));
       return again.length === run.length && !lastOf(again).violations.some((each) => each.message === message);
     };
-    if ([...guess.filled, ...(index === steps.length - 1 ? guess.others : [])].some(endsOtherwise))
+    if (
+      [...guess.filled, ...(index === steps.length - 1 || WRONG_KIND.test(message) ? guess.others : [])].some(
+        endsOtherwise,
+      )
+    )
       return `The machine fails with an inferred value; give real ones as the cases ${guess.cases}. ${message}`;
   }
   return undefined;
@@ -48,12 +54,16 @@ function guessIn(app: App, state: AppState, step: AppStep): Guess | undefined {
   if (!member) return undefined;
   const { options = {} } = member.payloads;
   const given = [options, schemasOf(member.machine, options.schemas)];
-  if ('send' in step) {
-    const { type, ...fields } = step.send;
-    if (given.some(({ events }) => events?.[type]) || options.types?.events.has(type)) return undefined;
-    const others = Object.keys(fields).flatMap((field) =>
-      [{}, undefined].map((value) => ({ ...step, send: { ...step.send, [field]: value } })),
-    );
+  if ('send' in step || 'relay' in step) {
+    const [key, event] = 'send' in step ? ['send', step.send] : ['event', step.event];
+    const { type, ...fields } = event;
+    const senders = 'relay' in step ? namesOfActor(state, member, step.relay) : [];
+    const shape = options.types?.events.get(type);
+    if (given.some(({ events, actors }) => events?.[type] || senders.some((name) => actors?.[name]?.relay)))
+      return undefined;
+    const others = Object.keys(fields)
+      .filter((field) => !shape || isUnknownAt(shape, [field]))
+      .flatMap((field) => [{}, undefined].map((value) => ({ ...step, [key]: { ...event, [field]: value } })));
     return { cases: `events["${type}"]`, filled: [], others };
   }
   const kind = (['done', 'fail', 'next'] as const).find((each) => each in step);

@@ -3,7 +3,6 @@ import { minimiseSteps } from '../explore/minimise.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, stepsOf } from './confirm.ts';
-import { AppCoverage } from './coverage.ts';
 import { type Goal, goalOf } from './goals.ts';
 import { AppSearch, type Suspect, violationKey } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
@@ -46,16 +45,8 @@ export class Lookahead {
   }
 }
 
-/** Runs a `WayOutSearch`. Its steps lie beyond the bounds, so they stay out of the report. */
-function findWayOut(app: App, state: AppState, goal: Goal, maxStates: number, ways = noWays()) {
-  const { coverage, gaps, used } = app;
-  Object.assign(app, { coverage: new AppCoverage(), gaps: new Set(), used: new Set() });
-  try {
-    return new WayOutSearch(app, ways).run(state, goal, maxStates);
-  } finally {
-    Object.assign(app, { coverage, gaps, used });
-  }
-}
+const findWayOut = (app: App, state: AppState, goal: Goal, maxStates: number, ways = noWays()) =>
+  app.offRecord(() => new WayOutSearch(app, ways).run(state, goal, maxStates)).result;
 
 function describeUndecided({ worlds }: AppState, property: string, seed: number | undefined): string {
   const where = [...worlds].map(([{ name }, { value }]) => `${describeState(value)}${name && ` (${name})`}`).join(', ');

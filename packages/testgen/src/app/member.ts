@@ -2,7 +2,7 @@ import { type Address, actorOf, nodeOf } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal';
 import { inputFromTrace, type PureActorState, seedFrom, withSender } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { PayloadSource } from '../payloads/create.ts';
+import type { CheckPayloads } from '../payloads/create.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { MachineModel, type ModelInput } from '../world/model.ts';
 import type { LazySubjectState } from '../world/world.ts';
@@ -32,12 +32,12 @@ export class AppMember extends MachineModel<MemberInput> {
   readonly node: string;
   readonly isEntity: boolean;
   readonly isDurable: boolean;
-  readonly payloads: PayloadSource;
+  readonly payloads: CheckPayloads;
   readonly outside: OutsideEvents;
 
   constructor(
     machine: AnyStateMachine,
-    payloads: PayloadSource,
+    payloads: CheckPayloads,
     outside: OutsideEvents,
     place: DeployedMachine | undefined,
     constants: readonly object[],

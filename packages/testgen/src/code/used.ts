@@ -44,6 +44,13 @@ export const membersUsedBy = memoizeWeak((machine: AnyStateMachine) => membersIn
 /** Returns the property names that a function and its helpers access on any object. */
 export const membersUsedByFunction = (fn: Callable): ReadonlySet<string> => membersIn(nodesOf([fn]));
 
+/** Returns the literals in some functions and their helpers, and the values that they take from closures. */
+export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown[] => [
+  ...new Set(
+    [...nodesOf(functions)].map(([node, fn]) => (node.type === 'Literal' ? node.value : valueAround(node, fn))),
+  ),
+];
+
 /** Returns the classes of errors that a machine's functions test for with `instanceof`, by name. */
 export const errorClassesUsedBy = memoizeWeak((machine: AnyStateMachine): ReadonlyMap<string, ErrorConstructor> => {
   const named = [...nodesRunBy(machine)].flatMap(([node, fn]) => {

@@ -74,8 +74,11 @@ const assigning = (assignment: object) =>
     return checkpoint.undo({ ...args.context, ...values });
   });
 
-const enqueuing = (collect: Custom) =>
-  xstate.enqueueActions((args, params) => {
+/** Maps each rewritten `enqueueActions` callback to the one that the machine's author wrote. */
+export const writtenCallbacks = new WeakMap<object, unknown>();
+
+function enqueuing(collect: Custom) {
+  const action = xstate.enqueueActions((args, params) => {
     const checkpoint = new ContextCheckpoint(args.context);
     const enqueue = Object.assign((action: never) => args.enqueue(action), args.enqueue, {
       assign: (assignment: object) => args.enqueue(assigning(assignment) as never),
@@ -84,6 +87,9 @@ const enqueuing = (collect: Custom) =>
     // The enqueued actions must see the mutation, so it is rolled back last.
     if (checkpoint.isChanged) args.enqueue.assign(({ context }) => checkpoint.undo({ ...context }));
   });
+  writtenCallbacks.set(enqueueCallbackOf(action) as object, collect);
+  return action;
+}
 
 function undoneOnError<T>(checkpoint: ContextCheckpoint, work: () => T): T {
   try {

@@ -1,5 +1,6 @@
 import type { ContextLookup } from '../code/lens.ts';
 import type { ValueInterner } from '../values/interner.ts';
+import type { Ranking } from './choose.ts';
 import { contextLookup } from './lookup.ts';
 
 /** The cache is cleared when it reaches this many contexts. */
@@ -8,8 +9,8 @@ const MAX_CONTEXTS = 4_096;
 /** Caches payloads by context. Lookups try object identity first, then equality by value. */
 export class PayloadCache {
   readonly #contexts: ValueInterner;
-  readonly #byObject = new WeakMap<object, readonly unknown[]>();
-  readonly #byValue = new Map<number, readonly unknown[]>();
+  readonly #byObject = new WeakMap<object, Ranking>();
+  readonly #byValue = new Map<number, Ranking>();
   /** The paths of the context fields that `make` has read in `ofParts`. */
   readonly #parts = new Map<string | undefined, readonly string[]>();
   readonly #byParts = new Map<number, readonly unknown[]>();
@@ -19,7 +20,7 @@ export class PayloadCache {
     this.#contexts = contexts;
   }
 
-  of(context: unknown, make: () => readonly unknown[]): readonly unknown[] {
+  of(context: unknown, make: () => Ranking): Ranking {
     const object = typeof context === 'object' && context !== null ? context : undefined;
     const same = object && this.#byObject.get(object);
     if (same) return same;

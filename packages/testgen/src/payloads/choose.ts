@@ -4,6 +4,12 @@ import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.t
 import { memoizeWeak } from '../values/memoize.ts';
 import { changedContextPaths } from './changed-paths.ts';
 
+/** Sorted values. The first `needed` ones each give a guard a new outcome, now or later. */
+export interface Ranking {
+  readonly values: readonly unknown[];
+  readonly needed: number;
+}
+
 /**
  * Sorts values for the search: the simplest first, then values with new guard outcomes, then values that change new parts of the context,
  * then the rest. Drops values that make a guard or assignment throw, unless all values do.
@@ -13,7 +19,7 @@ export function rankPayloads<T>(
   eventOf: (value: T) => unknown,
   evaluators: EventEvaluators,
   context: unknown,
-): readonly T[] {
+): Ranking {
   // Many functions throw on events that they do not expect, and stack traces would dominate the time.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
@@ -29,7 +35,7 @@ function ordered<T>(
   eventOf: (value: T) => unknown,
   evaluators: EventEvaluators,
   context: unknown,
-): readonly T[] {
+): Ranking {
   const events = values.map(eventOf);
   const guards = evaluators.guards.map((ask) => answers(ask, context, events));
   const assigns = evaluators.assigns.map((ask) => answers(ask, context, events));
@@ -51,8 +57,9 @@ function ordered<T>(
     assigns: evaluators.assigns.filter((_, at) => askable.includes(assigns[at] as string[])),
   };
   for (const index of lookAhead(shown, events, usable, context, outcomeOf)) fresh.add(index);
+  const needed = fresh.size;
   for (const index of byPlaces(shown, events, usable, context)) fresh.add(index);
-  return [...fresh].map((index) => values[index] as T);
+  return { values: [...fresh].map((index) => values[index]), needed };
 }
 
 /** The guards and assignments that can be evaluated for an event without taking a step. */

@@ -1,38 +1,19 @@
-import { isObject, VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
+import { VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { errorOfClass } from '../code/error-classes.ts';
 import { membersUsedBy } from '../code/used.ts';
 import type { ActorView, Payloads, PayloadVariants, SubjectState } from '../steps/subject.ts';
-import { distinctByValue } from '../values/identity.ts';
 import type { StubCalls } from '../values/returns.ts';
-import { rankPayloads } from './choose.ts';
 import { parentContextOf } from './contexts.ts';
-import { limitPayloads } from './first.ts';
-import { inferInputModel } from './infer/model.ts';
-import { inferInputs } from './inputs.ts';
-import { contextLookup } from './lookup.ts';
+import { inputsOf } from './inputs.ts';
 import { inferenceNotes } from './notes.ts';
-import {
-  classifyValueSource,
-  type MachineSchemas,
-  type PayloadOptions,
-  rejectUnknownPayloads,
-  schemasOf,
-} from './options.ts';
-import { proposePayloads } from './propose.ts';
+import { type MachineSchemas, type PayloadOptions, rejectUnknownPayloads, schemasOf } from './options.ts';
 import { eventTypesSentToParent } from './relay.ts';
+import { proposalsOf, samplesForCheck, samplesForTests } from './samples.ts';
 import type { PayloadSlot } from './slot.ts';
 import { type ActorValueKind, PayloadSlots } from './slots.ts';
-import { payloadsFromType } from './types/values.ts';
-import { drawValues, type PayloadValidator, payloadsFromSchema, payloadValidatorOf, validateCases } from './values.ts';
+import { type SampleSpace, sampleSpaceOf } from './space.ts';
 import { createPayloadVariants } from './variants.ts';
 import { WildcardExpander } from './wildcard.ts';
-
-/** Maximum proposed values per payload. The lower limit applies if they must be recomputed for each context. */
-const MAX_PROPOSALS = 240;
-const MAX_IN_CONTEXT = 48;
-/** The number of inputs to draw from a schema or an arbitrary. */
-const INPUTS = 4;
 
 export interface PayloadSource extends Payloads {
   /** Notes on values that had to be inferred, each with advice on how to supply them. */
@@ -47,7 +28,17 @@ export interface PayloadSource extends Payloads {
  * `PAYLOAD_REFUSED`.
  */
 export function createPayloads(machine: AnyStateMachine, options: PayloadOptions = {}): PayloadSource {
-  return createCheckPayloads(machine, options, false);
+  return sourceOf(
+    atStart(() => new PayloadGenerator(machine, options, samplesForTests, false)),
+    options,
+  );
+}
+
+/** The values of a check, which can search for further ones. A payload with cases has no space. */
+export interface CheckPayloads extends PayloadSource {
+  readonly slots: PayloadSlots;
+  readonly inputSpace: SampleSpace | undefined;
+  spaceOf(slot: PayloadSlot): SampleSpace | undefined;
 }
 
 /** Like `createPayloads`. With `isBounded`, only a few values are derived from earlier ones, so that a search can end. */
@@ -55,9 +46,18 @@ export function createCheckPayloads(
   machine: AnyStateMachine,
   options: PayloadOptions,
   isBounded: boolean,
-): PayloadSource {
-  rejectUnknownPayloads(machine, options);
-  const source = atStart(() => new PayloadGenerator(machine, options, isBounded));
+): CheckPayloads {
+  const source = atStart(() => new PayloadGenerator(machine, options, samplesForCheck, isBounded));
+  return {
+    ...sourceOf(source, options),
+    slots: source.slots,
+    inputSpace: source.inputSpace,
+    spaceOf: (slot) =>
+      slot.cases ? undefined : sampleSpaceOf(slot, (context) => atStart(() => proposalsOf(slot, context))),
+  };
+}
+
+function sourceOf(source: PayloadGenerator, options: PayloadOptions): PayloadSource {
   return {
     inputs: source.inputs,
     notes: source.notes,
@@ -75,23 +75,32 @@ const atStart = <T>(ask: () => T): T => withVirtualEnvironment(new VirtualEnviro
 class PayloadGenerator implements PayloadSource {
   readonly inputs: readonly unknown[];
   readonly notes: readonly string[];
+  readonly inputSpace: SampleSpace | undefined;
+  readonly slots: PayloadSlots;
   readonly #machine: AnyStateMachine;
   readonly #options: PayloadOptions;
   readonly #schemas: MachineSchemas;
-  readonly #seed: number;
-  readonly #slots: PayloadSlots;
+  readonly #values: typeof samplesForTests;
   readonly #wildcards: WildcardExpander;
 
-  constructor(machine: AnyStateMachine, options: PayloadOptions, isBounded: boolean) {
+  constructor(
+    machine: AnyStateMachine,
+    options: PayloadOptions,
+    samplesOf: typeof samplesForTests,
+    isBounded: boolean,
+  ) {
+    rejectUnknownPayloads(machine, options);
     this.#machine = machine;
     this.#options = options;
     this.#schemas = schemasOf(machine, options.schemas);
-    this.#seed = options.seed ?? 0;
+    this.#values = samplesOf;
     this.#wildcards = new WildcardExpander(machine, options);
-    this.inputs = this.#inputs();
-    this.#slots = new PayloadSlots(machine, options, this.inputs[0], isBounded);
+    const { inputs, space } = inputsOf(machine, options, this.#schemas.input);
+    this.inputs = inputs;
+    this.inputSpace = space;
+    this.slots = new PayloadSlots(machine, options, this.inputs[0], isBounded);
     // Report invalid cases and schemas before anything runs.
-    for (const type of Object.keys({ ...options.events, ...this.#schemas.events })) this.#slots.event(type);
+    for (const type of Object.keys({ ...options.events, ...this.#schemas.events })) this.slots.event(type);
     this.notes = inferenceNotes(machine, options, this.#schemas);
   }
 
@@ -104,11 +113,11 @@ class PayloadGenerator implements PayloadSource {
   }
 
   #eventsOf(type: string, context: unknown, limit: number): readonly EventObject[] {
-    return this.#values(this.#slots.event(type), context, limit) as readonly EventObject[];
+    return this.#values(this.slots.event(type), context, limit) as readonly EventObject[];
   }
 
   values(kind: ActorValueKind, actor: ActorView, world: SubjectState, limit: number): readonly unknown[] {
-    const place = this.#slots.actor(kind, actor);
+    const place = this.slots.actor(kind, actor);
     return place ? this.#values(place, parentContextOf(actor, world), limit) : this.#relayed(actor, world, limit);
   }
 
@@ -122,7 +131,7 @@ class PayloadGenerator implements PayloadSource {
     return createPayloadVariants(
       this.#machine,
       inputs ? undefined : types?.input,
-      (key) => this.#slots.known(key)?.typed?.shape,
+      (key) => this.slots.known(key)?.typed?.shape,
       {
         calls,
         texts,
@@ -130,66 +139,10 @@ class PayloadGenerator implements PayloadSource {
     );
   }
 
-  #values(place: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
-    const { cases, model, cached } = place;
-    const values = cached.of(model.usesContext ? context : undefined, () =>
-      cases && !place.drawn ? cases : distinctByValue([...(cases ?? []), ...this.#propose(place, context)]),
-    );
-    // Explicit cases are all used, regardless of the limit.
-    return limitPayloads(values, Math.max(limit, cases?.length ?? 0), place.named);
-  }
-
-  #propose(place: PayloadSlot, context: unknown): readonly unknown[] {
-    const { model, drawn, validate, what, evaluators } = place;
-    const most = model.usesContext && !model.names ? MAX_IN_CONTEXT : MAX_PROPOSALS;
-    const look = contextLookup(context);
-    if (drawn && !validate) return rankPayloads(drawn, place.eventOf, evaluators, context);
-    if (drawn && validate) {
-      const validateShaped: PayloadValidator = (value) =>
-        isObject(value) || !place.isEvent ? validate(place.shape(value)) : 'no event';
-      const settings = { seed: this.#seed, most, what };
-      return rankPayloads(
-        payloadsFromSchema(drawn, model, look, validateShaped, settings).map(place.shape),
-        place.eventOf,
-        evaluators,
-        context,
-      );
-    }
-    const values = place.cached.ofParts(context, (recordingLookup) =>
-      place.typed
-        ? payloadsFromType(place.typed, model, recordingLookup, { seed: this.#seed, most }).map(place.shape)
-        : proposePayloads(model, recordingLookup, this.#seed, most).flatMap(({ value }) => [
-            place.shape(value),
-            ...(place.errorClasses ?? []).map((name) => errorOfClass(name, value)),
-          ]),
-    );
-    return rankPayloads(values, place.eventOf, evaluators, context);
-  }
-
   #relayed(actor: ActorView, world: SubjectState, limit: number): readonly unknown[] {
     const types = eventTypesSentToParent(this.#machine, actor);
     return types
       .flatMap((type) => this.events(type, world, Math.max(1, Math.floor(limit / types.length))))
       .slice(0, limit);
-  }
-
-  #inputs(): readonly unknown[] {
-    const what = 'the input';
-    const given = classifyValueSource(this.#options.inputs, this.#schemas.input, what);
-    const validate = payloadValidatorOf(given.schema, what);
-    if (given.cases) return validateCases(given.cases, validate, what);
-    if (given.schema && validate) {
-      const model = inferInputModel(this.#machine);
-      const settings = { seed: this.#seed, most: MAX_PROPOSALS, what };
-      return payloadsFromSchema(
-        drawValues(given, this.#seed, validate),
-        model,
-        contextLookup(undefined),
-        validate,
-        settings,
-      ).slice(0, INPUTS);
-    }
-    if (given.arbitrary) return drawValues(given, this.#seed, undefined).slice(0, INPUTS);
-    return inferInputs(this.#machine, this.#options.types?.input, { seed: this.#seed, most: MAX_PROPOSALS });
   }
 }

@@ -8,7 +8,7 @@ import { lastFieldName, numbersForName, stringsForName } from './names.ts';
 type Field = PayloadModel['fields'][number];
 
 /** Common string formats, for validators that cannot be analysed. */
-const FORMATS: readonly string[] = [
+export const FORMATS: readonly string[] = [
   'a@example.com',
   '1',
   '123',

@@ -4,29 +4,57 @@ import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { limitPayloads } from './first.ts';
 import { inferInputModel } from './infer/model.ts';
 import { contextLookup } from './lookup.ts';
+import { classifyValueSource, type PayloadOptions } from './options.ts';
 import { proposePayloads } from './propose.ts';
-import type { TypeShape } from './types/shape.ts';
-import { payloadSamplesOfType, payloadsFromType } from './types/values.ts';
+import { MAX_PROPOSALS } from './samples.ts';
+import { type SampleSpace, sampleSpaceOf } from './space.ts';
+import { type PayloadSamples, payloadSamplesOfType, payloadsFromType } from './types/values.ts';
+import { drawValues, payloadsFromSchema, payloadValidatorOf, validateCases } from './values.ts';
 
-/** The number of inferred inputs to try, in addition to the literals of the input's type. */
+/** The number of inputs to try, in addition to the literals of the input's type. */
 const INPUTS = 4;
 /** The higher limit that applies while further inputs give new guard outcomes. */
 const MAX_INPUTS = 8;
 
-/** Infers inputs for a machine without cases or a schema. Inputs that give new guard outcomes come first. */
-export function inferInputs(
+/** Returns the inputs to try. Unless they are cases, `space` describes the other possible ones. */
+export function inputsOf(
   machine: AnyStateMachine,
-  type: TypeShape | undefined,
-  settings: { readonly seed: number; readonly most: number },
-): readonly unknown[] {
+  { inputs, types, seed = 0 }: PayloadOptions,
+  schema: unknown,
+): { readonly inputs: readonly unknown[]; readonly space?: SampleSpace } {
+  const settings = { seed, most: MAX_PROPOSALS, what: 'the input' };
+  const given = classifyValueSource(inputs, schema, settings.what);
+  const validate = payloadValidatorOf(given.schema, settings.what);
+  if (given.cases) return { inputs: validateCases(given.cases, validate, settings.what) };
   const model = inferInputModel(machine);
-  const factory = contextFactoryOf(machine);
-  const typed = type && payloadSamplesOfType(type, model, machine);
-  if (!typed && (!factory || model.fields.length === 0)) return [undefined];
   const look = contextLookup(undefined);
+  const plain = { isEvent: false, shape: (value: unknown) => value };
+  if (validate || given.arbitrary) {
+    const drawn = drawValues(given, seed, validate);
+    const all = validate ? payloadsFromSchema(drawn, model, look, validate, settings) : drawn;
+    return {
+      inputs: all.slice(0, INPUTS),
+      space: sampleSpaceOf({ ...plain, drawn, ...(validate && { validate }) }, () => all),
+    };
+  }
+  const typed = types?.input && payloadSamplesOfType(types.input, model, machine);
+  if (!typed && model.fields.length === 0) return { inputs: [undefined], space: sampleSpaceOf(plain, () => []) };
   const proposed = typed
     ? payloadsFromType(typed, model, look, settings)
-    : [undefined, ...proposePayloads(model, look, settings.seed, settings.most).map(({ value }) => value)];
+    : [undefined, ...proposePayloads(model, look, seed, settings.most).map(({ value }) => value)];
+  return {
+    inputs: chooseInputs(machine, proposed, typed),
+    space: sampleSpaceOf({ ...plain, ...(typed && { typed }) }, () => proposed),
+  };
+}
+
+/** Chooses among inferred inputs. Those that give new guard outcomes come first. */
+function chooseInputs(
+  machine: AnyStateMachine,
+  proposed: readonly unknown[],
+  typed: PayloadSamples | undefined,
+): readonly unknown[] {
+  const factory = contextFactoryOf(machine);
   const guards = machineAndDescendants(machine).flatMap((member) => evaluatorsOn(member, undefined, 'guard'));
   const seen = new Set<string>();
   const fresh: unknown[] = [];

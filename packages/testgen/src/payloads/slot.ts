@@ -21,6 +21,9 @@ export interface PayloadSlot {
   readonly named?: ReadonlySet<string>;
   /** The names of the classes to try each inferred error with. */
   readonly errorClasses?: readonly string[];
+  /** The values that a check has found for untried outcomes of guards. */
+  readonly found: unknown[];
+  readonly seed: number;
   readonly isEvent: boolean;
   readonly cached: PayloadCache;
   /** Converts a value to the form that the machine receives, such as an event or an error. */

@@ -126,6 +126,8 @@ export class PayloadSlots {
     return {
       what,
       shape,
+      found: [],
+      seed: this.#options.seed ?? 0,
       cached: new PayloadCache(this.#contexts),
       ...(cases && { cases: validateCases(cases.map(shape), validate, what) }),
       ...((schema || arbitrary) && {

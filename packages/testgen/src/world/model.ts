@@ -51,6 +51,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   hasGuardStubs: boolean;
   /** How often code that sends to an actor was not run. */
   skippedSends = 0;
+  /** Receives the guards and `enqueueActions` calls of an app's steps. */
+  onDecision: WholeAppOptions['onDecision'];
   readonly #skippedSenders = new Set<string>();
   readonly #original: AnyStateMachine;
   readonly #pure: PureMachine;
@@ -85,6 +87,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     return {
       id,
       keepsRemoved: membersUsedBy(this.machine).has('getSnapshot'),
+      onDecision: (call) => this.onDecision?.(call),
       runsAction: (action, args = []) => {
         const sending = sendingOf(action, args);
         if (sending === 'sends') this.skippedSends++;

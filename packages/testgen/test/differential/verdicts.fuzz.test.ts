@@ -72,7 +72,7 @@ it('check, sim and property agree with real runs of random machines', async () =
   expect(gaps(), 'never occurred').toEqual([]);
 });
 
-it.fails.each(KNOWN_MISSES)('known fault: %s %s', async (tool, _, plan) => {
+it.each(KNOWN_MISSES)('known fault: %s %s', async (tool, _, plan) => {
   const { faults } = await TOOLS[tool](plan, await Oracle.of(plan));
   expect(faults).toEqual([]);
 });

@@ -6,6 +6,7 @@ import type { ContextLookup } from '../../code/lens.ts';
 import type { FunctionNode } from '../../code/source.ts';
 import { constantTerm, type FieldTerm, type SymbolicTerm, type VariableBindings } from '../../code/term.ts';
 import { isErrorClass } from '../../code/used.ts';
+import { returns } from '../../values/returns.ts';
 import { solveCall, solveHasKey } from './calls.ts';
 import {
   boundaryValues,
@@ -53,6 +54,7 @@ export function solveCondition(node: AnyNode, names: VariableBindings, want: boo
       return (
         solveFollowed(node, names, want) ??
         solveCall(node, names, want, solveCondition) ??
+        solvePredicate(node, names, want) ??
         truth(resolveTerm(node, names), want)
       );
     case 'SequenceExpression':
@@ -82,6 +84,18 @@ function logical(
 ): ConditionSolutions {
   const onward = andSolutions(solveCondition(left, names, and), solveCondition(right, names, want));
   return want === and ? onward : orSolutions(solveCondition(left, names, want), onward);
+}
+
+/** Solves a call such as `event.snapshot.matches('open')` with a stub for the method. */
+function solvePredicate(
+  { callee }: CallExpression,
+  names: VariableBindings,
+  want: boolean,
+): ConditionSolutions | undefined {
+  const method = resolveTerm(callee, names);
+  if (method?.kind !== 'field' || !/^(matches$|can$|(is|has|can)(?!Own)[A-Z])/.test(method.path.at(-1) ?? ''))
+    return undefined;
+  return [[constrainField(method, () => [returns(want)])]];
 }
 
 function truth(term: SymbolicTerm, want: boolean): ConditionSolutions {

@@ -1,0 +1,172 @@
+import { truncateText } from '@synod/protocol/internal';
+import type { ConditionRecord, DecisionRecord } from '../payloads/decisions/coverage.ts';
+import { PayloadSources } from '../payloads/decisions/sources.ts';
+import type { StepCause } from '../steps/app-step.ts';
+import { distinctByValue, structuralKey } from '../values/identity.ts';
+import type { App } from './app.ts';
+import { followSteps, lastOf } from './confirm.ts';
+import type { AppCoverage } from './coverage.ts';
+import { goalOf } from './goals.ts';
+import { searchOn } from './lookahead.ts';
+import { type ChosenPayload, chosenInput, chosenPayloads, writeCases } from './sampled.ts';
+import type { Suspect } from './search.ts';
+import type { AppState } from './state.ts';
+import { ValueSearch } from './value-search.ts';
+
+/** The most variations to try for one payload in one state. A simple condition needs only the first ones. */
+const MAX_TRIALS = { simple: 600, other: 4_000 };
+/** The most values to try after one search. */
+const MAX_ALL_TRIALS = 40_000;
+/** The number of states in which values of one payload are tried. */
+const STATES = 3;
+/** How many states after a stuck one are searched for guards. */
+const MAX_STUCK_STATES = 2_000;
+
+/**
+ * Looks for values that give guards the outcomes which the samples did not. If it adds one, it marks the app as stale. Otherwise it records
+ * the gaps, and withdraws the stuck runs that another value might continue.
+ */
+export function* tryOtherValues(
+  app: App,
+  suspects: Map<string, Suspect>,
+  isComplete: boolean,
+  mayAdd: boolean,
+): Generator<void> {
+  if (isComplete) for (const gap of yield* new UntriedOutcomes(app, app.coverage, mayAdd).settle()) app.gaps.add(gap);
+  for (const [key, { isStuck, input, steps, violation }] of suspects) {
+    if (!isStuck || app.isStale) continue;
+    const { property } = violation;
+    const last = lastOf(followSteps(app, input, steps));
+    const state = { ...last.state, left: { ...last.state.left, events: Infinity } };
+    const { coverage } = app.offRecord(() => searchOn(app, { ...last, state }, property, MAX_STUCK_STATES));
+    const [gap] = yield* new UntriedOutcomes(
+      app,
+      coverage,
+      mayAdd,
+      goalOf(app, state, property)?.helpful ?? [],
+    ).settle();
+    if (!gap) continue;
+    suspects.delete(key);
+    app.undecided.set(
+      property,
+      `"${property}" is undecided: a run is stuck unless another value leads on.${app.gaps.has(gap) ? '' : ` ${gap}`}`,
+    );
+  }
+}
+
+const isOpen = ({ outcomes, fields, types }: ConditionRecord<AppState>): boolean =>
+  outcomes.size === 1 && fields.size + types.size > 0;
+
+const placeOf = ({ member, place, type }: ChosenPayload): string => `${member.name} ${place} ${type}`;
+
+/** The conditions that have had only one outcome in a search, although they depend on samples. */
+class UntriedOutcomes {
+  readonly #app: App;
+  readonly #mayAdd: boolean;
+  readonly #decisions: readonly DecisionRecord<AppState>[];
+  readonly #open: readonly DecisionRecord<AppState>[];
+  readonly #payloads: ChosenPayload[] = [];
+  #trials = 0;
+
+  /** `causes` are those of the steps of a search that did not begin at the start. */
+  constructor(app: App, { decisions, landmarks }: AppCoverage, mayAdd: boolean, causes?: readonly StepCause[]) {
+    this.#app = app;
+    this.#mayAdd = mayAdd;
+    this.#decisions = [...decisions.records.values()];
+    this.#open = this.#decisions.filter(
+      ({ outcomes, conditions }) => outcomes.size < 2 && [...conditions.values()].some(isOpen),
+    );
+    if (this.#open.length === 0) return;
+    const examples = this.#open.flatMap(({ conditions }) => [...conditions.values()].flatMap((each) => each.examples));
+    const states = new Set([...landmarks, ...examples.flatMap(({ state }) => state ?? [])]);
+    app.offRecord(() => {
+      for (const state of states) this.#payloads.push(...chosenPayloads(app, state, causes));
+    });
+    if (!causes) this.#payloads.push(chosenInput(app));
+  }
+
+  /** Searches for values, and returns a gap for each decision that remains in doubt. */
+  *settle(): Generator<void, readonly string[]> {
+    if (!this.#payloads.some(({ space }) => space)) return [];
+    const influence = new PayloadSources(this.#app.roots, new Set(this.#payloads.map(({ type }) => type)));
+    const gaps: string[] = [];
+    for (const decision of this.#open) {
+      let isSimple = true;
+      // The search for one condition adds those that follow it.
+      for (const record of decision.conditions.values()) {
+        const sources = influence.on(record.fields, record.types);
+        const sampled = this.#payloads.filter(({ type, space }) => space && sources.has(type));
+        isSimple &&= sampled.every(
+          ({ type, space }) => record.condition.isSimple && sources.get(type) && !space?.isOpaque,
+        );
+        if (!isOpen(record) || (yield* this.#settleCondition(decision, record, sampled, isSimple))) continue;
+        gaps.push(describeGap(decision, record, sampled));
+      }
+    }
+    return gaps;
+  }
+
+  /** Returns whether the missing outcome is no gap. */
+  *#settleCondition(
+    decision: DecisionRecord<AppState>,
+    record: ConditionRecord<AppState>,
+    sampled: readonly ChosenPayload[],
+    isSimple: boolean,
+  ): Generator<void, boolean> {
+    const { machine } = decision.first.decision;
+    const guards = this.#decisions
+      .map(({ first }) => first)
+      .filter((each) => each.decision.machine === machine && each.snapshot);
+    const search = new ValueSearch(decision, record, guards);
+    const endless = sampled.filter(({ space }) => !space?.all);
+    for (const payload of promisingOf(endless, search, record)) {
+      const trials = search.run(payload, MAX_TRIALS[isSimple ? 'simple' : 'other']);
+      let next = trials.next();
+      for (; !next.done && this.#trials++ < MAX_ALL_TRIALS; next = trials.next()) yield;
+      if (!next.done && search.found.length === 0) return false;
+      if (next.value || search.found.length > 0) break;
+    }
+    const listed = sampled.flatMap((payload) => (payload.space?.all ?? []).map((value) => [payload, value] as const));
+    const added = [...search.found, ...listed].filter(([payload, value]) => this.#add(payload, value));
+    return added.length > 0 ? this.#mayAdd : endless.length === 0 || isSimple || search.isPossible;
+  }
+
+  /** Adds a value to a payload in all states. Returns whether it is new. */
+  #add(payload: ChosenPayload, value: unknown): boolean {
+    if (payload.tried.some((each) => structuralKey(each) === structuralKey(value))) return false;
+    if (!this.#mayAdd) return true;
+    payload.add(value);
+    for (const each of this.#payloads) if (placeOf(each) === placeOf(payload)) each.tried.unshift(value);
+    this.#app.isStale = true;
+    return true;
+  }
+}
+
+/** Chooses a few states for each payload. It prefers those in which a sample affects the condition, and then those that evaluate it. */
+function promisingOf(
+  payloads: readonly ChosenPayload[],
+  search: ValueSearch,
+  { examples }: ConditionRecord<AppState>,
+): readonly ChosenPayload[] {
+  const affecting = new Set(payloads.filter((each) => search.isAffectedBy(each)));
+  const rankOf = (each: ChosenPayload) =>
+    (affecting.has(each) ? 0 : 2) + (examples.some(({ state }) => state === each.state) ? 0 : 1);
+  const sorted = payloads.toSorted((a, b) => rankOf(a) - rankOf(b));
+  return sorted.filter((each) => sorted.filter((other) => placeOf(other) === placeOf(each)).indexOf(each) < STATES);
+}
+
+function describeGap(
+  { first }: DecisionRecord<AppState>,
+  { condition, outcomes }: ConditionRecord<AppState>,
+  sampled: readonly ChosenPayload[],
+): string {
+  const { place, collect } = first.decision;
+  const payloads = distinctByValue(
+    sampled.filter(({ space }) => !space?.all),
+    placeOf,
+  );
+  const members = [...new Set(payloads.map(({ member }) => member))];
+  const lines = members.map((member) => writeCases(payloads.filter((each) => each.member === member)));
+  const test = `"${truncateText(condition.text, 80)}" ${outcomes.has(false)} in ${collect ? '' : 'the guard of '}${place}`;
+  return `No sample makes ${test}. Give these cases, and add such a value if there is one: ${lines.join(' ')}`;
+}

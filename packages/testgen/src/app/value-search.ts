@@ -1,0 +1,188 @@
+import { contextFactoryOf, functionsOn, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
+import type { DecisionCall } from '@synod/statechart/internal';
+import { constantsUsedBy, membersUsedBy } from '../code/used.ts';
+import { type ConditionRecord, type DecisionRecord, recordCondition } from '../payloads/decisions/coverage.ts';
+import { ANY_FIELD } from '../payloads/decisions/scope.ts';
+import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';
+import { hintsIn, variationsOf } from '../payloads/vary.ts';
+import { distinctByValue, structuralKey } from '../values/identity.ts';
+import type { ChosenPayload } from './sampled.ts';
+import type { AppState } from './state.ts';
+
+/** The most values to add for one condition and payload. */
+const MAX_ADDED = 4;
+/** The number of samples that are varied. */
+const BASES = 3;
+
+/** A call of the decision that a value has led to. */
+interface Evaluation extends DecisionTrace {
+  readonly call: DecisionCall;
+}
+
+/** What one value does to the decision. */
+interface Trial {
+  /** Whether the step evaluates the condition, or changes a field that it reads. */
+  readonly isRelevant: boolean;
+  readonly hasFailed: boolean;
+  /** An evaluation in the step itself that has the wanted outcome. */
+  readonly real: Evaluation | undefined;
+  /** An earlier evaluation that would have the wanted outcome with the step's event, or with its changes to the context. */
+  readonly supposed: Evaluation | undefined;
+}
+
+/** Searches for values that give a condition the outcome that it has never had. */
+export class ValueSearch {
+  /** Whether some value gives the outcome, even if no run may bring it to the decision. */
+  isPossible = false;
+  readonly found: (readonly [ChosenPayload, unknown])[] = [];
+  readonly #decision: DecisionRecord<AppState>;
+  readonly #record: ConditionRecord<AppState>;
+  /** A call of each guard of the same machine. */
+  readonly #guards: readonly DecisionCall[];
+  readonly #signatures = new Set<string>();
+
+  constructor(decision: DecisionRecord<AppState>, record: ConditionRecord<AppState>, guards: readonly DecisionCall[]) {
+    this.#decision = decision;
+    this.#record = record;
+    this.#guards = guards;
+  }
+
+  /** Tries a payload's samples, and returns whether any of them affects the condition. */
+  isAffectedBy(payload: ChosenPayload): boolean {
+    const trials = payload.tried.map((value) => this.#try(payload, value));
+    for (const { real, supposed = real } of trials) if (supposed) this.#note(supposed, payload);
+    return trials.some(({ isRelevant }) => isRelevant);
+  }
+
+  /** Tries all proposals and up to `most` variations, and yields after each. Returns whether a step has had the outcome. */
+  *run(payload: ChosenPayload, most: number): Generator<void, boolean> {
+    const seen = new Set(payload.tried.map(structuralKey));
+    const failing: unknown[] = [];
+    for (const value of this.#candidates(payload, most)) {
+      if (seen.size === seen.add(structuralKey(value)).size) continue;
+      if (this.found.length >= MAX_ADDED) break;
+      yield;
+      const { real, supposed, hasFailed } = this.#try(payload, value);
+      if (real && hasFailed) failing.push(value);
+      else if (real) {
+        this.#note(real, payload);
+        this.found.push([payload, value]);
+        return true;
+      } else if (supposed && this.#note(supposed, payload)) this.found.push([payload, value]);
+    }
+    // If every value with the outcome causes an error, the search must report that error.
+    if (failing.length > 0) this.found.push([payload, failing[0]]);
+    return failing.length > 0;
+  }
+
+  /** Records the conditions that follow the wanted outcome. Returns whether the machine's guards give a new combination of outcomes. */
+  #note({ call, conditions, outcome }: Evaluation, { state }: ChosenPayload): boolean {
+    this.isPossible = true;
+    const decision = this.#decision;
+    if (outcome === undefined || decision.outcomes.has(outcome))
+      for (const each of conditions)
+        if (!decision.conditions.has(each.condition)) recordCondition(decision, each, call, state);
+    const signature = this.#guards.map((each) => traceDecision({ ...each, args: call.args }).outcome).join();
+    return this.#signatures.size < this.#signatures.add(signature).size;
+  }
+
+  *#candidates(chosen: ChosenPayload, most: number): Generator<unknown> {
+    const { space, tried, context, member, type, place } = chosen;
+    const { condition, examples, fields, payload } = this.#record;
+    const proposals = space?.proposals(context) ?? [];
+    yield* proposals;
+    const handlers = machineAndDescendants(member.machine).flatMap((each) => functionsOn(each, type));
+    const { machine, guard, collect } = this.#decision.first.decision;
+    const hints = [
+      // An `enqueueActions` can check any named guard.
+      ...constantsUsedBy([condition.fn, ...(collect ? Object.values(machine.implementations.guards) : [])]),
+      Object(guard).params,
+      ...examples.flatMap(({ call }) => [...fields].map((field) => Object(call.args.context)[field])),
+      ...constantsUsedBy(place[0] === 'inputs' ? [contextFactoryOf(member.machine)] : handlers.map(({ fn }) => fn)),
+    ].flatMap((each) => hintsIn(each));
+    // The samples that lead to the condition come first.
+    const leading = tried.filter((value) => this.#try(chosen, value).isRelevant);
+    const bases = [
+      ...distinctByValue([...leading, ...tried]).slice(0, BASES),
+      ...distinctByValue([...tried, ...proposals], typesOf).slice(1, BASES),
+    ];
+    const isEvent = place[0] === 'events' || place[2] === 'relay';
+    // A field that the machine only passes on is missing in the samples.
+    const missing = isEvent ? [...payload].filter((field) => field !== ANY_FIELD && !(field in Object(tried[0]))) : [];
+    const extended = missing.map((field) => ({ ...Object(bases[0]), [field]: undefined }));
+    const names = new Set([...membersUsedBy(member.machine), ...payload]);
+    let left = most;
+    for (const value of variationsOf([...bases, ...extended], hints, names)) {
+      if (left-- === 0) return;
+      if ((!isEvent || Object(value).type === type) && space?.allows(value)) yield value;
+    }
+  }
+
+  #try(payload: ChosenPayload, value: unknown): Trial {
+    const { condition, outcomes, examples, fields } = this.#record;
+    const { evaluations, others, changes } = takeTrialStep(payload, value, this.#decision.first);
+    const stored = (changes ?? []).filter((each) =>
+      Object.keys(each).some((field) => fields.has(field) || fields.has(ANY_FIELD)),
+    );
+    const supposed = stored.flatMap((each) =>
+      examples.map(({ call }) =>
+        evaluate({ ...call, args: { ...call.args, context: { ...Object(call.args.context), ...each } } }),
+      ),
+    );
+    // An earlier transition may have taken the event.
+    for (const { args } of evaluations.length === 0 ? others : [])
+      supposed.push(
+        ...examples
+          .filter(({ call }) => call.args.event.type === args.event.type)
+          .slice(0, 1)
+          .map(({ call }) => evaluate({ ...call, args: { ...call.args, ...args } })),
+      );
+    const isWanted = ({ conditions }: Evaluation) =>
+      conditions.some((each) => each.condition === condition && !outcomes.has(each.outcome));
+    return {
+      isRelevant: [...evaluations, ...supposed].some(({ conditions }) =>
+        conditions.some((each) => each.condition === condition),
+      ),
+      hasFailed: !changes,
+      real: evaluations.find(isWanted),
+      supposed: supposed.find(isWanted),
+    };
+  }
+}
+
+const evaluate = (call: DecisionCall): Evaluation => ({ call, ...traceDecision(call) });
+
+/** Returns a key that is equal for values whose parts have the same types. */
+const typesOf = (value: unknown): string =>
+  isPlainObject(value) ? `{${Object.values(value).map(typesOf)}}` : typeof value;
+
+/**
+ * Takes a step with a value. Returns its calls of one decision, and those of the other guards that were true. Unless the step fails,
+ * `changes` has the changed context fields of each actor with that decision.
+ */
+function takeTrialStep({ member, state, inputWith }: ChosenPayload, value: unknown, { decision }: DecisionCall) {
+  const evaluations: Evaluation[] = [];
+  const others: DecisionCall[] = [];
+  const before = state?.worlds.get(member);
+  const { onDecision } = member;
+  member.onDecision = (call) => {
+    if (call.decision === decision) evaluations.push(evaluate(call));
+    else if (call.outcome && call.decision.machine === decision.machine) others.push(call);
+  };
+  try {
+    const { world } = member.take(before, inputWith(value));
+    if (world.status === 'error') return { evaluations, others };
+    const changes = [...world.open.actors.values()].flatMap<object>(({ ref, snapshot }) => {
+      if (snapshot.machine?.id !== decision.machine.id) return [];
+      const old = Object(before?.open.actors.get(ref)?.snapshot.context);
+      return Object.fromEntries<unknown>(
+        Object.entries(Object(snapshot.context)).filter(([field, part]) => part !== old[field]),
+      );
+    });
+    return { evaluations, others, changes };
+  } catch {
+    return { evaluations, others };
+  } finally {
+    member.onDecision = onDecision;
+  }
+}

@@ -1,0 +1,53 @@
+import { isObject } from '@synod/protocol/internal';
+import { errorOfClass } from '../code/error-classes.ts';
+import { distinctByValue } from '../values/identity.ts';
+import { type Ranking, rankPayloads } from './choose.ts';
+import { limitPayloads } from './first.ts';
+import { proposePayloads } from './propose.ts';
+import type { PayloadSlot } from './slot.ts';
+import { payloadsFromType } from './types/values.ts';
+import { type PayloadValidator, payloadsFromSchema } from './values.ts';
+
+/** Maximum proposed values per payload. The lower limit applies if they must be recomputed for each context. */
+export const MAX_PROPOSALS = 240;
+const MAX_IN_CONTEXT = 48;
+
+/** Returns the values for tests in a context: all cases, and samples up to the limit. */
+export function samplesForTests(slot: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
+  return limitPayloads(rankingOf(slot, context).values, Math.max(limit, slot.cases?.length ?? 0), slot.named);
+}
+
+/** Returns the values for a check in a context. The limit does not cut off a value that a guard needs. */
+export function samplesForCheck(slot: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
+  const { values, needed } = rankingOf(slot, context);
+  const samples = limitPayloads(values, Math.max(limit, needed), slot.named);
+  return slot.found.length === 0 ? samples : distinctByValue([...samples, ...slot.found]);
+}
+
+function rankingOf(slot: PayloadSlot, context: unknown): Ranking {
+  const { cases, model, cached } = slot;
+  if (cases && !slot.drawn) return { values: cases, needed: cases.length };
+  return cached.of(model.usesContext ? context : undefined, () => {
+    const { values, needed } = rankPayloads(proposalsOf(slot, context), slot.eventOf, slot.evaluators, context);
+    return { values: distinctByValue([...(cases ?? []), ...values]), needed: cases?.length ?? needed };
+  });
+}
+
+/** Returns the values from which the samples for a context are chosen. */
+export function proposalsOf(slot: PayloadSlot, context: unknown): readonly unknown[] {
+  const { model, drawn, validate, what, seed, shape, typed, errorClasses = [] } = slot;
+  const most = model.usesContext && !model.names ? MAX_IN_CONTEXT : MAX_PROPOSALS;
+  if (drawn && !validate) return drawn;
+  return slot.cached.ofParts(context, (look) => {
+    if (drawn && validate) {
+      const validateShaped: PayloadValidator = (value) =>
+        isObject(value) || !slot.isEvent ? validate(shape(value)) : 'no event';
+      return payloadsFromSchema(drawn, model, look, validateShaped, { seed, most, what }).map(shape);
+    }
+    if (typed) return payloadsFromType(typed, model, look, { seed, most }).map(shape);
+    return proposePayloads(model, look, seed, most).flatMap(({ value }) => [
+      shape(value),
+      ...errorClasses.map((name) => errorOfClass(name, value)),
+    ]);
+  });
+}

@@ -1,0 +1,25 @@
+import type { TypeShape } from './shape.ts';
+
+const MAX_VALUES = 64;
+
+/** Returns all values of a type, or undefined if there are too many. */
+export function allValuesOf(shape: TypeShape): readonly unknown[] | undefined {
+  if (shape.kind === 'literal') return [shape.value];
+  if (shape.kind === 'boolean') return [true, false];
+  if (shape.kind === 'union') {
+    const members = shape.members.map(allValuesOf);
+    return members.includes(undefined) || members.flat().length > MAX_VALUES ? undefined : members.flat();
+  }
+  if (shape.kind !== 'object' || shape.others) return undefined;
+  let objects: readonly object[] = [{}];
+  for (const [name, field] of shape.fields) {
+    const values = allValuesOf(field.shape)?.filter((value) => value !== undefined || !field.optional);
+    if (!values) return undefined;
+    objects = objects.flatMap((each) => [
+      ...values.map((value) => ({ ...each, [name]: value })),
+      ...(field.optional ? [each] : []),
+    ]);
+    if (objects.length > MAX_VALUES) return undefined;
+  }
+  return objects;
+}

@@ -1,0 +1,87 @@
+import { isPlain, isPlainObject } from '@synod/protocol/internal';
+import { deepCopy } from '../values/deep-copy.ts';
+import { FORMATS } from './defaults.ts';
+import { collectionKeys, collectionValues } from './lookup.ts';
+
+const MAX_DEPTH = 6;
+/** The longest text or list that is built to match a number. */
+const MAX_LENGTH = 10_000;
+const MAX_TEXTS = 60;
+/** The number of hints of one type that are combined in pairs. */
+const PAIRED = 6;
+/** All whole numbers below this one are tried. */
+const SCANNED = 256;
+
+/** One part of a value, and a way to copy the value with another such part. */
+interface Part {
+  readonly value: unknown;
+  replace(part: unknown): unknown;
+}
+
+/**
+ * Yields copies of `bases` in which one part has another value of its type. The new values come from `hints` first. Only the fields in
+ * `names` change, unless an object has none of them. A part that is undefined can get any type.
+ */
+export function* variationsOf(
+  bases: readonly unknown[],
+  hints: readonly unknown[],
+  names: ReadonlySet<string>,
+): Generator<unknown> {
+  const parts = bases.flatMap((value) => partsOf({ value, replace: (part) => part }, names, MAX_DEPTH));
+  for (const [other, isLength] of replacementsOf(hints))
+    for (const { value, replace } of parts) {
+      if (typeof value === typeof other || value === undefined) yield replace(other);
+      if (typeof other !== 'number') continue;
+      if (value instanceof Date) yield replace(new Date(other));
+      if (typeof value === 'string') yield replace(String(other));
+      if (!isLength || !Number.isInteger(other) || other < 0 || other > MAX_LENGTH) continue;
+      if (typeof value === 'string') yield replace(value.padEnd(other, value.at(-1) ?? 'a').slice(0, other));
+      if (Array.isArray(value) && value.length > 0)
+        yield replace(Array.from({ length: other }, (_, at) => deepCopy(value[at % value.length])));
+    }
+}
+
+/** Returns the values to try, each with whether it may also be a length. */
+function replacementsOf(hints: readonly unknown[]): ReadonlyMap<unknown, boolean> {
+  const numbers = [...new Set(hints.filter((each) => typeof each === 'number').filter(Number.isFinite))];
+  const texts = [...new Set(hints.filter((each) => typeof each === 'string'))].slice(0, MAX_TEXTS);
+  const near = new Set([true, false, ...texts, ...[...numbers, 1].flatMap((each) => [each, each + 1, each - 1]), '']);
+  const far = [
+    ...numbers.slice(0, PAIRED).flatMap((each) => [each + 0.5, each - 0.5]),
+    ...pairsOf(numbers)
+      .flatMap(([a, b]) => [a + b, a - b, a * b, (a + b) / 2, a / b, -a])
+      .filter(Number.isFinite),
+    ...texts.slice(0, PAIRED).flatMap((each) => [each.toUpperCase(), `${each}a`, `a${each}`, `a${each}a`]),
+    ...pairsOf(texts).map(([a, b]) => a + b),
+    ...FORMATS,
+    ...Array.from({ length: SCANNED }, (_, at) => at),
+    ...numbers.slice(0, PAIRED).flatMap((each) => Array.from({ length: SCANNED / 4 }, (_, at) => each + at)),
+  ];
+  return new Map([...near, ...far].map((each) => [each, near.has(each)]));
+}
+
+const pairsOf = <T>(values: readonly T[]): readonly (readonly [T, T])[] =>
+  values.slice(0, PAIRED).flatMap((a) => values.slice(0, PAIRED).map((b) => [a, b] as const));
+
+function partsOf(whole: Part, names: ReadonlySet<string>, depth: number): readonly Part[] {
+  const { value, replace } = whole;
+  if (depth === 0 || !(isPlain(value) || value instanceof Error)) return [whole];
+  const all = [...Object.keys(value), ...(value instanceof Error ? ['message', 'name'] : [])];
+  const named = Array.isArray(value) ? all.slice(0, 2) : all.filter((key) => names.has(key));
+  const empty = () => (isPlainObject(value) ? {} : value instanceof Error ? new Error(value.message) : []);
+  const inner = (named.length > 0 ? named : all).flatMap((key) => {
+    const withPart = (part: unknown) => replace(Object.assign(empty(), value, { [key]: part }));
+    return partsOf({ value: Reflect.get(value, key), replace: withPart }, names, depth - 1);
+  });
+  return [whole, ...inner];
+}
+
+/** Returns the first few numbers and texts in a value, including the keys of its collections. */
+export function hintsIn(value: unknown, depth = 3): readonly unknown[] {
+  if (value instanceof Date) return [value.getTime()];
+  if (typeof value !== 'object' || value === null) return [value];
+  if (depth === 0 || !(isPlain(value) || value instanceof Map || value instanceof Set)) return [];
+  return [...collectionValues(value).slice(0, 16), ...collectionKeys(value)]
+    .flatMap((each) => hintsIn(each, depth - 1))
+    .slice(0, 48);
+}

@@ -1,0 +1,281 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type AnyStateMachine,
+  and,
+  assign,
+  createMachine,
+  enqueueActions,
+  fromCallback,
+  fromObservable,
+  fromPromise,
+  not,
+  or,
+  raise,
+  sendParent,
+  sendTo,
+} from 'xstate';
+import { searchMachine } from '../../src/app/check.ts';
+import type { AppOptions } from '../../src/app/options.ts';
+import type { TypeShape } from '../../src/payloads/types/shape.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
+type Args = any;
+type Test = (value: number) => boolean;
+
+const machineOf = (idle: object, context: unknown = {}, more: object = {}): AnyStateMachine =>
+  createMachine({
+    id: 'm',
+    context,
+    initial: 'idle',
+    on: { HIT: '.hit' },
+    states: { idle, hit: {}, ...more },
+  } as never);
+const check = (machine: AnyStateMachine, options: AppOptions = {}) =>
+  searchMachine(machine, {
+    outside: machine.events.filter((type) => ['GO', 'SET', 'ALSO'].includes(type)),
+    properties: [{ name: 'Never hit', kind: 'always', holds: ({ value }) => value !== 'hit' }],
+    ...options,
+  });
+const when = (guard: (args: Args) => unknown, target = 'hit') => ({ guard, target });
+const store = { actions: assign({ n: ({ event }: Args) => event.n }) };
+const src = fromPromise(async () => 0);
+
+/** The analysis of source code cannot solve either test. A search finds 37, but not 12,345. */
+const findable: Test = (n) => n * n === 1_369;
+const hidden: Test = (n) => n * n === 152_399_025;
+
+const WAYS: Record<string, (test: Test) => AnyStateMachine> = {
+  'an event': (test) => machineOf({ on: { GO: when(({ event }) => test(event.n)) } }),
+  'an output': (test) => machineOf({ invoke: { src, onError: {}, onDone: when(({ event }) => test(event.output.n)) } }),
+  'an error': (test) => machineOf({ invoke: { src, onError: [when(({ event }) => test(event.error.n)), {}] } }),
+  'an input': (test) =>
+    machineOf({ on: { GO: when(({ context }) => test(context.n)) } }, ({ input }: Args) => ({ n: input.n })),
+  "a callback's event": (test) =>
+    machineOf({
+      invoke: { src: fromCallback(({ sendBack }) => sendBack({ type: 'TICK' })) },
+      on: { TICK: when(({ event }) => test(event.n)) },
+    }),
+  'a stored value': (test) => machineOf({ on: { SET: store, GO: when(({ context: { n } }) => test(n)) } }, { n: 0 }),
+  'a stored result of the test': (test) =>
+    machineOf(
+      {
+        on: { SET: { actions: assign(({ event }) => ({ ok: test(event.n) })) }, GO: when(({ context }) => context.ok) },
+      },
+      { ok: false },
+    ),
+  'two stored values': (test) =>
+    machineOf(
+      {
+        on: {
+          SET: store,
+          ALSO: { actions: assign({ k: ({ event }: Args) => event.n }) },
+          GO: when(({ context }) => findable(context.k) && test(context.n)),
+        },
+      },
+      { n: 0, k: 0 },
+    ),
+  'two fields': (test) => machineOf({ on: { GO: when(({ event }) => findable(event.k) && test(event.n)) } }),
+  'and, or and not': (test) =>
+    machineOf({
+      on: { GO: when(and([() => true, not(or([() => false, ({ event }: Args) => !test(event.n)]))]) as never) },
+    }),
+  "a guard's parameters": (test) =>
+    machineOf({ on: { GO: when({ type: 'fits', params: ({ event }: Args) => event.n } as never) } }).provide({
+      guards: { fits: (_: Args, n: Args) => test(n) },
+    }),
+  'an if in enqueueActions': (test) =>
+    machineOf({
+      on: {
+        GO: {
+          actions: enqueueActions(({ event, enqueue }) => {
+            if (test(event.n)) enqueue.raise({ type: 'HIT' });
+          }),
+        },
+      },
+    }),
+  'a check in enqueueActions': (test) =>
+    machineOf({
+      on: { GO: { actions: enqueueActions(({ check, enqueue }) => check('fits') && enqueue.raise({ type: 'HIT' })) } },
+    }).provide({ guards: { fits: ({ event }: Args) => test(event.n) } }),
+  'a raised event': (test) =>
+    machineOf({
+      on: {
+        GO: { actions: raise(({ event }) => ({ type: 'NEXT', k: event.n })) },
+        NEXT: when(({ event }) => test(event.k)),
+      },
+    }),
+  'a child': (test) =>
+    machineOf({
+      invoke: {
+        id: 'child',
+        src: createMachine({
+          on: { ASK: { guard: ({ event }) => test(event.n), actions: sendParent({ type: 'HIT' }) } },
+        }),
+      },
+      on: { GO: { actions: sendTo('child', ({ event }) => ({ ...event, type: 'ASK' })) } },
+    }),
+};
+
+describe.each(Object.entries(WAYS))('a guard that depends on %s', (_, create) => {
+  it('gets a value by search', async () => {
+    expect(await check(create(findable))).toMatchObject({ failures: [{ property: 'Never hit' }], gaps: [] });
+  });
+
+  it('is a gap if no value is found, until the printed cases are given', async () => {
+    const { verdict, gaps } = await check(create(hidden));
+    expect({ verdict, gaps }).toEqual({
+      verdict: 'unknown',
+      gaps: [expect.stringMatching(/^No sample makes ".+" (true|false) in /)],
+    });
+    const cases = new Function(`return ${gaps[0]?.split('export const cases =')[1]}`)();
+    expect(await check(create(hidden), { cases })).toMatchObject({ verdict: 'holds', gaps: [] });
+  });
+});
+
+const typed = (type: string, fields: Record<string, TypeShape>): AppOptions => {
+  const shapes = Object.entries(fields).map(([name, shape]) => [name, { shape, optional: false }] as const);
+  return {
+    cases: {
+      types: { events: new Map([[type, { kind: 'object', fields: new Map(shapes) }]]), actors: new Map(), notes: [] },
+    },
+  };
+};
+const FLAG = { kind: 'boolean' } as const;
+
+describe('a value that a guard needs', () => {
+  it.each<[string, AnyStateMachine, AppOptions?]>([
+    [
+      'lies beyond maxValues',
+      machineOf({
+        on: {
+          GO: [...'vwxyz'].map((each) => when(({ event }) => event.status === each, each === 'z' ? 'hit' : 'idle')),
+        },
+      }),
+      { maxValues: 1 },
+    ],
+    [
+      'lies between two guards',
+      machineOf(
+        {
+          on: {
+            SET: store,
+            GO: [when(({ context }) => context.n >= 11, 'idle'), when(({ context }) => context.n > 10)],
+          },
+        },
+        { n: 0 },
+      ),
+    ],
+    [
+      'combines all fields of a small type',
+      machineOf({ on: { GO: when(({ event }) => !JSON.stringify(event).includes('true')) } }),
+      typed('GO', { a: FLAG, b: FLAG, c: FLAG, d: FLAG }),
+    ],
+  ])('is found if it %s', async (_, machine, options) => {
+    expect(await check(machine, options)).toMatchObject({ failures: [{ property: 'Never hit' }] });
+  });
+});
+
+describe('an untried outcome', () => {
+  it.each<[string, AnyStateMachine, AppOptions?]>([
+    [
+      'no sample reaches the guard',
+      machineOf({ on: { SET: store, GO: when(({ context }) => hidden(context.k)) } }, { n: 0, k: 0 }),
+    ],
+    [
+      'a constant field decides',
+      machineOf({ on: { GO: when(({ context, event }) => findable(event.n) && context.isOpen) } }, { isOpen: false }),
+    ],
+    [
+      'the guard is the opposite of an earlier one',
+      machineOf({ on: { GO: [when(({ event }) => event.n > 0, 'idle'), when(({ event }) => event.n <= 0, 'idle')] } }),
+    ],
+    [
+      'the guard negates an earlier helper',
+      machineOf({
+        on: { GO: [when(({ event }) => findable(event.n), 'idle'), when(({ event }) => !findable(event.n), 'idle')] },
+      }),
+    ],
+    [
+      'an earlier guard refuses the value',
+      machineOf(
+        {
+          on: { SET: { ...store, guard: ({ event }: Args) => event.n > 0 }, GO: when(({ context }) => context.n < 0) },
+        },
+        { n: 0 },
+      ),
+    ],
+    [
+      'the type excludes it',
+      machineOf({ on: { GO: when(({ event }) => typeof event.n !== 'number') } }),
+      typed('GO', { n: { kind: 'number' } }),
+    ],
+    [
+      'all values of the type were tried',
+      machineOf({ on: { GO: when(({ event }) => hidden(event.a + event.b)) } }),
+      typed('GO', { a: FLAG, b: FLAG }),
+    ],
+    [
+      'its state is unreachable',
+      machineOf({ on: { GO: {} } }, {}, { unused: { on: { GO: when(({ event }) => hidden(event.n)) } } }),
+    ],
+  ])('is no gap if %s', async (_, machine, options) => {
+    expect(await check(machine, options)).toMatchObject({ verdict: 'holds', gaps: [] });
+  });
+});
+
+describe.each([{}, { seeds: { from: 1, to: 3 }, maxDepth: 5 }])('a run that seems stuck, with %j', (options) => {
+  const holds = ({ value }: Args) => value === 'hit';
+  const verdictOf = async (machine: AnyStateMachine, kind: 'eventually' | 'leadsTo') =>
+    (
+      await check(machine, {
+        ...options,
+        properties: [{ name: 'Hits', kind, holds, ...(kind === 'leadsTo' && { when: () => true }) } as never],
+      })
+    ).verdict;
+
+  it.each([
+    ['eventually', 'an event'],
+    ['leadsTo', "a callback's event"],
+  ] as const)('does not violate %s for lack of a value', async (kind, way) => {
+    expect(await verdictOf(WAYS[way]?.(findable) as AnyStateMachine, kind)).toBe('holds');
+    expect(await verdictOf(WAYS[way]?.(hidden) as AnyStateMachine, kind)).toBe('unknown');
+  });
+
+  it('is a violation if no further value can help', async () => {
+    expect(await verdictOf(WAYS['an input']?.(hidden) as AnyStateMachine, 'eventually')).toBe('violated');
+    expect(await verdictOf(WAYS['an event']?.(hidden) as AnyStateMachine, 'leadsTo')).toBe('violated');
+  });
+});
+
+describe('a field of type any', () => {
+  const options = typed('GO', { n: { kind: 'unknown' } });
+
+  it('gets a stub for a method that a guard asks', async () => {
+    const machine = machineOf({ on: { GO: when(({ event }) => event.n.matches('open')) } });
+    expect(await check(machine, options)).toMatchObject({ failures: [{ property: 'Never hit' }], gaps: [] });
+  });
+
+  it('is no violation if its sample lacks a method that a later step calls', async () => {
+    const ALSO = { actions: assign({ text: ({ context }: Args) => context.n?.render() }) };
+    const { verdict, gaps } = await check(machineOf({ on: { GO: store, ALSO } }), options);
+    expect({ verdict, gaps }).toEqual({ verdict: 'unknown', gaps: [expect.stringContaining('events["GO"]')] });
+  });
+});
+
+it('sends only once from an enqueueActions whose conditions are watched', async () => {
+  const actions = enqueueActions(({ self, context }) => {
+    if (context.n === 0) self.send({ type: 'COUNT' });
+  });
+  const COUNT = { actions: assign({ n: ({ context }: Args) => context.n + 1 }) };
+  const machine = machineOf({ on: { GO: { actions }, COUNT }, always: when(({ context }) => context.n > 1) }, { n: 0 });
+  expect(await check(machine)).toMatchObject({ verdict: 'holds', states: 2 });
+});
+
+it('lets an observable fail only if it has onError or cases', async () => {
+  const invoke = { id: 'ticks', src: fromObservable(() => ({ subscribe: () => ({ unsubscribe() {} }) })) };
+  expect((await check(machineOf({ invoke }))).verdict).toBe('holds');
+  expect((await check(machineOf({ invoke: { ...invoke, onError: 'hit' } }))).verdict).toBe('violated');
+  expect((await check(machineOf({ invoke }), { cases: { actors: { ticks: { fail: ['lost'] } } } })).verdict).toBe(
+    'violated',
+  );
+});
