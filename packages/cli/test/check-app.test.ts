@@ -17,7 +17,7 @@ it.each(['check', 'sim'])('synod %s saves a run of a machine that repeats', asyn
   expect(out).toMatch(/\nVerdict: violated \(.*\)\.\n?$/);
   expect(code).toBe(1);
   expect((await synod('replay', file)).out).toContain('The run repeats');
-  expect((await refused('inspect', file)).says).toMatch(/replay file of a machine.*synod replay --inspect/);
+  expect((await synod('inspect', file, '--export', 'mermaid-sequence')).out).toContain('JUMP');
 });
 
 it('ends with status 3 if the search was cut off', async () => {

@@ -56,10 +56,6 @@ export type {
   /** @deprecated Internal. */
   AppRun,
 } from './app/result.ts';
-export {
-  /** @deprecated Internal. */
-  writeRegressionTest,
-} from './app/write.ts';
 export type {
   /** @deprecated Internal. */
   ClusterAction,
@@ -290,28 +286,32 @@ export type {
 } from './random/explored.ts';
 export {
   /** @deprecated Internal. */
+  type PropertyReplayed,
+  /** @deprecated Internal. */
+  replayOnSystem,
+  /** @deprecated Internal. */
+  replayProperty,
+} from './random/replay.ts';
+export {
+  /** @deprecated Internal. */
+  defaultAdapterRuns,
+} from './random/system-runs.ts';
+export {
+  /** @deprecated Internal. */
   encodePropertyReplay,
   /** @deprecated Internal. */
   PROPERTY_REPLAY_VERSION,
   /** @deprecated Internal. */
   type PropertyReplay,
   /** @deprecated Internal. */
-  type PropertyReplayed,
-  /** @deprecated Internal. */
   parsePropertyReplay,
   /** @deprecated Internal. */
   recordPropertyReplay,
-  /** @deprecated Internal. */
-  replayProperty,
-} from './random/replay.ts';
+} from './saved/version-1.ts';
 export {
   /** @deprecated Internal. */
-  replayOnSystem,
-} from './random/system-replay.ts';
-export {
-  /** @deprecated Internal. */
-  defaultAdapterRuns,
-} from './random/system-runs.ts';
+  writeRegressionTest,
+} from './saved/write.ts';
 export {
   /** @deprecated Internal. */
   DEFAULT_BOUNDS,

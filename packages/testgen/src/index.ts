@@ -1,6 +1,5 @@
 export { checkMachine, searchMachine } from './app/check.ts';
 export type { AppOptions, AppProperty, PromiseFake } from './app/options.ts';
-export { checkRun } from './app/replay.ts';
 export type { AppResult } from './app/result.ts';
 export { generateClusterTests } from './cluster/generate.ts';
 export { writeClusterTests } from './cluster/write.ts';
@@ -20,6 +19,7 @@ export type { MachineProperty } from './properties/property.ts';
 export { explore } from './random/explore.ts';
 export type { ExploreOptions, ExploreResult } from './random/explored.ts';
 export { propertyTest } from './random/property-test.ts';
+export { checkRun } from './saved/check-run.ts';
 export type { Adapter, AssertionAdapter } from './steps/implementation.ts';
 export { ADAPTER_COVERAGE, type CoverageKind } from './targets/target.ts';
 export { checkUpgrade, type UpgradeOptions, type UpgradeReport } from './upgrade/upgrade.ts';

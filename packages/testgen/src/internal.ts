@@ -7,7 +7,6 @@ export type { AppSnapshot } from './app/options.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
 export { inspectRun, replayRun } from './app/replay.ts';
 export type { AppFailure, AppRun } from './app/result.ts';
-export { writeRegressionTest } from './app/write.ts';
 export type { ClusterStart, ClusterStep } from './cluster/case.ts';
 export { clusterOf } from './cluster/cluster.ts';
 export { generateClusterTestsAsync } from './cluster/generate.ts';
@@ -24,7 +23,6 @@ export type { PayloadSource } from './payloads/create.ts';
 export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { applyStimulus, describeStimulus } from './play/play.ts';
-export { asXStateEvent } from './play/stand-in.ts';
 export { describePropertyExplanation } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';
 export type { PropertyExplanation } from './properties/property.ts';
@@ -32,18 +30,19 @@ export { casesOf } from './protocols/cases.ts';
 export { describeFailure, describeSteps, whyUnknown } from './random/describe.ts';
 export type { ExploreProgress, PropertyFailure } from './random/explored.ts';
 export {
-  encodePropertyReplay,
-  type PropertyReplay,
+  inspectPropertyRun,
   type PropertyReplayed,
-  parsePropertyReplay,
-  recordPropertyReplay,
+  type PropertyRun,
+  replayOnSystem,
   replayProperty,
 } from './random/replay.ts';
-export { replayOnSystem } from './random/system-replay.ts';
 export { defaultAdapterRuns } from './random/system-runs.ts';
+export { encodeSavedRun, parseSavedRun, type SavedRun, savedRunOf } from './saved/file.ts';
+export { writeRegressionTest, writeSystemTest } from './saved/write.ts';
 export { DEFAULT_BOUNDS } from './search/bounds.ts';
 export type { UncoveredTarget } from './search/reasons.ts';
 export type { AnyAdapter } from './steps/implementation.ts';
+export { stimulusOfStep } from './steps/step.ts';
 export type { ActorView, Payloads, SubjectState, TestSubject } from './steps/subject.ts';
 export type { AnyEvent, Stimulus, TestCase } from './steps/test-case.ts';
 export type { ReachabilityGoal } from './targets/tracker.ts';

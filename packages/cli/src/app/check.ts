@@ -1,11 +1,6 @@
 import type { Output } from '@synod/terminal/output';
 import type { AppOptions } from '@synod/testgen';
-import {
-  type AppFindings,
-  type PayloadSource,
-  recordPropertyReplay,
-  searchLoadedMachine,
-} from '@synod/testgen/internal';
+import { type AppFindings, type PayloadSource, savedRunOf, searchLoadedMachine } from '@synod/testgen/internal';
 import { saveMachineRun } from '../saved-runs/save.ts';
 import type { AppSource } from './source.ts';
 
@@ -58,11 +53,10 @@ export async function checkAppSource(
   const wallSeconds = (performance.now() - begun) / 1_000;
   const about = { module, machine: machine.id, ...pick(flags, ['properties', 'cases']), real: true };
   const failures = result.failures.map((failure, index) => {
-    const file = recordPropertyReplay(
-      { ...about, seed: failure.seed ?? 1 },
-      { ...failure, input: failure.input, steps: [], foundIn: 0, path: '' },
+    const run = savedRunOf(
+      { ...about, command: control.seeds ? 'sim' : 'check', seed: failure.seed ?? 1, settings: pick(flags, SETTINGS) },
+      failure,
     );
-    const run = { ...file, run: failure.steps, settings: pick(flags, SETTINGS) };
     return { ...failure, replay: typeof save === 'string' ? saveMachineRun(save, index, run, output) : null };
   });
   return { machine: machine.id, module, ...result, failures, notes: loadingNotesOf(source), wallSeconds };

@@ -61,6 +61,7 @@ function describeVerdict({ verdict, runs, states, gaps }: AppResult, options: Ap
       : countWithNoun(states, 'state'),
     maxEvents !== undefined && `at most ${countWithNoun(maxEvents, 'event')} in a run`,
     `cases or up to ${countWithNoun(maxValues, 'sample')} for each value`,
+    !!options.lateMs && `timers up to ${options.lateMs} ms late`,
     options.deploy && 'faults as listed above',
     gaps.length > 0 && `${countWithNoun(gaps.length, 'gap')}, listed above`,
   ]);

@@ -67,7 +67,7 @@ export function addInspectCommand(program: Command): void {
     )
     .option(
       '--module <path>',
-      'for a run: module of its protocol, if the protocol is not built in; without it, the run can be viewed but not continued',
+      'for a run: module of its protocol, if the protocol is not built in; without it, the run can be viewed but not continued; for a machine, MODULE#EXPORT',
     );
   withModel(command);
   withExport(command)

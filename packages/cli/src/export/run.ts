@@ -88,7 +88,10 @@ async function chartText(format: ChartFormat, source: string, options: ExportOpt
   const { actor: [actor] = [], role, to } = options;
   const found = isMachine(source)
     ? { chart: await machineChart(source, role), actors: [] }
-    : library.chartIn(openSavedRun(source).records, { ...(actor !== undefined && { actor }), ...(to && { to }) });
+    : library.chartIn((await openSavedRun(source, options.module)).records, {
+        ...(actor !== undefined && { actor }),
+        ...(to && { to }),
+      });
   return escapeText(await format.write(library, found, options, remark));
 }
 
@@ -120,7 +123,7 @@ async function writeTrace(
   };
   let records = 0;
   const status = createStatusLine(output);
-  const run = openSavedRun(source);
+  const run = await openSavedRun(source, options.module);
   const chosen = countingRecords(library.select(run.records, selection), (now) => {
     records = now;
     if (now % 10_000 === 0) status.update(`${formatCount(now)} records`);

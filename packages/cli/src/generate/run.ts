@@ -65,7 +65,11 @@ const missingIn = ({ thrown }: GeneratedSuite): ReadonlySet<string> =>
   new Set(thrown.flatMap(({ error }) => missingGlobalAdvice(error) ?? []));
 
 /** The runner, language and adapter of the file. The adapter's module is not loaded, because it may start the system under test. */
-function fileFormatOf({ runner = 'vitest', adapter, out }: GenerateCommandOptions): Partial<FileOptions> {
+export function fileFormatOf({
+  runner = 'vitest',
+  adapter,
+  out,
+}: Partial<GenerateCommandOptions>): Partial<FileOptions> {
   if (out?.endsWith('.cjs')) throw usageError('A generated file is an ES module; let --out end in .mjs, .js or .ts.');
   const format = { runner, language: languageOf(out) };
   if (adapter === undefined) return format;

@@ -5,7 +5,7 @@ import { isSynodError, type TraceRecord } from '@synod/protocol';
 import type { Violation } from '@synod/simulator';
 import type { Output } from '@synod/terminal/output';
 import { narrateRun } from '../diagnosis/explain.ts';
-import { checkedTrace, type RunFile, readRunFile } from '../saved-runs/run-file.ts';
+import { checkedTrace, type PropertyFile, type RunFile, readAnyRun } from '../saved-runs/run-file.ts';
 import { openTraceFile } from '../saved-runs/trace-file.ts';
 import { loadNamedSpecification } from '../specifications.ts';
 import { verdictsOfRun } from './checker-run.ts';
@@ -26,14 +26,15 @@ const MAX_JUDGED = 32 * 1024 * 1024;
 export async function inspectPath(path: string, options: InspectOptions, output: Output): Promise<void> {
   const recording = longTrace(path);
   if (recording) await openInspector({ recording }, options.port, output);
-  else await inspectFile(path, readRunFile(path), options, output);
+  else await inspectFile(path, readAnyRun(path), options, output);
 }
 
 /** Reads the file of a run as a recording, with its verdicts. `module` is the path of a user's protocol. */
 export async function loadRecording(path: string, module?: string): Promise<Recording> {
   const long = longTrace(path);
   if (long) return long;
-  const run = readRunFile(path);
+  const run = readAnyRun(path);
+  if (run.kind === 'property') return (await import('../saved-runs/recording.ts')).recordMachineRun(run, module);
   const again = await violationAgain(run, module);
   const records = again?.records ?? checkedTrace(run);
   const verdicts = again?.verdicts ?? verdictsIn(run, records);
@@ -60,7 +61,14 @@ function longTrace(path: string): Recording | undefined {
 }
 
 /** Opens a run in the inspector until Ctrl-C. */
-export async function inspectFile(path: string, run: RunFile, options: InspectOptions, output: Output): Promise<void> {
+export async function inspectFile(
+  path: string,
+  run: RunFile | PropertyFile,
+  options: InspectOptions,
+  output: Output,
+): Promise<void> {
+  if (run.kind === 'property')
+    return openInspector({ recording: await loadRecording(path, options.module) }, options.port, output);
   const lab = await labOf(run, options.module, (why) => output.remark(why));
   // Prefer the lab's replay of the run, which has more details than the file.
   const records = lab?.first.records ?? checkedTrace(run);

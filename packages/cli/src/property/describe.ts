@@ -6,8 +6,9 @@ import {
   describePropertyExplanation,
   describeSteps,
   type PropertyFailure,
-  type PropertyReplay,
   type PropertyReplayed,
+  type PropertyRun,
+  type SavedRun,
   whyUnknown,
 } from '@synod/testgen/internal';
 
@@ -59,7 +60,7 @@ function linesOf(failure: PropertyFailure): readonly string[] {
 }
 
 /** The result of replaying a failure as text. */
-export function describePropertyReplay(file: PropertyReplay, replayed: PropertyReplayed): string {
+export function describePropertyReplay(file: SavedRun, replayed: PropertyReplayed): string {
   const { broken, sameFailure, differsAt } = replayed;
   const now = broken ? forTerminal(`${broken.property} is violated: ${broken.message}`) : 'no property is violated';
   return [
@@ -68,7 +69,7 @@ export function describePropertyReplay(file: PropertyReplay, replayed: PropertyR
       `${forTerminal(file.machine)} of ${forTerminal(file.module)}, seed ${file.seed}: ${file.steps.length} steps.`,
       out,
     ),
-    ...forTerminal(describeSteps(file)).map((line) => `  ${line}`),
+    ...forTerminal(describeSteps(file as PropertyRun)).map((line) => `  ${line}`),
     failureLine(forTerminal(`${file.broken.property} (${file.broken.kind}): ${file.broken.message}`)),
     ...forTerminal(describePropertyExplanation(file.broken.property, replayed)),
     sameFailure

@@ -9,7 +9,7 @@ import {
   type AnyAdapter,
   defaultAdapterRuns,
   type ExploreProgress,
-  recordPropertyReplay,
+  savedRunOf,
   whyUnknown,
 } from '@synod/testgen/internal';
 import { fileNameOf, saveMachineRun } from '../saved-runs/save.ts';
@@ -81,16 +81,16 @@ function save(
   module: string,
   source: PropertySource,
   { failures, seed }: ExploreResult,
-  { save: wanted, real = false, role, properties, setup, adapter, deadline }: PropertyCommandOptions,
+  { save: wanted, real = false, role, properties, cases, setup, adapter, deadline }: PropertyCommandOptions,
   output: Output,
 ): readonly (string | null)[] {
   if (wanted === false) return [];
   const first = resolve(typeof wanted === 'string' ? wanted : `synod-property-${fileNameOf(source)}-${seed}.json`);
-  const place = { ...(role !== undefined && { role }), ...(properties !== undefined && { properties }) };
-  const about = { module, machine: source.subject.machine.id, seed, real, ...place };
+  const place = { ...(role && { role }), ...(properties && { properties }), ...(cases && { cases }) };
+  const about = { command: 'property', module, machine: source.subject.machine.id, seed, real, ...place } as const;
   return failures.map((failure, at) => {
     const system = failure.kind === 'adapter' && adapter !== undefined && { adapter };
-    const path = saveMachineRun(first, at, recordPropertyReplay({ ...about, ...system }, failure), output);
+    const path = saveMachineRun(first, at, savedRunOf({ ...about, ...system }, failure), output);
     if (path === null) return null;
     const shown = relative('', path);
     const flags = Object.entries({ setup, deadline }).map(([flag, value]) =>

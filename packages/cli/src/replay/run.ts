@@ -16,8 +16,9 @@ import { type RunFile, readAnyRun } from '../saved-runs/run-file.ts';
 import { describeStory } from '../sim/story.ts';
 import { locateSpecification } from '../specifications.ts';
 import { CANNOT_REPLAY_NOTICE, describeCounterexampleFile, describeReplay, describeReplayOutcome } from './describe.ts';
+import type { MachineReplayFlags } from './machine.ts';
 
-export interface ReplayOptions {
+export interface ReplayOptions extends MachineReplayFlags {
   readonly asTest?: string | boolean;
   readonly module?: string;
   readonly last: number;
@@ -30,12 +31,15 @@ export interface ReplayOptions {
 /** Shows a saved run in the requested form. Returns the exit code. */
 export async function runReplay(path: string, options: ReplayOptions, output: Output): Promise<number> {
   const run = readAnyRun(path);
-  if (run.kind === 'property') {
-    const { replayProperties } = await import('../property/replay.ts');
-    return replayProperties(run, options, output);
-  }
+  const out = typeof options.asTest === 'string' ? options.asTest : undefined;
   if (options.inspect) await inspectFile(path, run, options, output);
-  else if (options.asTest !== undefined && options.asTest !== false) writeTest(run, options, output);
+  else if (run.kind === 'property') {
+    const { loadMachineRun } = await import('../saved-runs/machine-run.ts');
+    const { replayMachineRun, testOfMachineRun } = await import('./machine.ts');
+    const loaded = await loadMachineRun(run, options.module);
+    if (!options.asTest) return (await replayMachineRun(loaded, options, output)) ? EXIT.ok : EXIT.failed;
+    writeTest(await testOfMachineRun(loaded, options, out), out, output);
+  } else if (options.asTest) writeTest(testOf(run, options), out, output);
   else return showRun(run, options, output);
   return EXIT.ok;
 }
@@ -142,16 +146,17 @@ async function showCounterexample(
   return repeats === false ? EXIT.failed : EXIT.ok;
 }
 
-function writeTest(run: RunFile, options: ReplayOptions, output: Output): void {
+function testOf(run: RunFile, { module }: ReplayOptions): string {
   if (run.kind === 'counterexample')
     throw usageError(
       `--as-test requires a replay file, and this is a counterexample; run "${run.file.command}" to find it again.`,
     );
   if (run.kind === 'trace')
     throw usageError('--as-test requires a replay file, and this is a trace, which cannot be run again.');
-  const { module } = options;
-  const test = asTest(run.file, module === undefined ? {} : { module: resolve(module) });
-  if (typeof options.asTest !== 'string') return output.result(test.trimEnd(), { test });
-  writeText(options.asTest, test);
-  output.result(`Wrote ${options.asTest}`, { file: options.asTest, test });
+  return asTest(run.file, module === undefined ? {} : { module: resolve(module) });
+}
+
+function writeTest(test: string, file: string | undefined, output: Output): void {
+  if (file !== undefined) writeText(file, test);
+  output.result(file === undefined ? test.trimEnd() : `Wrote ${file}`, { file, test });
 }

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import { checkedTrace, readRunFile } from './run-file.ts';
+import { checkedTrace, readAnyRun } from './run-file.ts';
 import { openTraceFile, traceRecords } from './trace-file.ts';
 
 export interface SavedRun {
@@ -11,10 +11,11 @@ export interface SavedRun {
 /**
  * Opens a saved run and validates each record. A trace is read lazily, and again for each iteration, because a long one does not fit into
  * memory. Other files are read at once.
- * @throws SynodError as `readRunFile`; during iteration, `TRACE_INVALID` for a line that is not a record.
+ * @throws SynodError as `readAnyRun`; during iteration, `TRACE_INVALID` for a line that is not a record.
  */
-export function openSavedRun(path: string): SavedRun {
+export async function openSavedRun(path: string, module: string | undefined): Promise<SavedRun> {
   if (openTraceFile(path)) return { records: { [Symbol.iterator]: () => traceRecords(path) }, unit: 'ms' };
-  const run = readRunFile(path);
+  const run = readAnyRun(path);
+  if (run.kind === 'property') return (await import('./recording.ts')).recordMachineRun(run, module);
   return { records: checkedTrace(run), unit: run.kind === 'counterexample' ? 'step' : 'ms' };
 }

@@ -20,21 +20,8 @@ export type RunFile =
   | { readonly kind: 'trace'; readonly file: TraceHeader; readonly trace: readonly TraceRecord[] };
 
 /**
- * Reads the file of a run that has a trace.
- * @throws SynodError `FILE_UNREADABLE`, `RUN_FILE_UNKNOWN` for any other kind of file, and the errors of the format's parser.
- */
-export function readRunFile(path: string): RunFile {
-  const run = readAnyRun(path);
-  if (run.kind !== 'property') return run;
-  throw new SynodError(
-    'RUN_FILE_UNKNOWN',
-    `${path} is the replay file of a machine and has no trace; open it with synod replay --inspect.`,
-  );
-}
-
-/**
  * Reads the file of a run of any kind.
- * @throws SynodError as `readRunFile`.
+ * @throws SynodError `FILE_UNREADABLE`, `RUN_FILE_UNKNOWN` for any other kind of file, and the errors of the format's parser.
  */
 export function readAnyRun(path: string): RunFile | PropertyFile {
   const trace = openTraceFile(path);
@@ -51,7 +38,7 @@ export function readAnyRun(path: string): RunFile | PropertyFile {
       const file = inFile(path, () => parseReplay(text));
       return { kind: 'replay', file, trace: file.trace };
     }
-    case 'replay file of synod property':
+    case 'replay file of a machine':
       return { kind: 'property', path, text };
     default:
       throw unknown(path, text, format);

@@ -3,7 +3,7 @@ import { writeText } from '@synod/files/internal';
 import { isSynodError } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
 import type { Output } from '@synod/terminal/output';
-import { encodePropertyReplay, type PropertyReplay } from '@synod/testgen/internal';
+import { encodeSavedRun, type SavedRun } from '@synod/testgen/internal';
 import type { MachineSource } from '../generate/source.ts';
 
 /** Names a machine in a file name: by its id, or else by its module and export. */
@@ -13,11 +13,11 @@ export function fileNameOf({ subject: { machine }, subjects: { module, name } }:
 }
 
 /** Writes a run. Runs after the first get a number. Returns the path, or null if a file cannot store the run's values. */
-export function saveMachineRun(first: string, index: number, run: PropertyReplay, output: Output): string | null {
+export function saveMachineRun(first: string, index: number, run: SavedRun, output: Output): string | null {
   const { dir, name, ext } = parse(first);
   const path = join(dir, `${name}${index === 0 ? '' : `-${index + 1}`}${ext}`);
   try {
-    writeText(path, encodePropertyReplay(run));
+    writeText(path, encodeSavedRun(run));
     return path;
   } catch (error) {
     if (!isSynodError(error, 'VALUE_UNWRITABLE')) throw error;

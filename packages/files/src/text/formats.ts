@@ -10,7 +10,7 @@ export interface FileFormat {
 const FORMATS: Readonly<Record<string, FileFormat>> = {
   'synod-trace': { name: 'trace', use: 'open it with synod inspect, or check it with synod validate' },
   'synod-replay': { name: 'replay file', use: 'run it again with synod replay' },
-  'synod-property-replay': { name: 'replay file of synod property', use: 'run it again with synod replay' },
+  'synod-property-replay': { name: 'replay file of a machine', use: 'run it again with synod replay' },
   'synod-counterexample': { name: 'counterexample', use: 'open it with synod replay' },
   'synod-kv-backup': { name: 'backup', use: 'found a cluster with it with synod restore' },
   'synod-torture': { name: 'history', use: 'check it with synod torture kv --judge' },

@@ -5,7 +5,6 @@ import type { AnyStateMachine } from 'xstate';
 import { APP_STEP_SCHEMA, type AppStep, withoutTime } from '../steps/app-step.ts';
 import { App } from './app.ts';
 import { confirmSuspect, followSteps, lastOf, stepsOf } from './confirm.ts';
-import { describeAppFailure } from './describe.ts';
 import { searchOn } from './lookahead.ts';
 import { type AppOptions, appOptionsError } from './options.ts';
 import { withDecidingStep } from './passing.ts';
@@ -48,15 +47,6 @@ function suspectOf(app: App, { property, input, steps }: AppRun): Suspect | unde
   const run = end < 0 ? whole : whole.slice(0, end + 1);
   const found = searchOn(app, lastOf(run), property, end < 0 ? LOOKAHEAD : 0);
   return found && { ...found, steps: [...stepsOf(run), ...found.steps] };
-}
-
-/**
- * A regression test for a run that a check has found.
- * @throws Error if `replayRun` finds a violation.
- */
-export function checkRun(machine: AnyStateMachine, run: AppRun, options: AppOptions = {}): void {
-  const failure = replayRun(machine, run, options);
-  if (failure) throw new Error(describeAppFailure(failure).join('\n'));
 }
 
 /** Takes a run under XState, and passes on its inspection events. */

@@ -5,7 +5,7 @@ import type { OmittedTest } from '../write/contents.ts';
 import { coverageSummary, formatUncovered, formatUnwritable, headerComment, wrapComment } from '../write/header.ts';
 import { formatImports } from '../write/imports.ts';
 import type { FileOptions } from '../write/options.ts';
-import { expectationLiteral, stepLiteral, TestSourceWriter } from '../write/steps.ts';
+import { stepLiteral, TestSourceWriter } from '../write/steps.ts';
 import type { ClusterStart, ClusterStep, GeneratedClusterTest } from './case.ts';
 import type { GeneratedCluster } from './generated.ts';
 import { CLUSTER_TARGET_KINDS } from './targets.ts';
@@ -87,7 +87,7 @@ function groupText(
   return [
     `describe(${stringLiteral(`${title}, ${model} of ${nodes}`)}, () => {\n`,
     `  const cluster = clusterOf(specification, ${stringLiteral(model)}, ${nodes});\n`,
-    `  const start${language === 'javascript' ? '' : ': readonly ClusterStart[]'} = ${listOf(start.map((each) => expectationLiteral(each, source, 4, 4)))};\n\n`,
+    `  const start${language === 'javascript' ? '' : ': readonly ClusterStart[]'} = ${listOf(start.map((each) => stepLiteral(each, source, 4, 4)))};\n\n`,
     tests.join('\n'),
     '});\n',
   ].join('');
@@ -99,7 +99,7 @@ function testText(test: GeneratedClusterTest, source: TestSourceWriter, unwritab
     const route = 'deliver' in step ? routes.of(step.deliver) : 'drop' in step ? routes.of(step.drop) : undefined;
     routes.note(step, routes.takerOf(step));
     const remark = route === undefined ? '' : `        // ${route}${'drop' in step ? ' is lost' : ''}\n`;
-    return `${remark}        ${stepLiteral(step, source, 8, unwritable)},\n`;
+    return `${remark}        ${stepLiteral(step, source, 8, 8, unwritable)},\n`;
   });
   return [
     ...coversOf(test).map((text) => wrapComment(text, '  // ')),

@@ -1,16 +1,15 @@
 import { escapeText, layOutItems, stringLiteral } from '@synod/protocol/internal';
-import type { TestStep } from '../steps/test-case.ts';
+import type { TestCase, TestStep } from '../steps/test-case.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
 import { COVERAGE_KINDS } from '../targets/target.ts';
 import { type ConstantCandidate, FileConstants } from '../values/constants.ts';
 import type { UnwritableValue } from '../values/literal.ts';
 import type { FileContents, OmittedTest } from './contents.ts';
 import { testFileHeader, wrapComment } from './header.ts';
-import { formatImports } from './imports.ts';
 import type { FileOptions } from './options.ts';
 import { FilePreamble } from './preamble.ts';
 import { formatPendingTest, formatTest, RUNNER_SYNTAX, type RunnerSyntax, timeoutOfTest } from './runners.ts';
-import { expectationLiteral, stepLiteral, TestSourceWriter } from './steps.ts';
+import { stepLiteral, TestSourceWriter } from './steps.ts';
 
 export interface WrittenFile {
   readonly source: string;
@@ -32,20 +31,8 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
   const body = [...[...constants.declarations.values()].map((text) => `${text}\n`), ...blocks].join('\n');
   // Assets need mocks only if a test may expect their empty text.
   const preamble = new FilePreamble(body.includes("''") ? options : { ...options, empty: [] }, source);
-  const { setup, fromPlay, fromLoad, fromRunner, statements, note } = preamble;
-  const ofRunner = new Set([runner.describe.replace(/\..*/, ''), runner.it, ...fromRunner]);
-  const imports = [
-    { from: runner.module, text: `{ ${[...ofRunner].join(', ')} }` },
-    ...(fromLoad.length === 0 ? [] : [{ from: '@synod/testgen/load', text: `{ ${fromLoad.join(', ')} }` }]),
-    ...preamble.imports,
-  ];
-  const code = [
-    ...(setup === undefined ? [] : [`import ${stringLiteral(setup)};`]),
-    formatImports('play', [...constants.types], fromPlay, imports, source),
-    ...statements,
-    body,
-  ].join('\n');
-  const header = testFileHeader(contents, source, options.command, note);
+  const code = `${preamble.format([runner.describe, runner.it], [...constants.types])}\n${body}`;
+  const header = testFileHeader(contents, source, options.command, preamble.note);
   return {
     source: escapeText(`${header}\n${tests.length === 0 ? formatPendingTest(runner) : code}`),
     leftOut: source.leftOut,
@@ -66,18 +53,18 @@ function blockOf(test: GeneratedTest, data: string, runner: RunnerSyntax, { adap
 }
 
 /** Formats the second argument of `play`. */
-function dataOf(
-  { input, start = {}, steps }: GeneratedTest,
+export function dataOf(
+  { input, start = {}, steps }: Omit<TestCase, 'name'>,
   source: TestSourceWriter,
   into: UnwritableValue[],
 ): string {
   const given = input === undefined ? '' : field('input', source.handed(input, 'input', 6, 13, into));
-  const first = candidateOf(source, (writer, indent, before) => expectationLiteral(start, writer, indent, before));
+  const first = candidateOf(source, (writer, indent, before) => stepLiteral(start, writer, indent, before));
   const expected =
     source.constants?.use({ ...first, word: 'start', type: 'Expectation' }, 6, 13) ?? first.format(6, 13);
   const items = steps.map((step) => {
     const each = candidateOf(source, (writer, indent, before) =>
-      stepLiteral(step, writer, indent, writer === source ? into : [], before),
+      stepLiteral(step, writer, indent, before, writer === source ? into : []),
     );
     // A step of one line reads better in its place.
     if (!source.constants || !each.text.includes('\n')) return each.format(8, 8);

@@ -1,6 +1,7 @@
 import { stringLiteral } from '@synod/protocol/internal';
-import type { ImportClause } from './imports.ts';
+import { formatImports, type ImportClause } from './imports.ts';
 import type { FileOptions } from './options.ts';
+import { RUNNER_SYNTAX } from './runners.ts';
 import type { TestSourceWriter } from './steps.ts';
 
 /** The names that a generated file may declare or import for itself. Its constants end in a digit. */
@@ -10,7 +11,7 @@ const TAKEN =
 /** The code between the header of a generated file and its tests, which defines `adapter`. */
 export class FilePreamble {
   /** The names to import from `synod/testgen/play`, from `synod/testgen/load`, and from the runner. */
-  readonly fromPlay = ['play'];
+  readonly fromPlay: string[] = [];
   readonly fromLoad: string[] = [];
   readonly fromRunner: string[] = [];
   readonly imports: ImportClause[] = [];
@@ -20,19 +21,32 @@ export class FilePreamble {
   /** A remark on settings that the runner's configuration needs. */
   note: string | undefined;
   readonly #options: FileOptions;
+  readonly #source: TestSourceWriter;
 
   /** With `machineName`, the code defines the machine under that name, instead of `adapter`. */
   constructor(options: FileOptions, source: TestSourceWriter, machineName?: string) {
     this.#options = options;
     this.setup = options.setup;
-    const { adapter, module, role } = options;
+    this.#source = source;
+    if (!machineName) this.fromPlay.push('play');
     if (machineName) this.statements.push(`const ${machineName} = ${this.#machine(source)};`);
-    else if (adapter) this.#customAdapter(adapter);
-    else if (role === undefined) this.#adapt(this.#machine(source));
-    else {
-      this.#import(module, 'specification', 'specification');
-      this.#adapt(`${this.#call('machineOf', `specification, ${stringLiteral(role)}`)}, { hosted: true }`);
-    }
+    else if (options.adapter) this.#customAdapter(options.adapter);
+    else this.#adapt(this.#machine(source) + (options.role === undefined ? '' : ', { hosted: true }'));
+  }
+
+  /** Formats the imports and statements. `names` are the functions of the runner that the tests call. */
+  format(names: readonly string[], types: readonly string[] = []): string {
+    const { module } = RUNNER_SYNTAX[this.#options.runner ?? 'vitest'];
+    const ofRunner = new Set([...names.map((name) => name.replace(/\..*/, '')), ...this.fromRunner]);
+    const imports = [
+      ...[...ofRunner].map((name) => ({ from: module, text: `{ ${name} }` })),
+      ...this.fromLoad.map((name) => ({ from: '@synod/testgen/load', text: `{ ${name} }` })),
+      ...this.imports,
+    ];
+    const setup = this.setup === undefined ? [] : [`import ${stringLiteral(this.setup)};`];
+    return [...setup, formatImports('play', types, this.fromPlay, imports, this.#source), ...this.statements].join(
+      '\n',
+    );
   }
 
   #customAdapter({ module, name }: NonNullable<FileOptions['adapter']>): void {
@@ -62,7 +76,11 @@ export class FilePreamble {
 
   /** Adds the code that loads the machine's module. Returns the expression for the machine. */
   #machine(source: TestSourceWriter): string {
-    const { module, name, recipe, needsDom } = this.#options;
+    const { module, name, recipe, needsDom, role } = this.#options;
+    if (role !== undefined) {
+      this.#import(module, 'specification', 'specification');
+      return this.#call('machineOf', `specification, ${stringLiteral(role)}`);
+    }
     if (needsDom) {
       this.statements.push(`await ${this.#call('installDom', url(module), this.fromLoad)};\n`);
       if (this.setup !== undefined) this.statements.push(`await import(${stringLiteral(this.setup)});\n`);

@@ -37,7 +37,7 @@ const STEP_MS = 5_000;
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** Returns the timeout of a test against a real system, whose adapter may wait in real time. */
-export const timeoutOfTest = ({ steps }: TestCase): number =>
+export const timeoutOfTest = ({ steps }: Pick<TestCase, 'steps'>): number =>
   Math.min(
     MAX_TIMEOUT_MS,
     steps.reduce((sum, step) => sum + STEP_MS + ('wait' in step ? Math.ceil(step.wait) : 0), START_MS),

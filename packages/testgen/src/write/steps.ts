@@ -3,20 +3,8 @@ import type { FileConstants } from '../values/constants.ts';
 import { literal, type SourceLiteral, type TestHelperName, type UnwritableValue } from '../values/literal.ts';
 import type { OmittedTest } from './contents.ts';
 
-/** The fields of a step that are passed to the machine. They need real values, not matchers. */
-const PAYLOAD_FIELDS: ReadonlySet<string> = new Set([
-  'send',
-  'wait',
-  'done',
-  'fail',
-  'relay',
-  'next',
-  'output',
-  'error',
-  'event',
-  'value',
-  'request',
-]);
+/** The fields of a step whose values are passed to the machine. They need real values, not matchers. */
+const PAYLOAD_FIELDS = new Set(['send', 'output', 'error', 'event', 'value', 'request']);
 
 /** Formats values for one file, and collects the required imports and the unwritable values. */
 export class TestSourceWriter {
@@ -58,33 +46,21 @@ export class TestSourceWriter {
   }
 }
 
-/** Formats a step as an object literal, on one line if it fits. */
+/** Formats a step as an object literal. Without `into`, it formats an expectation, which has no payloads. */
 export function stepLiteral(
   step: object,
   source: TestSourceWriter,
   indent: number,
-  into: UnwritableValue[],
-  column = indent,
+  column: number,
+  into?: UnwritableValue[],
 ): string {
   const items = Object.entries(step).map(([key, value]) => {
     const before = indent + 4 + key.length;
-    const text = PAYLOAD_FIELDS.has(key)
-      ? source.handed(value, key, indent + 2, before, into)
-      : source.expected(value, key, indent + 2, before);
+    const text =
+      into && PAYLOAD_FIELDS.has(key)
+        ? source.handed(value, key, indent + 2, before, into)
+        : source.expected(value, key, indent + 2, before);
     return `${key}: ${text}`;
   });
   return layOutItems('{', items, '}', indent, column);
-}
-
-/** Formats an expectation as an object literal. */
-export function expectationLiteral(
-  expectation: object,
-  source: TestSourceWriter,
-  indent: number,
-  before: number,
-): string {
-  const items = Object.entries(expectation).map(
-    ([key, value]) => `${key}: ${source.expected(value, key, indent + 2, indent + 4 + key.length)}`,
-  );
-  return layOutItems('{', items, '}', indent, before);
 }

@@ -2,7 +2,7 @@ import { damagedText, damagedValue, fuzzRuns } from '@synod/test-support/fuzz';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { describeStimulus } from '../../src/play/play.ts';
-import { parsePropertyReplay } from '../../src/random/replay.ts';
+import { parsePropertyReplay } from '../../src/saved/version-1.ts';
 import { encodeReplayValue } from '../../src/values/encode.ts';
 
 const input = [1n, new Map([[1, 2]]), new Set([1]), /a/, new URL('https://example.com'), new Error('no'), new Date(0)];

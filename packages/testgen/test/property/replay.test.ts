@@ -1,13 +1,9 @@
 import { isSynodError } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { explore, type MachineProperty } from '../../src/index.ts';
-import {
-  encodePropertyReplay,
-  parsePropertyReplay,
-  recordPropertyReplay,
-  replayProperty,
-} from '../../src/random/replay.ts';
+import { type AppOptions, checkRun, explore, type MachineProperty } from '../../src/index.ts';
+import { replayProperty } from '../../src/random/replay.ts';
+import { encodePropertyReplay, parsePropertyReplay, recordPropertyReplay } from '../../src/saved/version-1.ts';
 
 const machineTo = (most: number) =>
   createMachine({
@@ -79,5 +75,17 @@ describe('an invalid replay throws a coded error', () => {
     class Money {}
     const file = await recorded();
     expect(() => encodePropertyReplay({ ...file, input: new Money() })).toThrow(/cannot store an instance of Money/);
+  });
+});
+
+describe('the regression test of a random run', () => {
+  const run = { command: 'property', kind: 'always', property: 'below 2', steps: [{ done: 'gone' }] } as const;
+
+  it('refuses a property that no longer exists', () => {
+    expect(() => checkRun(machine, run)).toThrow('there is no property "below 2"');
+  });
+
+  it('does not pass if no step is possible', () => {
+    expect(() => checkRun(machine, run, { properties } as AppOptions)).toThrow('No step of the run is possible');
   });
 });

@@ -1,0 +1,124 @@
+import { SynodError } from '@synod/protocol';
+import { describeError, describeIssues } from '@synod/protocol/internal';
+import { parseJson } from '@synod/trace/internal';
+import * as v from 'valibot';
+import type { AppOptions } from '../app/options.ts';
+import type { MachineViolation } from '../properties/property.ts';
+import { APP_STEP_SCHEMA, type AppStep } from '../steps/app-step.ts';
+import { decodeReplayValue, encodeReplayValue } from '../values/encode.ts';
+
+const SAVED_RUN_VERSION = 2;
+
+const text = v.string();
+const count = v.exactOptional(v.number());
+
+/** Where a run comes from. Modules are named as on the command line. */
+const ORIGIN = v.object({
+  /** In a run of `property`, `wait` fires the timers. The other commands fire each timer in a step of its own. */
+  command: v.picklist(['property', 'check', 'sim']),
+  module: text,
+  role: v.exactOptional(text),
+  properties: v.exactOptional(text),
+  cases: v.exactOptional(text),
+  /** Present if the run was taken on a real system. */
+  adapter: v.exactOptional(text),
+  /** The machine's id. */
+  machine: text,
+  seed: v.pipe(v.number(), v.integer()),
+  /** Whether the run was also taken under XState. */
+  real: v.boolean(),
+});
+
+type Origin = Readonly<v.InferOutput<typeof ORIGIN>> & {
+  readonly settings?: Pick<AppOptions, 'crashes' | 'drops' | 'maxEvents' | 'outside'>;
+};
+
+/** A run of a machine that violates a property. */
+export interface SavedRun extends Origin {
+  readonly format: 'synod-property-replay';
+  readonly version: number;
+  /** The value of `--path` that finds the run again, or empty. */
+  readonly path: string;
+  readonly broken: MachineViolation;
+  readonly input: unknown;
+  /** A step may also have the observations of a `TestStep`. */
+  readonly steps: readonly AppStep[];
+}
+
+type Failure = MachineViolation & Pick<SavedRun, 'steps'> & Partial<Pick<SavedRun, 'input' | 'path'>>;
+
+export const savedRunOf = (
+  origin: Origin,
+  { property, kind, message, place, input, steps, path = '' }: Failure,
+): SavedRun => ({
+  format: 'synod-property-replay',
+  version: SAVED_RUN_VERSION,
+  ...origin,
+  path,
+  broken: { property, kind, message, ...(place !== undefined && { place }) },
+  input,
+  steps,
+});
+
+/** Encodes a run as JSON, with one step per line. @throws SynodError `VALUE_UNWRITABLE`. */
+export function encodeSavedRun({ steps, ...rest }: Omit<SavedRun, 'command'>): string {
+  const head = JSON.stringify(encodeDefined(rest), undefined, 2).slice(0, -2);
+  const lines = steps.map((step) => `\n    ${JSON.stringify(encodeReplayValue(step))}`);
+  return `${head},\n  "steps": [${lines.join()}\n  ]\n}\n`;
+}
+
+const encodeDefined = (fields: object): unknown =>
+  encodeReplayValue(Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)));
+
+const KINDS = 'always step sometimes eventually leadsTo error loop real roundTrip adapter deadlock stopped';
+const STIMULI = ['send', 'wait', 'done', 'fail', 'relay', 'next'];
+const STIMULUS = v.pipe(
+  v.looseObject({ to: v.optional(text) }),
+  v.check(
+    (step) => STIMULI.filter((key) => key in step).length === 1,
+    `a step must have exactly one of ${STIMULI.join(', ')}`,
+  ),
+  APP_STEP_SCHEMA,
+);
+
+const schemaOf = (command: unknown) =>
+  v.strictObject({
+    format: v.literal('synod-property-replay'),
+    version: v.number(),
+    ...ORIGIN.entries,
+    settings: v.optional(
+      v.strictObject({ crashes: count, drops: count, maxEvents: count, outside: v.optional(v.array(text)) }),
+    ),
+    path: text,
+    broken: v.strictObject({
+      property: text,
+      kind: v.picklist(KINDS.split(' ')),
+      message: text,
+      place: v.optional(text),
+    }),
+    input: v.optional(v.unknown()),
+    steps: v.array(command === 'property' ? STIMULUS : APP_STEP_SCHEMA),
+  });
+
+/** Version 1 has no `command`, and keeps the steps of `check` and `sim` in `run`. */
+const fromVersion1 = ({ run, ...file }: Record<string, unknown>) =>
+  run === undefined ? { ...file, command: 'property' } : { ...file, command: 'check', steps: run };
+
+/** Reads a saved run of any release. @throws SynodError `PROPERTY_REPLAY_INVALID`, naming the part; `REPLAY_VERSION`. */
+export function parseSavedRun(json: string): SavedRun {
+  const value = Object(parseJson(json, 'The replay file', 'PROPERTY_REPLAY_INVALID'));
+  if (typeof value.version === 'number' && ![1, SAVED_RUN_VERSION].includes(value.version))
+    throw new SynodError(
+      'REPLAY_VERSION',
+      `The replay file has version ${value.version}, but this release reads versions up to ${SAVED_RUN_VERSION}; record the run again.`,
+    );
+  try {
+    const run = decodeReplayValue(value.version === 1 ? fromVersion1(value) : value) as SavedRun;
+    const { issues } = v.safeParse(schemaOf(run.command), run);
+    if (issues) throw new Error(describeIssues(issues as never));
+    return run;
+  } catch (cause) {
+    const message = `The replay file is invalid: ${describeError(cause)}. Record the run again.`;
+    throw new SynodError('PROPERTY_REPLAY_INVALID', message, { cause });
+  }
+}
