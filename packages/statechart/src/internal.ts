@@ -44,6 +44,7 @@ export {
   enqueueCallbackOf,
   evaluatorsOn,
   fitsDescriptor,
+  functionsIn,
   functionsOf,
   functionsOn,
   invocationsOf,

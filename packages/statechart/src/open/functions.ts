@@ -105,6 +105,10 @@ export const functionsOf = (machine: AnyStateMachine): readonly MachineFunction[
 export const functionsOn = (machine: AnyStateMachine, type: string): readonly MachineFunction[] =>
   new Collector(machine).on(rootOf(machine), type);
 
+/** Returns the functions of one guard and some actions. */
+export const functionsIn = (machine: AnyStateMachine, parts: Pick<Definition, 'guard' | 'actions'>) =>
+  new Collector(machine).candidates([parts]);
+
 class Collector {
   readonly #machine: AnyStateMachine;
   readonly #found: MachineFunction[] = [];
@@ -116,7 +120,7 @@ class Collector {
 
   all(root: Node): readonly MachineFunction[] {
     for (const node of nodesOf(root)) this.#enter(node);
-    for (const node of nodesOf(root)) for (const each of node.transitions.values()) this.#candidates(each);
+    for (const node of nodesOf(root)) for (const each of node.transitions.values()) this.candidates(each);
     return this.#found;
   }
 
@@ -124,7 +128,7 @@ class Collector {
     for (const node of nodesOf(root)) {
       for (const [descriptor, candidates] of node.transitions) {
         if (!fitsDescriptor(type, descriptor)) continue;
-        this.#candidates(candidates);
+        this.candidates(candidates);
         for (const { target } of candidates) for (const each of target ?? []) this.#reach(each);
         for (const inner of nodesOf(node)) this.#actions(inner.exit);
         this.#always(node);
@@ -133,11 +137,12 @@ class Collector {
     return this.#found;
   }
 
-  #candidates(candidates: readonly Definition[]): void {
+  candidates(candidates: readonly Definition[]): readonly MachineFunction[] {
     for (const { guard, actions } of candidates) {
       this.#guard(guard);
       this.#actions(actions);
     }
+    return this.#found;
   }
 
   /** Collects the functions of a target state, its ancestors and its initial descendants. */
@@ -169,7 +174,7 @@ class Collector {
 
   /** `always` transitions run in the same macrostep, so they receive the same event. */
   #always(node: Node): void {
-    this.#candidates(node.always ?? []);
+    this.candidates(node.always ?? []);
     for (const { target } of node.always ?? []) for (const each of target ?? []) this.#reach(each);
   }
 
@@ -203,7 +208,7 @@ class Collector {
   #builtIn(action: Callable, params: unknown): void {
     const own = { action: (action as Callable & { readonly type?: string }).type };
     for (const [name, part] of Object.entries(action)) {
-      if (name === 'resolve' || name === 'execute') continue;
+      if (name === 'resolve' || name === 'retryResolve' || name === 'execute') continue;
       if (callable(part))
         this.#add(name === 'delay' ? 'delay' : name === 'collect' ? 'action' : 'assign', part, params, {
           ...own,

@@ -109,6 +109,8 @@ export interface WholeAppOptions {
   readonly keepsRemoved: boolean;
   /** Receives each evaluation of a decision. It may run the decision's code again: events that are sent meanwhile are discarded. */
   onDecision?(call: DecisionCall): void;
+  /** Receives each event that a machine processes, at least once. Undefined means that an error may have hidden a raised event. */
+  onEvent?(ref: PureActorRef, event: EventObject | undefined): void;
   /** Whether to run the custom action with this implementation and these arguments. */
   runsAction(implementation: (...args: never[]) => unknown, args?: readonly unknown[]): boolean;
 }

@@ -11,6 +11,7 @@ import type {
   PureStepResult,
   SentEvent,
   TakenTransition,
+  WholeAppOptions,
 } from './open-world.ts';
 import type { InternedOutcomes, InternedTransitions } from './outcomes.ts';
 import type { ChartLocation } from './places.ts';
@@ -22,6 +23,8 @@ export interface ErrorLocation {
   guard: ThrownGuardError | undefined;
   place: ChartLocation | undefined;
 }
+
+type StepTraces = ErrorLocation & { readonly wholeApp: WholeAppOptions | undefined };
 
 /** The snapshot after a macrostep, and its error, if any. */
 export interface MacrostepAttempt {
@@ -38,12 +41,12 @@ export class PureStepRecorder {
   #told: PureStepResult['told'][number][] | undefined;
   #sent: SentEvent[] | undefined;
   #born: PureActorRef[] | undefined;
-  readonly #traces: ErrorLocation;
+  readonly #traces: StepTraces;
   /** The path of the actor whose macrostep is running. */
   #path = '';
   #microsteps = 0;
 
-  constructor(traces: ErrorLocation) {
+  constructor(traces: StepTraces) {
     this.#traces = traces;
   }
 
@@ -117,7 +120,9 @@ export class PureStepRecorder {
     this.#microsteps = 0;
     traces.guard = undefined;
     traces.place = undefined;
+    traces.wholeApp?.onEvent?.(ref, event ?? ({ type: 'xstate.init', input: ref.options.input } as EventObject));
     const fail = (error: unknown) => {
+      if (!event || this.#microsteps > 0) traces.wholeApp?.onEvent?.(ref, undefined);
       const machine = (ref.logic as AnyStateMachine).id;
       const { guard, place } = traces;
       return toLocatedError(error, { machine, path, event, state: before?.value, guard, place });

@@ -69,8 +69,10 @@ export class PureActorSystem implements SharedStepState<StepExecution> {
     _relay: (_: PureActorRef, target: PureActorRef, event: EventObject) => this.current.relay(target, event),
     _sendInspectionEvent: (inspection: Inspection) => {
       if (inspection.type === '@xstate.actor') this.current.adopt(inspection.actorRef);
-      else if (inspection.type === '@xstate.microstep')
+      else if (inspection.type === '@xstate.microstep') {
+        this.wholeApp?.onEvent?.(inspection.actorRef, inspection.event);
         this.current.microstep(inspection.actorRef, transitionsOf(inspection));
+      }
     },
   };
 
@@ -157,5 +159,5 @@ export class PureActorSystem implements SharedStepState<StepExecution> {
 
 type Inspection =
   | { readonly type: '@xstate.actor'; readonly actorRef: PureActorRef }
-  | { readonly type: '@xstate.microstep'; readonly actorRef: PureActorRef }
+  | { readonly type: '@xstate.microstep'; readonly actorRef: PureActorRef; readonly event: EventObject }
   | { readonly type: '@xstate.event' | '@xstate.action' | '@xstate.snapshot' };

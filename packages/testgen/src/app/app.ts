@@ -20,6 +20,7 @@ import {
   validateAppOptions,
 } from './options.ts';
 import { OutsideEvents } from './outside.ts';
+import { Relevance } from './relevance.ts';
 import type { AppState } from './state.ts';
 
 export const DEFAULT_VALUES = 3;
@@ -35,6 +36,7 @@ export class App {
   readonly roots: readonly AnyStateMachine[];
   readonly main: AppMember;
   readonly limits: AppState['left'];
+  readonly relevance: Relevance;
   coverage = new AppCoverage();
   /** The gaps that concern only one property, by its name. */
   readonly undecided = new Map<string, string>();
@@ -67,8 +69,10 @@ export class App {
     this.options = options;
     this.properties = validateProperties(options.properties ?? []);
     this.limits = { events: maxEvents, crashes, drops };
-    for (const place of deploy ?? [undefined]) {
-      if (place && 'entity' in place && place.id === undefined) continue;
+    this.roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
+    const places = deploy?.filter((place) => !('entity' in place) || place.id !== undefined) ?? [undefined];
+    this.relevance = new Relevance(places[0]?.machine ?? machine, this.roots, options);
+    for (const place of places) {
       const member = this.#add(place);
       const variantsOf = (input: unknown) =>
         member
@@ -80,7 +84,6 @@ export class App {
       this.inputs.set(member, inputs);
     }
     this.main = [...this.inputs.keys()][0] as AppMember;
-    this.roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
     this.#descriptors = this.roots.flatMap(machineAndDescendants).flatMap(eventDescriptorsOf);
     const unknown = options.outside?.find((type) => !this.handles(type));
     if (unknown !== undefined)
@@ -100,6 +103,13 @@ export class App {
   /** Records an event that the app has sent, because source code does not show computed types. */
   noteSent(to: AppMember, type: string, path: string): void {
     if (to.outside.markInternal(type, path)) this.isStale = true;
+  }
+
+  /** Decides again which parts of the contexts the keys leave out. If that changes, returns true, and all earlier keys are invalid. */
+  updateKeys(): boolean {
+    const hasChanged = this.relevance.update();
+    this.isStale ||= hasChanged;
+    return hasChanged;
   }
 
   /** Discards the results of runs that had an impossible outside event. */
@@ -135,7 +145,7 @@ export class App {
       );
     }
     if (this.options.waits?.length) parts.push(zone.nowMs);
-    for (const [member, world] of worlds) parts.push(member.name, this.#values.ofText(world.key));
+    for (const [member, world] of worlds) parts.push(member.name, this.#values.ofText(this.relevance.keyOf(world)));
     for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
     for (const { from, to, event, create, isAtRisk } of messages)
       parts.push(`m${[from.name, to.name, event, create, isAtRisk].map(id)}`);
@@ -162,6 +172,7 @@ export class App {
       constantsComparedIn(this.properties.flatMap((each) => [each.holds, Object(each).when])),
     );
     member.onDecision = (call) => this.coverage.decisions.add(call);
+    if (member.wholeApp) member.wholeApp.onEvent = (ref, event) => this.relevance.noteEvent(ref, event);
     this.members.set(member.name, member);
     return member;
   }

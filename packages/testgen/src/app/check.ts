@@ -34,8 +34,10 @@ export async function searchApp(app: App): Promise<AppResult> {
   const { options } = app;
   const begun = performance.now();
   const seconds = () => (performance.now() - begun) / 1_000;
+  app.relevance.update();
   for (;;) {
     const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds, seconds) : takeAllRuns(app, seconds));
+    app.updateKeys();
     if (!app.isStale) return summarise(app, outcome);
     app.forgetRuns();
   }
@@ -81,6 +83,7 @@ async function takeAllRuns(app: App, seconds: () => number): Promise<SearchOutco
     search.expand();
     if (search.states >= nextAnalysis) {
       search.findStuck();
+      app.updateKeys();
       nextAnalysis *= 2;
     }
     return true;
@@ -133,7 +136,7 @@ async function settleValues(
   isComplete: boolean,
   seconds: () => number,
 ): Promise<void> {
-  if (app.isStale) return;
+  if (app.isStale || app.updateKeys()) return;
   const { signal, maxSeconds = Infinity } = app.options;
   const mayRestart = ++app.valueRounds <= MAX_VALUE_ROUNDS && seconds() <= maxSeconds && !signal?.aborted;
   await runPaced(tryOtherValues(app, suspects, isComplete, mayRestart));

@@ -56,6 +56,14 @@ function describeUndecided({ worlds }: AppState, property: string, seed: number 
 
 /** Searches on from the end of a run, for at most `most` states. Returns the violation of `property`, with the further steps. */
 export function searchOn(app: App, last: AppTransition, property: string, most: number): Suspect | undefined {
+  app.updateKeys();
+  for (;;) {
+    const found = searchOnce(app, last, property, most);
+    if (!app.updateKeys()) return found;
+  }
+}
+
+function searchOnce(app: App, last: AppTransition, property: string, most: number): Suspect | undefined {
   const { state, isFatal } = last;
   const goal = goalOf(app, state, property);
   const search = new AppSearch(app, [last], goal?.helpful ?? ['app', 'abandoned']);

@@ -66,7 +66,7 @@ export function violatingIgnoredEvents(app: App, state: AppState): readonly AppT
   });
 }
 
-/** Takes a step. The result is not certain if the step was left out, read the clock, or drew a random number. */
+/** Takes a step. The result is not certain if the step was left out, or may depend on the clock or a random number. */
 export function tryWithCertainty(
   app: App,
   state: AppState,
@@ -78,7 +78,11 @@ export function tryWithCertainty(
   const hasDrawn = taken.members.some(
     ({ member, world }) => world && world.open.drawn !== (state.worlds.get(member)?.open.drawn ?? 0),
   );
-  return { taken, isCertain: VirtualEnvironment.clockReads === clockReads && !hasDrawn };
+  const { needsClock, needsRandom } = app.relevance;
+  return {
+    taken,
+    isCertain: !(needsClock && VirtualEnvironment.clockReads > clockReads) && !(needsRandom && hasDrawn),
+  };
 }
 
 /** A breadth-first search of an app's states. */

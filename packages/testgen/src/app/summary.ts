@@ -61,11 +61,11 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
   };
 }
 
-function* gapsOf({ coverage, options, members, used }: App): Generator<string> {
+function* gapsOf({ coverage, options, members, used, relevance }: App): Generator<string> {
   if (coverage.steps === 0) yield 'No step was possible; list the events that come from outside in "outside".';
-  if (coverage.readsClock && !options.waits)
+  if (coverage.readsClock && relevance.needsClock && !options.waits)
     yield 'The app reads the clock, and only the earliest time of each step was tried; give pauses as "waits", or [] if the time decides nothing.';
-  if (coverage.drawsRandom && !options.draws)
+  if (coverage.drawsRandom && relevance.needsRandom && !options.draws)
     yield 'The app draws random numbers, and only one sequence was tried; give the number of sequences as "draws", or 1 if they only make ids.';
   if (coverage.isNondeterministic)
     yield 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.';
@@ -74,7 +74,16 @@ function* gapsOf({ coverage, options, members, used }: App): Generator<string> {
     if (!used.has(name)) yield `No run started a promise "${name}", which has a fake; check its name.`;
 }
 
-function* boundsOf({ options, members, limits, coverage, assumptions, inputs, main }: App): Generator<string> {
+function* boundsOf({
+  options,
+  members,
+  limits,
+  coverage,
+  assumptions,
+  inputs,
+  main,
+  relevance,
+}: App): Generator<string> {
   const { maxEvents, maxValues = DEFAULT_VALUES, maxDepth = DEFAULT_RUN_LENGTH, waits, draws } = options;
   const all = [...members.values()];
   const outside = [...new Set(all.flatMap((member) => member.outside.offered))].sort();
@@ -94,5 +103,7 @@ function* boundsOf({ options, members, limits, coverage, assumptions, inputs, ma
   else if (coverage.hasTimers) yield 'Timers fire on time; "lateMs" lets them be late.';
   if (coverage.skippedActions.size > 0)
     yield `Custom actions that were not run: ${truncateText([...coverage.skippedActions].sort().join(', '), 200)}.`;
+  if (relevance.leftOut.length > 0)
+    yield `Context that decides nothing, and was left out: ${truncateText(relevance.leftOut.join(', '), 300)}.`;
   yield* assumptions;
 }

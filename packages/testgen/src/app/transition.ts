@@ -66,7 +66,10 @@ function finish(
       state.expired = [...state.worlds.keys()].flatMap((member) => expiredTimersOf(state, member));
     state.zone = state.zone.with(deadlinesOf(state, app.options.lateMs));
   }
-  app.coverage.add(members, step !== undefined, VirtualEnvironment.clockReads > draft.clockReads);
+  const readsClock = VirtualEnvironment.clockReads > draft.clockReads;
+  const draws = members.some(({ member, world }) => world?.open.drawn !== (before.worlds.get(member)?.open.drawn ?? 0));
+  app.coverage.add(members, step !== undefined, readsClock);
+  app.relevance.noteStep(members, readsClock, draws);
   return { step, timing, state, members, violations, isFatal };
 }
 

@@ -21,10 +21,14 @@ export const actionTitle = (name: string): string =>
  */
 export function sendingOf(action: Callable, args: readonly unknown[]): 'runs' | 'sends' | 'passes' | 'none' {
   const names = namesUsedBy(action);
-  if (names.has('send') && onlyCallsHarmlessNames(action) && !canReachForeignMethod(action, args, names)) return 'runs';
+  if (mayOnlySend(action) && !canReachForeignMethod(action, args, names)) return 'runs';
   if (!canReachActor(action, args)) return 'none';
   return names.has('send') ? 'sends' : 'passes';
 }
+
+/** Whether `sendingOf` can let an action run, given suitable arguments. */
+export const mayOnlySend = (action: Callable): boolean =>
+  namesUsedBy(action).has('send') && onlyCallsHarmlessNames(action);
 
 const nodesIn = (node: AnyNode | undefined): readonly AnyNode[] =>
   node ? [node, ...astChildren(node).flatMap(nodesIn)] : [];

@@ -27,6 +27,7 @@ interface KeyOptions {
   /** Whether a step can address a stand-in whose id another actor has taken. A generated test cannot. */
   readonly reachesReplaced?: boolean;
   readonly partOf?: ContextProjection;
+  readonly ignoresInputs?: boolean;
 }
 
 const NO_NODES: readonly StateNode[] = [];
@@ -53,9 +54,9 @@ export class StateKeys {
     this.#ids = options.byValue ? this.values : new ValueKeys(this.values, options.constants, hiddenPartsOf);
   }
 
-  /** Returns keys that ignore the rest of each context, and the inputs of actors that are not machines. */
-  restrictedTo(partOf: ContextProjection): StateKeys {
-    return new StateKeys({ ...this.#options, partOf });
+  /** Returns keys that ignore the rest of each context, and by default the inputs of actors that are not machines. */
+  restrictedTo(partOf: ContextProjection, keepsInputs = false): StateKeys {
+    return new StateKeys({ ...this.#options, partOf, ignoresInputs: !keepsInputs });
   }
 
   of(state: ActorTreeState): string {
@@ -96,7 +97,7 @@ export class StateKeys {
     const known = this.#heads.get(ref);
     if (known !== undefined) return known;
     const { systemId, syncSnapshot } = ref.options;
-    const given = this.#options.partOf ? undefined : input;
+    const given = this.#options.ignoresInputs ? undefined : input;
     const logic = kind === 'machine' ? (ref.logic as AnyStateMachine).id : this.#ids.of(given);
     const head = this.values.ofText(`${kind},${src},${logic},${systemId ?? ''},${syncSnapshot === true}`);
     const text = `;${path}:${head}=`;

@@ -130,7 +130,7 @@ describe('outside events', () => {
   it('says where an endless search was cut off, and holds within a stated bound', async () => {
     const counter = createMachine({
       context: { n: 0 },
-      on: { UP: { actions: assign({ n: ({ context }) => context.n + 1 }) } },
+      on: { UP: { guard: ({ context }) => context.n >= 0, actions: assign({ n: ({ context }) => context.n + 1 }) } },
     });
     await expect(checkMachine(counter, { maxStates: 10 })).rejects.toThrow('all runs of up to 9 steps');
     expect((await checkMachine(counter, { maxEvents: 3 })).bounds.join()).toContain('at most 3 events');

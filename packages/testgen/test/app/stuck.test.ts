@@ -42,7 +42,8 @@ describe.each([{ maxEvents: 3 }, { seeds, maxDepth: 8 }, { seeds, maxEvents: 1 }
     ['counts', count('ticks')],
     ['reads the clock', set('ticks', () => Date.now())],
   ])('a stuck machine that %s leaves only that property unknown', async (_, tick) => {
-    const { properties, gaps } = await searchMachine(page(tick), { ...bound, waits: [], properties: [leadsTo] });
+    const guard = ({ context }: { context: { ticks: number } }) => context.ticks >= 0;
+    const { properties, gaps } = await searchMachine(page({ ...tick, guard }), { ...bound, waits: [], properties: [leadsTo] });
     expect(properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([{ name: 'Shown', verdict: 'unknown' }]);
     expect(gaps).toEqual([expect.stringContaining('may be stuck in failed')]);
   });

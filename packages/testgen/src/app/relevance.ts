@@ -1,0 +1,204 @@
+import { isMachine, machineAndDescendants, type PureActorRef, parentOf } from '@synod/statechart/internal';
+import type { AnyStateMachine, EventObject } from 'xstate';
+import { unbound } from '../code/captured.ts';
+import { Created } from '../influence/created.ts';
+import { listOf } from '../influence/effects.ts';
+import { FunctionFlow } from '../influence/function-flow.ts';
+import { addWithOrigins, MachineFlow, type ReceivedEvents, type UsedFunction } from '../influence/machine-flow.ts';
+import { CLOCK, EACH, EVERYTHING, INPUTS, type Place, RANDOM } from '../influence/place.ts';
+import { Projection } from '../influence/projection.ts';
+import { BuiltIn, Site } from '../influence/scope.ts';
+import {
+  Cell,
+  deep,
+  dependingOn,
+  derived,
+  either,
+  FORMS,
+  mayBe,
+  NOTHING,
+  untilStable,
+  type Value,
+  valueOfForm,
+} from '../influence/value.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import type { StateKeys } from '../world/key.ts';
+import type { LazySubjectState } from '../world/world.ts';
+import type { AppOptions, AppSnapshot } from './options.ts';
+import type { MemberStep } from './state.ts';
+
+/** A factory can create a machine for each actor. With more machines than this, nothing is left out. */
+const MAX_MACHINES = 40;
+
+/**
+ * Finds the parts of an app's contexts that can influence a guard, an effect, an error or a property.
+ * The result holds for events with the shapes seen so far. So a search must call `update` at its end, and start again if that returns true.
+ */
+export class Relevance {
+  readonly #options: AppOptions;
+  readonly #main: AnyStateMachine;
+  readonly #flows = new Map<AnyStateMachine, MachineFlow>();
+  /** The machines that have run as a child. */
+  readonly #children = new Set<AnyStateMachine>();
+  readonly #kept = new Set<Place>();
+  /** The events of the current step. */
+  readonly #received = new Set<ReceivedEvents>();
+  #projections = new Map<AnyStateMachine, Projection>();
+  #keyOf = (world: LazySubjectState) => world.key;
+  #analysed = { changes: -1, kept: -1 };
+
+  constructor(main: AnyStateMachine, roots: readonly AnyStateMachine[], options: AppOptions) {
+    this.#main = main;
+    this.#options = options;
+    for (const machine of new Set(roots.flatMap(machineAndDescendants)))
+      this.#flows.set(machine, new MachineFlow(machine));
+    if (Object.keys(options.fakes ?? {}).length > 0) this.#kept.add(INPUTS).add(CLOCK);
+  }
+
+  get needsClock(): boolean {
+    return this.#needs(CLOCK);
+  }
+
+  get needsRandom(): boolean {
+    return this.#needs(RANDOM);
+  }
+
+  /** The paths that are left out. Those of other machines than the first begin with the machine's id. */
+  get leftOut(): readonly string[] {
+    const paths = [...this.#projections].flatMap(([machine, projection]) =>
+      projection
+        .leftOutOf((this.#flows.get(machine) as MachineFlow).shape)
+        .map((path) => (machine === this.#main ? path : `${machine.id}: ${path}`)),
+    );
+    return [...new Set(paths)];
+  }
+
+  keyOf(world: LazySubjectState): string {
+    return this.#keyOf(world);
+  }
+
+  /** Records an event that a machine gets. Undefined stands for any event. */
+  noteEvent(ref: PureActorRef, event: EventObject | undefined): void {
+    const { logic, options } = ref;
+    if (options.syncSnapshot || this.#flows.size > MAX_MACHINES) this.#kept.add(EVERYTHING);
+    if (this.#kept.has(EVERYTHING) || !isMachine(logic)) return;
+    const flow = this.#flows.get(logic) ?? new MachineFlow(logic);
+    this.#flows.set(logic, flow);
+    if (parentOf(ref) && !this.#children.has(logic)) {
+      this.#children.add(logic);
+      Cell.changes++;
+    }
+    this.#received.add(flow.receive(event));
+  }
+
+  noteStep(members: readonly MemberStep[], readsClock: boolean, draws: boolean): void {
+    if (readsClock) for (const { ambient } of this.#received) ambient.add(dependingOn(CLOCK));
+    if (draws) for (const { ambient } of this.#received) ambient.add(dependingOn(RANDOM));
+    this.#received.clear();
+    // Reducers run, but are not analysed.
+    for (const { result } of members)
+      if (result?.born.some((ref) => result.world.actors.get(ref)?.kind === 'transition')) this.#kept.add(EVERYTHING);
+  }
+
+  /** Analyses the app again if it has shown something new. Returns whether the keys have changed. */
+  update(): boolean {
+    const { changes, kept } = this.#analysed;
+    if (changes !== Cell.changes && !this.#kept.has(EVERYTHING)) this.#analyse();
+    this.#analysed = { changes: Cell.changes, kept: this.#kept.size };
+    if (kept === this.#kept.size) return false;
+    const flows = this.#kept.has(EVERYTHING) ? [] : [...this.#flows.values()];
+    this.#projections = new Map(flows.map(({ machine, root }) => [machine, new Projection([root], this.#kept)]));
+    const parts = new Map(
+      [...this.#projections].map(([machine, each]) => [machine, memoizeWeak((context) => each.of(context))]),
+    );
+    const partOf = (machine: AnyStateMachine, context: unknown) => parts.get(machine)?.(Object(context)) ?? context;
+    const restricted = memoizeWeak((keys: StateKeys) => keys.restrictedTo(partOf, this.#needs(INPUTS)));
+    this.#keyOf = flows.length > 0 ? memoizeWeak(({ keys, open }) => restricted(keys).of(open)) : ({ key }) => key;
+    return true;
+  }
+
+  #needs(place: Place): boolean {
+    return this.#analysed.kept < 0 || this.#kept.has(place) || this.#kept.has(EVERYTHING);
+  }
+
+  #analyse(): void {
+    const flows = [...this.#flows.values()];
+    const mutates = ({ use, flow }: UsedFunction) => use !== 'test' && flow.effects.mutatesContext;
+    untilStable(() => {
+      for (const flow of flows) flow.evaluate();
+      if (flows.some(({ functions }) => functions.some(mutates))) for (const flow of flows) flow.forgetObjects();
+    });
+    for (const source of this.#readByProperties().sources) this.#kept.add(source);
+    const needed = flows.flatMap(({ machine, root, shape, functions }) => [
+      dependingOn(root),
+      ...functions.flatMap((each) => [
+        this.#neededOf(each, machine),
+        each.flow.effects.deciding.value,
+        each.flow.effects.risks.value,
+      ]),
+      ...[...shape.fields].map(([name, field]) => ifHoldsActor(field.at(root.at(name)))),
+    ]);
+    addWithOrigins(this.#kept, derived(NOTHING, ...needed), flows);
+  }
+
+  #neededOf({ use, result }: UsedFunction, machine: AnyStateMachine): Value {
+    const { deploy, properties = [] } = this.#options;
+    if (use === 'test') return result;
+    if (use === 'update' || use === 'context') return NOTHING;
+    const isNeeded = {
+      effect: true,
+      input: this.#kept.has(INPUTS),
+      emit: deploy !== undefined,
+      output: this.#children.has(machine) || properties.length > 0,
+      none: false,
+    }[use];
+    return isNeeded ? deep(result) : ifHoldsActor(result);
+  }
+
+  #readByProperties(): Value {
+    const predicates = (this.#options.properties ?? []).flatMap((each) =>
+      'when' in each ? [each.when, each.holds] : [each.holds],
+    );
+    const contexts = either(...[...this.#flows.values()].map(({ context }) => context));
+    const read = new Cell();
+    for (const predicate of predicates) {
+      const flow = new FunctionFlow(unbound(predicate));
+      const view = viewOf((this.#flows.get(this.#main) as MachineFlow).context, contexts);
+      untilStable(() => read.add(flow.call([view, view, FORMS.data])));
+      read.add(derived(flow.effects.risks.value, flow.effects.deciding.value));
+    }
+    return read.value;
+  }
+}
+
+/** Code that is not run leaves a gap if it gets an actor, so such values always count. */
+const ifHoldsActor = (value: Value): Value => (mayBe(deep(value), 'actor') ? deep(value) : NOTHING);
+
+/** Describes the state that a property gets. */
+function viewOf(main: Value, contexts: Value): Value {
+  const { string, data, number } = FORMS;
+  const object = (fields: Readonly<Record<string, Value>>) => valueOfForm(new Created('object', fields));
+  const machines = new Created('object');
+  const input = derived(data, dependingOn(INPUTS));
+  const actor = object({
+    path: string,
+    kind: string,
+    src: string,
+    input,
+    value: data,
+    context: either(contexts, FORMS.undefined),
+  });
+  const common: Record<Exclude<keyof AppSnapshot, 'context'>, Value> = {
+    value: data,
+    status: string,
+    output: data,
+    shared: data,
+    atMs: derived(number, dependingOn(CLOCK)),
+    matches: BuiltIn.named('view.matches'),
+    hasTag: BuiltIn.named('view.matches'),
+    actors: listOf(new Site(), actor),
+    machines: valueOfForm(machines),
+  };
+  machines.assign(EACH, object({ ...common, context: contexts }));
+  return object({ ...common, context: main });
+}

@@ -1,0 +1,49 @@
+import { valueOfConstant } from './constant.ts';
+import { Created } from './created.ts';
+import { Effects } from './effects.ts';
+import { Interpreter } from './interpreter.ts';
+import { BuiltIn, Site } from './scope.ts';
+import { FORMS, type Value, valueOfForm } from './value.ts';
+
+/** The analysis of one function of a machine. It can be repeated when its context or events have gained forms. */
+export class FunctionFlow {
+  readonly effects: Effects;
+  readonly #fn: Value;
+  readonly #params: Value;
+  readonly #hasDynamicParams: boolean;
+  readonly #args = new Created('object');
+  readonly #site = new Site();
+  readonly #interpreter: Interpreter;
+
+  /** `params` is a value or a function, as in `{ type, params }`. */
+  constructor(fn: unknown, params?: unknown) {
+    this.#fn = valueOfConstant(fn);
+    this.#params = params === ANY_PARAMS ? FORMS.code : valueOfConstant(params);
+    this.#hasDynamicParams = typeof params === 'function';
+    this.effects = new Effects(valueOfForm(this.#args));
+    this.#interpreter = new Interpreter(this.effects);
+  }
+
+  /** Calls the function as XState does, with `{ context, event, self, … }`. */
+  resultFor(fields: Readonly<Record<string, Value>>): Value {
+    const tools = ['enqueue', 'check', 'spawn'].map((name) => [name, BuiltIn.named(name)] as const);
+    const all = [...Object.entries({ ...fields, self: FORMS.actor, system: FORMS.actor }), ...tools];
+    for (const [index, [name, value]] of all.entries()) this.#args.define(index, name, value);
+    const { args } = this.effects;
+    return this.call([args, this.#hasDynamicParams ? this.call([args], this.#params) : this.#params]);
+  }
+
+  /** Wraps the result of a function that computes one field. */
+  updateOf(field: string, result: Value): Value {
+    const update = this.#site.create('object');
+    update.define(0, field, result);
+    return valueOfForm(update);
+  }
+
+  call(args: readonly Value[], fn = this.#fn): Value {
+    return this.#interpreter.apply(fn, this.#interpreter.callAt(this.#site, args));
+  }
+}
+
+/** The params of an enqueued action. What they depend on has been recorded where it was enqueued. */
+export const ANY_PARAMS = Symbol('any params');

@@ -1,0 +1,204 @@
+import {
+  contextFactoryOf,
+  fitsDescriptor,
+  functionsIn,
+  invocationsOf,
+  isMachine,
+  type MachineFunction,
+} from '@synod/statechart/internal';
+import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
+import { mayOnlySend } from '../code/actions.ts';
+import { onlyMutatesContext } from '../code/writes.ts';
+import { outlineOf, valueOfConstant } from './constant.ts';
+import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';
+import { EACH, KEYS, Place, WHOLE } from './place.ts';
+import { Shape } from './shape.ts';
+import {
+  Cell,
+  Container,
+  deep,
+  derived,
+  either,
+  entryOf,
+  FORMS,
+  isOnly,
+  keysOf,
+  NOTHING,
+  ownOf,
+  PRIMITIVE,
+  type Value,
+  without,
+} from './value.ts';
+
+/** Where the result of a function goes. `input` is for actors that are not machines, and `output` is that of the whole machine. */
+export type Use = 'test' | 'effect' | 'context' | 'update' | 'input' | 'output' | 'emit' | 'none';
+
+export interface UsedFunction {
+  readonly use: Use;
+  readonly given: Pick<MachineFunction, 'fn' | 'params' | 'field'>;
+  readonly flow: FunctionFlow;
+  /** The descriptors of the events that it can get. */
+  readonly events: Set<string>;
+  result: Value;
+}
+
+/** The events of one type that a machine has received. */
+export interface ReceivedEvents {
+  readonly shape: Shape;
+  readonly outlines: Set<string>;
+  /** The clock and the random numbers, if a step with such an event has read them. */
+  readonly ambient: Cell;
+}
+
+const ANY_EVENT = '*';
+
+const USES: Readonly<Record<string, Use>> = {
+  'xstate.assign': 'update',
+  'xstate.emit': 'emit',
+  'xstate.log': 'none',
+  'xstate.enqueueActions': 'none',
+};
+
+/** How values flow through the context of one machine. */
+export class MachineFlow {
+  readonly machine: AnyStateMachine;
+  readonly root = new Place();
+  readonly shape = new Shape();
+  readonly functions: UsedFunction[] = [];
+  readonly #received = new Map<string, ReceivedEvents>();
+
+  constructor(machine: AnyStateMachine) {
+    this.machine = machine;
+    const factory = contextFactoryOf(machine);
+    this.#grow(factory ? NOTHING : valueOfConstant(machine.config.context), []);
+    this.#add('context', { fn: factory }, 'xstate.init');
+    this.#addState(machine.root);
+  }
+
+  get context(): Value {
+    return this.shape.at(this.root);
+  }
+
+  /** Records an event. Undefined stands for any event. */
+  receive(event: EventObject | undefined): ReceivedEvents {
+    const create = () => ({ shape: new Shape(), outlines: new Set<string>(), ambient: new Cell() });
+    const known = entryOf(this.#received, event?.type ?? ANY_EVENT, create);
+    const outline = outlineOf(event);
+    if (!known.outlines.has(outline)) known.shape.add(event ? valueOfConstant(event) : FORMS.code);
+    known.outlines.add(outline);
+    return known;
+  }
+
+  /** Evaluates each function once, and adds what it assigns to the shape of the context. */
+  evaluate(): void {
+    for (const each of this.functions) {
+      const { use, flow, events, given } = each;
+      const fits = (type: string) =>
+        type === ANY_EVENT
+          ? use !== 'context'
+          : events.has(ANY_EVENT) || [...events].some((one) => fitsDescriptor(type, one));
+      const received = [...this.#received].flatMap(([type, known]) => (fits(type) ? known : []));
+      const event = either(...received.map(({ shape }) => shape.at()));
+      flow.effects.ambient = either(...received.map(({ ambient }) => ambient.value));
+      const input = use === 'context' ? flow.effects.read(event, 'input') : FORMS.undefined;
+      const result = flow.resultFor({ context: use === 'context' ? FORMS.undefined : this.context, event, input });
+      each.result = given.field === undefined ? result : flow.updateOf(given.field, result);
+      if (use === 'update' || use === 'context') this.#grow(each.result, use === 'update' ? ['absent'] : []);
+      this.#grow(flow.effects.updates.value, ['absent']);
+      for (const descriptor of events) this.#addEnqueued(flow.effects.uses, descriptor);
+    }
+  }
+
+  /** Makes each object in the context opaque. A change in place can reach it through any other reference. */
+  forgetObjects(): void {
+    for (const field of this.shape.fields.values()) if (!isOnly(field.at(), ...PRIMITIVE)) field.add(FORMS.code);
+  }
+
+  /** Returns what the values that are assigned to a place depend on. */
+  assignedTo(place: Place): Value {
+    // `...context` in an assignment changes nothing. In an enqueued one, it can undo an earlier change.
+    const unchanged = [...this.context.forms].filter((form) => form instanceof Container);
+    const updates = this.functions.flatMap(({ use, result, flow }) => [
+      use === 'update' || use === 'context' ? partOfUpdate(result, place, unchanged) : NOTHING,
+      partOfUpdate(flow.effects.updates.value, place, []),
+    ]);
+    return derived(NOTHING, ...updates);
+  }
+
+  #grow(update: Value, ignored: readonly 'absent'[]): void {
+    const names = [...update.forms].flatMap((form) => (form instanceof Container ? form.names() : []));
+    this.shape.addFields(names, (name) => without(ownOf(update, name), ...ignored));
+  }
+
+  #addState(node: AnyStateNode): void {
+    const initial = node.type === 'compound' ? node.initial.actions : [];
+    this.#addParts({ actions: [...node.entry, ...node.exit, ...initial] }, ANY_EVENT);
+    for (const transition of node.always ?? []) this.#addParts(transition, ANY_EVENT);
+    for (const [descriptor, transitions] of node.transitions)
+      for (const transition of transitions) this.#addParts(transition, descriptor);
+    for (const { id, input } of node.invoke) {
+      const isForMachine = invocationsOf(this.machine).some((each) => each.id === id && isMachine(each.logic));
+      this.#add(isForMachine ? 'effect' : 'input', { fn: input }, ANY_EVENT);
+    }
+    this.#add(node.parent ? 'effect' : 'output', { fn: node.config.output }, ANY_EVENT);
+    for (const child of Object.values(node.states)) this.#addState(child);
+  }
+
+  #addEnqueued({ actions, guards, delays }: FunctionFlow['effects']['uses'], descriptor: string): void {
+    const withParams = (each: unknown) => (typeof each === 'string' ? { type: each, params: ANY_PARAMS } : each);
+    this.#addParts({ actions: [...actions].map(withParams) }, descriptor);
+    for (const guard of guards) this.#addParts({ actions: [], guard: withParams(guard) }, descriptor);
+    for (const fn of delays ? Object.values(this.machine.implementations.delays) : [])
+      this.#add('effect', { fn, params: ANY_PARAMS }, descriptor);
+  }
+
+  #addParts(parts: Parameters<typeof functionsIn>[1], descriptor: string): void {
+    for (const part of [parts.guard, ...parts.actions]) this.#add('none', { fn: Object(part).params }, descriptor);
+    for (const each of functionsIn(this.machine, parts)) {
+      const { role, action, fn } = each;
+      if (role !== 'action' || action)
+        this.#add(role === 'guard' ? 'test' : (USES[action ?? ''] ?? 'effect'), each, descriptor);
+      else if (onlyMutatesContext(fn) || mayOnlySend(fn)) this.#add('none', each, descriptor);
+    }
+  }
+
+  #add(use: Use, part: Omit<UsedFunction['given'], 'fn'> & { readonly fn: unknown }, descriptor: string): void {
+    const { fn, params, field } = part;
+    if (typeof fn !== 'function') return;
+    const known = this.functions.find(
+      ({ given, ...each }) => each.use === use && given.fn === fn && given.params === params && given.field === field,
+    );
+    if (known?.events.has(descriptor)) return;
+    Cell.changes++;
+    if (known) known.events.add(descriptor);
+    else
+      this.functions.push({
+        use,
+        given: part as MachineFunction,
+        flow: new FunctionFlow(fn, params),
+        events: new Set([descriptor]),
+        result: NOTHING,
+      });
+  }
+}
+
+/** Returns the value that an update of a context puts at a place. */
+export function partOfUpdate(update: Value, { path: [field, ...rest] }: Place, unchanged: readonly Container[]): Value {
+  if (typeof field !== 'string') return field ? deep(update) : NOTHING;
+  const assigned = ownOf(update, field, unchanged);
+  if (isOnly(assigned, 'absent')) return NOTHING;
+  return rest.reduce((value, key) => {
+    if (key === WHOLE) return deep(value);
+    return key === KEYS ? keysOf(value) : derived(ownOf(value, key), key === EACH ? keysOf(value) : NOTHING);
+  }, assigned);
+}
+
+/** Adds sources to a set of places, with all places from which values flow into the set. */
+export function addWithOrigins(places: Set<Place>, { sources }: Value, flows: readonly MachineFlow[]): void {
+  for (const source of sources) places.add(source);
+  for (const place of places) {
+    if (place.parent) places.add(place.parent);
+    for (const origin of flows.find(({ root }) => root === place.root)?.assignedTo(place).sources ?? [])
+      places.add(origin);
+  }
+}

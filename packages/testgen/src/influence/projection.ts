@@ -1,0 +1,55 @@
+import { isPlainObject } from '@synod/protocol/internal';
+import { EACH, KEYS, type Place, type PlaceKey, WHOLE } from './place.ts';
+import { OTHER_NAME, type Shape } from './shape.ts';
+import { entryOf } from './value.ts';
+
+/** Selects the kept parts of the values at one position of a context. */
+export class Projection {
+  /** Several places can describe one position, such as `users.ann` and each field of `users`. */
+  readonly #places: readonly Place[];
+  readonly #kept: ReadonlySet<Place>;
+  readonly #children = new Map<PlaceKey, Projection | undefined>();
+
+  constructor(places: readonly Place[], kept: ReadonlySet<Place>) {
+    this.#places = places;
+    this.#kept = kept;
+  }
+
+  of(value: unknown): unknown {
+    if (typeof value !== 'object' || value === null || this.#at(WHOLE)) return value;
+    const hasKeys = this.#at(KEYS) ?? this.#at(EACH);
+    if (Array.isArray(value)) return hasKeys ? value.map((item) => this.#at(EACH)?.of(item)) : [];
+    if (!isPlainObject(value)) return value;
+    const names = Object.getOwnPropertyNames(value);
+    const kept = hasKeys ? names : names.filter((name) => this.#at(name)).sort();
+    return Object.fromEntries(kept.map((name) => [name, this.#at(name)?.of(value[name])]));
+  }
+
+  /** Lists the outermost parts of a shape that are left out, such as `log` or `items[].id`. */
+  leftOutOf({ fields, items }: Shape, path = ''): readonly string[] {
+    if (this.#at(WHOLE)) return [];
+    const within = (key: PlaceKey, shape: Shape, name: string) => this.#at(key)?.leftOutOf(shape, name) ?? [name];
+    const named = [...fields].flatMap(([name, shape]) =>
+      name === OTHER_NAME
+        ? shape.fields.size > 0
+          ? within(EACH, shape, `${path}[]`)
+          : []
+        : within(name, shape, path ? `${path}.${name}` : name),
+    );
+    const all = [...named, ...(items ? within(EACH, items, `${path}[]`) : [])];
+    const hasKeptPart = this.#places.some(({ children }) =>
+      [...children.values()].some((each) => this.#kept.has(each)),
+    );
+    return path && !hasKeptPart && all.length > 1 ? [`${path}.*`] : all;
+  }
+
+  #at(key: PlaceKey): Projection | undefined {
+    return entryOf(this.#children, key, () => {
+      const keys: readonly PlaceKey[] = typeof key === 'string' ? [key, EACH] : [key];
+      const places = this.#places
+        .flatMap(({ children }) => keys.flatMap((each) => children.get(each) ?? []))
+        .filter((place) => this.#kept.has(place));
+      return places.length > 0 ? new Projection(places, this.#kept) : undefined;
+    });
+  }
+}

@@ -1,0 +1,145 @@
+import { EACH, type Key, type Place, type Sources } from './place.ts';
+
+/**
+ * - `absent` is a missing field.
+ * - `object` is a plain object, and `date` a valid date.
+ * - `data` is any value that has only JavaScript's own methods.
+ * - `code` is any value at all. Using it may run code that the analysis does not see.
+ */
+export type Kind = keyof typeof FORMS | 'object' | 'array' | 'function';
+
+/** One form that a value can have. */
+export interface Form {
+  readonly kind: Kind;
+  /** The content of a constant string. */
+  readonly text?: string;
+}
+
+/** What an expression can evaluate to in any run, and what the result depends on. The parts of an object have their own sources. */
+export interface Value {
+  readonly forms: ReadonlySet<Form>;
+  readonly sources: Sources;
+}
+
+/** A form that refers to other values. */
+export abstract class Container implements Form {
+  abstract readonly kind: Kind;
+
+  /** Returns an own field. The objects in `skipped` count as empty where they are spread. */
+  abstract own(key: Key, skipped?: readonly Container[]): Value;
+
+  /** The names of the fields that may differ from the others. */
+  names(): readonly string[] {
+    return [];
+  }
+
+  /** What the length or the list of keys depends on. */
+  keys(): Value {
+    return NOTHING;
+  }
+
+  /** What the identity depends on, for an object of a context. */
+  whole(): Value | undefined {
+    return undefined;
+  }
+}
+
+const NONE: ReadonlySet<never> = new Set();
+export const NOTHING: Value = { forms: NONE, sources: NONE };
+
+export const valueOfForm = (form: Form): Value => ({ forms: new Set([form]), sources: NONE });
+export const dependingOn = (...places: readonly Place[]): Value => ({ forms: NONE, sources: new Set(places) });
+
+const KINDS = ['absent', 'undefined', 'null', 'boolean', 'number', 'string', 'date', 'actor', 'data', 'code'] as const;
+
+/** The values that have one kind, and no sources. */
+export const FORMS: Readonly<Record<(typeof KINDS)[number], Value>> = Object(
+  Object.fromEntries(KINDS.map((kind) => [kind, valueOfForm({ kind })])),
+);
+
+function union<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): ReadonlySet<T> {
+  if (a.size === 0) return b;
+  for (const item of b) if (!a.has(item)) return new Set([...a, ...b]);
+  return a;
+}
+
+export const either = (...values: readonly Value[]): Value =>
+  values.reduce((a, b) => ({ forms: union(a.forms, b.forms), sources: union(a.sources, b.sources) }), NOTHING);
+
+/** Returns `value` with the sources of `others` added. */
+export const derived = (value: Value, ...others: readonly Value[]): Value => ({
+  forms: value.forms,
+  sources: others.reduce((all, { sources }) => union(all, sources), value.sources),
+});
+
+/** Computes a result for each form of a value. */
+export const mapForms = (value: Value, resultOf: (form: Form) => Value): Value =>
+  derived(either(...[...value.forms].map(resultOf)), value);
+
+export const mayBe = ({ forms }: Value, ...kinds: readonly Kind[]): boolean =>
+  [...forms].some(({ kind }) => kinds.includes(kind));
+
+export const without = ({ forms, sources }: Value, ...kinds: readonly Kind[]): Value => ({
+  forms: new Set([...forms].filter(({ kind }) => !kinds.includes(kind))),
+  sources,
+});
+
+export const isOnly = (value: Value, ...kinds: readonly Kind[]): boolean => without(value, ...kinds).forms.size === 0;
+
+export const NULLISH = ['undefined', 'null'] as const;
+export const PRIMITIVE = [...NULLISH, 'absent', 'boolean', 'number', 'string'] as const;
+export const OPAQUE = ['data', 'code', 'actor'] as const;
+
+/** Returns an own field of each form of a value. */
+export const ownOf = (value: Value, key: Key, skipped: readonly Container[] = []): Value =>
+  mapForms(value, (form) => {
+    if (form instanceof Container) return skipped.includes(form) ? FORMS.absent : form.own(key, skipped);
+    const { kind } = form;
+    const hasField = kind === 'string' ? key === EACH || /^[\d\0]/.test(key) : OPAQUE.includes(kind as 'data');
+    return hasField ? either(FORMS[kind as 'data'], FORMS.absent) : FORMS.absent;
+  });
+
+export const keysOf = (value: Value): Value =>
+  mapForms(value, (form) => (form instanceof Container ? form.keys() : NOTHING));
+
+export const itemsOf = (value: Value): Value => derived(without(ownOf(value, EACH), 'absent'), keysOf(value));
+
+/** Returns the forms and sources of some values and of all their parts. */
+export function deep(...values: readonly Value[]): Value {
+  const all = either(...values);
+  const [forms, sources] = [new Set(all.forms), new Set(all.sources)];
+  for (const form of forms) {
+    if (!(form instanceof Container)) continue;
+    const parts = either(form.own(EACH), form.keys(), form.whole() ?? NOTHING);
+    for (const part of parts.forms) forms.add(part);
+    for (const source of parts.sources) sources.add(source);
+  }
+  return { forms, sources };
+}
+
+/** A variable or a field. It has every value that was ever put into it. */
+export class Cell {
+  /** Counts the changes of all cells and shapes. An analysis repeats until there is none. */
+  static changes = 0;
+  value = NOTHING;
+
+  add(value: Value): void {
+    const { forms, sources } = this.value;
+    this.value = either(this.value, value);
+    if (this.value.forms.size > forms.size || this.value.sources.size > sources.size) Cell.changes++;
+  }
+}
+
+/** Repeats `work` until it changes no cell or shape. */
+export function untilStable(work: () => void): void {
+  for (let before = -1; before !== Cell.changes; ) {
+    before = Cell.changes;
+    work();
+  }
+}
+
+/** Returns the entry of a map, after adding it if it is missing. */
+export function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
+  if (!map.has(key)) map.set(key, create());
+  return map.get(key) as V;
+}
