@@ -70,7 +70,8 @@ function searchOnce(app: App, last: AppTransition, property: string, most: numbe
   while (search.depth !== undefined && search.states < most) search.expand();
   search.findStuck();
   const found = [...search.suspects.values()].find(({ violation }) => violation.property === property);
-  if (found || !goal || isFatal || state.left.events === Infinity) return found;
+  if (!goal || isFatal || (found ? !found.isStuck : state.left.events === Infinity)) return found;
+  // A run that is already stuck needs no further steps.
   const isStuck = findWayOut(app, state, goal, most) === 'stuck';
-  return isStuck ? { violation: goal.violation, input: state.input, steps: [], isStuck } : undefined;
+  return isStuck ? { violation: goal.violation, input: state.input, steps: [], isStuck } : found;
 }

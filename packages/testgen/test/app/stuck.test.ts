@@ -30,7 +30,9 @@ describe.each([{ maxEvents: 3 }, { seeds, maxDepth: 8 }, { seeds, maxEvents: 1 }
     const options = { ...bound, properties: [property] };
     const { failures } = await searchMachine(page(FLAG), options);
     expect(failures[0]?.steps[0]).toMatchObject({ fail: 'load' });
-    expect(() => checkRun(page(FLAG), failures[0] as AppRun, options)).toThrow('"Shown" is violated');
+    expect(() => checkRun(page(FLAG), failures[0] as AppRun, options)).toThrow(
+      `"Shown" is violated after ${failures[0]?.steps.length} step`,
+    );
   });
 
   it('a missed withinSteps is no way out', async () => {
@@ -43,7 +45,11 @@ describe.each([{ maxEvents: 3 }, { seeds, maxDepth: 8 }, { seeds, maxEvents: 1 }
     ['reads the clock', set('ticks', () => Date.now())],
   ])('a stuck machine that %s leaves only that property unknown', async (_, tick) => {
     const guard = ({ context }: { context: { ticks: number } }) => context.ticks >= 0;
-    const { properties, gaps } = await searchMachine(page({ ...tick, guard }), { ...bound, waits: [], properties: [leadsTo] });
+    const { properties, gaps } = await searchMachine(page({ ...tick, guard }), {
+      ...bound,
+      waits: [],
+      properties: [leadsTo],
+    });
     expect(properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([{ name: 'Shown', verdict: 'unknown' }]);
     expect(gaps).toEqual([expect.stringContaining('may be stuck in failed')]);
   });
