@@ -217,10 +217,10 @@ export const specification = defineSpecification({
           ...{ type: 'Response', from: 'ntp@s1', stratum: 0, refid, rootDelay: 0, rootDispersion: 0 },
           ...{ origin: 0, receive: 0, transmit: 0 },
         })),
-        // A small offset and two different spikes.
-        ...[10, 200, 300].map((offset) => ({
+        // Small offsets and spikes, before and after the stepout interval.
+        ...[10, 200, 300, 20, 400].map((offset, index) => ({
           type: 'update',
-          at: 1_000 + offset,
+          at: (index < 3 ? 1_000 : 1_000_000) + offset,
           offset,
           stratum: 2,
           refid: 's1',
