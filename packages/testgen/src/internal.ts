@@ -39,7 +39,7 @@ export {
 export { defaultAdapterRuns } from './random/system-runs.ts';
 export { encodeSavedRun, parseSavedRun, type SavedRun, savedRunOf } from './saved/file.ts';
 export { writeRegressionTest, writeSystemTest } from './saved/write.ts';
-export { DEFAULT_BOUNDS } from './search/bounds.ts';
+export { DEFAULT_BOUNDS, DEFAULT_SEARCH_WORK } from './search/bounds.ts';
 export type { UncoveredTarget } from './search/reasons.ts';
 export type { AnyAdapter } from './steps/implementation.ts';
 export { stimulusOfStep } from './steps/step.ts';

@@ -102,7 +102,7 @@ export function addGenerateCommand(program: Command): void {
     .option('--max-depth <steps>', 'maximum length of a test in steps; default: 100', wholeNumber(1, LARGEST))
     .option(
       '--max-seconds <seconds>',
-      'stop the search after this time; default: 60, but none with --check, --max-worlds or --patience',
+      'stop the search after this time, instead of after a fixed amount of work',
       wholeNumber(1, LARGEST),
     )
     .addOption(valuesOption)

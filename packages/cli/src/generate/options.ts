@@ -21,9 +21,3 @@ export interface GenerateCommandOptions {
   readonly sendToChildren: boolean;
   readonly json?: boolean;
 }
-
-const DEFAULT_MAX_SECONDS = 60;
-
-/** The time limit of the search. There is no default with flags that ask for the same file on every computer. */
-export const timeLimitOf = ({ maxSeconds, check, maxWorlds, patience }: GenerateCommandOptions): number | undefined =>
-  maxSeconds ?? (check || maxWorlds || patience ? undefined : DEFAULT_MAX_SECONDS);

@@ -4,7 +4,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { GeneratedSuite } from '@synod/testgen';
 import { DEFAULT_BOUNDS, type FailingTest, type UncoveredTarget, type WrittenFile } from '@synod/testgen/internal';
-import { type GenerateCommandOptions, timeLimitOf } from './options.ts';
+import type { GenerateCommandOptions } from './options.ts';
 
 /** Maximum number of uncovered targets in a summary. The generated file and --json list all of them. */
 const MOST_SHOWN = 15;
@@ -92,8 +92,7 @@ const isWhole = (fraction: string): boolean => {
 
 /** Says why the search ended, and which option extends it. */
 const ended = ({ ended, worlds: reached }: GeneratedSuite, options: GenerateCommandOptions): string => {
-  const { maxWorlds, maxDepth, patience } = options;
-  const seconds = timeLimitOf(options) ?? 0;
+  const { maxWorlds, maxDepth, patience, maxSeconds: seconds = 0 } = options;
   const worlds = maxWorlds ?? DEFAULT_BOUNDS.worlds;
   const depth = maxDepth ?? DEFAULT_BOUNDS.depth;
   const idle = patience ?? DEFAULT_BOUNDS.patience;
@@ -104,8 +103,9 @@ const ended = ({ ended, worlds: reached }: GeneratedSuite, options: GenerateComm
     worlds: `; stopped at ${formatCount(worlds)} worlds: --max-worlds ${10 * worlds} explores more`,
     depth: `; stopped at ${formatCount(depth)} steps from the start: --max-depth ${10 * depth} goes further`,
     patience: `; stopped after ${formatCount(idle)} worlds without new coverage: --patience ${10 * idle} searches longer`,
+    work: `; stopped at the limit on work: --max-worlds ${Math.max(worlds, 2 * reached)} explores more`,
     time: `; stopped after ${seconds} s: --max-seconds ${10 * seconds} searches longer, and --max-worlds ${reached} instead gives the same file in every run`,
-    slow: '; some steps of the machine took too long and were skipped: give smaller values with --cases, or raise --max-seconds',
+    slow: '; some steps of the machine took too long and were skipped: give smaller values with --cases, or allow more time with --max-seconds',
     aborted: '; stopped by Ctrl-C',
   }[ended];
 };

@@ -10,8 +10,14 @@ import { EXIT, formatCount, type Output, shellQuote } from '@synod/terminal/outp
 import { createStatusLine } from '@synod/terminal/progress';
 import { writeOut } from '@synod/terminal/stdout';
 import { type FileOptions, failingTests, type GeneratedSuite, generateTestsAsync, writeTests } from '@synod/testgen';
-import { bundlerFeatures, DEFAULT_BOUNDS, type MachineImport, type WrittenFile } from '@synod/testgen/internal';
-import { type GenerateCommandOptions, timeLimitOf } from './options.ts';
+import {
+  bundlerFeatures,
+  DEFAULT_BOUNDS,
+  DEFAULT_SEARCH_WORK,
+  type MachineImport,
+  type WrittenFile,
+} from '@synod/testgen/internal';
+import type { GenerateCommandOptions } from './options.ts';
 import { formatGenerateReport, generateReportToJson } from './report.ts';
 import { loadMachineSource, type MachineSource } from './source.ts';
 
@@ -111,12 +117,13 @@ async function loadAndGenerate(
 const generate = (source: MachineSource, options: GenerateCommandOptions, output: Output): Promise<GeneratedSuite> =>
   interruptible((signal) => {
     const status = createStatusLine(output);
-    const seconds = timeLimitOf(options);
+    const { maxSeconds: seconds, maxWorlds, patience } = options;
     return generateTestsAsync(source.subject, {
       coverage: options.coverage,
       seed: options.seed,
       bounds: {
         ...(seconds !== undefined && { seconds }),
+        ...(!(seconds || maxWorlds || patience) && { work: DEFAULT_SEARCH_WORK }),
         ...(options.maxWorlds !== undefined && { worlds: options.maxWorlds }),
         ...(options.maxDepth !== undefined && { depth: options.maxDepth }),
         // Messages have more variants than the events of most machines.

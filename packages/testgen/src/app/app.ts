@@ -10,7 +10,9 @@ import { ValueInterner } from '../values/interner.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ValueKeys } from '../values/value-keys.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
+import type { Budget } from '../world/work.ts';
 import { AppCoverage } from './coverage.ts';
+import { budgetOf } from './limits.ts';
 import { AppMember, activeActorsOf } from './member.ts';
 import {
   type AppOptions,
@@ -34,6 +36,7 @@ export class App {
   readonly inputs = new Map<AppMember, readonly unknown[]>();
   /** The checked machine, or those of `deploy`. */
   readonly roots: readonly AnyStateMachine[];
+  readonly budget: Budget;
   readonly main: AppMember;
   readonly limits: AppState['left'];
   readonly relevance: Relevance;
@@ -68,6 +71,7 @@ export class App {
     this.#machine = machine;
     this.options = options;
     this.properties = validateProperties(options.properties ?? []);
+    this.budget = budgetOf(options);
     this.limits = { events: maxEvents, crashes, drops };
     this.roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
     const places = deploy?.filter((place) => !('entity' in place) || place.id !== undefined) ?? [undefined];

@@ -3,6 +3,7 @@ import type { AnyStateMachine, ContextFrom } from 'xstate';
 import { runPaced } from '../explore/pace.ts';
 import { App } from './app.ts';
 import { counted, describeAppCoverage, describeAppFailure } from './describe.ts';
+import { AFTER_VIOLATION, DEFAULT_MAX_STATES } from './limits.ts';
 import { Lookahead } from './lookahead.ts';
 import type { AppOptions } from './options.ts';
 import { withDecidingStep } from './passing.ts';
@@ -12,9 +13,6 @@ import { AppSearch, type Suspect } from './search.ts';
 import { type SearchOutcome, summarise } from './summary.ts';
 import { startApp } from './transition.ts';
 import { tryOtherValues } from './untried.ts';
-
-/** Once there is a violation, the search for others ends at this many states, or after this time. */
-const AFTER_VIOLATION = { states: 10_000, seconds: 3 };
 
 /**
  * Searches all orders of a machine's outside events, promises, callbacks and timers, and returns what it found.
@@ -32,11 +30,9 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
 /** Returns the verdicts of `searchMachine`, without the costly search for each failure's deciding step. */
 export async function searchApp(app: App): Promise<AppResult> {
   const { options } = app;
-  const begun = performance.now();
-  const seconds = () => (performance.now() - begun) / 1_000;
   app.relevance.update();
   for (;;) {
-    const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds, seconds) : takeAllRuns(app, seconds));
+    const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds) : takeAllRuns(app));
     app.updateKeys();
     if (!app.isStale) return summarise(app, outcome);
     app.forgetRuns();
@@ -63,14 +59,17 @@ export async function checkMachine<TMachine extends AnyStateMachine, TShared>(
 async function repeat(app: App, outcome: SearchOutcome, work: () => boolean): Promise<void> {
   const { signal, first, onProgress } = app.options;
   function* units() {
-    while (!app.isStale && !signal?.aborted && !(first && outcome.suspects.size > 0) && work()) yield outcome.states;
+    while (!app.isStale && !signal?.aborted && !(first && outcome.suspects.size > 0) && app.budget.charge(work))
+      yield outcome.states;
   }
   await runPaced(units(), onProgress);
 }
 
-async function takeAllRuns(app: App, seconds: () => number): Promise<SearchOutcome> {
-  const { maxStates = 100_000, maxSeconds = 30, maxDepth = Infinity } = app.options;
-  const { states, seconds: time } = AFTER_VIOLATION;
+const limitOf = ({ budget }: App) => (budget.exceeded === 'time' ? 'maxSeconds' : 'maxStates');
+
+async function takeAllRuns(app: App): Promise<SearchOutcome> {
+  const { maxStates = DEFAULT_MAX_STATES, maxDepth = Infinity } = app.options;
+  const { states, work } = AFTER_VIOLATION;
   const hasOwnLimit = app.options.maxStates !== undefined || app.options.maxSeconds !== undefined;
   const search = new AppSearch(
     app,
@@ -78,8 +77,8 @@ async function takeAllRuns(app: App, seconds: () => number): Promise<SearchOutco
   );
   let nextAnalysis = 1_000;
   await repeat(app, search, () => {
-    if ((search.depth ?? Infinity) >= maxDepth || search.states >= maxStates || seconds() > maxSeconds) return false;
-    if (search.suspects.size > 0 && !hasOwnLimit && (search.states >= states || seconds() > time)) return false;
+    if ((search.depth ?? Infinity) >= maxDepth || search.states >= maxStates || app.budget.exceeded) return false;
+    if (search.suspects.size > 0 && !hasOwnLimit && (search.states >= states || app.budget.spent > work)) return false;
     search.expand();
     if (search.states >= nextAnalysis) {
       search.findStuck();
@@ -90,54 +89,42 @@ async function takeAllRuns(app: App, seconds: () => number): Promise<SearchOutco
   });
   search.findStuck();
   const advice =
-    search.suspects.size > 0
-      ? ''
-      : ' Bound the runs with maxEvents, raise maxStates and maxSeconds, or take random runs.';
+    search.suspects.size > 0 ? '' : ` Bound the runs with maxEvents, raise ${limitOf(app)}, or take random runs.`;
   if (search.depth !== undefined)
     app.gaps.add(`The search was cut off. It covered all runs of up to ${counted(search.depth, 'step')}.${advice}`);
-  else await settleDoubts(app, search, () => seconds() > maxSeconds);
-  await settleValues(app, search.suspects, search.depth === undefined, seconds);
+  else await settleDoubts(app, search);
+  await settleValues(app, search.suspects, search.depth === undefined);
   return search;
 }
 
-async function settleDoubts(app: App, search: AppSearch, isLate: () => boolean): Promise<void> {
+async function settleDoubts(app: App, search: AppSearch): Promise<void> {
   const lookahead = new Lookahead(app, search.suspects);
   const doubts = search.settleDoubts((state, goal, steps) => lookahead.decide(state, goal, steps));
   let { done } = doubts.next();
   await repeat(app, search, () => {
     ({ done } = doubts.next());
-    return !done && !isLate();
+    return !done && !app.budget.exceeded;
   });
-  if (!done) app.gaps.add('The search for stuck states was cut off. Lower maxEvents, or raise maxSeconds.');
+  if (!done) app.gaps.add(`The search for stuck states was cut off. Lower maxEvents, or raise ${limitOf(app)}.`);
 }
 
-async function takeRandomRuns(
-  app: App,
-  { from, to }: NonNullable<AppOptions['seeds']>,
-  seconds: () => number,
-): Promise<SearchOutcome> {
+async function takeRandomRuns(app: App, { from, to }: NonNullable<AppOptions['seeds']>): Promise<SearchOutcome> {
   const random = new RandomAppRuns(app);
   await repeat(app, random, () => {
-    if (from + random.runs > to || seconds() > (app.options.maxSeconds ?? Infinity)) return false;
+    if (from + random.runs > to || app.budget.exceeded) return false;
     random.take(from + random.runs);
     return true;
   });
   if (from + random.runs <= to) app.gaps.add(`The runs were cut off before seed ${from + random.runs}.`);
-  await settleValues(app, random.suspects, false, seconds);
+  await settleValues(app, random.suspects, false);
   return random;
 }
 
 /** How often a search starts again with added values. */
 const MAX_VALUE_ROUNDS = 6;
 
-async function settleValues(
-  app: App,
-  suspects: Map<string, Suspect>,
-  isComplete: boolean,
-  seconds: () => number,
-): Promise<void> {
+async function settleValues(app: App, suspects: Map<string, Suspect>, isComplete: boolean): Promise<void> {
   if (app.isStale || app.updateKeys()) return;
-  const { signal, maxSeconds = Infinity } = app.options;
-  const mayRestart = ++app.valueRounds <= MAX_VALUE_ROUNDS && seconds() <= maxSeconds && !signal?.aborted;
+  const mayRestart = ++app.valueRounds <= MAX_VALUE_ROUNDS && !app.budget.exceeded && !app.options.signal?.aborted;
   await runPaced(tryOtherValues(app, suspects, isComplete, mayRestart));
 }

@@ -76,9 +76,9 @@ export interface AppOptions<TContext = unknown, TShared = unknown> {
   readonly maxValues?: number;
   /** Maximum steps in a run. Default: no limit, or 100 with `seeds`. */
   readonly maxDepth?: number;
-  /** Default: 100,000. */
+  /** Default: 100,000. A higher number also raises the limit on work. */
   readonly maxStates?: number;
-  /** Default: 30, or no limit with `seeds`. */
+  /** Replaces the default limit on work, so the verdict may depend on the computer. */
   readonly maxSeconds?: number;
   /** Whether to stop at the first violation. */
   readonly first?: boolean;

@@ -4,6 +4,7 @@ import { type AppStep, isEventStep } from '../steps/app-step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { toPureStepInput } from '../world/subject.ts';
+import { addWork, WORK } from '../world/work.ts';
 import type { App } from './app.ts';
 import { AppDraft } from './draft.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
@@ -39,6 +40,8 @@ export function startApp(app: App, input: unknown): AppTransition {
 
 /** Takes a step. Returns undefined if it is not possible in this state. */
 export function takeAppStep(app: App, state: AppState, step: AppStep): AppTransition | undefined {
+  const parts = state.worlds.size + state.messages.length + state.calls.length;
+  addWork(WORK.actor * parts + WORK.timerPair * state.zone.deadlines.length ** 2);
   const plan = planStep(app, state, step);
   const timing = { ...plan?.timing, atMs: step.atMs };
   const zone = plan && state.zone.advance(timing);

@@ -1,6 +1,7 @@
 import type { Payloads, PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { distinctByValue, orderedKey } from '../values/identity.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { CHILD_FAILURE_EVENT_TYPE, type DirectChildEvents } from './direct.ts';
 
 /** Receives the number of values available for an event type, or for an actor result such as `done pay`. */
@@ -80,11 +81,11 @@ export function directStimuliOf(
 }
 
 /** Returns a key that two stimuli share if their values are equal, including the order of entries. */
-export function stimulusKey(stimulus: Stimulus): string {
-  let key = '';
-  for (const [field, value] of Object.entries(stimulus)) key += `${field}:${orderedKey(value)},`;
-  return key;
-}
+export const stimulusKey = memoizeWeak((stimulus: Stimulus): string =>
+  Object.entries(stimulus)
+    .map(([field, value]) => `${field}:${orderedKey(value)}`)
+    .join(),
+);
 
 /** Builds the stimulus for an actor's output, error, event or next value. */
 export function stimulusOf(kind: Exclude<PendingStimulus['kind'], 'wait'>, path: string, value: unknown): Stimulus {

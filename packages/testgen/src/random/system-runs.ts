@@ -9,7 +9,7 @@ import { findMismatch, type SystemMismatch } from '../conformance/system.ts';
 import { BiasedWalker } from '../conformance/walker.ts';
 import { runPaced } from '../explore/pace.ts';
 import { createImplementation, type PlayOptions } from '../play/play.ts';
-import { DEFAULT_BOUNDS } from '../search/bounds.ts';
+import { DEFAULT_BOUNDS, DEFAULT_SEARCH_WORK } from '../search/bounds.ts';
 import { searchForCoverage } from '../search/search.ts';
 import { runPhase } from '../search/slice.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
@@ -22,7 +22,7 @@ import type { ExploreControl, ExploreOptions, ExploreResult, PropertyFailure } f
 const QUICK_DEADLINE_MS = 100;
 
 /** The bounds of each of the two searches of the model that precede the runs. */
-const SURVEY_BOUNDS = { ...DEFAULT_BOUNDS, seconds: 60 };
+const SURVEY_BOUNDS = { ...DEFAULT_BOUNDS, work: DEFAULT_SEARCH_WORK };
 
 const [RUNS_PER_TRANSITION, MIN_RUNS, MAX_RUNS] = [5, 100, 500];
 
@@ -138,6 +138,7 @@ function* surveyModel(subject: TestSubject, payloads: Payloads, signal: AbortSig
   const { witnesses, worlds, ended } = yield* searchForCoverage(subject, payloads, coverage, SURVEY_BOUNDS, { signal });
   const progress = () => ({ worlds: Math.max(worlds, survey.states.size) });
   const stop = yield* runPhase(survey.explore(witnesses.values()), SURVEY_BOUNDS, progress, signal);
-  const note = 'The search of the model reached its time limit, so the same seed may give other runs next time.';
-  return { survey, notes: [ended, stop].some((each) => each === 'time' || each === 'slow') ? [note] : [] };
+  const note =
+    'Some steps of the model took too long and were skipped, so the same seed may give other runs next time.';
+  return { survey, notes: [ended, stop].includes('slow') ? [note] : [] };
 }

@@ -10,11 +10,16 @@ export interface SearchBounds {
   readonly values: number;
   /** The search gives up after this many states without new coverage. Default 2,000. */
   readonly patience: number;
+  /** The search stops after this much work. One unit is about one step of a small machine. Default: no limit. */
+  readonly work?: number;
   /** The search stops after this many seconds, so its result depends on the computer. Default: no limit. */
   readonly seconds?: number;
 }
 
 export const DEFAULT_BOUNDS: SearchBounds = { worlds: 20_000, depth: 100, values: 8, patience: 2_000 };
+
+/** The limit on work that commands give each phase of a search. */
+export const DEFAULT_SEARCH_WORK = 1_000_000;
 
 /**
  * Validates bounds and fills in the defaults.
@@ -28,6 +33,3 @@ export function resolveSearchBounds(bounds: Partial<SearchBounds> = {}): SearchB
   }
   return all;
 }
-
-/** Returns the `performance.now()` at which work that starts now must stop. */
-export const deadlineOf = ({ seconds = Infinity }: SearchBounds): number => performance.now() + 1_000 * seconds;

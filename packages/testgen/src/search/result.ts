@@ -10,7 +10,7 @@ export interface SearchProgress {
 /**
  * Why a search ended: everything is covered, nothing is left to explore, the named bound was reached, or it was aborted.
  * `clock` is like `exhausted`, except that a guard may have another result at a time that was not tried. `slow` means
- * that states were skipped, because their steps took too much of the time limit.
+ * that states were skipped, because their steps took too long.
  */
 export type SearchEndReason =
   | 'covered'
@@ -19,6 +19,7 @@ export type SearchEndReason =
   | 'worlds'
   | 'depth'
   | 'patience'
+  | 'work'
   | 'time'
   | 'slow'
   | 'aborted';

@@ -1,6 +1,7 @@
 import type { Payloads, TestSubject } from '../steps/subject.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
-import { deadlineOf, type SearchBounds } from './bounds.ts';
+import { Budget } from '../world/work.ts';
+import type { SearchBounds } from './bounds.ts';
 import { CoverageExplorer } from './explorer.ts';
 import type { CoverageSearchResult, SearchProgress } from './result.ts';
 import { runPhase } from './slice.ts';
@@ -23,13 +24,13 @@ export function* searchForCoverage(
   }: { readonly sendToChildren?: boolean; readonly signal?: AbortSignal | undefined } = {},
 ): Generator<SearchProgress, CoverageSearchResult> {
   const explorer = new CoverageExplorer(subject, payloads, coverage, bounds);
-  const deadline = deadlineOf(bounds);
+  const budget = new Budget(bounds);
   explorer.start();
-  const run = () => runPhase(explorer.turns(sendToChildren), bounds, () => explorer.progress, signal, deadline);
+  const run = () => runPhase(explorer.turns(sendToChildren), bounds, () => explorer.progress, signal, budget);
   const first = yield* run();
   let stop = first;
   // The state that took too long has left the queue, so the search goes on without it.
-  while (stop === 'slow' && performance.now() < deadline) stop = yield* run();
+  while (stop === 'slow' && !budget.exceeded) stop = yield* run();
   const { ended = 'aborted' } = explorer;
   return explorer.result(stop === 'aborted' ? stop : ended === 'covered' ? ended : (first ?? ended));
 }

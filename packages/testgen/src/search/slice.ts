@@ -2,46 +2,47 @@ import { createContext, Script } from 'node:vm';
 import { withRealEnvironment } from '@synod/statechart/internal';
 import { withContextRollback } from '../in-place/as-assign.ts';
 import { withGuardResults } from '../world/guard-stubs.ts';
-import { deadlineOf, type SearchBounds } from './bounds.ts';
+import { Budget } from '../world/work.ts';
+import type { SearchBounds } from './bounds.ts';
 
-/** A slice ends after this many units of work or milliseconds. */
+/** A slice ends after this many units or milliseconds. */
 const SLICE_UNITS = 200;
 const SLICE_MS = 200;
 
-/** A unit of work may take this share of the time limit, or `MIN_UNIT_SECONDS` if that is more, but never more than the limit. */
+/** A unit, such as the steps from one state, may take this share of the time limit, or `MIN_UNIT_SECONDS` if that is more, but never more than the limit. */
 const UNIT_SHARE = 1 / 6;
 const MIN_UNIT_SECONDS = 10;
 
-/** Runs one phase of a search until it ends or must stop, and yields its progress. */
+/**
+ * Runs one phase of a search, and yields its progress. Returns the reason if it stops early. With a limit, a unit that
+ * takes too long is interrupted, such as a game's search for a move on a huge board. The reason is then `slow`.
+ */
 export function* runPhase<T>(
-  work: Iterator<unknown>,
+  units: Iterator<unknown>,
   bounds: SearchBounds,
   progress: () => T,
   signal?: AbortSignal,
-  deadline = deadlineOf(bounds),
-): Generator<T, 'time' | 'slow' | 'aborted' | undefined> {
-  for (let slice = runSlice(work, bounds); slice !== 'done'; slice = runSlice(work, bounds)) {
-    yield progress();
-    if (signal?.aborted) return 'aborted';
-    if (slice === 'stuck') return 'slow';
-    if (performance.now() >= deadline) return 'time';
-  }
-  return undefined;
-}
-
-/**
- * Advances `work` for a moment. With a time limit, a unit that takes too long is interrupted, such as a game's search for a move on a huge
- * board. The result is then `stuck`, and `work` cannot continue.
- */
-function runSlice(work: Iterator<unknown>, { seconds }: SearchBounds): 'more' | 'done' | 'stuck' {
+  budget = new Budget(bounds),
+): Generator<T, 'work' | 'time' | 'slow' | 'aborted' | undefined> {
+  const { seconds, work = 0 } = bounds;
+  const limit = Math.min(seconds ?? Infinity, Math.max(MIN_UNIT_SECONDS, Math.ceil((seconds ?? 0) * UNIT_SHARE)));
   const slice = () => {
     const end = performance.now() + SLICE_MS;
-    for (let units = 0; units < SLICE_UNITS && performance.now() < end; units++) if (work.next().done) return 'done';
-    return 'more';
+    for (let count = 1; !budget.charge(() => units.next()).done; count++)
+      if (count === SLICE_UNITS || performance.now() >= end || budget.exceeded) return 'more';
+    return 'done';
   };
-  if (seconds === undefined) return slice();
-  const limit = Math.min(seconds, Math.max(MIN_UNIT_SECONDS, Math.ceil(seconds * UNIT_SHARE)));
-  return withTimeout(slice, Math.min(SLICE_MS + 1_000 * limit, 2 ** 31)) ?? 'stuck';
+  do {
+    const result = seconds || work ? withTimeout(slice, Math.min(SLICE_MS + 1_000 * limit, 2 ** 31)) : slice();
+    if (result === 'done') return undefined;
+    yield progress();
+    if (signal?.aborted) return 'aborted';
+    if (result === undefined) {
+      budget.spent += work * UNIT_SHARE;
+      return 'slow';
+    }
+  } while (!budget.exceeded);
+  return budget.exceeded;
 }
 
 const CALL = new Script('run()');

@@ -1,3 +1,4 @@
+import { isSynodError } from '@synod/protocol';
 import {
   createPureMachine,
   machineAndDescendants,
@@ -17,6 +18,7 @@ import { deepCopy } from '../values/deep-copy.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { StateKeys } from './key.ts';
+import { addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
 
 /** What happens to a machine in one step. */
@@ -143,6 +145,17 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   }
 
   #compute(before: LazySubjectState | undefined, input: TInput): PureStepResult {
+    try {
+      const result = this.#run(before, input);
+      addWorkOfStep(before?.open, result);
+      return result;
+    } catch (error) {
+      addWork(isSynodError(error, 'MACHINE_LOOPS') ? WORK.loop : WORK.error);
+      throw error;
+    }
+  }
+
+  #run(before: LazySubjectState | undefined, input: TInput): PureStepResult {
     const [action, now] = [this.prepare(input), input.atMs];
     if (action.kind === 'start') return this.#pure.start(action.input, now);
     const { open } = before as LazySubjectState;

@@ -1,0 +1,84 @@
+import { type ActorTreeState, isPlain, type PureStepResult } from '@synod/protocol/internal';
+import { memoizeWeak } from '../values/memoize.ts';
+
+/** The costs of the parts of a step, in units of work. One unit is about one step of a small machine. */
+export const WORK = {
+  step: 1 / 2,
+  actor: 1 / 4,
+  transition: 1 / 8,
+  changedValue: 1 / 32,
+  keptValue: 1 / 512,
+  timerPair: 1 / 64,
+  error: 8,
+  loop: 2_000,
+};
+
+/** The budget of the search that is running. */
+let current: Budget | undefined;
+
+export function addWork(units: number): void {
+  if (current) current.spent += units;
+}
+
+/** The limits of one search. Work depends only on the input of the search; seconds also depend on the computer. */
+export class Budget {
+  spent = 0;
+  steps = 0;
+  readonly #work: number;
+  readonly #deadline: number;
+
+  constructor({ work = Infinity, seconds = Infinity }: { readonly work?: number; readonly seconds?: number }) {
+    this.#work = work;
+    this.#deadline = performance.now() + 1_000 * seconds;
+  }
+
+  /** Runs a synchronous part of the search. Other searches may work between two calls. */
+  charge<T>(part: () => T): T {
+    current = this.#work < Infinity ? this : undefined;
+    try {
+      return part();
+    } finally {
+      current = undefined;
+    }
+  }
+
+  get exceeded(): 'work' | 'time' | undefined {
+    if (this.spent >= this.#work) return 'work';
+    return performance.now() >= this.#deadline ? 'time' : undefined;
+  }
+}
+
+/** Contexts are measured in one of this many steps. The golden ratio spreads those steps over all events. */
+const SAMPLING = 16;
+const GOLDEN_RATIO = 1.618033988749895;
+
+/** Adds the work of taking a step and of comparing its result with other states. */
+export function addWorkOfStep(
+  before: ActorTreeState | undefined,
+  { world, transitions, guards }: PureStepResult,
+): void {
+  addWork(WORK.step + WORK.actor * world.actors.size + WORK.transition * (transitions.length + guards.length));
+  if (!current || (++current.steps * GOLDEN_RATIO) % 1 > 1 / SAMPLING) return;
+  for (const { ref, snapshot } of world.actors.values()) {
+    const was = Object(before?.actors.get(ref)?.snapshot.context);
+    for (const [field, value] of Object.entries(snapshot.context ?? {}))
+      if (isReference(value))
+        addWork(SAMPLING * sizeOf(value) * (value === was[field] ? WORK.keptValue : WORK.changedValue));
+  }
+}
+
+const isReference = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+/** Counts the values within an object. It does not enter class instances, such as actors. */
+const sizeOf = memoizeWeak((value: object): number => {
+  let size = 0;
+  const objects = new Set([value]);
+  for (const each of objects) {
+    const isCollection = each instanceof Map || each instanceof Set;
+    for (const part of isCollection ? each.values() : isPlain(each) ? Object.values(each) : []) {
+      size++;
+      if (isReference(part)) objects.add(part);
+    }
+  }
+  return size;
+});
