@@ -1,5 +1,5 @@
 // The process that loads and checks one machine of a folder.
-import { withUserCause } from '@synod/files/internal/modules';
+import { missingGlobalAdvice, withUserCause } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { Output } from '@synod/terminal/output';
@@ -36,14 +36,20 @@ try {
   await defineGlobals(flags);
   const source = await loadAppSource(module, flags);
   let states = 0;
-  send({ states });
-  setInterval(() => send({ states }), PROGRESS_INTERVAL_MS);
-  const onProgress = (count: number) => {
+  let sentAt = -Infinity;
+  const onProgress = (count = states) => {
     states = count;
+    if (performance.now() - sentAt < PROGRESS_INTERVAL_MS) return;
+    sentAt = performance.now();
+    send({ states });
   };
+  onProgress();
+  setInterval(onProgress, PROGRESS_INTERVAL_MS);
   send({ outcome: await checkAppSource(module, source, flags, { onProgress }, new Output(true)) });
 } catch (thrown) {
   const error = withUserCause(thrown);
-  const code = isSynodError(error) ? error.code : 'INTERNAL';
-  send({ outcome: { verdict: 'unchecked', code, reason: describeError(error) } });
+  const { code, message } = isSynodError(error) ? error : { code: 'INTERNAL', message: describeError(error) };
+  const lacksAdvice = missingGlobalAdvice(error) && !message.includes('--setup');
+  const reason = lacksAdvice ? `${message} Define the global with --dom or --setup.` : message;
+  send({ outcome: { verdict: 'unchecked', code, reason } });
 }

@@ -37,12 +37,17 @@ const anotherOutcome: Variation = (step, later, pending) =>
   pending.filter((other) => isOtherOutcome(other, step)).map((other) => [other, step, ...later]);
 const withoutStep: Variation = (step, later) => (causeOf(step) === 'app' ? [] : [later]);
 
-/** Adds the step at which a failing run leaves the nearest passing one. */
-export function withDecidingStep(machine: AnyStateMachine, options: AppOptions, failure: AppFailure): AppFailure {
+/** Adds the step at which a failing run leaves the nearest passing one. Calls `onTry` for each run that it tries. */
+export function withDecidingStep(
+  machine: AnyStateMachine,
+  options: AppOptions,
+  failure: AppFailure,
+  onTry?: () => void,
+): AppFailure {
   try {
     // A separate `App` keeps these runs out of the check's coverage.
     const app = new App(machine, options);
-    const deciding = withPatchedGlobals(() => findDecidingStep(app, failure));
+    const deciding = withPatchedGlobals(() => findDecidingStep(app, failure, onTry));
     return deciding ? { ...failure, deciding } : failure;
   } catch (error) {
     // A property may throw in a state that the check did not reach.
@@ -51,7 +56,7 @@ export function withDecidingStep(machine: AnyStateMachine, options: AppOptions, 
   }
 }
 
-function findDecidingStep(app: App, failure: AppFailure): AppFailure['deciding'] {
+function findDecidingStep(app: App, failure: AppFailure, onTry?: () => void): AppFailure['deciding'] {
   const failing = followSteps(app, failure.input, failure.steps.map(withoutTime));
   const steps = stepsOf(failing);
   // A failed request avoids most races without explaining them, so other orders come first.
@@ -61,6 +66,7 @@ function findDecidingStep(app: App, failure: AppFailure): AppFailure['deciding']
       const { state } = failing[at] as AppTransition;
       for (const rest of vary(step, steps.slice(at + 1), pendingSteps(app, state))) {
         if (app.coverage.steps > limit) break;
+        onTry?.();
         if (vary !== withoutStep && !tryAppStep(app, state, rest[0] as AppStep)) continue;
         const run = finishPending(app, followSteps(app, failure.input, [...steps.slice(0, at), ...rest]));
         const other = run[at + 1]?.step;

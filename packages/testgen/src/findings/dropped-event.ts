@@ -4,7 +4,10 @@ import type { EventObject } from 'xstate';
 import type { TakenRun } from '../app/confirm.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { typesTaken } from '../world/subject.ts';
-import { isSameValue, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
+import { isSameValue, listNames, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
+
+/** Forms drop a second submission on purpose. */
+const SUBMISSION = /(submit|create|register)(?!t?e?d)|(log|sign).?(in|up)$/i;
 
 /** Finds events with data that a machine accepts before and after a promise, but has no handler for while the promise runs. */
 export function findDroppedEvent(probe: PromiseProbe): Suspicion | undefined {
@@ -30,8 +33,9 @@ export function findDroppedEvent(probe: PromiseProbe): Suspicion | undefined {
     }
   const [first] = dropped.values();
   const subjects = [...dropped.keys()];
+  if (subjects.every((type) => SUBMISSION.test(type))) return undefined;
   const [are, its, it] = subjects.length > 1 ? ['are', 'their', 'them'] : ['is', 'its', 'it'];
-  const message = `${subjects.join(', ')} ${are} dropped with ${its} data while ${probe.title} runs. Handle ${it} in that state, or ignore ${it} there with an empty transition.`;
+  const message = `${listNames(subjects)} ${are} dropped with ${its} data while ${probe.title} runs. Handle ${it} in that state, or ignore ${it} there with an empty transition.`;
   return first && { run: first, subjects, message };
 }
 

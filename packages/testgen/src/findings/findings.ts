@@ -1,5 +1,4 @@
 import { relative } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { App } from '../app/app.ts';
@@ -39,13 +38,12 @@ export async function searchLoadedMachine(
     const { file, line } = 'state' in place ? source.locate(place) : place;
     return { file: relative('', file), line };
   };
-  const failures: (AppFailure & SourceLine)[] = [];
-  for (const failure of result.failures) {
-    const place = placeOfRun(followSteps(app, failure.input, failure.steps), failure);
-    failures.push({ ...withDecidingStep(machine, options, failure), ...locate(place) });
-    await setImmediate();
-  }
-  const warnings = withPatchedGlobals(() => samples.warnings(app)).map(({ kind, message, run, part }) => ({
+  const onTry = () => options.onProgress?.(result.states);
+  const failures = result.failures.map((failure) => ({
+    ...withDecidingStep(machine, options, failure, onTry),
+    ...locate(placeOfRun(followSteps(app, failure.input, failure.steps), failure)),
+  }));
+  const warnings = withPatchedGlobals(() => samples.warnings(app, onTry)).map(({ kind, message, run, part }) => ({
     kind,
     message,
     ...locate(part ?? placeOfRun(run)),

@@ -30,6 +30,12 @@ export interface Suspicion {
 export const transitionsOf = (run: TakenRun): PureStepResult['transitions'] =>
   lastOf(run).members.flatMap(({ result }) => result?.transitions ?? []);
 
+const MAX_NAMES = 6;
+
+/** Lists the first names, and counts the others. */
+export const listNames = (names: readonly string[]): string =>
+  names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '');
+
 export const isSameValue = (a: unknown, b: unknown): boolean =>
   a === b || canonical(withActorPaths(a)) === canonical(withActorPaths(b));
 

@@ -23,6 +23,9 @@ function afterChangedContext(probe: PromiseProbe, changed: TakenRun): Suspicion 
   if (fields.length === 0) return undefined;
   const settled = probe.resolve(changed);
   if (settled.some((each) => noticesChange(probe, each, changed.length))) return undefined;
+  // New credentials matter to data that was loaded, but not to a command that has succeeded.
+  const isStored = settled.some((each) => !isSameValue(probe.contextAfter(each), probe.contextAfter(settled[0] ?? [])));
+  if (!isStored && fields.some((field) => /(access|auth|id|^)_?token$/i.test(field))) return undefined;
   const run = settled.find((each) => isApplied(probe, each) && !startsAgain(probe, each));
   const names = fields.map((field) => `context.${field}`).join(', ');
   return (

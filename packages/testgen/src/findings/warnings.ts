@@ -8,7 +8,7 @@ import type { AppState } from '../app/state.ts';
 import type { ChartPart } from '../load/chart-source.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { findDroppedEvent } from './dropped-event.ts';
-import { invocationOf, PromiseProbe, type Suspicion } from './probe.ts';
+import { invocationOf, listNames, PromiseProbe, type Suspicion } from './probe.ts';
 import { findStaleResult } from './stale-result.ts';
 
 const FINDERS = { dropped: findDroppedEvent, stale: findStaleResult };
@@ -60,13 +60,14 @@ export class PromiseSamples {
     this.#byPromise.clear();
   }
 
-  /** Returns at most one warning of each kind for each promise. */
-  warnings(app: App): readonly Warning[] {
+  /** Returns at most one warning of each kind for each promise. Calls `onTry` for each state that it probes. */
+  warnings(app: App, onTry?: () => void): readonly Warning[] {
     const kinds = (Object.keys(FINDERS) as WarningKind[]).filter((kind) => !app.options.ignore?.includes(kind));
     return kinds.flatMap((kind) =>
       mergeRepetitions(
         [...this.#byPromise.values()].flatMap((samples) => {
           for (const sample of samples) {
+            onTry?.();
             const found = probeSample(app, kind, sample);
             if (found) return found;
           }
@@ -83,8 +84,10 @@ function mergeRepetitions(warnings: readonly Warning[]): readonly Warning[] {
   const firstLike = ({ subjects }: Warning) =>
     sorted.find((other) => subjects.every((each) => other.subjects.includes(each)));
   return warnings.flatMap((warning) => {
-    const [own, ...others] = sorted.filter((each) => firstLike(each) === warning).map(({ promise }) => promise);
-    const also = others.length > 0 ? ` This also concerns ${[...new Set(others)].join(', ')}.` : '';
+    const [own, ...others] = new Set(
+      sorted.filter((each) => firstLike(each) === warning).map(({ promise }) => promise),
+    );
+    const also = others.length > 0 ? ` This also concerns ${listNames(others)}.` : '';
     return own === undefined ? [] : { ...warning, message: warning.message + also };
   });
 }

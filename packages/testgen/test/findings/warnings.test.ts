@@ -84,3 +84,27 @@ it.each([
   const { warnings } = await check(createMachine({ context, on } as never, { actors }), { maxEvents: 2 });
   expect(warnings.map(({ kind }) => kind)).toEqual(kinds);
 });
+
+/** A machine in which `type` sets `field` and starts a chain of two promises. */
+function twoSteps(type: string, field: string, isHandled: boolean, actions: unknown = []) {
+  const set = { actions: assign(({ event }) => ({ [field]: event.text })) };
+  const input = ({ context }: Args) => Object(context)[field];
+  const busy = (target: string) => ({
+    on: isHandled ? { [type]: set } : {},
+    invoke: { src: fromPromise(async () => ''), id: 'find', input, onDone: { target, actions } },
+  });
+  const states = { idle: { on: { [type]: { ...set, target: 'first' } } }, first: busy('second'), second: busy('idle') };
+  const machine = createMachine({ context, initial: 'idle', states } as never);
+  return check(machine, { cases: { ...cases, events: { [type]: cases.events.TYPE } } });
+}
+
+it('warns once of an event that several promises drop, and not of a second submission', async () => {
+  expect((await twoSteps('ITEM_CREATED', 'text', false)).warnings).toHaveLength(1);
+  expect((await twoSteps('SUBMIT', 'text', false)).warnings).toEqual([]);
+});
+
+it('warns of a changed token only if the result is stored', async () => {
+  expect((await twoSteps('SET', 'accessToken', true, apply.actions)).warnings).toHaveLength(1);
+  expect((await twoSteps('SET', 'accessToken', true)).warnings).toEqual([]);
+  expect((await twoSteps('SET', 'text', true)).warnings).toHaveLength(1);
+});

@@ -30,6 +30,7 @@ it.each([
   ['a.ts', 'Door', `${IMPORT}export class Door { machine = ${MAKE}; }`],
   ['a.ts', 'a', `${IMPORT}export const a = setup({ actors: { child: createMachine({}) } }).${MAKE};`],
   ['a.ts', 'a', `${IMPORT}const make = (id: string) => createMachine({ id }); export const a = make('found');`],
+  ['a.ts', 'a', `${IMPORT}const child = createMachine({}); export const a = setup({ actors: { child } }).${MAKE};`],
   ['a.cjs', 'default', `${REQUIRE}module.exports = ${MAKE};`],
   ['a.cjs', 'module.exports.a', `${REQUIRE}module.exports = { a: ${MAKE} };`],
   ['a.cjs', 'a', `${REQUIRE}const a = ${MAKE}; module.exports = { size: 1, a };`],

@@ -84,22 +84,32 @@ function createsMachine(syntax: ModuleSyntax, node: AnyNode): boolean {
 const isChartField = (node: AnyNode): boolean =>
   node.type === 'Property' && /^(states|initial|on|invoke)$/.test(propertyKeyName(node.key) ?? '');
 
-/** Lists the calls of `createMachine`. A machine that is written within another is checked as its child. */
+/** Lists the calls of `createMachine`. A machine that only another of its module can use is checked as its child. */
 function createdIn(source: SourceFile): readonly Definition[] {
   const syntax = syntaxOf(source);
   // Loading the file reports its syntax error.
   if (!syntax) return /^(?!\s*(\/[/*]|\*)).*\b(create)?Machine\s*[(<]/m.test(source.code) ? [{ source }] : [];
   const calls = syntax.nodes.filter((node) => createsMachine(syntax, node));
-  const isParent = (node: AnyNode) => calls.includes(node) || calledNameOf(node) === 'setup';
+  const isInMachine = (node: AnyNode) =>
+    syntax.ancestorsOf(node).some((each) => calls.includes(each) || calledNameOf(each) === 'setup');
+  const isPrivateChild = ({ name }: MachineHolder, call: AnyNode) => {
+    const own = syntax.declarationOf(name) ?? call;
+    const uses = syntax.nodes.filter((each) => dottedNameOf(each) === name && !syntax.ancestorsOf(each).includes(own));
+    // A key with the machine's name, such as that of a state, is no use.
+    const isValue = (use: AnyNode) => {
+      const [parent] = syntax.ancestorsOf(use);
+      return parent?.type === 'Property' ? parent.value === use : parent?.type === 'CallExpression';
+    };
+    return !syntax.exports.has(name) && uses.some(isValue) && uses.every(isInMachine);
+  };
   const names = new Set<string>();
-  return calls
-    .filter((call) => !syntax.ancestorsOf(call).some(isParent))
-    .map((call) => {
-      const holder = holderOf(syntax, call);
-      const reason = holder ? names.has(holder.name) && AMBIGUOUS : UNREACHABLE;
-      if (holder) names.add(holder.name);
-      return { source, line: lineOf(call), ...holder, ...(reason && { reason }) };
-    });
+  return calls.flatMap((call) => {
+    const holder = holderOf(syntax, call);
+    if (isInMachine(call) || (holder && isPrivateChild(holder, call))) return [];
+    const reason = holder ? names.has(holder.name) && AMBIGUOUS : UNREACHABLE;
+    if (holder) names.add(holder.name);
+    return { source, line: lineOf(call), ...holder, ...(reason && { reason }) };
+  });
 }
 
 /** Lists the top-level variables that hold the result of a known factory, or of `provide` on a known machine. */
