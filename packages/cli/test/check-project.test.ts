@@ -37,6 +37,7 @@ it('checks each machine although other files fail, and saves runs that repeat', 
   ]);
   expect(code).toBe(1);
   expect((await synod('replay', replay)).out).toContain('The run repeats');
+  expect((await synod('replay', replay, '--as-test')).out).toMatch(/loadMachine\(.*f\.mjs#app/);
 });
 
 it('passes with a warning, whatever a module prints or leaves running', async () => {

@@ -128,6 +128,6 @@ const PATH_SETTINGS: Readonly<Record<string, string>> = {
   jest: 'Jest must know them, too: with moduleNameMapper.',
 };
 
-/** Whether the runner may be unable to import the module: JSON with comments, CommonJS in TypeScript, or code for a bundler. */
-const needsLoader = ({ module, runner }: FileOptions): boolean =>
-  /\.(cts|jsonc?)$/i.test(module) || (runner === 'node' && /^[./]/.test(module));
+/** Whether the runner may be unable to import the machine: a variable, JSON with comments, CommonJS in TypeScript, or code for a bundler. */
+const needsLoader = ({ module, runner, isLocal = false }: FileOptions): boolean =>
+  isLocal || /\.(cts|jsonc?)$/i.test(module) || (runner === 'node' && /^[./]/.test(module));

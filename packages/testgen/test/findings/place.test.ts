@@ -8,7 +8,7 @@ import { loadMachine } from '../../src/load/machine.ts';
 const IMPORT = "import { assign, createMachine, fromPromise, sendTo } from 'xstate';\n";
 const properties: AppProperty[] = [
   { name: 'Never bad', kind: 'always', holds: ({ value }) => value !== 'bad' },
-  { name: 'Leaves', kind: 'leadsTo', when: ({ value }) => value === 'stuck', holds: ({ value }) => value !== 'stuck' },
+  { name: 'Leaves', kind: 'leadsTo', when: ({ value }) => String(value).startsWith('stuck'), holds: () => false },
 ];
 
 it.each([

@@ -77,6 +77,12 @@ it('follows setups, factories and properties across files', () => {
   ]);
 });
 
+it('lists an exported child, unless it would get the properties of its parent', () => {
+  const both = `${DOOR}\nexport const house = createMachine({ invoke: { src: door } });`;
+  const folder = appFolder({ 'a.ts': both, 'b.ts': `${both} export const properties = [];` });
+  expect(listed(folder)).toEqual(['a.ts 2 door', 'a.ts 3 house', 'b.ts 3 house']);
+});
+
 it('gives the reason for each machine that it cannot load', () => {
   const folder = appFolder({
     'a.vue': `<template>\n<p>It's ${MAKE}</p></template>\n<script setup lang="ts">\n${DOOR}</script>`,

@@ -84,7 +84,7 @@ function createsMachine(syntax: ModuleSyntax, node: AnyNode): boolean {
 const isChartField = (node: AnyNode): boolean =>
   node.type === 'Property' && /^(states|initial|on|invoke)$/.test(propertyKeyName(node.key) ?? '');
 
-/** Lists the calls of `createMachine`. A machine that only another of its module can use is checked as its child. */
+/** Lists the calls of `createMachine`. A machine that only another of its module uses is checked as its child. */
 function createdIn(source: SourceFile): readonly Definition[] {
   const syntax = syntaxOf(source);
   // Loading the file reports its syntax error.
@@ -92,25 +92,31 @@ function createdIn(source: SourceFile): readonly Definition[] {
   const calls = syntax.nodes.filter((node) => createsMachine(syntax, node));
   const isInMachine = (node: AnyNode) =>
     syntax.ancestorsOf(node).some((each) => calls.includes(each) || calledNameOf(each) === 'setup');
-  const isPrivateChild = ({ name }: MachineHolder, call: AnyNode) => {
-    const own = syntax.declarationOf(name) ?? call;
-    const uses = syntax.nodes.filter((each) => dottedNameOf(each) === name && !syntax.ancestorsOf(each).includes(own));
-    // A key with the machine's name, such as that of a state, is no use.
-    const isValue = (use: AnyNode) => {
-      const [parent] = syntax.ancestorsOf(use);
-      return parent?.type === 'Property' ? parent.value === use : parent?.type === 'CallExpression';
-    };
-    return !syntax.exports.has(name) && uses.some(isValue) && uses.every(isInMachine);
+  const isChild = ({ name }: MachineHolder) => {
+    const uses = usesOf(syntax, name);
+    // The properties of a module are about the parent, and would be applied to an exported child too.
+    const hasOwnRow = syntax.exports.has(name) && !CHECK_EXPORTS.some((each) => syntax.exports.has(each));
+    return !hasOwnRow && uses.length > 0 && uses.every(isInMachine);
   };
   const names = new Set<string>();
   return calls.flatMap((call) => {
     const holder = holderOf(syntax, call);
-    if (isInMachine(call) || (holder && isPrivateChild(holder, call))) return [];
+    if (isInMachine(call) || (holder && isChild(holder))) return [];
     const reason = holder ? names.has(holder.name) && AMBIGUOUS : UNREACHABLE;
     if (holder) names.add(holder.name);
     return { source, line: lineOf(call), ...holder, ...(reason && { reason }) };
   });
 }
+
+/** Returns the nodes that read a top-level variable, except those in its own declaration. */
+const usesOf = (syntax: ModuleSyntax, name: string): readonly AnyNode[] =>
+  syntax.nodes.filter((node) => {
+    if (dottedNameOf(node) !== name) return false;
+    const around = syntax.ancestorsOf(node);
+    const { key, value, property } = Object(around[0]);
+    const own = syntax.declarationOf(name);
+    return own && !around.includes(own) && node !== property && (node !== key || node === value);
+  });
 
 /** Lists the top-level variables that hold the result of a known factory, or of `provide` on a known machine. */
 function derivedIn(source: SourceFile, known: readonly Definition[]): readonly Definition[] {
