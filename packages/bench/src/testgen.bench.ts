@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
+import { type CheckRates, describeCheckRates, measureCheck } from './testgen/check.ts';
 import { type BenchMachine, exampleNames, loadExample } from './testgen/machine.ts';
 import { measureSynod, measureSynodCluster, mutationScoreFor } from './testgen/ours.ts';
 import { describeGenerators, type GeneratorResults } from './testgen/report.ts';
@@ -10,7 +11,7 @@ import { measureXStateGraph, scoreOfSimplePaths } from './testgen/theirs.ts';
 // Compares the tests that Synod and @xstate/graph generate for the machines in packages/examples, with the same values for the same events.
 // For tests of all transitions: time to generate them and the mutants that they kill. Also the mutants that the best tests of each tool kill,
 // and states explored per second of CPU time. Each measurement runs in a separate process.
-// A second table counts the planted bugs that each tool finds in the systems of packages/examples.
+// A second table compares the speed of `check`. A third counts the planted bugs that each tool finds in the systems of packages/examples.
 
 const values = parseArgumentsOrExit({
   name: 'testgen',
@@ -21,7 +22,7 @@ const values = parseArgumentsOrExit({
     patience: { type: 'string', is: 'NUMBER', default: '30', about: 'time limit per process, in seconds' },
     only: {
       type: 'string',
-      is: ['machines', 'bugs'],
+      is: ['machines', 'check', 'bugs'],
       about: 'print only this table; with --json, the default is machines',
     },
     seeds: { type: 'string', is: 'NUMBER', default: '1', about: 'number of seeds for the planted bugs' },
@@ -30,13 +31,14 @@ const values = parseArgumentsOrExit({
   },
 });
 
-type By = 'ours' | 'theirs' | 'our-best' | 'their-best';
+type By = 'ours' | 'theirs' | 'our-best' | 'their-best' | 'check';
+
+const names = values.machine === undefined ? exampleNames() : [values.machine];
 
 if (values.by !== undefined && values.machine !== undefined) {
   const measured = await loadExample(values.machine);
   process.stdout.write(JSON.stringify(await measure(values.by as By, measured)));
-} else if (values.only !== 'bugs') {
-  const names = values.machine === undefined ? exampleNames() : [values.machine];
+} else if ((values.only ?? 'machines') === 'machines') {
   const pairs = names.map((name): GeneratorResults => {
     if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${name}`);
     return { name, ours: both(name, 'ours', 'our-best'), theirs: both(name, 'theirs', 'their-best') };
@@ -51,6 +53,11 @@ if (values.by !== undefined && values.machine !== undefined) {
   process.stdout.write(values.json ? `${JSON.stringify(pairs)}\n` : describeGenerators(pairs));
 }
 
+if (values.only === 'check' || !(values.only || values.machine || values.json)) {
+  const rows = names.map((name) => ({ name, ...alone(name, 'check') }));
+  process.stdout.write(values.json ? `${JSON.stringify(rows)}\n` : `\n${describeCheckRates(rows)}`);
+}
+
 if (values.only === 'bugs' || !(values.only || values.machine || values.json)) {
   const { comparePlantedBugs, describePlantedBugs } = await import('./testgen/planted/compare.ts');
   const rows = await comparePlantedBugs(Number(values.seeds), (text) => process.stderr.write(`${text}\n`));
@@ -60,8 +67,10 @@ if (values.only === 'bugs' || !(values.only || values.machine || values.json)) {
 async function measure(
   by: By,
   measured: BenchMachine,
-): Promise<TestgenRow | GenerationFailure | Pick<TestgenRow, 'best'>> {
+): Promise<TestgenRow | GenerationFailure | Pick<TestgenRow, 'best'> | CheckRates> {
   switch (by) {
+    case 'check':
+      return measureCheck(measured);
     case 'ours':
       return measureSynod(measured);
     case 'our-best':
@@ -85,7 +94,7 @@ function both(name: string, by: By, best: By): TestgenRow | GenerationFailure {
   return { ...row, best: Math.max(score, more) };
 }
 
-function alone(name: string, by: By): Partial<TestgenRow> | GenerationFailure {
+function alone(name: string, by: By): Partial<TestgenRow & CheckRates> | GenerationFailure {
   const args = [...process.execArgv, fileURLToPath(import.meta.url), '--machine', name, '--by', by];
   try {
     const out = execFileSync(process.execPath, args, {

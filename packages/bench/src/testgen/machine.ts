@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { PayloadOptions } from '@synod/testgen';
 import { createPayloads, loadMachine } from '@synod/testgen';
-import type { Payloads } from '@synod/testgen/internal';
+import type { PayloadSource } from '@synod/testgen/internal';
 import type { AnyStateMachine } from 'xstate';
 
 /** Relative to the compiled bench. */
@@ -11,7 +11,7 @@ const EXAMPLES = new URL('../../../examples/src/', import.meta.url);
 /** A machine to generate tests for, with the values that both tools get. */
 export interface BenchMachine {
   readonly machine: AnyStateMachine;
-  readonly payloads: Payloads;
+  readonly payloads: PayloadSource;
 }
 
 /** Number of values per event and state. */

@@ -24,7 +24,7 @@ export async function measureSynod({ machine, payloads }: BenchMachine): Promise
     ms,
     transitions: coverage[0]?.covered ?? 0,
     score: await mutationScoreFor('transitions', { machine, payloads }),
-    ...exploring({ machine, payloads }),
+    ...(await exploring({ machine, payloads })),
   };
 }
 
@@ -43,7 +43,7 @@ export async function mutationScoreFor(
 }
 
 /** Explores all models of a machine, by searching for a property that never holds. */
-function exploring({ machine, payloads }: BenchMachine): Partial<TestgenRow> {
+async function exploring({ machine, payloads }: BenchMachine): Promise<Partial<TestgenRow>> {
   const subject = createSubject(machine);
   const explore = (): GeneratedSuite =>
     generateTests(subject, {

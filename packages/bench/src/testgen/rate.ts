@@ -4,7 +4,7 @@ const OFTEN_ENOUGH = 3;
 const SAMPLE_MS = 50;
 
 /** The number of distinct states of a machine, and how many a search explores per second of CPU time. */
-interface Rate {
+export interface Rate {
   readonly states: number;
   readonly statesPerSecond: number;
 }
@@ -13,23 +13,23 @@ interface Rate {
  * Measures a search, which returns its number of states. The fastest of several samples counts, because other load and cold code can only
  * slow a search down. Do one-time preparations for a machine before the call.
  */
-export function measureSearchRate(search: () => number): Rate {
+export async function measureSearchRate(search: () => number | Promise<number>): Promise<Rate> {
   const begun = processorMs();
-  let fastest = sample(search);
+  let fastest = await sample(search);
   for (let times = 1; times < OFTEN_ENOUGH || processorMs() - begun < LONG_ENOUGH_MS; times++) {
-    const next = sample(search);
+    const next = await sample(search);
     if (next.statesPerSecond > fastest.statesPerSecond) fastest = next;
   }
   return fastest;
 }
 
-function sample(search: () => number): Rate {
+async function sample(search: () => number | Promise<number>): Promise<Rate> {
   const begun = processorMs();
   let states = 0;
   let all = 0;
   let passed = 0;
   do {
-    states = search();
+    states = await search();
     all += states;
     passed = processorMs() - begun;
   } while (passed < SAMPLE_MS);

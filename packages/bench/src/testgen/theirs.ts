@@ -28,7 +28,7 @@ interface Options {
  * Generates tests with `@xstate/graph`: the paths of its test model, or plain shortest paths if the test model rejects the machine. It gets the
  * same events as Synod, and the completion of delays and actors as events, which its users would have to write themselves.
  */
-export function measureXStateGraph(measured: BenchMachine): TestgenRow | GenerationFailure {
+export async function measureXStateGraph(measured: BenchMachine): Promise<TestgenRow | GenerationFailure> {
   const { machine } = measured;
   const options = optionsOf(measured);
   const begun = performance.now();
@@ -42,13 +42,13 @@ export function measureXStateGraph(measured: BenchMachine): TestgenRow | Generat
     ms,
     transitions: transitionsOf(machine, tests),
     score: scoreOf(machine, tests),
-    ...explored(),
+    ...(await explored()),
     ...('trouble' in found && { trouble: found.trouble }),
   };
 
-  function explored(): Partial<TestgenRow> {
+  async function explored(): Promise<Partial<TestgenRow>> {
     try {
-      return measureSearchRate(() => Object.keys(getAdjacencyMap(machine, options as never)).length);
+      return await measureSearchRate(() => Object.keys(getAdjacencyMap(machine, options as never)).length);
     } catch {
       return {};
     }
@@ -99,8 +99,8 @@ const messageOf = (error: unknown): string =>
   (error instanceof Error ? error.message.split('\n')[0] : String(error)) ?? '';
 
 /** The events of a state: every accepted event with every value, and the completion of its delays and actors. */
-const eventsOf =
-  ({ payloads }: BenchMachine) =>
+export const eventsOf =
+  ({ payloads }: BenchMachine, limit = VALUES_PER_EVENT) =>
   (snapshot: AnyMachineSnapshot): readonly EventObject[] => {
     const world = { context: snapshot.context, actors: [] } as unknown as SubjectState;
     return descriptorsOf(snapshot).flatMap((type): readonly EventObject[] => {
@@ -110,9 +110,9 @@ const eventsOf =
         const actor = { path, kind: 'promise', src: path, input: undefined } as ActorView;
         const kind = how === 'done' ? 'done' : 'fail';
         const field = how === 'done' ? 'output' : 'error';
-        return payloads.values(kind, actor, world, VALUES_PER_EVENT).map((value) => ({ type, [field]: value }));
+        return payloads.values(kind, actor, world, limit).map((value) => ({ type, [field]: value }));
       }
-      return type.startsWith('xstate.') ? [{ type }] : payloads.events(type, world, VALUES_PER_EVENT);
+      return type.startsWith('xstate.') ? [{ type }] : payloads.events(type, world, limit);
     });
   };
 
