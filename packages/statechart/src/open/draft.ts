@@ -104,7 +104,7 @@ export class ActorTreeDraft {
     const { input } = ref.options;
     const src = typeof ref.src === 'string' ? ref.src : ((ref.src as { id?: string } | undefined)?.id ?? ref.id);
     const fixed = { ref, path: pathOf(ref), kind: logicKindOf(ref.logic), src, input };
-    const actor = { ...fixed, started: false, snapshot: WAITING };
+    const actor = { started: false, snapshot: WAITING, ...fixed };
     this.#ownActors.set(ref, actor);
     return actor;
   }
@@ -178,7 +178,7 @@ export class ActorTreeDraft {
     const name = id ?? `${event.type}#${this.count(`${pathOf(source)}>${event.type}`)}`;
     if (!Number.isFinite(delay)) throw delayInvalidError((source.logic as AnyStateMachine).id, name, delay);
     const timer = { source, target, id: name, isNamed: id !== undefined, event, dueMs: Math.max(0, delay) };
-    this.#timers = withTimerAdded(this.#timers, { ...timer, current: true, token: timer });
+    this.#timers = withTimerAdded(this.#timers, { current: true, token: timer, ...timer });
   }
 
   cancel(source: PureActorRef, id: string): void {

@@ -1,3 +1,4 @@
+import type { EventObject } from 'xstate';
 import { canonical, fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
 import { canReachActor } from '../code/reach.ts';
@@ -23,15 +24,10 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
   const add = (name: string, steps: readonly AppStep[], member?: AppMember): void => {
     let nth = 0;
     while (choices.has(`${member?.name} ${name} ${nth}`)) nth++;
-    const placed = steps.map((step) => placeStep(step, member, nth));
-    choices.set(
-      `${member?.name} ${name} ${nth}`,
-      member
-        ? placed
-            .flatMap((step) => withGuards(app, state, member, step))
-            .flatMap((step) => withDraws(app, state, member, step))
-        : placed,
-    );
+    let placed = member?.name || nth > 0 ? steps.map((step) => placeStep(step, member, nth)) : steps;
+    if (member?.hasGuardStubs) placed = placed.flatMap((step) => withGuards(app, state, member, step));
+    if (member && app.options.draws) placed = placed.flatMap((step) => withDraws(app, state, member, step));
+    choices.set(`${member?.name} ${name} ${nth}`, placed);
   };
   for (const [member, world] of state.worlds) {
     const actors = new ActorChoices(app, state, member, world);
@@ -218,12 +214,15 @@ class ActorChoices {
     // The runtime offers no way to reach a child.
     if (path !== '' && this.#member.name !== '') return [];
     const isOutside = (type: string) => this.#member.outside.offers(type, path);
-    const events = typesOf(activeStates(actor.snapshot)).flatMap((descriptor) => {
-      if (!descriptor.endsWith('*')) return isOutside(descriptor) ? this.#events(descriptor, actor) : [];
-      const types = outside?.filter((type) => fitsDescriptor(type, descriptor)) ?? (path === '' ? [descriptor] : []);
-      return types.flatMap((type) => this.#events(type, actor)).filter(({ type }) => isOutside(type));
-    });
-    return events.map((send) => (path === '' ? { send } : { send, to: path }));
+    const steps: AppStep[] = [];
+    const add = (send: EventObject) => steps.push(path === '' ? { send } : { send, to: path });
+    for (const descriptor of typesOf(activeStates(actor.snapshot))) {
+      if (descriptor.endsWith('*')) {
+        const types = outside?.filter((type) => fitsDescriptor(type, descriptor)) ?? (path === '' ? [descriptor] : []);
+        for (const event of types.flatMap((type) => this.#events(type, actor))) if (isOutside(event.type)) add(event);
+      } else if (isOutside(descriptor)) this.#events(descriptor, actor).forEach(add);
+    }
+    return steps;
   }
 
   #relays(actor: PureActorState, typesOf = typesTaken): readonly AppStep[] {
@@ -246,8 +245,8 @@ class ActorChoices {
     return types.flatMap((type) => this.#events(type, parent)).map((event) => ({ relay: path, event }));
   }
 
-  #events(type: string, to: PureActorState) {
-    return this.#member.payloads.events(type, this.#world, this.#limit, { ...to, context: to.snapshot.context });
+  #events(type: string, { path, kind, src, input, snapshot }: PureActorState) {
+    return this.#member.payloads.events(type, this.#world, this.#limit, { path, kind, src, input, context: snapshot.context });
   }
 
   #hasCases({ path, ref, src }: PureActorState, kind: 'relay' | 'fail'): boolean {

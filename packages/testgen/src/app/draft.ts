@@ -151,7 +151,8 @@ export class AppDraft {
   #attempt(member: AppMember, given: Input): MachineViolation | undefined {
     const before = given.action.kind === 'start' ? undefined : this.state.worlds.get(member);
     const isLate = expiredTimersOf(this.state, member).length > 0 || Boolean(this.#app.options.lateMs);
-    const input = { ...given, atMs: this.state.zone.nowMs, isLate };
+    // The spread comes last, because V8 is slow to add fields to a copy.
+    const input = { atMs: this.state.zone.nowMs, isLate, ...given };
     const taken = takeMemberStep(member, before, input);
     const { world, result, failure } = taken;
     this.members.push(taken);

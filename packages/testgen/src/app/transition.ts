@@ -43,7 +43,7 @@ export function takeAppStep(app: App, state: AppState, step: AppStep): AppTransi
   const parts = state.worlds.size + state.messages.length + state.calls.length;
   addWork(WORK.actor * parts + WORK.timerPair * state.zone.deadlines.length ** 2);
   const plan = planStep(app, state, step);
-  const timing = { ...plan?.timing, atMs: step.atMs };
+  const timing = { atMs: step.atMs, ...plan?.timing };
   const zone = plan && state.zone.advance(timing);
   if (!plan || !zone) return undefined;
   const draft = new AppDraft(app, { ...state, zone });
@@ -183,6 +183,6 @@ function planMachineStep(state: AppState, member: AppMember, step: Extract<AppSt
     action =
       'error' in call.outcome ? { kind: 'fail', path, ...call.outcome } : { kind: 'done', path, ...call.outcome };
   }
-  const input = { action: { ...action, nth }, guards, draw, sender: CLIENT };
+  const input = { action: { nth, ...action }, guards, draw, sender: CLIENT };
   return { input, apply: (draft) => draft.run(member, input) };
 }

@@ -81,6 +81,7 @@ export class TimeZone {
 
   /** Replaces the deadlines. Those that are new start now. */
   with(deadlines: readonly Deadline[]): TimeZone {
+    if (deadlines.length + this.deadlines.length === 0) return this;
     const variables: [number, number][] = [
       [START, 0],
       [NOW, 0],

@@ -16,7 +16,7 @@ const MAX_DEPTH = 6;
 
 /** Replaces the errors from `errorOfClass` in a payload with instances of the machine's classes. No constructor is called. */
 export function withErrorClasses<T>(machine: AnyStateMachine, value: T, depth = MAX_DEPTH): T {
-  if (typeof value !== 'object') return value;
+  if (typeof value !== 'object' || (depth === MAX_DEPTH && errorClassesUsedBy(machine).size === 0)) return value;
   if (value instanceof Error && 'instanceOf' in value) {
     const { instanceOf, ...fields } = value;
     const known = errorClassesUsedBy(machine).get(String(instanceOf));

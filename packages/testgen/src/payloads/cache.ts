@@ -1,3 +1,4 @@
+import { encodeFieldPath } from '../code/term.ts';
 import type { ContextLookup } from '../code/lens.ts';
 import type { ValueInterner } from '../values/interner.ts';
 import type { Ranking } from './choose.ts';
@@ -6,13 +7,12 @@ import { contextLookup } from './lookup.ts';
 /** The cache is cleared when it reaches this many contexts. */
 const MAX_CONTEXTS = 4_096;
 
-/** Caches payloads by context. Lookups try object identity first, then equality by value. */
+/** Caches payloads by the value of the context. */
 export class PayloadCache {
   readonly #contexts: ValueInterner;
-  readonly #byObject = new WeakMap<object, Ranking>();
   readonly #byValue = new Map<number, Ranking>();
   /** The paths of the context fields that `make` has read in `ofParts`. */
-  readonly #parts = new Map<string | undefined, readonly string[]>();
+  readonly #parts = new Map<string, readonly string[]>();
   readonly #byParts = new Map<number, readonly unknown[]>();
 
   /** `contexts` assigns ids to contexts and is shared between caches. */
@@ -20,16 +20,23 @@ export class PayloadCache {
     this.#contexts = contexts;
   }
 
-  of(context: unknown, make: () => Ranking): Ranking {
-    const object = typeof context === 'object' && context !== null ? context : undefined;
-    const same = object && this.#byObject.get(object);
-    if (same) return same;
-    const key = this.#contexts.of(context);
-    const values = this.#byValue.get(key) ?? make();
+  /** Caches a ranking by the whole context, or only by `fields` and by the parts that `ofParts` has read. */
+  of(context: unknown, fields: readonly string[] | undefined, make: () => Ranking): Ranking {
+    const known = this.#byValue.get(this.#keyOf(context, fields));
+    if (known) return known;
+    const ranking = make();
     if (this.#byValue.size >= MAX_CONTEXTS) this.#byValue.clear();
-    this.#byValue.set(key, values);
-    if (object) this.#byObject.set(object, values);
-    return values;
+    this.#byValue.set(this.#keyOf(context, fields), ranking);
+    return ranking;
+  }
+
+  #keyOf(context: unknown, fields: readonly string[] | undefined): number {
+    const ids = this.#contexts;
+    if (!fields || context === undefined) return ids.of(context);
+    let key = 0;
+    for (const field of fields) key = ids.ofPair(key, ids.of(Object(context)[field]));
+    for (const [field = '*'] of this.#parts.values()) key = ids.ofPair(key, ids.of(field === '*' ? context : Object(context)[field]));
+    return key;
   }
 
   /**
@@ -42,7 +49,7 @@ export class PayloadCache {
     const known = this.#byParts.get(key());
     if (known) return known;
     const values = make((path) => {
-      this.#parts.set(path[0], path.slice(0, 1));
+      this.#parts.set(encodeFieldPath(path), path);
       return look(path);
     });
     if (this.#byParts.size >= MAX_CONTEXTS) this.#byParts.clear();

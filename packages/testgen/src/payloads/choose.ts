@@ -20,6 +20,7 @@ export function rankPayloads<T>(
   evaluators: EventEvaluators,
   context: unknown,
 ): Ranking {
+  if (values.length < 2) return { values, needed: values.length };
   // Many functions throw on events that they do not expect, and stack traces would dominate the time.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
@@ -38,8 +39,8 @@ function ordered<T>(
 ): Ranking {
   const events = values.map(eventOf);
   const guards = evaluators.guards.map((ask) => answers(ask, context, events));
-  const assigns = evaluators.assigns.map((ask) => answers(ask, context, events));
-  const askable = [...guards, ...assigns].filter((each) => each.some((answer) => answer !== THREW));
+  const updates = evaluators.assigns.map((assign) => events.map((event) => updateOf(assign, context, event)));
+  const askable = [...guards, ...updates].filter((each) => each.some((answer) => answer !== THREW));
   const kept = values.map((_, index) => index).filter((index) => askable.every((each) => each[index] !== THREW));
   const shown = kept.length > 0 ? kept : values.map((_, index) => index);
   const outcomeOf = (index: number): string => guards.map((each) => each[index]).join();
@@ -54,11 +55,12 @@ function ordered<T>(
   // Skip assignments that always throw, for example because they need `self`. Throwing is slow.
   const usable = {
     ...evaluators,
-    assigns: evaluators.assigns.filter((_, at) => askable.includes(assigns[at] as string[])),
+    assigns: evaluators.assigns.filter((_, at) => askable.includes(updates[at] as Update[])),
+    updates: updates.filter((each) => askable.includes(each)),
   };
   for (const index of lookAhead(shown, events, usable, context, outcomeOf)) fresh.add(index);
   const needed = fresh.size;
-  for (const index of byPlaces(shown, events, usable, context)) fresh.add(index);
+  for (const index of byPlaces(shown, usable.updates, context)) fresh.add(index);
   return { values: [...fresh].map((index) => values[index]), needed };
 }
 
@@ -108,40 +110,50 @@ const MAX_THROWS = 8;
 function lookAhead(
   shown: readonly number[],
   events: readonly unknown[],
-  evaluators: EventEvaluators,
+  evaluators: EventEvaluators & { readonly updates: Updates },
   context: unknown,
   outcomeOf: (index: number) => string,
 ): readonly number[] {
-  const { later } = evaluators;
-  // Also apply all assignments together: most set one field, and a guard may need two.
-  const all: MachineEvaluator = (before, event) =>
-    evaluators.assigns.reduce((next, assign) => assigned(assign, next as object, event) ?? next, before);
-  const assigns = evaluators.assigns.length > 1 ? [all, ...evaluators.assigns] : evaluators.assigns;
+  const { later, assigns, updates } = evaluators;
   if (later.length === 0 || typeof context !== 'object' || context === null) return [];
-  const each = Math.ceil(MAX_LATER / Math.max(1, assigns.length));
-  const guards = later.slice(0, each).map(laterAnswerOf);
+  // Also apply all assignments together: most set one field, and a guard may need two.
+  const together = (event: unknown): Update =>
+    assigns.reduce((next, assign) => {
+      const update = updateOf(assign, next, event);
+      return typeof update === 'object' ? { ...next, ...update } : next;
+    }, context as Fields);
+  const all = assigns.length > 1 ? events.map(together) : undefined;
+  const lists = all ? [all, ...updates] : updates;
+  const guards = later.slice(0, Math.ceil(MAX_LATER / Math.max(1, lists.length))).map(laterAnswerOf);
   const throws = guards.map(() => 0);
-  const seen = new Set<string>();
+  /** The answers of each guard so far, as bits. */
+  const seen = new Map<string | number, number[]>();
   return shown.filter((index) => {
     let isNew = false;
-    for (const [at, assign] of assigns.entries()) {
-      const next = assigned(assign, context, events[index]);
-      if (!next) continue;
-      for (const [place, guard] of guards.entries()) {
+    lists.forEach((list, at) => {
+      const update = list[index];
+      if (typeof update !== 'object') return;
+      // Count later outcomes separately for each outcome of the current guards.
+      const key = list === all ? outcomeOf(index) : at;
+      const bits = seen.get(key) ?? guards.map(() => 0);
+      seen.set(key, bits);
+      guards.forEach((guard, place) => {
         const thrown = throws[place] ?? 0;
-        if (thrown >= MAX_THROWS * assigns.length) continue;
-        const answer = guard(next as Fields);
+        if (thrown >= MAX_THROWS * lists.length) return;
+        const answer = guard(context as Fields, update);
         throws[place] = answer === THREW ? thrown + 1 : -Infinity;
-        // Count later outcomes separately for each outcome of the current guards.
-        const key = `${assign === all ? outcomeOf(index) : at} ${place} ${answer}`;
-        if (!seen.has(key)) isNew = true;
-        seen.add(key);
-      }
-    }
+        const before = bits[place] ?? 0;
+        bits[place] = before | (answer === THREW ? 4 : answer === 'yes' ? 2 : 1);
+        isNew ||= bits[place] !== before;
+      });
+    });
     return isNew;
   });
 }
 
+/** The fields that an assignment sets. `Updates` has one for each assignment and event. */
+type Update = Fields | undefined | typeof THREW;
+type Updates = readonly (readonly Update[])[];
 type Fields = Readonly<Record<string | symbol, unknown>>;
 
 /** Wraps a guard for look-ahead. It runs again only if a context field that it read has changed; most assignments change other fields. */
@@ -163,8 +175,9 @@ const laterAnswerOf = memoizeWeak((guard: MachineEvaluator) => {
       return Reflect.ownKeys(context);
     },
   };
-  return (context: Fields): string | undefined => {
-    if (answer !== undefined && isCacheable && read.every(([field, value]) => context[field] === value)) return answer;
+  return (before: Fields, update: Fields): string | undefined => {
+    if (answer !== undefined && isCacheable && read.every(([field, value]) => (field in update ? update : before)[field] === value)) return answer;
+    const context = { ...before, ...update };
     read = [];
     [answer] = answers(guard, isCacheable ? new Proxy(context, recorder) : context, [NOTHING]);
     return answer;
@@ -174,15 +187,15 @@ const laterAnswerOf = memoizeWeak((guard: MachineEvaluator) => {
 /** Ranks values: first those that change a new part of the context, then those that change any part, then the rest. */
 function byPlaces(
   shown: readonly number[],
-  events: readonly unknown[],
-  { assigns }: EventEvaluators,
+  updates: Updates,
   context: unknown,
 ): readonly number[] {
-  if (assigns.length === 0 || typeof context !== 'object' || context === null) return shown;
+  if (updates.length === 0 || typeof context !== 'object' || context === null) return shown;
   const seen = new Set<string>();
   const ranks: readonly [number[], number[], number[]] = [[], [], []];
   for (const index of shown) {
-    const places = assigns.flatMap((assign) => changedContextPaths(context, assigned(assign, context, events[index])));
+    const places: string[] = [];
+    for (const list of updates) changedContextPaths(context, list[index], places);
     ranks[places.length === 0 ? 2 : places.every((place) => seen.has(place)) ? 1 : 0].push(index);
     for (const place of places) seen.add(place);
   }
@@ -191,13 +204,13 @@ function byPlaces(
 
 const NOTHING = { type: '' };
 
-function assigned(assign: MachineEvaluator, context: object, event: unknown): unknown {
+function updateOf(assign: MachineEvaluator, context: unknown, event: unknown): Update {
   try {
     const value = assign(context, event);
-    if (assign.field !== undefined) return { ...context, [assign.field]: value };
-    return typeof value === 'object' ? { ...context, ...value } : undefined;
+    if (assign.field !== undefined) return { [assign.field]: value };
+    return typeof value === 'object' ? ((value ?? {}) as Fields) : undefined;
   } catch {
-    return undefined;
+    return THREW;
   }
 }
 

@@ -1,4 +1,4 @@
-import { contextFactoryOf } from '@synod/protocol/internal';
+import { contextFactoryOf, VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectState } from '../steps/subject.ts';
 
@@ -19,3 +19,7 @@ export function parentContextOf({ path }: ActorView, world: SubjectState): unkno
   const found = parent === '' ? undefined : world.actors.find((actor) => actor.path === parent);
   return found?.context ?? world.context;
 }
+
+/** Evaluates the machine's functions at virtual time 0, so that results do not depend on the date. */
+export const atStart = <T>(ask: () => T): T => withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), ask);
+

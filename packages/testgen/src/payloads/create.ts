@@ -3,7 +3,7 @@ import type { AnyStateMachine, EventObject } from 'xstate';
 import { membersUsedBy } from '../code/used.ts';
 import type { ActorView, Payloads, PayloadVariants, SubjectState } from '../steps/subject.ts';
 import type { StubCalls } from '../values/returns.ts';
-import { parentContextOf } from './contexts.ts';
+import { atStart, parentContextOf } from './contexts.ts';
 import { inputsOf } from './inputs.ts';
 import { inferenceNotes } from './notes.ts';
 import { type MachineSchemas, type PayloadOptions, rejectUnknownPayloads, schemasOf } from './options.ts';
@@ -62,15 +62,12 @@ function sourceOf(source: PayloadGenerator, options: PayloadOptions): PayloadSou
     inputs: source.inputs,
     notes: source.notes,
     options,
-    events: (type, world, limit, to) => atStart(() => source.events(type, to ?? world, limit)),
+    events: (type, world, limit, to) => source.events(type, to ?? world, limit),
     values: (kind, actor, world, limit) => atStart(() => source.values(kind, actor, world, limit)),
     states: (actor, world, limit) => atStart(() => source.states(actor, world, limit)),
     variants: (calls, texts) => source.variants(calls, texts),
   };
 }
-
-/** Evaluates the machine's functions at virtual time 0, so that results do not depend on the date. */
-const atStart = <T>(ask: () => T): T => withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), ask);
 
 class PayloadGenerator implements PayloadSource {
   readonly inputs: readonly unknown[];
@@ -106,7 +103,7 @@ class PayloadGenerator implements PayloadSource {
 
   events(descriptor: string, { context }: Pick<ActorView, 'context'>, limit: number): readonly EventObject[] {
     if (!descriptor.endsWith('*')) return this.#eventsOf(descriptor, context, limit);
-    const types = this.#wildcards.typesOf(descriptor);
+    const types = atStart(() => this.#wildcards.typesOf(descriptor));
     const each = Math.max(1, Math.floor(limit / types.length));
     const lists = types.map((type) => this.#eventsOf(type, context, each));
     return this.#wildcards.joined(descriptor, lists);

@@ -1,3 +1,5 @@
+import { atStart } from './contexts.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { isObject } from '@synod/protocol/internal';
 import { errorOfClass } from '../code/error-classes.ts';
 import { distinctByValue } from '../values/identity.ts';
@@ -19,19 +21,22 @@ export function samplesForTests(slot: PayloadSlot, context: unknown, limit: numb
 
 /** Returns the values for a check in a context. The limit does not cut off a value that a guard needs. */
 export function samplesForCheck(slot: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
-  const { values, needed } = rankingOf(slot, context);
+  const { values, needed } = rankingOf(slot, context, slot.model.contextFields);
   const samples = limitPayloads(values, Math.max(limit, needed), slot.named);
   return slot.found.length === 0 ? samples : distinctByValue([...samples, ...slot.found]);
 }
 
-function rankingOf(slot: PayloadSlot, context: unknown): Ranking {
+function rankingOf(slot: PayloadSlot, context: unknown, fields?: readonly string[]): Ranking {
   const { cases, model, cached } = slot;
   if (cases && !slot.drawn) return { values: cases, needed: cases.length };
-  return cached.of(model.usesContext ? context : undefined, () => {
-    const { values, needed } = rankPayloads(proposalsOf(slot, context), slot.eventOf, slot.evaluators, context);
-    return { values: distinctByValue([...(cases ?? []), ...values]), needed: cases?.length ?? needed };
+  return cached.of(model.usesContext ? context : undefined, fields, () => {
+    const ranking = atStart(() => rankPayloads(proposalsOf(slot, context), slot.eventOf, slot.evaluators, context));
+    return { values: distinctByValue([...(cases ?? []), ...ranking.values]), needed: cases?.length ?? ranking.needed };
   });
 }
+
+/** Many contexts share a typed value, and so can share its event and that event's key. */
+const shaperOf = memoizeWeak(({ shape }: PayloadSlot) => memoizeWeak(shape));
 
 /** Returns the values from which the samples for a context are chosen. */
 export function proposalsOf(slot: PayloadSlot, context: unknown): readonly unknown[] {
@@ -44,7 +49,7 @@ export function proposalsOf(slot: PayloadSlot, context: unknown): readonly unkno
         isObject(value) || !slot.isEvent ? validate(shape(value)) : 'no event';
       return payloadsFromSchema(drawn, model, look, validateShaped, { seed, most, what }).map(shape);
     }
-    if (typed) return payloadsFromType(typed, model, look, { seed, most }).map(shape);
+    if (typed) return payloadsFromType(typed, model, look, { seed, most }).map((value) => (isObject(value) ? shaperOf(slot)(value) : shape(value)));
     return proposePayloads(model, look, seed, most).flatMap(({ value }) => [
       shape(value),
       ...errorClasses.map((name) => errorOfClass(name, value)),

@@ -6,7 +6,7 @@ import { deepCopy } from '../values/deep-copy.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { PayloadCache } from './cache.ts';
 import { type EventEvaluators, eventEvaluatorsOf } from './choose.ts';
-import { tryInitialContext } from './contexts.ts';
+import { atStart, tryInitialContext } from './contexts.ts';
 import { eventFromCase, toActorError, withoutType } from './events.ts';
 import { withFiniteValues } from './finite.ts';
 import { inferEventModel, type PayloadModel } from './infer/model.ts';
@@ -67,8 +67,10 @@ export class PayloadSlots {
   }
 
   event(type: string): PayloadSlot {
-    const known = this.#places.get(type);
-    if (known) return known;
+    return this.#places.get(type) ?? atStart(() => this.#event(type));
+  }
+
+  #event(type: string): PayloadSlot {
     const what = `event "${type}"`;
     const given = classifyValueSource(this.#options.events?.[type], this.#schemas.events?.[type], what);
     const validate = payloadValidatorOf(given.schema, what);

@@ -4,16 +4,20 @@
  */
 export const deepCopy = <T>(value: T): T => copyOf(value, new Map()) as T;
 
+type Fields = Record<string, unknown>;
+
 /** `copies` maps originals to their copies, to handle cycles. */
 function copyOf(value: unknown, copies: Map<object, object>): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  const empty = copies.get(value) ?? EMPTY.get(Object.getPrototypeOf(value))?.(value);
-  if (!empty || copies.has(value)) return empty ?? value;
+  const known = copies.get(value);
+  if (known) return known;
+  const empty = EMPTY.get(Object.getPrototypeOf(value))?.(value);
+  if (!empty) return value;
   copies.set(value, empty);
   if (value instanceof Map)
     for (const [key, item] of value) (empty as typeof value).set(copyOf(key, copies), copyOf(item, copies));
   else if (value instanceof Set) for (const item of value) (empty as typeof value).add(copyOf(item, copies));
-  else for (const [key, part] of Object.entries(value)) (empty as Record<string, unknown>)[key] = copyOf(part, copies);
+  else for (const key of Object.keys(value)) (empty as Fields)[key] = copyOf((value as Fields)[key], copies);
   return empty;
 }
 

@@ -36,6 +36,8 @@ export interface PayloadModel {
   readonly stored: readonly (readonly string[])[];
   /** Whether the values to try may depend on the context. */
   readonly usesContext: boolean;
+  /** The context fields that the payload's handlers read. Undefined if they may read any. */
+  readonly contextFields?: readonly string[] | undefined;
   /** Whether one field holds the name of another, as in form events. Such payloads need more values. */
   readonly names: boolean;
 }
@@ -223,12 +225,12 @@ function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): Pa
     );
     return shifted.length > 0 ? [shifted] : [];
   });
-  const usesContext = facts.fields.some((field) => field.root === 'context');
+  const read = new Set(facts.fields.flatMap(({ root, path }) => (root === 'context' ? (path[0] ?? '*') : [])));
   const names = facts.flows.some(({ key }) => key !== undefined);
   const stored = facts.flows
     .flatMap(({ from, key }) => (key ? [from, key] : [from]))
     .map(({ path }) => path.slice(at.length));
-  return { fields: [...fields.values()], ways, stored, usesContext, names };
+  return { fields: [...fields.values()], ways, stored, usesContext: read.size > 0, contextFields: read.has('*') ? undefined : [...read], names };
 }
 
 /** The event itself and its `type` are not payload fields. */

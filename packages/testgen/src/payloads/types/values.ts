@@ -18,6 +18,7 @@ const BASES = 3;
 const NAMED = 16;
 /** The number of literals that are combined in pairs. */
 const PAIRED = 6;
+const MAX_CACHED = 4_096;
 
 /** Samples of one payload, derived from its type. */
 export interface PayloadSamples {
@@ -26,6 +27,8 @@ export interface PayloadSamples {
   /** Values that the type lists, such as the members of `'up' | 'down'`. All of them are tried. */
   readonly named: readonly unknown[];
   readonly others: readonly unknown[];
+  /** Caches the well-typed values for each set of field overrides. */
+  readonly overridden: Map<string, readonly unknown[]>;
 }
 
 /** Returns samples of a type. Parts of unknown type are inferred from the machine's functions. Optional fields that none of them names come last. */
@@ -53,13 +56,14 @@ export function payloadSamplesOfType(
     shape,
     plain,
     named,
+    overridden: new Map(),
     others: [...pairsOf(plain, named).filter((value) => matchesType(value, shape)), ...others],
   };
 }
 
 /** Returns the samples of a type, plus well-typed variations that satisfy or fail the machine's conditions. */
 export function payloadsFromType(
-  { shape, plain, named, others }: PayloadSamples,
+  { shape, plain, named, others, overridden }: PayloadSamples,
   model: PayloadModel,
   look: ContextLookup,
   { seed, most }: { readonly seed: number; readonly most: number },
@@ -67,12 +71,17 @@ export function payloadsFromType(
   const bases = [plain, ...named, ...others].slice(0, BASES);
   const sought = proposePayloads(model, look, seed, most).flatMap(({ chosen, value }) => {
     if (chosen.size === 0) return [];
+    const key = structuralKey([...chosen]);
+    const known = overridden.get(key);
+    if (known) return known;
     const changed = bases.map((base) =>
       typeof base === 'object' && base !== null
         ? composePayload(NOTHING, new Map([['', base], ...fillPlaceholderElements(chosen, base)]))
         : value,
     );
-    return changed.map((each) => coerceToType(each, shape)).filter((each) => matchesType(each, shape));
+    const values = changed.map((each) => coerceToType(each, shape)).filter((each) => matchesType(each, shape));
+    if (overridden.size < MAX_CACHED) overridden.set(key, values);
+    return values;
   });
   return distinctByValue([plain, ...named, ...sought, ...others]);
 }
