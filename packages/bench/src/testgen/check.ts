@@ -16,7 +16,8 @@ export type CheckRates = Readonly<Record<'ours' | 'theirs', Rate & { readonly st
  */
 export async function measureCheck(measured: BenchMachine): Promise<CheckRates> {
   const { machine, payloads } = measured;
-  const check = () => searchMachine(machine, { cases: { ...payloads.options }, maxStates: MAX_STATES, maxValues: MAX_VALUES });
+  const check = () =>
+    searchMachine(machine, { cases: { ...payloads.options }, maxStates: MAX_STATES, maxValues: MAX_VALUES });
   const { states, steps } = await check();
   const explore = (events: (snapshot: AnyMachineSnapshot) => readonly EventObject[] | undefined) =>
     Object.keys(getAdjacencyMap(machine, { events, input: payloads.inputs[0] } as never)).length;
@@ -37,8 +38,11 @@ export async function measureCheck(measured: BenchMachine): Promise<CheckRates> 
   return { ours: { ...ours, steps }, theirs: { ...theirs, steps: taken } };
 }
 
-export function describeCheckRates(rows: readonly ({ readonly name: string; readonly trouble?: string } & Partial<CheckRates>)[]): string {
-  const line = (name: string, cells: readonly string[]) => name.padEnd(18) + cells.map((cell) => cell.padStart(10)).join('');
+export function describeCheckRates(
+  rows: readonly ({ readonly name: string; readonly trouble?: string } & Partial<CheckRates>)[],
+): string {
+  const line = (name: string, cells: readonly string[]) =>
+    name.padEnd(18) + cells.map((cell) => cell.padStart(10)).join('');
   const heads = ['states', 'steps', 'states/s'];
   return [
     'States per CPU second of check (left) and of @xstate/graph (right)',

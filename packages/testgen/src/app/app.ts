@@ -139,7 +139,7 @@ export class App {
 
   keyOf({ input, worlds, calls, messages, shared, zone, awaited, left, down, expired }: AppState): string {
     const id = (value: unknown) => this.#keys.of(value) + this.#keys.referencesIn([value]);
-    const parts: unknown[] = [id(shared), zone.key, id(left)];
+    const parts: unknown[] = [shared === undefined ? '' : id(shared), zone.key, this.#keys.of(left)];
     if (this.options.deploy) {
       const tokens = [...worlds.values()].flatMap(({ open }) => open.timers.map(({ token }) => token));
       parts.push(
@@ -153,6 +153,7 @@ export class App {
     for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
     for (const { from, to, event, create, isAtRisk } of messages)
       parts.push(`m${[from.name, to.name, event, create, isAtRisk].map(id)}`);
+    if (calls.length === 0) return parts.join('|');
     const callKeys = calls.map(({ member, path, input, ref, outcome }) => {
       const world = worlds.get(member);
       const index = world && activeActorsOf(world).findIndex((actor) => actor.ref === ref);

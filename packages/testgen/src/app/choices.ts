@@ -1,6 +1,6 @@
-import type { EventObject } from 'xstate';
 import { canonical, fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
+import type { EventObject } from 'xstate';
 import { canReachActor } from '../code/reach.ts';
 import { parseFunction } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
@@ -246,7 +246,13 @@ class ActorChoices {
   }
 
   #events(type: string, { path, kind, src, input, snapshot }: PureActorState) {
-    return this.#member.payloads.events(type, this.#world, this.#limit, { path, kind, src, input, context: snapshot.context });
+    return this.#member.payloads.events(type, this.#world, this.#limit, {
+      path,
+      kind,
+      src,
+      input,
+      context: snapshot.context,
+    });
   }
 
   #hasCases({ path, ref, src }: PureActorState, kind: 'relay' | 'fail'): boolean {

@@ -53,9 +53,9 @@ interface Waiter {
 
 /** Finds machines that wait in a cycle. They are deadlocked if none of them can ever take a transition again. */
 function deadlockOf({ worlds }: AppState): Goal | undefined {
-  const machines = [...worlds].flatMap(([member, world]) =>
-    activeActorsOf(world).flatMap((actor) => (actor.kind === 'machine' ? { member, actor } : [])),
-  );
+  const machines: Omit<Waiter, 'awaits'>[] = [];
+  for (const [member, world] of worlds)
+    for (const actor of activeActorsOf(world)) if (actor.kind === 'machine') machines.push({ member, actor });
   if (machines.length < 2) return undefined;
   let cycle: readonly Waiter[] = machines.map((each) => ({
     ...each,

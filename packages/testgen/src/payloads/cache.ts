@@ -1,5 +1,5 @@
-import { encodeFieldPath } from '../code/term.ts';
 import type { ContextLookup } from '../code/lens.ts';
+import { encodeFieldPath } from '../code/term.ts';
 import type { ValueInterner } from '../values/interner.ts';
 import type { Ranking } from './choose.ts';
 import { contextLookup } from './lookup.ts';
@@ -35,7 +35,8 @@ export class PayloadCache {
     if (!fields || context === undefined) return ids.of(context);
     let key = 0;
     for (const field of fields) key = ids.ofPair(key, ids.of(Object(context)[field]));
-    for (const [field = '*'] of this.#parts.values()) key = ids.ofPair(key, ids.of(field === '*' ? context : Object(context)[field]));
+    for (const [field = '*'] of this.#parts.values())
+      key = ids.ofPair(key, ids.of(field === '*' ? context : Object(context)[field]));
     return key;
   }
 

@@ -117,11 +117,14 @@ function lookAhead(
   const { later, assigns, updates } = evaluators;
   if (later.length === 0 || typeof context !== 'object' || context === null) return [];
   // Also apply all assignments together: most set one field, and a guard may need two.
-  const together = (event: unknown): Update =>
-    assigns.reduce((next, assign) => {
+  const together = (event: unknown): Update => {
+    let next = context as Fields;
+    for (const assign of assigns) {
       const update = updateOf(assign, next, event);
-      return typeof update === 'object' ? { ...next, ...update } : next;
-    }, context as Fields);
+      if (typeof update === 'object') next = { ...next, ...update };
+    }
+    return next;
+  };
   const all = assigns.length > 1 ? events.map(together) : undefined;
   const lists = all ? [all, ...updates] : updates;
   const guards = later.slice(0, Math.ceil(MAX_LATER / Math.max(1, lists.length))).map(laterAnswerOf);
@@ -176,7 +179,12 @@ const laterAnswerOf = memoizeWeak((guard: MachineEvaluator) => {
     },
   };
   return (before: Fields, update: Fields): string | undefined => {
-    if (answer !== undefined && isCacheable && read.every(([field, value]) => (field in update ? update : before)[field] === value)) return answer;
+    if (
+      answer !== undefined &&
+      isCacheable &&
+      read.every(([field, value]) => (field in update ? update : before)[field] === value)
+    )
+      return answer;
     const context = { ...before, ...update };
     read = [];
     [answer] = answers(guard, isCacheable ? new Proxy(context, recorder) : context, [NOTHING]);
@@ -185,11 +193,7 @@ const laterAnswerOf = memoizeWeak((guard: MachineEvaluator) => {
 });
 
 /** Ranks values: first those that change a new part of the context, then those that change any part, then the rest. */
-function byPlaces(
-  shown: readonly number[],
-  updates: Updates,
-  context: unknown,
-): readonly number[] {
+function byPlaces(shown: readonly number[], updates: Updates, context: unknown): readonly number[] {
   if (updates.length === 0 || typeof context !== 'object' || context === null) return shown;
   const seen = new Set<string>();
   const ranks: readonly [number[], number[], number[]] = [[], [], []];

@@ -22,4 +22,3 @@ export function parentContextOf({ path }: ActorView, world: SubjectState): unkno
 
 /** Evaluates the machine's functions at virtual time 0, so that results do not depend on the date. */
 export const atStart = <T>(ask: () => T): T => withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), ask);
-

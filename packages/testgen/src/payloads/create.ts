@@ -1,4 +1,3 @@
-import { VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { membersUsedBy } from '../code/used.ts';
 import type { ActorView, Payloads, PayloadVariants, SubjectState } from '../steps/subject.ts';

@@ -1,9 +1,9 @@
-import { atStart } from './contexts.ts';
-import { memoizeWeak } from '../values/memoize.ts';
 import { isObject } from '@synod/protocol/internal';
 import { errorOfClass } from '../code/error-classes.ts';
 import { distinctByValue } from '../values/identity.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { type Ranking, rankPayloads } from './choose.ts';
+import { atStart } from './contexts.ts';
 import { limitPayloads } from './first.ts';
 import { proposePayloads } from './propose.ts';
 import type { PayloadSlot } from './slot.ts';
@@ -49,7 +49,10 @@ export function proposalsOf(slot: PayloadSlot, context: unknown): readonly unkno
         isObject(value) || !slot.isEvent ? validate(shape(value)) : 'no event';
       return payloadsFromSchema(drawn, model, look, validateShaped, { seed, most, what }).map(shape);
     }
-    if (typed) return payloadsFromType(typed, model, look, { seed, most }).map((value) => (isObject(value) ? shaperOf(slot)(value) : shape(value)));
+    if (typed)
+      return payloadsFromType(typed, model, look, { seed, most }).map((value) =>
+        isObject(value) ? shaperOf(slot)(value) : shape(value),
+      );
     return proposePayloads(model, look, seed, most).flatMap(({ value }) => [
       shape(value),
       ...errorClasses.map((name) => errorOfClass(name, value)),

@@ -6,11 +6,19 @@ const MAX_DEPTH = 200;
 
 /** The sorted fields of plain objects that have the same keys. */
 interface Shape {
+  readonly id: number;
   readonly names: readonly string[];
-  readonly fields: readonly { readonly name: string; readonly mark: string }[];
+  readonly fields: readonly { readonly name: string; readonly mark: number }[];
 }
 
-/** Maximum cached shapes. */
+interface InternedList {
+  readonly items: readonly number[];
+  readonly id: number;
+  /** Another list with the same hash. */
+  readonly next: InternedList | undefined;
+}
+
+/** Maximum cached shapes with the same last key. */
 const MAX_SHAPES = 16;
 
 /** Assigns ids to values. Two values get the same id exactly when their `canonical` forms are equal. */
@@ -19,7 +27,9 @@ export class ValueInterner {
   readonly #primitives = new Map<unknown, number>();
   readonly #texts = new Map<string, number>();
   readonly #pairs = new Map<number, Map<number, number>>();
-  readonly #shapes: Shape[] = [];
+  /** Lists of ids, by their hash. */
+  readonly #lists = new Map<number, InternedList>();
+  readonly #shapes = new Map<string | undefined, readonly Shape[]>();
   #last = 0;
 
   /**
@@ -32,6 +42,16 @@ export class ValueInterner {
 
   ofText(text: string): number {
     return this.#numberIn(this.#texts, text);
+  }
+
+  /** Returns the id of a list of ids. The list must not change afterwards. */
+  ofList(items: readonly number[]): number {
+    let hash = items.length;
+    for (const item of items) hash = Math.imul(hash ^ (hash >>> 15) ^ item, 0x9e3779b1) >> 1;
+    const next = this.#lists.get(hash);
+    for (let list = next; list; list = list.next) if (isSame(list.items, items)) return list.id;
+    this.#lists.set(hash, { items, id: ++this.#last, next });
+    return this.#last;
   }
 
   ofPair(first: number, second: number): number {
@@ -61,7 +81,7 @@ export class ValueInterner {
     if (typeof value !== 'object' || value === null) return this.#primitive(value);
     const known = skipsCache ? undefined : this.#objects.get(value);
     if (known !== undefined) return known;
-    const number = this.ofText(this.#written(value, depth, skipsCache));
+    const number = this.#read(value, depth, skipsCache);
     if (!skipsCache) this.#objects.set(value, number);
     return number;
   }
@@ -74,36 +94,38 @@ export class ValueInterner {
     );
   }
 
-  #written(value: object, depth: number, skipsCache: boolean): string {
+  #read(value: object, depth: number, skipsCache: boolean): number {
     if (depth > MAX_DEPTH) {
       canonical(value);
-      return this.#written(value, 0, skipsCache);
+      return this.#read(value, 0, skipsCache);
     }
     if (Array.isArray(value)) {
-      let text = '[';
-      for (let at = 0; at < value.length; at++) text += `${this.#of(value[at], depth + 1, skipsCache)},`;
-      return text;
+      const ids = [this.ofText('[')];
+      for (let at = 0; at < value.length; at++) ids.push(this.#of(value[at], depth + 1, skipsCache));
+      return this.ofList(ids);
     }
-    if (!isPlainObject(value)) return `=${canonical(withInternedFunctions(value))}`;
-    let text = '{';
-    for (const { name, mark } of this.#fieldsOf(value)) {
+    if (!isPlainObject(value)) return this.ofText(`=${canonical(withInternedFunctions(value))}`);
+    const ids = [this.ofText('{')];
+    for (const { name, mark } of this.shapeOf(value).fields) {
       const item = value[name];
-      if (item !== undefined) text += `${mark}${this.#of(item, depth + 1, skipsCache)},`;
+      if (item !== undefined) ids.push(mark, this.#of(item, depth + 1, skipsCache));
     }
-    return text;
+    return this.ofList(ids);
   }
 
-  #fieldsOf(value: object): Shape['fields'] {
+  /** Two objects have shapes with the same id exactly when they have the same keys in the same order. */
+  shapeOf(value: object): Shape {
     const names = Object.keys(value);
-    const known = this.#shapes.find((shape) => isSame(shape.names, names));
-    if (known) return known.fields;
-    const fields = [...names].sort().map((name) => ({ name, mark: `${this.#primitive(name)}:` }));
-    if (this.#shapes.length < MAX_SHAPES) this.#shapes.push({ names, fields });
-    return fields;
+    const similar = this.#shapes.get(names.at(-1)) ?? [];
+    for (const shape of similar) if (isSame(shape.names, names)) return shape;
+    const fields = [...names].sort().map((name) => ({ name, mark: this.#primitive(name) }));
+    const shape = { id: this.ofText(`keys${JSON.stringify(names)}`), names, fields };
+    if (similar.length < MAX_SHAPES) this.#shapes.set(names.at(-1), [...similar, shape]);
+    return shape;
   }
 }
 
-const isSame = (a: readonly string[], b: readonly string[]): boolean => {
+const isSame = <T>(a: readonly T[], b: readonly T[]): boolean => {
   if (a.length !== b.length) return false;
   for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;
   return true;

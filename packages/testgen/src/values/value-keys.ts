@@ -116,27 +116,21 @@ export class ValueKeys {
     if (node.actor) return this.#values.of(value);
     if (Array.isArray(value)) return this.#listId('list', value, node);
     if (isPlainObject(value))
-      return this.#listId(`record${this.#shapeOf(value)}`, withSymbolFields(value, Object.values(value)), node);
+      return this.#listId(this.#values.shapeOf(value).id, withSymbolFields(value, Object.values(value)), node);
     const hidden = this.#hiddenPartsOf(value);
     if (hidden && !isIterator(value)) return this.#listId('instance', [...hidden, ...contentsOf(value)], node);
     return isReadable(value) ? this.#listId('instance', contentsOf(value), node) : node.id;
   }
 
-  #shapeOf(record: object): number {
-    let shape = 0;
-    for (const key in record) shape = this.#values.ofPair(shape, this.#values.of(key));
-    return shape;
-  }
-
   /** Returns the id of an object's contents, and adds the objects among them to its parts. */
-  #listId(kind: string, contents: readonly unknown[], { parts }: ObjectNode): number {
-    let text = kind;
+  #listId(kind: string | number, contents: readonly unknown[], { parts }: ObjectNode): number {
+    const ids = [typeof kind === 'string' ? this.#values.ofText(kind) : kind];
     for (const item of contents) {
       const part = isReference(item) ? this.#nodeOf(item) : undefined;
       if (part) parts.push(part);
-      text += `,${part ? part.id : this.#idOf(item)}`;
+      ids.push(part ? part.id : this.#idOf(item));
     }
-    return this.#values.ofText(text);
+    return this.#values.ofList(ids);
   }
 }
 

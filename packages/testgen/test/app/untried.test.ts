@@ -30,7 +30,7 @@ const machineOf = (idle: object, context: unknown = {}, more: object = {}): AnyS
     on: { HIT: '.hit' },
     states: { idle, hit: {}, ...more },
   } as never);
-const check = (machine: AnyStateMachine, options: AppOptions = {}) =>
+const search = (machine: AnyStateMachine, options: AppOptions = {}) =>
   searchMachine(machine, {
     outside: machine.events.filter((type) => ['GO', 'SET', 'ALSO'].includes(type)),
     properties: [{ name: 'Never hit', kind: 'always', holds: ({ value }) => value !== 'hit' }],
@@ -118,17 +118,17 @@ const WAYS: Record<string, (test: Test) => AnyStateMachine> = {
 
 describe.each(Object.entries(WAYS))('a guard that depends on %s', (_, create) => {
   it('gets a value by search', async () => {
-    expect(await check(create(findable))).toMatchObject({ failures: [{ property: 'Never hit' }], gaps: [] });
+    expect(await search(create(findable))).toMatchObject({ failures: [{ property: 'Never hit' }], gaps: [] });
   });
 
   it('is a gap if no value is found, until the printed cases are given', async () => {
-    const { verdict, gaps } = await check(create(hidden));
+    const { verdict, gaps } = await search(create(hidden));
     expect({ verdict, gaps }).toEqual({
       verdict: 'unknown',
       gaps: [expect.stringMatching(/^No sample makes ".+" (true|false) in /)],
     });
     const cases = new Function(`return ${gaps[0]?.split('export const cases =')[1]}`)();
-    expect(await check(create(hidden), { cases })).toMatchObject({ verdict: 'holds', gaps: [] });
+    expect(await search(create(hidden), { cases })).toMatchObject({ verdict: 'holds', gaps: [] });
   });
 });
 
@@ -171,7 +171,7 @@ describe('a value that a guard needs', () => {
       typed('GO', { a: FLAG, b: FLAG, c: FLAG, d: FLAG }),
     ],
   ])('is found if it %s', async (_, machine, options) => {
-    expect(await check(machine, options)).toMatchObject({ failures: [{ property: 'Never hit' }] });
+    expect(await search(machine, options)).toMatchObject({ failures: [{ property: 'Never hit' }] });
   });
 });
 
@@ -219,7 +219,7 @@ describe('an untried outcome', () => {
       machineOf({ on: { GO: {} } }, {}, { unused: { on: { GO: when(({ event }) => hidden(event.n)) } } }),
     ],
   ])('is no gap if %s', async (_, machine, options) => {
-    expect(await check(machine, options)).toMatchObject({ verdict: 'holds', gaps: [] });
+    expect(await search(machine, options)).toMatchObject({ verdict: 'holds', gaps: [] });
   });
 });
 
@@ -227,7 +227,7 @@ describe.each([{}, { seeds: { from: 1, to: 3 }, maxDepth: 5 }])('a run that seem
   const holds = ({ value }: Args) => value === 'hit';
   const verdictOf = async (machine: AnyStateMachine, kind: 'eventually' | 'leadsTo') =>
     (
-      await check(machine, {
+      await search(machine, {
         ...options,
         properties: [{ name: 'Hits', kind, holds, ...(kind === 'leadsTo' && { when: () => true }) } as never],
       })
@@ -252,12 +252,12 @@ describe('a field of type any', () => {
 
   it('gets a stub for a method that a guard asks', async () => {
     const machine = machineOf({ on: { GO: when(({ event }) => event.n.matches('open')) } });
-    expect(await check(machine, options)).toMatchObject({ failures: [{ property: 'Never hit' }], gaps: [] });
+    expect(await search(machine, options)).toMatchObject({ failures: [{ property: 'Never hit' }], gaps: [] });
   });
 
   it('is no violation if its sample lacks a method that a later step calls', async () => {
     const ALSO = { actions: assign({ text: ({ context }: Args) => context.n?.render() }) };
-    const { verdict, gaps } = await check(machineOf({ on: { GO: store, ALSO } }), options);
+    const { verdict, gaps } = await search(machineOf({ on: { GO: store, ALSO } }), options);
     expect({ verdict, gaps }).toEqual({ verdict: 'unknown', gaps: [expect.stringContaining('events["GO"]')] });
   });
 });
@@ -268,14 +268,14 @@ it('sends only once from an enqueueActions whose conditions are watched', async 
   });
   const COUNT = { actions: assign({ n: ({ context }: Args) => context.n + 1 }) };
   const machine = machineOf({ on: { GO: { actions }, COUNT }, always: when(({ context }) => context.n > 1) }, { n: 0 });
-  expect(await check(machine)).toMatchObject({ verdict: 'holds', states: 2 });
+  expect(await search(machine)).toMatchObject({ verdict: 'holds', states: 2 });
 });
 
 it('lets an observable fail only if it has onError or cases', async () => {
   const invoke = { id: 'ticks', src: fromObservable(() => ({ subscribe: () => ({ unsubscribe() {} }) })) };
-  expect((await check(machineOf({ invoke }))).verdict).toBe('holds');
-  expect((await check(machineOf({ invoke: { ...invoke, onError: 'hit' } }))).verdict).toBe('violated');
-  expect((await check(machineOf({ invoke }), { cases: { actors: { ticks: { fail: ['lost'] } } } })).verdict).toBe(
+  expect((await search(machineOf({ invoke }))).verdict).toBe('holds');
+  expect((await search(machineOf({ invoke: { ...invoke, onError: 'hit' } }))).verdict).toBe('violated');
+  expect((await search(machineOf({ invoke }), { cases: { actors: { ticks: { fail: ['lost'] } } } })).verdict).toBe(
     'violated',
   );
 });

@@ -230,7 +230,14 @@ function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): Pa
   const stored = facts.flows
     .flatMap(({ from, key }) => (key ? [from, key] : [from]))
     .map(({ path }) => path.slice(at.length));
-  return { fields: [...fields.values()], ways, stored, usesContext: read.size > 0, contextFields: read.has('*') ? undefined : [...read], names };
+  return {
+    fields: [...fields.values()],
+    ways,
+    stored,
+    usesContext: read.size > 0,
+    contextFields: read.has('*') ? undefined : [...read],
+    names,
+  };
 }
 
 /** The event itself and its `type` are not payload fields. */
