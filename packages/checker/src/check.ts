@@ -1,19 +1,16 @@
-import { type CheckConfiguration, SynodError } from '@synod/protocol';
-import { canonical, type Roles } from '@synod/protocol/internal';
+import type { CheckConfiguration } from '@synod/protocol';
+import type { Roles } from '@synod/protocol/internal';
 import { counterexampleOf } from './counterexample.ts';
 import type { CheckOptions } from './options.ts';
-import { Normaliser } from './reduce/normaliser.ts';
-import { isLiveness, type StateSpaceReductions, soundReductions } from './reduce/sound-reductions.ts';
+import type { Normaliser } from './reduce/normaliser.ts';
 import { ASSERTIONS, type CheckResult, type PropertyResult, type StopReason } from './result.ts';
 import { judgeEventually } from './search/eventually.ts';
 import { ancestorStates, appendViolatingStep, type ModelPath, retracePath } from './search/path.ts';
 import { type SearchTarget, StateSearch } from './search/search.ts';
 import { RandomWalk } from './search/walk.ts';
+import { SoundSearch } from './sound-search.ts';
 import { growingFields } from './space/growth.ts';
-import { type ModelProperty, StateSpace } from './space/state-space.ts';
-
-/** The number of states to expand between two checks of the limits. */
-const SLICE = 2_000;
+import type { ModelProperty, StateSpace } from './space/state-space.ts';
 
 const VIOLATION_MESSAGES = {
   always: 'it does not hold in the last state',
@@ -21,6 +18,8 @@ const VIOLATION_MESSAGES = {
   deadlock: 'the run cannot continue, and may not end in this state',
   linearizable: "no order of the clients' operations that respects real time gives their answers",
 };
+
+const SAMPLED = 'only a sample of the orders of keys, Maps and Sets was tested; check without "symmetry" to test all';
 
 const NONE = Number.POSITIVE_INFINITY;
 
@@ -49,10 +48,7 @@ export async function checkAsync(
 class CheckRun {
   readonly #configuration: CheckConfiguration;
   readonly #options: CheckOptions;
-  readonly #space: StateSpace;
-  #reductions!: StateSpaceReductions;
-  #normaliser!: Normaliser;
-  #runner!: StateSearch | RandomWalk;
+  readonly #search: SoundSearch;
   readonly #begun = performance.now();
   #reportedAt = performance.now();
   #stopped: StopReason | undefined;
@@ -60,39 +56,19 @@ class CheckRun {
   constructor(configuration: CheckConfiguration, roles: Roles, options: CheckOptions) {
     this.#configuration = configuration;
     this.#options = options;
-    this.#space = new StateSpace(configuration, roles, options.memo ?? 1_000_000, options.engineOf);
-    this.#start();
+    this.#search = new SoundSearch(configuration, roles, options);
   }
 
-  #start(): void {
-    const { order = 'breadth', exact = false, seed = 1, maxDepth } = this.#options;
-    const liveness = this.#space.properties.find(isLiveness);
-    if (liveness && order === 'depth')
-      throw new SynodError(
-        'CHECK_OPTIONS',
-        `The depth-first search does not support "${liveness.kind}" properties; use the breadth-first search.`,
-      );
-    this.#reductions = soundReductions(this.#space, this.#options);
-    this.#normaliser = new Normaliser(this.#space, this.#reductions);
-    const reductions = { normalise: this.#normaliser.normalise, losesLazily: this.#reductions.lazyLoss };
-    this.#runner =
-      order === 'walk'
-        ? new RandomWalk(this.#space, { seed, maxDepth: maxDepth ?? 1_000 })
-        : new StateSearch(this.#space, { order, exact, graph: liveness !== undefined, maxDepth, ...reductions });
+  get #space(): StateSpace {
+    return this.#search.space;
   }
 
-  /** Expands a slice of states, and starts again if a reduction has turned out to be unsound. Returns false if none is left. */
-  #advance(): boolean {
-    const isSound = () => canonical(this.#reductions) === canonical(soundReductions(this.#space, this.#options));
-    try {
-      let count = 0;
-      while (count < SLICE && this.#runner.advance()) count++;
-      if (isSound()) return count === SLICE;
-    } catch (error) {
-      if (isSound()) throw error;
-    }
-    this.#start();
-    return this.#advance();
+  get #runner(): StateSearch | RandomWalk {
+    return this.#search.runner;
+  }
+
+  get #normaliser(): Normaliser {
+    return this.#search.normaliser;
   }
 
   get #seconds(): number {
@@ -101,21 +77,17 @@ class CheckRun {
 
   /** Runs one slice of the search. Returns false when the search has ended. */
   slice(): boolean {
-    if (!this.#advance()) return false;
+    if (!this.#search.advance()) return false;
     const { maxStates = NONE, maxMemoryMb = 2_048, signal, stopAtFirst = false } = this.#options;
     const { maxSeconds = this.#runner instanceof RandomWalk && maxStates === NONE ? 10 : NONE } = this.#options;
+    const { isTesting, bytes, violations } = this.#search;
     if (signal?.aborted) this.#stopped = 'interrupted';
-    else if (this.#runner.distinct >= maxStates) this.#stopped = 'states';
+    else if (!isTesting && this.#runner.distinct >= maxStates) this.#stopped = 'states';
     else if (this.#seconds >= maxSeconds) this.#stopped = 'time';
-    else if (this.#runner.bytes >= maxMemoryMb * 2 ** 20) this.#stopped = 'memory';
-    else if (stopAtFirst && this.#isViolated()) this.#stopped = 'violation';
+    else if (!isTesting && bytes >= maxMemoryMb * 2 ** 20) this.#stopped = 'memory';
+    else if (!isTesting && stopAtFirst && violations > 0) this.#stopped = 'violation';
     this.#progress();
     return this.#stopped === undefined;
-  }
-
-  #isViolated(): boolean {
-    const found = this.#runner instanceof RandomWalk ? this.#runner.paths : this.#runner.findings;
-    return [...found.keys()].some((sought) => sought === 'assertions' || sought.kind !== 'sometimes');
   }
 
   #progress(): void {
@@ -135,6 +107,8 @@ class CheckRun {
     const growing = stopped === undefined || stopped === 'violation' ? [] : growingFields(this.#space);
     const properties = this.#space.properties.map((property) => this.#verdict(property, complete));
     const gap = this.#gap();
+    const sampled = this.#space.scope.isSampled ? { message: SAMPLED } : {};
+    const caveat: Partial<PropertyResult> = gap ? { verdict: 'unknown', message: gap } : sampled;
     const isBounded = this.#configuration.within !== undefined || this.#configuration.maxInFlight !== undefined;
     return {
       states,
@@ -148,9 +122,7 @@ class CheckRun {
       ...(growing.length > 0 && { growing }),
       ...(this.#runner instanceof RandomWalk && { walks: this.#runner.walks }),
       properties: [...properties, this.#assertions(complete)].map((each) =>
-        gap && each.verdict === 'holds' && each.kind !== 'sometimes'
-          ? { ...each, verdict: 'unknown', message: gap }
-          : each,
+        each.verdict === 'holds' && each.kind !== 'sometimes' ? { ...each, ...caveat } : each,
       ),
     };
   }

@@ -9,7 +9,7 @@ export interface PropertyResult {
   readonly kind: 'always' | 'sometimes' | 'eventually' | 'step' | 'leadsTo' | 'deadlock' | 'linearizable';
   /** `unknown`: the explored states neither prove nor violate the property. */
   readonly verdict: 'holds' | 'violated' | 'unknown';
-  /** For `violated`, a description of the violation. For `unknown`, the reason, unless it is a limit. */
+  /** For `violated`, a description of the violation. For `unknown`, the reason, unless it is a limit. For `holds`, what was only sampled. */
   readonly message?: string;
   /** If a machine threw: the text from the option `describeCause`. Saved runs omit it, because it may contain local paths. */
   readonly cause?: string;

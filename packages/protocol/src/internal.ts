@@ -84,6 +84,7 @@ export { redactRecord, withoutSecrets } from './hide-secrets.ts';
 export { LINEARIZABILITY } from './history.ts';
 export { impureProtocol, refuseImpure } from './impure.ts';
 export * from './literal.ts';
+export { contentsOf, isReadable } from './instance-contents.ts';
 export type {
   FactChanged,
   GossipRequest,

@@ -88,7 +88,7 @@ export interface CheckConfiguration extends ClusterConfiguration {
    * differ only in these fields count as one.
    */
   readonly ignored?: readonly string[];
-  /** `nodes`: nodes that are interchangeable. `sets`: fields of contexts and messages whose lists are sets of such nodes. */
+  /** `nodes`: nodes that are interchangeable. `sets`: fields of contexts and messages whose lists, Sets, Maps or keys hold such nodes in an order without meaning. */
   readonly symmetry?: { readonly nodes: readonly string[]; readonly sets?: readonly string[] };
   /**
    * Fields of contexts and messages whose numbers are only compared with each other, such as ballots. States whose numbers have the same

@@ -1,5 +1,5 @@
 import { canonical } from '@synod/protocol/internal';
-import { checksum, drawKey, type EncryptedPart, type Key, seal, unseal } from '../crypto.ts';
+import { checksum, drawKey, type EncryptedPart, type Key } from '../crypto.ts';
 import { KRBTGT, type Ticket } from '../messages.ts';
 import {
   AP_AUTHENTICATOR,
@@ -11,6 +11,7 @@ import {
   TGS_REP_PART,
 } from '../parts.ts';
 import { LIFETIME_MS, RENEWABLE_MS } from '../settings.ts';
+import { cachedSeal, cachedUnseal } from './cached-crypto.ts';
 import {
   type IntruderKnowledge,
   keysDecryptedFrom,
@@ -55,7 +56,7 @@ function credentialsIn({ heard, keys }: IntruderKnowledge): readonly { ticket: T
     if (!('ticket' in message)) return [];
     const opens =
       'authenticator' in message &&
-      [AP_AUTHENTICATOR, TGS_AUTHENTICATOR].some((part) => unseal(part, key, message.authenticator));
+      [AP_AUTHENTICATOR, TGS_AUTHENTICATOR].some((part) => cachedUnseal(part, key, message.authenticator));
     return (opens ? [key] : keysDecryptedFrom(message, key)).map((each) => ({ ticket: message.ticket, key: each }));
   });
   return sortedDistinct(pairs);
@@ -75,7 +76,7 @@ function presentations(
     ...old,
     ...claims.map(({ held: { ticket, key }, ...claim }) => ({
       ticket,
-      authenticator: seal(part, key, { ...claim, subkey: INTRUDER_KEY, ...more }, INTRUDER_KEY),
+      authenticator: cachedSeal(part, key, { ...claim, subkey: INTRUDER_KEY, ...more }, INTRUDER_KEY),
     })),
   ];
 }
@@ -83,14 +84,14 @@ function presentations(
 /** The contents that the known keys decrypt, each with its key. */
 const contentsOf = <T>(part: EncryptedPart<T>, { keys }: IntruderKnowledge, sealed: string | undefined) =>
   keys.flatMap((key) => {
-    const content = unseal(part, key, sealed ?? '');
+    const content = cachedUnseal(part, key, sealed ?? '');
     return content ? [{ key, content }] : [];
   });
 
 function asRequests({ heard, keys }: IntruderKnowledge, { cnames, times }: PublicValues): OverheardMessage[] {
   const old = ofType(heard, 'KRB_AS_REQ');
   const sealed = every({ key: keys, patimestamp: times }).map(({ key, ...part }) =>
-    seal(PA_ENC_TIMESTAMP, key, part, INTRUDER_KEY),
+    cachedSeal(PA_ENC_TIMESTAMP, key, part, INTRUDER_KEY),
   );
   const padata = [undefined, ...old.map((request) => request.padata), ...sealed];
   const last = Math.max(...times);
@@ -124,12 +125,12 @@ function kdcReplies(knowledge: IntruderKnowledge, { times }: PublicValues): Over
   const rest = { key: INTRUDER_KEY, authtime: 0, starttime: 0, endtime, renewTill: endtime };
   const ofAs = ofType(heard, 'KRB_AS_REQ').flatMap(({ padata, nonce }) =>
     contentsOf(PA_ENC_TIMESTAMP, knowledge, padata).map(({ key }) =>
-      seal(AS_REP_PART, key, { ...rest, sname: KRBTGT, nonce }, INTRUDER_KEY),
+      cachedSeal(AS_REP_PART, key, { ...rest, sname: KRBTGT, nonce }, INTRUDER_KEY),
     ),
   );
   const ofTgs = ofType(heard, 'KRB_TGS_REQ').flatMap(({ authenticator, body: { sname, nonce } }) =>
     contentsOf(TGS_AUTHENTICATOR, knowledge, authenticator).map(({ content }) =>
-      seal(TGS_REP_PART, content.subkey, { ...rest, sname, nonce }, INTRUDER_KEY),
+      cachedSeal(TGS_REP_PART, content.subkey, { ...rest, sname, nonce }, INTRUDER_KEY),
     ),
   );
   const replies = (type: 'KRB_AS_REP' | 'KRB_TGS_REP', sealed: readonly string[]): OverheardMessage[] => {
@@ -144,7 +145,7 @@ const apReplies = (knowledge: IntruderKnowledge): OverheardMessage[] =>
     .flatMap(({ authenticator }) => contentsOf(AP_AUTHENTICATOR, knowledge, authenticator))
     .map(({ key, content: { ctime } }) => ({
       type: 'KRB_AP_REP',
-      encPart: seal(AP_REP_PART, key, { ctime, subkey: INTRUDER_KEY }, INTRUDER_KEY),
+      encPart: cachedSeal(AP_REP_PART, key, { ctime, subkey: INTRUDER_KEY }, INTRUDER_KEY),
     }));
 
 /** The messages that the intruder can build, and has not heard. */

@@ -1,10 +1,11 @@
 import { type Address, defineProtocol, type HostInput, type Received, rulesFor, upTo } from '@synod/protocol';
 import { setup } from 'xstate';
-import { type Key, unseal } from '../crypto.ts';
+import type { Key } from '../crypto.ts';
 import { replies, requests } from '../messages.ts';
 import { TICKET } from '../parts.ts';
 import { SHARED_PROTOCOL_OPTIONS } from '../settings.ts';
 import { intruderStory } from '../story.ts';
+import { cachedUnseal } from './cached-crypto.ts';
 import { forgeableMessages, INTRUDER_KEY, type PublicValues } from './compose.ts';
 import { extendKnowledge, type IntruderKnowledge, type OverheardMessage, ticketsIn } from './knowledge.ts';
 
@@ -58,7 +59,7 @@ const actions = {
     change: extendKnowledge(intruder, { heard: [message] }),
   })),
   learnOldKeys: act('intruder.compromise', (intruder, { key }) => {
-    const keys = ticketsIn(intruder.heard).flatMap(({ encPart }) => unseal(TICKET, key, encPart)?.key ?? []);
+    const keys = ticketsIn(intruder.heard).flatMap(({ encPart }) => cachedUnseal(TICKET, key, encPart)?.key ?? []);
     return { change: extendKnowledge(intruder, { keys }) };
   }),
   // Sets one timer per possible move. The machine is deterministic, but the checker explores each timer firing first.

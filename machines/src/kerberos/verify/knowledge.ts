@@ -1,7 +1,8 @@
 import { canonical } from '@synod/protocol/internal';
-import { type EncryptedPart, type Key, unseal } from '../crypto.ts';
+import type { EncryptedPart, Key } from '../crypto.ts';
 import type { KerberosReply, KerberosRequest, Ticket } from '../messages.ts';
 import { AP_AUTHENTICATOR, AP_REP_PART, AS_REP_PART, TGS_AUTHENTICATOR, TGS_REP_PART, TICKET } from '../parts.ts';
+import { cachedUnseal } from './cached-crypto.ts';
 
 // Dolev and Yao's analysis: everything that the intruder can derive from messages and keys.
 
@@ -36,8 +37,8 @@ const PARTS: Readonly<Record<Exclude<OverheardMessage['type'], 'KRB_AS_REQ'>, Wi
 export function keysDecryptedFrom(message: OverheardMessage, key: Key): readonly Key[] {
   if (message.type === 'KRB_AS_REQ') return [];
   const contents = [
-    unseal(PARTS[message.type], key, 'encPart' in message ? message.encPart : message.authenticator),
-    'ticket' in message ? unseal(TICKET, key, message.ticket.encPart) : null,
+    cachedUnseal(PARTS[message.type], key, 'encPart' in message ? message.encPart : message.authenticator),
+    'ticket' in message ? cachedUnseal(TICKET, key, message.ticket.encPart) : null,
   ];
   return contents.flatMap((content) => (content ? ['key' in content ? content.key : content.subkey] : []));
 }

@@ -34,7 +34,7 @@ export const modelCluster = (count: number, preVote = false) => {
     ],
     symmetry: {
       nodes: all.map(nodeOf),
-      sets: ['peers', 'votesGranted', 'heardFrom'],
+      sets: ['peers', 'votesGranted', 'heardFrom', 'voters', 'nextIndex', 'matchIndex', 'progress'],
     },
     stale: isStaleReply,
     ignored: TIMING_FIELDS,

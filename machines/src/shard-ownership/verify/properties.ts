@@ -150,6 +150,9 @@ export const entityMoves: Property = {
     ),
 };
 
+/** Placing a ring is slow, and many states have the same store. */
+const wantedByStore = new WeakMap<object, readonly (string | null)[]>();
+
 /** Whether the table lists exactly the live instances, and each shard is served by its wanted owner. */
 export function isOwnershipSettled(nodes: Nodes): boolean {
   const store = ownershipStoreOf(nodes);
@@ -158,7 +161,9 @@ export function isOwnershipSettled(nodes: Nodes): boolean {
     store.members.some((each) => each.id === id && each.isLeaving === isLeaving),
   );
   if (!areListed || live.length !== store.members.length) return false;
-  return wantedOwners(store).every((wanted, shard) =>
+  const owners = wantedByStore.get(store) ?? wantedOwners(store);
+  wantedByStore.set(store, owners);
+  return owners.every((wanted, shard) =>
     servedShards(nodes, live.find(({ id }) => id === wanted)?.node).some(
       (served) =>
         served.shard === shard && hasCurrentToken(store, served) && ['idle', 'committing'].includes(served.phase),

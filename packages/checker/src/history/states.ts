@@ -16,15 +16,18 @@ export class ObjectStates {
   readonly #numbers = new Map<string, number>();
   readonly #applied = new Map<number, readonly [number, string]>();
   readonly #inputs = new Map<string, number>();
+  readonly #keyOf: (value: unknown) => string;
 
-  constructor(object: SequentialObject) {
+  /** States, and inputs, with the same text from `keyOf` count as one. */
+  constructor(object: SequentialObject, keyOf = canonical) {
+    this.#keyOf = keyOf;
     this.#object = object;
     this.#number(object.initial);
   }
 
   /** The number of an input: equal inputs share one. */
   input(input: unknown): number {
-    const text = canonical(input);
+    const text = this.#keyOf(input);
     const known = this.#inputs.get(text);
     if (known !== undefined) return known;
     this.#inputs.set(text, this.#inputs.size);
@@ -59,7 +62,7 @@ export class ObjectStates {
   }
 
   #number(state: unknown): number {
-    const text = canonical(state);
+    const text = this.#keyOf(state);
     const known = this.#numbers.get(text);
     if (known !== undefined) return known;
     this.#numbers.set(text, this.#values.length);

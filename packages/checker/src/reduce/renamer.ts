@@ -1,6 +1,7 @@
 import { type Address, SynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal';
 import type { ModelActor } from '../space/actor.ts';
+import type { ActorEvent, ActorState } from '../space/actor-state.ts';
 import type { Inboxes } from '../space/inbox.ts';
 import type { StateSpace, StateVector } from '../space/state-space.ts';
 import { applyRenaming, type StateRenaming } from './renaming.ts';
@@ -25,10 +26,13 @@ export class StateRenamer {
   readonly #events: number[][];
   readonly #inboxes: number[][];
   readonly #group: RenamerGroup | undefined;
+  /** For each actor, the function that renames a variant of its state. */
+  readonly #ofVariants: readonly ((state: ActorState) => number)[];
 
   constructor(space: StateSpace, renaming: StateRenaming, group?: RenamerGroup) {
     this.#group = group;
     this.#space = space;
+    this.#ofVariants = space.actors.map((_, index) => (state) => this.#renamed(index, state));
     this.#renaming = { ...renaming, known: new WeakMap() };
     this.#targets = space.actors.map(({ address }) => space.index(this.#name(address) as Address) ?? -1);
     this.#partitions = space.partitions.map((side) => (side ? this.#partition(side) : 0));
@@ -89,19 +93,30 @@ export class StateRenamer {
     const renamer = origin ? group.compose(origin.renamer, this) : this;
     const from = origin ?? { index, id };
     const known = renamer.#states[from.index] as number[];
-    const renamed = known[from.id] ?? renamer.#renamed(from.index, from.id);
+    const renamed = known[from.id] ?? renamer.#renamed(from.index, renamer.#use(from.index, from.id));
+    this.#use(index, id);
     known[from.id] = renamed;
     const origins = group?.origins[this.#targets[index] as number];
     if (origins) origins[renamed] ??= { index: from.index, id: from.id, renamer };
     return renamed;
   }
 
-  #renamed(index: number, id: number): number {
-    const { up, snapshot, timers, durable, unwritten } = (this.#space.actors[index] as ModelActor).state(id);
+  /** Returns a state, and records that its other variants must be renamed too. */
+  #use(index: number, id: number): ActorState {
+    const { states } = this.#space.actors[index] as ModelActor;
+    states.use(id, this.#ofVariants[index] as (state: ActorState) => number);
+    return states.at(id);
+  }
+
+  #renamed(index: number, { id, up, snapshot, timers, durable, unwritten }: ActorState): number {
     const target = this.#target(index);
     if (!up || !snapshot) return target.down(this.#of(durable));
     const context = this.#of(snapshot.context as object);
-    const armed = timers.map((timer) => ({ id: timer.id, event: this.#eventOf(index, timer.event) }));
+    const armed = timers.map((timer) =>
+      timer.fired
+        ? target.timer(timer.id, this.#of(timer.fired))
+        : { id: timer.id, event: this.#eventOf(index, timer.event) },
+    );
     const disk = unwritten.length > 0 ? this.#of({ durable, unwritten }) : undefined;
     if (
       context === snapshot.context &&
@@ -120,12 +135,15 @@ export class StateRenamer {
   }
 
   #event(index: number, id: number): number {
-    const { event, from, message } = (this.#space.actors[index] as ModelActor).event(id);
+    const { events } = this.#space.actors[index] as ModelActor;
     const target = this.#target(index);
     if (!target) return -1;
-    return message && from
-      ? target.message(this.#name(from) as typeof from, this.#of(message))
-      : target.local(this.#of(event));
+    const rename = ({ event, from, message }: ActorEvent) =>
+      message && from
+        ? target.message(this.#name(from) as typeof from, this.#of(message))
+        : target.local(this.#of(event));
+    events.use(id, rename);
+    return rename(events.at(id));
   }
 
   #inbox(index: number, id: number): number {

@@ -7,7 +7,7 @@ export interface StateRenaming {
   /** The amount subtracted from each positive number in an `ordered` field. */
   readonly shift: number;
   readonly ordered: ReadonlySet<string>;
-  /** Fields whose lists are sets of nodes: kept sorted. */
+  /** Fields whose collections list nodes in an order without meaning. They are kept sorted. */
   readonly sets: ReadonlySet<string>;
   /** The objects that were renamed so far. Renamed states thus share their values, as the originals do. */
   readonly known?: WeakMap<object, { readonly field: string; readonly renamed: object }>;
@@ -22,16 +22,20 @@ export function applyRenaming(value: unknown, renaming: StateRenaming, field = '
     return renaming.shift !== 0 && value > 0 && renaming.ordered.has(field) ? value - renaming.shift : value;
   if (typeof value !== 'object' || value === null) return value;
   const known = renaming.known?.get(value);
-  if (known?.field === field) return known.renamed;
+  if (known && (known.field === field || isRenamedAlike(value, renaming, [field, known.field]))) return known.renamed;
   const renamed = renameObject(value, renaming, field);
   renaming.known?.set(value, { field, renamed });
   return renamed;
 }
 
+/** Whether an object gets the same result in both fields. Fields that share it must then share the result. */
+const isRenamedAlike = (value: object, { sets, ordered }: StateRenaming, [a, b]: readonly [string, string]): boolean =>
+  sets.has(a) === sets.has(b) && (value.constructor === Object || ordered.has(a) === ordered.has(b));
+
 function renameObject(value: object, renaming: StateRenaming, field: string): object {
   if (Array.isArray(value)) return renameList(value, renaming, field);
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype || prototype === null) return renameRecord(value, renaming);
+  if (prototype === Object.prototype || prototype === null) return renameRecord(value, renaming, field);
   return renameInstance(value as Flagged & object, renaming, field);
 }
 
@@ -43,7 +47,7 @@ function renameList(list: readonly unknown[], renaming: StateRenaming, field: st
 
 const byText = (a: unknown, b: unknown): number => (String(a) < String(b) ? -1 : 1);
 
-function renameRecord(record: object, renaming: StateRenaming): object {
+function renameRecord(record: object, renaming: StateRenaming, field: string): object {
   const fields = record as Readonly<Record<string, unknown>>;
   let copy: Record<string, unknown> | undefined;
   let hasNames = false;
@@ -56,9 +60,17 @@ function renameRecord(record: object, renaming: StateRenaming): object {
     copy[key] = renamed;
   }
   if (!hasNames) return copy ?? record;
-  return Object.fromEntries(
-    Object.entries(copy ?? record).map(([key, item]) => [renaming.names.get(key) ?? key, item]),
-  );
+  const before = Object.entries(record);
+  const entries = before.map(([key]): Entry => [renaming.names.get(key) ?? key, (copy ?? fields)[key]]);
+  return isRearranged(before, entries, renaming.sets.has(field)) ? Object.fromEntries(entries) : record;
+}
+
+type Entry = readonly [unknown, unknown];
+
+/** Sorts the renamed entries of a set, and returns whether they differ from the original ones. */
+function isRearranged(before: readonly Entry[], renamed: Entry[], isSet: boolean): boolean {
+  if (isSet && renamed.every(([key]) => typeof key === 'string')) renamed.sort(([a], [b]) => byText(a, b));
+  return renamed.some(([key, item], at) => key !== before[at]?.[0] || item !== before[at]?.[1]);
 }
 
 /**
@@ -66,8 +78,12 @@ function renameRecord(record: object, renaming: StateRenaming): object {
  */
 function renameInstance(value: Flagged & object, renaming: StateRenaming, field: string): object {
   const each = (item: unknown): unknown => applyRenaming(item, renaming, field);
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [each(key), each(item)]));
-  if (value instanceof Set) return new Set([...value].map(each));
+  if (value instanceof Map || value instanceof Set) {
+    const before: Entry[] = [...value.entries()];
+    const entries = before.map(([key, item]): Entry => [each(key), each(item)]);
+    if (!isRearranged(before, entries, renaming.sets.has(field))) return value;
+    return value instanceof Map ? new Map(entries) : new Set(entries.map(([key]) => key));
+  }
   if (value instanceof Sequence) {
     const items = [...value];
     return items.every((item) => each(item) === item) ? value : Sequence.from(items.map(each), value.start);

@@ -60,6 +60,11 @@ export class PropertyEvaluator {
     ];
   }
 
+  /** How many combinations of the actors' states were evaluated. */
+  get combinations(): number {
+    return this.#marks.length;
+  }
+
   /** Evaluates the properties in a state. Returns a mark: an integer that `holds` and `isWithin` decode. */
   of(row: StateVector): number {
     let mark = this.#ofActors(row);

@@ -36,6 +36,8 @@ export interface StateSearchOptions {
   readonly first?: StateVector;
   /** Called for each step before it is checked. `at` is the number of the state before the step. */
   readonly watch?: (at: number, step: StateExpansion) => void;
+  /** Called for each new state. `hasNewActors`: no earlier state had the same states of all actors. */
+  readonly onState?: (row: StateVector, hasNewActors: boolean) => void;
 }
 
 /** Searches all reachable states. Each call of `advance` expands one, so the caller can pause and report progress. */
@@ -204,7 +206,9 @@ export class StateSearch {
     this.#rows.pushAll(this.#child);
     this.#numbers.push(number);
     this.depth = Math.max(this.depth, depth);
+    const { combinations } = this.evaluator;
     const mark = this.evaluator.of(this.#child);
+    this.#options.onState?.(this.#child, this.evaluator.combinations > combinations);
     const isWithin = PropertyEvaluator.isWithin(mark);
     if (!isWithin) this.outside++;
     this.#depths.push((depth << 1) | (isWithin ? 1 : 0));

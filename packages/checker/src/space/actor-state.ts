@@ -16,6 +16,8 @@ export interface ActorEvent {
 export interface ModelTimer {
   readonly id: string;
   readonly event: number;
+  /** The event itself, if it has a payload. It may share objects with the context. */
+  readonly fired?: EventObject | undefined;
 }
 
 /** A step that is not on the disk yet. */

@@ -15,7 +15,6 @@ import {
   evaluateProperty,
   type GuardOutcomeListener,
   type HostStep,
-  isSentBeforeDurable,
   refuseImpure,
   type StepProperty,
   Stepper,
@@ -32,12 +31,11 @@ import {
   type PendingWrite,
   type StepOutcome,
 } from './actor-state.ts';
-import { ContextKeys } from './context-keys.ts';
-import { Interner } from './interner.ts';
+import { type ExactKeys, fieldsOf } from './exact-keys.ts';
+import { type Disk, saveSlowly } from './slow-disk.ts';
+import { ActorStateKeys } from './state-keys.ts';
 import { withModelHostValues } from './supplies.ts';
-
-/** An actor's durable state and pending writes. */
-type Disk = Pick<ActorState, 'durable' | 'unwritten'>;
+import { VariantInterner, type VariantScope } from './variants.ts';
 
 /** The key under which `steps` caches a restart. */
 const RESTART = -1;
@@ -54,26 +52,39 @@ export class ModelActor {
   readonly protocol: Protocol;
   readonly member: Member;
   readonly #stepper: Stepper;
-  readonly #ignored: ReadonlySet<string>;
-  readonly #keys: ContextKeys;
+  readonly #keys: ActorStateKeys;
+  readonly #exact: ExactKeys;
   readonly #stepProperties: readonly StepProperty[];
-  readonly states = new Interner<ActorState>();
-  readonly #events = new Interner<ActorEvent>();
+  readonly states: VariantInterner<ActorState>;
+  readonly events: VariantInterner<ActorEvent>;
+  /** The first step, by the recovered fields. */
+  readonly #starts = new Map<object | undefined, HostStep>();
+  /** By state: the state after a crash. */
+  readonly #crashed = new Map<number, number>();
+  readonly #crash = ({ durable }: ActorState) => this.down(durable);
   readonly #memoLimit: number;
   readonly #hasHistory: boolean;
   /** With slow disks: the event that completes a write. */
   readonly written: number | undefined;
   #remembered = 0;
 
-  constructor(member: Member, stepper: Stepper, configuration: CheckConfiguration, memoLimit: number) {
+  constructor(
+    member: Member,
+    stepper: Stepper,
+    configuration: CheckConfiguration,
+    memoLimit: number,
+    scope: VariantScope,
+  ) {
     this.member = member;
     this.address = member.address;
     this.node = nodeOf(member.address);
     this.stable = member.stable ?? false;
     this.protocol = stepper.protocol;
     this.#stepper = stepper;
-    this.#ignored = new Set(configuration.ignored);
-    this.#keys = new ContextKeys(this.#ignored);
+    this.#exact = scope.keys;
+    this.#keys = new ActorStateKeys(configuration.ignored, scope.keys);
+    this.states = new VariantInterner(scope);
+    this.events = new VariantInterner(scope);
     this.#stepProperties = configuration.properties.filter((property) => property.kind === 'step');
     this.#memoLimit = memoLimit;
     this.#hasHistory = configuration.object !== undefined;
@@ -85,7 +96,7 @@ export class ModelActor {
   }
 
   event(id: number): ActorEvent {
-    return this.#events.at(id);
+    return this.events.at(id);
   }
 
   /** Returns the parts that identify a state, for comparison and renaming. */
@@ -94,7 +105,7 @@ export class ModelActor {
     if (!up || !snapshot) return ['down', durable];
     return [
       snapshot.value,
-      this.#seen(snapshot.context),
+      this.#keys.seen(snapshot.context),
       timers.map((timer) => [timer.id, this.event(timer.event).event]),
       ...(unwritten.length > 0 ? [durable, unwritten] : []),
     ];
@@ -102,29 +113,40 @@ export class ModelActor {
 
   /** Returns the event number of a message from this sender. */
   message(from: Address, message: Message): number {
-    return this.#events.id(`m${from}${canonical(message)}`, (id) => ({
-      id,
-      event: withModelHostValues(toReceivedEvent(message, from, 0), this),
-      from,
-      message,
-    }));
+    const key = () => `m${from}${canonical(message)}`;
+    return this.events.id([from, ...fieldsOf(message)], key, (id) => {
+      return { id, event: withModelHostValues(toReceivedEvent(message, from, 0), this), from, message };
+    });
   }
 
   /** Returns the event number of a request or timer event. */
   local(event: EventObject, from?: Address): number {
     const full = withModelHostValues({ ...event, at: 0, ...(from && { from }) }, this);
-    return this.#events.id(`e${canonical(full)}`, (id) => ({ id, event: full }));
+    const key = () => `e${canonical(full)}`;
+    return this.events.id(fieldsOf(full), key, (id) => ({ id, event: full }));
+  }
+
+  timer(id: string, event: EventObject): ModelTimer {
+    const fired = Object.keys(event).length > 1 ? withModelHostValues({ ...event, at: 0 }, this) : undefined;
+    return { id, event: this.local(event), fired };
   }
 
   /** Starts the machine, and returns its first state and messages. Throws if the start fails. */
   start(recovered?: Readonly<Record<string, unknown>>): StepOutcome {
     try {
-      const first = this.#stepper.start(this.#input(recovered));
+      const first = this.#firstStep(recovered);
       return { ...outcomeOf(this.#up(first, []), this.#outputsOf(first), []), isIdle: false };
     } catch (error) {
       refuseImpure(this.protocol, error);
       throw error;
     }
+  }
+
+  #firstStep(recovered?: Readonly<Record<string, unknown>>): HostStep {
+    const step =
+      this.#starts.get(recovered) ?? this.#keys.withConstants(() => this.#stepper.start(this.#input(recovered)));
+    this.#starts.set(recovered, step);
+    return step;
   }
 
   /** Repeats a start to report its transitions. */
@@ -142,28 +164,28 @@ export class ModelActor {
 
   /** Restarts the machine from the durable fields of `state`. */
   restart(state: number): StepOutcome {
-    const { durable, steps } = this.state(state);
-    const known = steps.get(RESTART);
+    const from = this.state(state);
+    const known = from.steps.get(RESTART);
     if (known) return known;
-    let outcome: StepOutcome;
-    try {
-      outcome = this.start(durable);
-    } catch (error) {
-      if (isSynodError(error, 'PROTOCOL_IMPURE')) throw error;
-      outcome = { ...NOTHING, next: state, failure: describeError(error), error };
-    }
-    steps.set(RESTART, outcome);
+    this.states.use(state, RESTART);
+    const outcome = this.compute(from);
+    from.steps.set(RESTART, outcome);
     return outcome;
   }
 
   /** Returns the state after a crash, which keeps only the durable fields. */
   crashed(state: number): number {
-    return this.down(this.state(state).durable);
+    if (!this.#crashed.has(state)) {
+      this.states.use(state, this.#crash);
+      this.#crashed.set(state, this.#crash(this.state(state)));
+    }
+    return this.#crashed.get(state) as number;
   }
 
   down(durable: Readonly<Record<string, unknown>>): number {
-    return this.states.id(`down${canonical(durable)}`, (id) => {
-      const { snapshot } = this.#stepper.start(this.#input(durable));
+    const key = () => `down${canonical(durable)}`;
+    return this.states.id(['down', ...fieldsOf(durable)], key, (id) => {
+      const { snapshot } = this.#firstStep(durable);
       const view = viewOf(this.member, snapshot, false);
       return { id, up: false, timers: [], durable, unwritten: [], view, steps: new Map() };
     });
@@ -174,9 +196,11 @@ export class ModelActor {
     const from = this.state(state);
     const known = from.steps.get(event);
     if (known) return known;
-    const outcome = event === this.written ? this.#write(from) : this.#compute(from, event);
-    if (this.#memoLimit === 0) return outcome;
-    if (this.#remembered++ >= this.#memoLimit) {
+    const isNew = this.states.use(state, event);
+    const outcome = this.compute(from, this.event(event), isNew);
+    const limit = this.#exact.hasUnreadable ? Number.POSITIVE_INFINITY : this.#memoLimit;
+    if (limit === 0) return outcome;
+    if (this.#remembered++ >= limit) {
       for (const each of this.states) each.steps.clear();
       this.#remembered = 0;
     }
@@ -186,47 +210,55 @@ export class ModelActor {
 
   /** Repeats a step to report its transitions and guard results. */
   retake(from: ActorState, event: number, taken: TakenTransitions, asked?: GuardOutcomeListener): AnyMachineSnapshot {
-    return this.#stepper.take(from.snapshot as AnyMachineSnapshot, this.event(event).event, taken, asked).snapshot;
+    return this.#stepper.take(
+      from.snapshot as AnyMachineSnapshot,
+      this.#received(from, this.event(event)),
+      taken,
+      asked,
+    ).snapshot;
   }
 
-  #compute(from: ActorState, event: number): StepOutcome {
+  /** Executes a step with any variants of a state and an event. Without an event, restarts the machine. */
+  compute(from: ActorState, event?: ActorEvent, isNew = true): StepOutcome {
     try {
-      const step = this.#stepper.take(from.snapshot as AnyMachineSnapshot, this.event(event).event);
-      // A timer that fired is inactive, unless the step sets it again.
-      const timers = from.timers.filter((timer) => timer.event !== event);
-      const { disk, outputs } = this.#save(from, step);
-      const isUnchanged =
-        step.snapshot === from.snapshot && step.timers.length === 0 && timers.length === from.timers.length;
-      const next = isUnchanged && !disk ? from.id : this.#up(step, timers, disk);
-      const view = this.state(next).view;
-      const broken = this.#stepProperties.filter(
-        (property) => !evaluateProperty(property.name, () => property.holds(from.view, view)),
-      );
-      return outcomeOf(next, outputs, broken);
+      if (!event) return this.start(from.durable);
+      return event.id === this.written ? this.#write(from) : this.#take(from, event, isNew);
     } catch (error) {
-      if (isSynodError(error, 'PROPERTY_FAILED')) throw error;
+      if (isSynodError(error, 'PROPERTY_FAILED') || (!event && isSynodError(error, 'PROTOCOL_IMPURE'))) throw error;
       refuseImpure(this.protocol, error, from.snapshot);
       return { ...NOTHING, next: from.id, failure: describeError(error), error };
     }
   }
 
-  /**
-   * Returns a step's pending writes and the outputs that leave at once. A write is modelled as pending only if a
-   * message overtakes it or an earlier write is pending. Other delays are unobservable.
-   */
-  #save({ durable, unwritten }: ActorState, step: HostStep): { disk?: Disk; outputs: readonly ActorOutput[] } {
+  #take(from: ActorState, event: ActorEvent, isNew: boolean): StepOutcome {
+    const received = this.#received(from, event);
+    const execute = () => this.#stepper.take(from.snapshot as AnyMachineSnapshot, received);
+    const step = isNew ? this.#keys.withConstants(execute, from.snapshot) : execute();
+    // A timer that fired is inactive, unless the step sets it again.
+    const timers = from.timers.filter((timer) => timer.event !== event.id);
     const outputs = this.#outputsOf(step);
-    const last = unwritten.at(-1);
-    if (this.written === undefined || !(last || (step.changes && outputs.some(isSentBeforeDurable))))
-      return { outputs };
-    const late = outputs.filter((output) => !isSentBeforeDurable(output));
-    const early = outputs.filter(isSentBeforeDurable);
-    if (step.changes) {
-      const saved = durableState(this.protocol.durable, step.snapshot.context);
-      return { disk: { durable, unwritten: [...unwritten, { durable: saved, outputs: late }] }, outputs: early };
-    }
-    const waiting = { ...(last as PendingWrite), outputs: [...(last as PendingWrite).outputs, ...late] };
-    return { disk: { durable, unwritten: unwritten.with(-1, waiting) }, outputs: early };
+    const saved =
+      this.written === undefined ? undefined : saveSlowly(from, { ...step, outputs }, this.protocol.durable);
+    const isUnchanged =
+      step.snapshot === from.snapshot && step.timers.length === 0 && timers.length === from.timers.length;
+    const next = isUnchanged && !saved?.disk ? from.id : this.#up(step, timers, saved?.disk);
+    const broken = this.#stepProperties.filter(
+      (property) =>
+        !evaluateProperty(property.name, () => property.holds(from.view, viewOf(this.member, step.snapshot, true))),
+    );
+    return outcomeOf(next, saved?.outputs ?? outputs, broken);
+  }
+
+  /** Returns the object that the machine gets. As on a real network, a message shares no objects with its receiver. */
+  #received({ snapshot, timers }: ActorState, { id, event, message }: ActorEvent): EventObject {
+    const fired = message ? undefined : timers.find((timer) => timer.event === id)?.fired;
+    return (
+      fired ??
+      this.#exact.detached(event, () => [
+        ...Object.values(snapshot?.context ?? {}),
+        ...timers.map((timer) => timer.fired),
+      ])
+    );
   }
 
   /** The outputs of a step that the model observes. */
@@ -248,31 +280,21 @@ export class ModelActor {
     const timers = new Map(before.map((timer) => [timer.id, timer]));
     for (const timer of changed) {
       if (timer.kind === 'cancelTimer') timers.delete(timer.id);
-      else timers.set(timer.id, { id: timer.id, event: this.local(timer.event) });
+      else timers.set(timer.id, this.timer(timer.id, timer.event));
     }
     const armed = [...timers.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
     return this.up(snapshot, armed, disk);
   }
 
   /** The number of the state with this snapshot and these timers; `disk` is absent if no write is pending. */
-  up(snapshot: AnyMachineSnapshot, timers: readonly ModelTimer[], disk?: Disk): number {
-    const { value, context } = snapshot;
-    const keys = this.#keys;
-    const isRecord = context?.constructor === Object;
-    let key = `${keys.idOf(value)} ${keys.idOf(snapshot.historyValue)} ${isRecord ? keys.of(context) : `=${canonical(this.#seen(context))}`}`;
-    for (const { id, event } of timers) key += ` ${keys.idOf(id)}=${event}`;
-    if (disk) key += canonical(disk);
-    return this.states.id(key, (id) => {
+  up(given: AnyMachineSnapshot, timers: readonly ModelTimer[], disk?: Disk): number {
+    const key = () => this.#keys.byValue(given, timers, disk);
+    return this.states.id(this.#keys.parts(given, timers, disk), key, (id, first) => {
+      const snapshot = this.#keys.withIgnoredOf(first?.snapshot, given);
+      const { context } = snapshot;
       const { durable, unwritten } = disk ?? { durable: durableState(this.protocol.durable, context), unwritten: [] };
       const view = viewOf(this.member, snapshot, true);
       return { id, up: true, snapshot, timers, durable, unwritten, view, steps: new Map() };
     });
-  }
-
-  #seen(context: object): object {
-    if (this.#ignored.size === 0) return context;
-    const seen: Record<string, unknown> = { ...context };
-    for (const field of this.#ignored) seen[field] = undefined;
-    return seen;
   }
 }

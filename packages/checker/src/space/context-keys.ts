@@ -1,4 +1,5 @@
 import { canonical } from '@synod/protocol/internal';
+import type { ExactKeys } from './exact-keys.ts';
 import { Interner } from './interner.ts';
 
 /**
@@ -11,10 +12,13 @@ export class ContextKeys {
   readonly #values = new Interner<undefined>();
   readonly #ofPrimitives = new Map<unknown, number>();
   readonly #ofObjects = new WeakMap<object, number>();
+  readonly #exact: ExactKeys;
+  readonly #ofContents = new Map<number, number>();
   /** The last value of each column, and its number. */
   readonly #last: { value: unknown; id: number }[] = [];
 
-  constructor(ignored: Iterable<string>) {
+  constructor(ignored: Iterable<string>, exact: ExactKeys) {
+    this.#exact = exact;
     this.#columns = new Map([...ignored].map((field) => [field, -1]));
   }
 
@@ -26,7 +30,9 @@ export class ContextKeys {
       if (column < 0 || value === undefined) continue;
       const last = this.#last[column] as { value: unknown; id: number };
       if (!Object.is(last.value, value)) {
-        last.id = this.idOf(value);
+        const contents = this.#exact.idOf(value);
+        last.id = this.#ofContents.get(contents) ?? this.idOf(value);
+        this.#ofContents.set(contents, last.id);
         last.value = value;
       }
       codes[column] = last.id;

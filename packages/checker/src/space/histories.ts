@@ -2,6 +2,7 @@ import type { Address, OperationEvent, SequentialObject } from '@synod/protocol'
 import { canonical } from '@synod/protocol/internal';
 import { invalidHistoryError } from '../history/operations.ts';
 import { ObjectStates } from '../history/states.ts';
+import { ExactKeys } from './exact-keys.ts';
 import { Interner } from './interner.ts';
 
 /** One way to linearize a history so far. */
@@ -38,7 +39,8 @@ export class HistorySummaries {
   constructor(object: SequentialObject, names: readonly string[]) {
     this.#object = object;
     this.#names = names;
-    this.#states = new ObjectStates(object);
+    const keyOf = new ExactKeys().reader();
+    this.#states = new ObjectStates(object, (value) => keyOf([value]));
     this.#intern(new Map(), [{ states: {}, outputs: {} }]);
   }
 
@@ -92,7 +94,8 @@ export class HistorySummaries {
         all.set(canonical(next), next);
       }
     }
-    const key = canonical(open) + [...all.keys()].sort().join();
+    const inputs = new Map([...open].map(([name, input]) => [name, this.#states.input(input)]));
+    const key = canonical(inputs) + [...all.keys()].sort().join();
     return this.#summaries.id(key, () => ({ open, candidates: [...all.values()], next: new WeakMap() }));
   }
 }

@@ -1,3 +1,4 @@
+import type { Message } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal';
 import type { StateSpace, StateVector } from './state-space.ts';
 
@@ -8,20 +9,24 @@ export class LazyNetworkView implements NetworkView {
   readonly #space: StateSpace;
   readonly #row: StateVector;
   #inFlight: NetworkView['inFlight'] | undefined;
+  readonly #variants: readonly Message[] | undefined;
 
-  constructor(space: StateSpace, row: StateVector) {
+  /** `variants` replace the messages in flight. */
+  constructor(space: StateSpace, row: StateVector, variants?: readonly Message[]) {
+    this.#variants = variants;
     this.#space = space;
     this.#row = row;
   }
 
   get inFlight(): NetworkView['inFlight'] {
     this.reads++;
-    this.#inFlight ??= this.#space.inFlight(this.#row);
+    this.#inFlight ??= this.#space.inFlight(this.#row, this.#variants);
     return this.#inFlight;
   }
 
   get connected(): NetworkView['connected'] {
     this.reads++;
+    this.#space.wasNetworkRead = true;
     return (a, b) => !this.#space.cut(this.#row, a, b);
   }
 }

@@ -3,6 +3,7 @@ import {
   actorOf,
   assert,
   type CheckConfiguration,
+  type Message,
   type NodeView,
   type OperationEvent,
   type Property,
@@ -22,6 +23,7 @@ import { ModelActor } from './actor.ts';
 import type { ModelDelivery, StepOutcome } from './actor-state.ts';
 import { HistorySummaries } from './histories.ts';
 import { Inboxes } from './inbox.ts';
+import { type KeyPrecision, VariantScope } from './variants.ts';
 
 /**
  * A global state as a vector of numbers, called slots: each actor's state, each actor's inbox, the remaining fault
@@ -44,10 +46,19 @@ interface ModelRequest {
   readonly once: boolean;
 }
 
+interface StateSpaceOptions {
+  /** The number of steps that an actor caches. Default: no limit. */
+  readonly memo?: number;
+  readonly engineOf?: ((protocol: Protocol) => Engine) | undefined;
+  /** Default `references`. A search with another precision needs a `MergeTest`. */
+  readonly precision?: KeyPrecision;
+}
+
 /** The fixed structure of a model: its actors, the layout of its state vectors, and its possible partitions. */
 export class StateSpace {
   readonly configuration: CheckConfiguration;
   readonly properties: readonly ModelProperty[];
+  readonly scope: VariantScope;
   readonly histories: HistorySummaries | undefined;
   readonly actors: readonly ModelActor[];
   readonly inboxes: readonly Inboxes[];
@@ -72,6 +83,8 @@ export class StateSpace {
   readonly history: number;
   /** Whether a property or an assumption has read the messages in flight. */
   wasInFlightRead = false;
+  /** Whether a property or an assumption has read the messages or the partition. */
+  wasNetworkRead = false;
   /** Whether a property or `within` has read the network. */
   isNetworkJudged = false;
   readonly #indices = new Map<Address, number>();
@@ -79,13 +92,13 @@ export class StateSpace {
   constructor(
     configuration: CheckConfiguration,
     roles: Roles,
-    memoLimit = Number.POSITIVE_INFINITY,
-    engineOf?: (protocol: Protocol) => Engine,
+    { memo = Number.POSITIVE_INFINITY, engineOf, precision = 'references' }: StateSpaceOptions = {},
   ) {
     if (configuration.members.length === 0)
       throw new SynodError('MODEL_INVALID', 'The model has no members; add at least one.');
     checkPropertyKinds(configuration);
     this.configuration = configuration;
+    this.scope = new VariantScope(precision);
     const { members, network, properties, object, symmetry } = configuration;
     this.properties = object ? [...properties, LINEARIZABILITY] : properties;
     this.histories = object && new HistorySummaries(object, symmetry?.nodes ?? []);
@@ -96,7 +109,7 @@ export class StateSpace {
         `member ${member.address} has the role "${member.role}", which the specification does not define`,
       );
       assert(isAddress(member.address) && actorOf(member.address), `"${member.address}" is not an address`);
-      return new ModelActor(member, new Stepper(protocol, engineOf?.(protocol)), configuration, memoLimit);
+      return new ModelActor(member, new Stepper(protocol, engineOf?.(protocol)), configuration, memo, this.scope);
     });
     for (const [index, { address }] of this.actors.entries()) {
       assert(!this.#indices.has(address), `${address} appears twice among the members`);
@@ -120,6 +133,7 @@ export class StateSpace {
           'MODEL_INVALID',
           `A request is addressed to ${to}, which is not a member; the members are ${members.map((m) => m.address).join(', ')}.`,
         );
+      for (const value of Object.values(event)) this.scope.keys.findConstants(value, value);
       return { actor, event: (this.actors[actor] as ModelActor).local(event, from), once: times !== 'always' };
     });
     this.firstInbox = this.actors.length;
@@ -185,15 +199,15 @@ export class StateSpace {
     return side !== undefined && side.has(a) !== side.has(b) && !this.#isStable(a) && !this.#isStable(b);
   }
 
-  /** Lists the messages in flight. */
-  inFlight(row: StateVector): NetworkView['inFlight'] {
-    this.wasInFlightRead = true;
-    const all = [];
+  /** Lists the messages in flight. `variants` replace them, in the same order. */
+  inFlight(row: StateVector, variants?: readonly Message[]): NetworkView['inFlight'] {
+    this.wasInFlightRead = this.wasNetworkRead = true;
+    const all: unknown[] = [];
     for (let index = 0; index < this.actors.length; index++) {
       const actor = this.actors[index] as ModelActor;
       for (const id of (this.inboxes[index] as Inboxes).at(row[this.firstInbox + index] as number).all) {
         const { from, message } = actor.event(id);
-        all.push({ from, to: actor.address, message });
+        all.push({ from, to: actor.address, message: variants?.[all.length] ?? message });
       }
     }
     return all as NetworkView['inFlight'];

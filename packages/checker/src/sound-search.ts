@@ -1,0 +1,131 @@
+import { type CheckConfiguration, isSynodError, SynodError } from '@synod/protocol';
+import { canonical, type Roles } from '@synod/protocol/internal';
+import type { CheckOptions } from './options.ts';
+import { Normaliser } from './reduce/normaliser.ts';
+import { isLiveness, type StateSpaceReductions, soundReductions } from './reduce/sound-reductions.ts';
+import { StateSearch } from './search/search.ts';
+import { RandomWalk } from './search/walk.ts';
+import { StateSpace } from './space/state-space.ts';
+import type { KeyPrecision } from './space/variants.ts';
+import { MergeTest } from './variants/merge-test.ts';
+
+/** The number of states to expand, or of variants to compare, between two checks of the limits. */
+const SLICE = 2_000;
+
+/** Runs a search, and starts it again whenever a reduction or a merge of variants turns out to be unsound. */
+export class SoundSearch {
+  space: StateSpace;
+  normaliser!: Normaliser;
+  runner!: StateSearch | RandomWalk;
+  #options: CheckOptions;
+  readonly #spaceOf: (precision: KeyPrecision) => StateSpace;
+  #reductions!: StateSpaceReductions;
+  #merges!: MergeTest;
+  /** The rest of a test of the merges. The search waits for it. */
+  #comparisons: Iterator<boolean> | undefined;
+  /** The number of violations at the last test; −1 before the first. */
+  #tested = -1;
+  #isExhausted = false;
+
+  constructor(configuration: CheckConfiguration, roles: Roles, options: CheckOptions) {
+    const { memo = 1_000_000, engineOf, order } = options;
+    this.#options = options;
+    this.#spaceOf = (precision) => new StateSpace(configuration, roles, { memo, engineOf, precision });
+    this.space = this.#spaceOf(order === 'walk' ? 'references' : 'value');
+    this.#start();
+  }
+
+  /** Whether the findings are still being tested. */
+  get isTesting(): boolean {
+    return this.#comparisons !== undefined;
+  }
+
+  get bytes(): number {
+    return this.runner.bytes + this.#merges.bytes;
+  }
+
+  get violations(): number {
+    const found = this.runner instanceof RandomWalk ? this.runner.paths : this.runner.findings;
+    return [...found.keys()].filter((sought) => sought === 'assertions' || sought.kind !== 'sometimes').length;
+  }
+
+  /** Does one slice of the work. Returns false if none is left. */
+  advance(): boolean {
+    for (let isFirst = true; ; isFirst = false) {
+      try {
+        if (!isFirst) this.#start();
+        if (!this.isTesting) this.#expand();
+        if (!this.#passes(SLICE)) this.#refine();
+        else if (this.#isSound()) return this.isTesting || !this.#isExhausted;
+      } catch (error) {
+        if (this.#isSound()) this.#recover(error);
+      }
+    }
+  }
+
+  #start(): void {
+    const { space } = this;
+    const { order = 'breadth', exact = false, seed = 1, maxDepth } = this.#options;
+    const liveness = space.properties.find(isLiveness);
+    if (liveness && order === 'depth')
+      throw new SynodError(
+        'CHECK_OPTIONS',
+        `The depth-first search does not support "${liveness.kind}" properties; use the breadth-first search.`,
+      );
+    this.#reductions = soundReductions(space, this.#options);
+    this.#merges = new MergeTest(space, this.#reductions.symmetry);
+    this.#comparisons = undefined;
+    this.#tested = -1;
+    this.normaliser = new Normaliser(space, this.#reductions);
+    const reductions = { normalise: this.normaliser.normalise, losesLazily: this.#reductions.lazyLoss };
+    const graph = liveness !== undefined;
+    this.runner =
+      order === 'walk'
+        ? new RandomWalk(space, { seed, maxDepth: maxDepth ?? 1_000 })
+        : new StateSearch(space, { order, exact, graph, maxDepth, onState: this.#merges.record, ...reductions });
+  }
+
+  /** The merges are tested after the first slice, after each violation, and at the end. */
+  #expand(): void {
+    let count = 0;
+    while (count < SLICE && this.runner.advance()) count++;
+    this.#isExhausted = count < SLICE;
+    if (this.#isExhausted || this.violations > this.#tested) this.#comparisons = this.#merges.comparisons();
+    this.#tested = this.violations;
+  }
+
+  /** Continues the test of the merges, if one is running. */
+  #passes(comparisons: number): boolean {
+    try {
+      for (let count = 0; this.#comparisons && count < comparisons; count++) {
+        const { done, value } = this.#comparisons.next();
+        if (done) this.#comparisons = undefined;
+        else if (!value) return false;
+      }
+      return true;
+    } catch {
+      // Only a variant throws. If a run reaches it, the next search reports the error.
+      return false;
+    }
+  }
+
+  #isSound(): boolean {
+    const sound = soundReductions(this.space, this.#options);
+    return !this.#merges.lacksStates && canonical(this.#reductions) === canonical(sound);
+  }
+
+  #refine(): void {
+    this.space = this.#spaceOf(this.space.scope.precision === 'value' ? 'contents' : 'references');
+  }
+
+  /** Rethrows an error, unless the keys of the states may have caused it. */
+  #recover(error: unknown): void {
+    this.#comparisons = this.#merges.comparisons();
+    if (!this.#passes(Number.POSITIVE_INFINITY)) return this.#refine();
+    // Nodes that are interchangeable by value may list each other in different orders.
+    const isRefined = this.space.scope.precision !== 'value';
+    if (!isRefined || !this.#reductions.symmetry || !isSynodError(error, 'MODEL_INVALID')) throw error;
+    this.#options = { ...this.#options, symmetry: false };
+    this.space = this.#spaceOf('value');
+  }
+}

@@ -1,0 +1,149 @@
+import { type Address, type CheckConfiguration, defineProtocol, type NodeView, send } from '@synod/protocol';
+import { describe, expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, emit, raise } from 'xstate';
+import { check, ModelBrowser } from '../src/index.ts';
+import { property } from './support.ts';
+
+const to: Address = 'server@s';
+const role = (machine: AnyStateMachine) => defineProtocol({ name: 'role', machine, messages: {} });
+const contextOf = (nodes: readonly NodeView[]) =>
+  nodes[0]?.context as { waiting: object; first?: string; result?: unknown };
+const reaches = (result: unknown) => property('sometimes', `${result}`, (nodes) => contextOf(nodes).result === result);
+const alone = (...types: string[]) => ({
+  members: [{ address: to, role: 'server' }],
+  requests: types.map((type) => ({ to, event: { type } })),
+});
+
+const server = createMachine({
+  context: { waiting: {} } as ReturnType<typeof contextOf>,
+  on: {
+    Join: { actions: assign(({ context, event }) => ({ waiting: { ...context.waiting, [event.from]: true } })) },
+    Pick: { actions: assign(({ context, event }) => ({ first: context.first ?? event.from })) },
+    serve: {
+      guard: ({ context }) => Object.keys(context.waiting).length === 2 && context.first !== undefined,
+      actions: assign(({ context }) => ({ result: Object.keys(context.waiting)[0] === context.first })),
+    },
+  },
+});
+const sender = (...types: string[]) =>
+  role(createMachine({ entry: types.map((type) => send(() => ({ to, message: { type } }))) }));
+const roles = { server: role(server), joins: sender('Join'), picks: sender('Join', 'Pick') };
+const queue = (names: string, client: string, more: Partial<CheckConfiguration>): CheckConfiguration => ({
+  members: [
+    { address: to, role: 'server' },
+    ...[...names].map((name) => ({ address: `client@${name}` as Address, role: client })),
+  ],
+  properties: [],
+  ...more,
+});
+const verdicts = (...given: Parameters<typeof check>) =>
+  check(...given)
+    .properties.slice(0, -1)
+    .map(({ verdict }) => verdict);
+const orderOf = (nodes: readonly NodeView[]) =>
+  Object.keys(contextOf(nodes).waiting).join('').replaceAll('client@', '');
+
+describe('the order of keys', () => {
+  it('adds no states if nothing depends on it', () => {
+    const properties = [property('always', 'few', (nodes) => orderOf(nodes).length <= 4)];
+    expect(check(queue('abcd', 'joins', { properties }), roles).distinct).toBe(2 ** 4);
+  });
+
+  it.each([{}, { symmetry: { nodes: ['a', 'b'] } }])('counts if a machine depends on it: %j', (more) => {
+    const model = queue('ab', 'picks', {
+      requests: alone('serve').requests,
+      properties: [reaches(true), reaches(false)],
+      ...more,
+    });
+    expect(verdicts(model, roles)).toEqual(['holds', 'holds']);
+    expect(verdicts(model, roles, { order: 'walk', maxStates: 1 })).toEqual(['holds', 'holds']);
+  });
+
+  it.each(['ab', 'ba'])('counts if an assumption depends on it: %s', (order) => {
+    const model = queue('ab', 'joins', {
+      requests: [{ to, from: to, event: { type: 'Pick' } }],
+      requestMayCome: (_, nodes) => orderOf(nodes) === order,
+      properties: [property('always', 'none', (nodes) => !contextOf(nodes).first)],
+    });
+    expect(verdicts(model, roles)).toEqual(['violated']);
+    expect(new ModelBrowser(model, roles).counterexample()?.property).toBe('none');
+  });
+
+  it('counts if it first differs late in a search', { tags: ['exhaustive'] }, () => {
+    const machine = createMachine({
+      context: { waiting: {}, count: 0 },
+      on: {
+        tick: { actions: assign({ count: ({ context }) => Math.min(context.count + 1, 4_200) }) },
+        Join: {
+          guard: ({ context }) => context.count === 4_200,
+          actions: assign(({ context, event }) => ({ waiting: { ...context.waiting, [event.name]: 1 } })),
+        },
+      },
+    });
+    const events = [{ type: 'tick' }, { type: 'Join', name: 'a' }, { type: 'Join', name: 'b' }];
+    const requests = events.map((event) => ({ to, event, times: 'always' as const }));
+    const model = {
+      ...alone(),
+      requests,
+      properties: [],
+      within: (nodes: readonly NodeView[]) => orderOf(nodes) !== 'ba',
+    };
+    expect(check(model, { server: role(machine) }).outside).toBe(1);
+  });
+
+  it('is only sampled among many interchangeable nodes, and the verdict says so', () => {
+    const result = (names: string) => check(queue(names, 'joins', { symmetry: { nodes: [...names] } }), roles);
+    expect(result('abcd').properties[0]?.message).toBeUndefined();
+    expect(result('abcdefgh')).toMatchObject({
+      distinct: 9,
+      properties: [{ verdict: 'holds', message: expect.stringContaining('sample') }],
+    });
+  });
+
+  it.each([
+    ['a', 'holds'],
+    ['b', 'holds'],
+    ['c', 'violated'],
+  ])('counts in a sequential object: answer %s %s', (output, verdict) => {
+    const invoked = (operation: number, input: string) => emit({ type: 'operation.invoked', operation, input });
+    const returned = (operation: number, output?: string) => emit({ type: 'operation.returned', operation, output });
+    const actions = [
+      invoked(1, 'a'),
+      invoked(2, 'b'),
+      returned(1),
+      returned(2),
+      invoked(3, 'first'),
+      returned(3, output),
+    ];
+    const machine = createMachine({ on: { run: { actions: [...actions, assign({ result: 1 })] as never } } });
+    const object = {
+      initial: new Set(),
+      apply: (set: Set<unknown>, input: unknown) =>
+        input === 'first' ? ([set, [...set][0]] as const) : ([new Set([...set, input]), undefined] as const),
+    };
+    expect(verdicts({ ...alone('run'), object, properties: [] }, { server: role(machine) })).toEqual([verdict]);
+  });
+});
+
+describe('the identity of objects', () => {
+  const machine = createMachine({
+    context: () => ({ token: {}, result: undefined as unknown }),
+    on: {
+      arm: { actions: raise(({ context }) => ({ type: 'Compare', token: context.token }), { delay: 1, id: 'timer' }) },
+      post: { actions: send(({ context }) => ({ to, message: { type: 'Compare', token: context.token } })) },
+      renew: { actions: assign({ token: () => ({}) }) },
+      Compare: { actions: assign({ result: ({ context, event }) => context.token === event.token }) },
+    },
+  });
+  const results = (...types: string[]) =>
+    verdicts({ ...alone(...types), properties: [reaches(true), reaches(false)] }, { server: role(machine) });
+
+  it('is kept by a timer', () => {
+    expect(results('arm')).toEqual(['holds', 'violated']);
+    expect(results('arm', 'renew')).toEqual(['holds', 'holds']);
+  });
+
+  it('is lost in a message', () => {
+    expect(results('post')).toEqual(['violated', 'holds']);
+  });
+});

@@ -1,0 +1,45 @@
+import { canonical } from './canonical.ts';
+
+const privateByClass = new WeakMap<object, boolean>();
+
+function hasPrivateFields(type: unknown): boolean {
+  if (typeof type !== 'function') return false;
+  const has =
+    privateByClass.get(type) ??
+    (/this\.#|classPrivate|__private/.test(String(type)) || hasPrivateFields(Object.getPrototypeOf(type)));
+  privateByClass.set(type, has);
+  return has;
+}
+
+/** Private fields cannot be read, but `toJSON` or iteration is assumed to show them. Reading an iterator would use it up. */
+export function isReadable(instance: object): boolean {
+  if (Symbol.iterator in instance) return !/Iterator|Generator/.test(Object.prototype.toString.call(instance));
+  return 'toJSON' in instance || !hasPrivateFields(instance.constructor);
+}
+
+/** Lists the class of an instance, what its methods show, and its own fields. */
+export function contentsOf(instance: object): readonly unknown[] {
+  if (instance instanceof Date || instance instanceof RegExp || ArrayBuffer.isView(instance))
+    return [canonical(instance)];
+  if (instance instanceof ArrayBuffer) return [ArrayBuffer, canonical(new Uint8Array(instance))];
+  const shown = shownBy(instance);
+  const contents = [instance.constructor, shown.length, ...shown];
+  // The fields of Immutable.js hold caches and the layout of a tree.
+  if ('@@__IMMUTABLE_ITERABLE__@@' in instance || '@@__IMMUTABLE_RECORD__@@' in instance) return contents;
+  for (const name of Object.getOwnPropertyNames(instance)) {
+    if (name === 'stack' && instance instanceof Error) continue;
+    const field = Object.getOwnPropertyDescriptor(instance, name);
+    contents.push(name, field?.enumerable ? Reflect.get(instance, name) : field?.value);
+  }
+  return contents;
+}
+
+function shownBy(instance: object): readonly unknown[] {
+  if (instance instanceof Error) return [instance.name, instance.message];
+  if (Symbol.iterator in instance) {
+    const items = instance instanceof Map ? [...instance].flat() : [...(instance as Iterable<unknown>)];
+    // A collection finds a function by its identity, not by its source code.
+    return items.map((item) => (typeof item === 'function' ? canonical(item) : item));
+  }
+  return 'toJSON' in instance && typeof instance.toJSON === 'function' ? [instance.toJSON()] : [];
+}
