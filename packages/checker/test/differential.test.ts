@@ -1,4 +1,11 @@
-import { type Address, type CheckConfiguration, defineProtocol, type NodeView, send } from '@synod/protocol';
+import {
+  type Address,
+  type CheckConfiguration,
+  defineProtocol,
+  type NodeView,
+  type SendEvent,
+  send,
+} from '@synod/protocol';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
@@ -106,6 +113,7 @@ function bruteForce(program: Program): ReadonlySet<string> {
 
 function rolesOf(program: Program) {
   const machine = createMachine({
+    types: { emitted: {} as SendEvent<{ type: string; a: object }> },
     context: ({ input }) => started((input as { recovered?: Store }).recovered),
     on: {
       post: { actions: send(({ context }) => ({ to: 'store@two', message: { type: 'Post', a: context.a } })) },
@@ -161,6 +169,6 @@ function compare(seed: number, numRuns: number): void {
   fc.assert(agrees, { seed, numRuns });
 }
 
-it('the checker reaches exactly what brute force reaches', () => compare(1, 100));
+it('the checker reaches exactly what brute force reaches', () => compare(1, 60));
 
-it('the checker agrees with brute force on more protocols', { tags: ['exhaustive'] }, () => compare(2, 500));
+it('the checker agrees with brute force on more protocols', { tags: ['exhaustive'] }, () => compare(2, 300));

@@ -1,10 +1,18 @@
-import { type Address, type CheckConfiguration, defineProtocol, type NodeView, send } from '@synod/protocol';
+import {
+  type Address,
+  type CheckConfiguration,
+  defineProtocol,
+  type NodeView,
+  type SendEvent,
+  send,
+} from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, emit, raise } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, emit, raise, setup } from 'xstate';
 import { check, ModelBrowser } from '../src/index.ts';
 import { property } from './support.ts';
 
 const to: Address = 'server@s';
+const emitted = {} as SendEvent<{ type: string; token?: object }>;
 const role = (machine: AnyStateMachine) => defineProtocol({ name: 'role', machine, messages: {} });
 const contextOf = (nodes: readonly NodeView[]) =>
   nodes[0]?.context as { waiting: object; first?: string; result?: unknown };
@@ -25,13 +33,21 @@ const server = createMachine({
     },
   },
 });
-const sender = (...types: string[]) =>
-  role(createMachine({ entry: types.map((type) => send(() => ({ to, message: { type } }))) }));
-const roles = { server: role(server), joins: sender('Join'), picks: sender('Join', 'Pick') };
-const queue = (names: string, client: string, more: Partial<CheckConfiguration>): CheckConfiguration => ({
+const client = (picks: boolean) =>
+  role(
+    setup({
+      types: { emitted },
+      actions: {
+        join: send(() => ({ to, message: { type: 'Join' } })),
+        pick: send(() => ({ to, message: { type: 'Pick' } })),
+      },
+    }).createMachine({ entry: picks ? ['join', 'pick'] : 'join' }),
+  );
+const roles = { server: role(server), joins: client(false), picks: client(true) };
+const queue = (names: string, role: string, more: Partial<CheckConfiguration>): CheckConfiguration => ({
   members: [
     { address: to, role: 'server' },
-    ...[...names].map((name) => ({ address: `client@${name}` as Address, role: client })),
+    ...[...names].map((name) => ({ address: `client@${name}` as Address, role })),
   ],
   properties: [],
   ...more,
@@ -67,6 +83,16 @@ describe('the order of keys', () => {
     });
     expect(verdicts(model, roles)).toEqual(['violated']);
     expect(new ModelBrowser(model, roles).counterexample()?.property).toBe('none');
+  });
+
+  it('counts if only a restart depends on it', () => {
+    const machine = createMachine({
+      context: ({ input }) => ({ waiting: {}, result: Object.keys(Object(input).recovered?.waiting ?? {}).join('') }),
+      on: { '*': { actions: assign(({ context, event }) => ({ waiting: { ...context.waiting, [event.type]: 1 } })) } },
+    });
+    const durable = defineProtocol({ name: 'server', machine, messages: {}, durable: ['waiting'] });
+    const model = { ...alone('a', 'b'), faults: { crashes: 1 }, properties: [reaches('ab'), reaches('ba')] };
+    expect(verdicts(model, { server: durable })).toEqual(['holds', 'holds']);
   });
 
   it('counts if it first differs late in a search', { tags: ['exhaustive'] }, () => {
@@ -127,6 +153,7 @@ describe('the order of keys', () => {
 
 describe('the identity of objects', () => {
   const machine = createMachine({
+    types: { emitted },
     context: () => ({ token: {}, result: undefined as unknown }),
     on: {
       arm: { actions: raise(({ context }) => ({ type: 'Compare', token: context.token }), { delay: 1, id: 'timer' }) },

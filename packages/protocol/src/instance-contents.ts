@@ -11,9 +11,12 @@ function hasPrivateFields(type: unknown): boolean {
   return has;
 }
 
+export const isIterator = (value: object): boolean => /Iterator|Generator/.test(Object.prototype.toString.call(value));
+
 /** Private fields cannot be read, but `toJSON` or iteration is assumed to show them. Reading an iterator would use it up. */
 export function isReadable(instance: object): boolean {
-  if (Symbol.iterator in instance) return !/Iterator|Generator/.test(Object.prototype.toString.call(instance));
+  if (instance instanceof WeakMap || instance instanceof WeakSet) return false;
+  if (Symbol.iterator in instance) return !isIterator(instance);
   return 'toJSON' in instance || !hasPrivateFields(instance.constructor);
 }
 
@@ -30,6 +33,18 @@ export function contentsOf(instance: object): readonly unknown[] {
     if (name === 'stack' && instance instanceof Error) continue;
     const field = Object.getOwnPropertyDescriptor(instance, name);
     contents.push(name, field?.enumerable ? Reflect.get(instance, name) : field?.value);
+  }
+  // Node's classes keep ids and timestamps under symbols.
+  return Symbol.toStringTag in instance || Symbol.toPrimitive in instance
+    ? contents
+    : withSymbolFields(instance, contents);
+}
+
+/** Appends the enumerable fields whose keys are symbols. */
+export function withSymbolFields(value: object, contents: unknown[]): readonly unknown[] {
+  for (const symbol of Object.getOwnPropertySymbols(value)) {
+    const field = Object.getOwnPropertyDescriptor(value, symbol);
+    if (field?.enumerable) contents.push(symbol, field.value);
   }
   return contents;
 }

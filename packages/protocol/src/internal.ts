@@ -83,8 +83,8 @@ export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './
 export { redactRecord, withoutSecrets } from './hide-secrets.ts';
 export { LINEARIZABILITY } from './history.ts';
 export { impureProtocol, refuseImpure } from './impure.ts';
+export { contentsOf, isIterator, isReadable, withSymbolFields } from './instance-contents.ts';
 export * from './literal.ts';
-export { contentsOf, isReadable } from './instance-contents.ts';
 export type {
   FactChanged,
   GossipRequest,

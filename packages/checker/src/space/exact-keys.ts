@@ -1,4 +1,4 @@
-import { contentsOf, isPlainObject, isReadable } from '@synod/protocol/internal';
+import { contentsOf, isPlainObject, isReadable, withSymbolFields } from '@synod/protocol/internal';
 
 /** One object, with the objects that it refers to. */
 interface ObjectNode {
@@ -175,7 +175,7 @@ export const fieldsOf = (record: object): unknown[] => {
 /** Lists an object's class and what it contains. Returns undefined if it cannot be read. */
 function partsOf(value: object): readonly unknown[] | undefined {
   if (Array.isArray(value)) return [Array, ...value];
-  if (isPlainObject(value)) return fieldsOf(value);
+  if (isPlainObject(value)) return withSymbolFields(value, fieldsOf(value));
   return isReadable(value) ? contentsOf(value) : undefined;
 }
 

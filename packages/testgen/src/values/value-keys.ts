@@ -1,4 +1,4 @@
-import { canonical, isPlainObject } from '@synod/protocol/internal';
+import { contentsOf, isIterator, isPlainObject, isReadable, withSymbolFields } from '@synod/protocol/internal';
 import type { ValueInterner } from './interner.ts';
 import { memoizeWeak } from './memoize.ts';
 import { isActorRef } from './refs.ts';
@@ -135,56 +135,3 @@ export class ValueKeys {
 }
 
 const isReference = (value: unknown): value is object => typeof value === 'object' && value !== null;
-
-const hasPrivateFields: (type: object) => boolean = memoizeWeak(
-  (type) =>
-    typeof type === 'function' &&
-    (/this\.#|classPrivate|__private/.test(String(type)) || hasPrivateFields(Object.getPrototypeOf(type))),
-);
-
-const isIterator = (value: object) => /Iterator|Generator/.test(Object.prototype.toString.call(value));
-
-/** Compiled private fields cannot be read, but `toJSON` or iteration is assumed to show them. Reading an iterator would use it up. */
-function isReadable(instance: object): boolean {
-  if (instance instanceof WeakMap || instance instanceof WeakSet) return false;
-  if (Symbol.iterator in instance) return !isIterator(instance);
-  return 'toJSON' in instance || !hasPrivateFields(Object(instance.constructor));
-}
-
-/** Lists the class of an instance, what its methods show, and its own fields. */
-function contentsOf(instance: object): readonly unknown[] {
-  if (instance instanceof Date || instance instanceof RegExp || ArrayBuffer.isView(instance))
-    return [canonical(instance)];
-  if (instance instanceof ArrayBuffer) return [ArrayBuffer, canonical(new Uint8Array(instance))];
-  const shown = shownBy(instance);
-  const contents = [instance.constructor, shown.length, ...shown];
-  // The fields of Immutable.js hold caches and the layout of a tree.
-  if ('@@__IMMUTABLE_ITERABLE__@@' in instance || '@@__IMMUTABLE_RECORD__@@' in instance) return contents;
-  for (const name of Object.getOwnPropertyNames(instance)) {
-    if (name === 'stack' && instance instanceof Error) continue;
-    const field = Object.getOwnPropertyDescriptor(instance, name);
-    contents.push(name, field?.enumerable ? Reflect.get(instance, name) : field?.value);
-  }
-  // Node's classes keep ids and timestamps under symbols.
-  return Symbol.toStringTag in instance || Symbol.toPrimitive in instance
-    ? contents
-    : withSymbolFields(instance, contents);
-}
-
-function withSymbolFields(value: object, contents: unknown[]): readonly unknown[] {
-  for (const symbol of Object.getOwnPropertySymbols(value)) {
-    const field = Object.getOwnPropertyDescriptor(value, symbol);
-    if (field?.enumerable) contents.push(symbol, field.value);
-  }
-  return contents;
-}
-
-function shownBy(instance: object): readonly unknown[] {
-  if (instance instanceof Error) return [instance.name, instance.message];
-  if (Symbol.iterator in instance) {
-    const items = instance instanceof Map ? [...instance].flat() : [...(instance as Iterable<unknown>)];
-    // A collection finds a function by its identity, not by its source code.
-    return items.map((item) => (typeof item === 'function' ? canonical(item) : item));
-  }
-  return 'toJSON' in instance && typeof instance.toJSON === 'function' ? [instance.toJSON()] : [];
-}
