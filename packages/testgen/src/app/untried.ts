@@ -57,6 +57,13 @@ export function* tryOtherValues(
 const isOpen = ({ outcomes, fields, types }: ConditionRecord<AppState>): boolean =>
   outcomes.size === 1 && fields.size + types.size > 0;
 
+/** Whether an event has no fields, because none of its handlers reads one. It may still be passed on whole. */
+const isBare = ({ place, tried }: ChosenPayload): boolean =>
+  place[0] === 'events' && tried.every((event) => Object.keys(Object(event)).length === 1);
+
+const lacksField = ({ payload, examples }: ConditionRecord<AppState>): boolean =>
+  examples.some(({ call }) => [...payload].some((field) => Object(call.args.event)[field] === undefined));
+
 const placeOf = ({ member, place, type }: ChosenPayload): string => `${member.name} ${place} ${type}`;
 
 /** The conditions that have had only one outcome in a search, although they depend on samples. */
@@ -95,7 +102,9 @@ class UntriedOutcomes {
       // The search for one condition adds those that follow it.
       for (const record of decision.conditions.values()) {
         const sources = influence.on(record.fields, record.types);
-        const sampled = this.#payloads.filter(({ type, space }) => space && sources.has(type));
+        const sampled = this.#payloads
+          .filter(({ type, space }) => space && sources.has(type))
+          .filter((each) => !isBare(each) || sources.get(each.type) || lacksField(record));
         isSimple &&= sampled.every(
           ({ type, space }) => record.condition.isSimple && sources.get(type) && !space?.isOpaque,
         );

@@ -6,7 +6,7 @@ import { closureBindings } from './called.ts';
 import { unbound } from './captured.ts';
 import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { tryReadProperty } from './term.ts';
-import { onlyMutatesContext } from './writes.ts';
+import { hasWrites, onlyMutatesContext } from './writes.ts';
 
 type Callable = (...args: never[]) => unknown;
 
@@ -43,6 +43,12 @@ export const membersUsedBy = memoizeWeak((machine: AnyStateMachine) => membersIn
 
 /** Returns the property names that a function and its helpers access on any object. */
 export const membersUsedByFunction = (fn: Callable): ReadonlySet<string> => membersIn(nodesOf([fn]));
+
+/** Whether a function or one of its helpers writes to some object. */
+export const writesWithHelpers = (fn: Callable): boolean =>
+  [...nodesOf([fn])].some(
+    ([node, owner]) => node === parseFunction(owner) && (hasWrites(node) || /Object\.assign/.test(String(owner))),
+  );
 
 /** Returns the literals in some functions and their helpers, and the values that they take from closures. */
 export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown[] => [

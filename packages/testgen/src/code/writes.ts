@@ -33,8 +33,11 @@ export const onlyMutatesContext = memoizeWeak((fn: Callable): boolean => {
 /** Whether a function may mutate an object: it writes to one, or calls a function that is not built in. */
 export const mayMutate = memoizeWeak((fn: Callable): boolean => {
   const syntax = parseFunction(fn);
-  return !syntax || changes(syntax.body, () => true) || callsOthers(syntax.body);
+  return !syntax || hasWrites(syntax.body) || callsOthers(syntax.body);
 });
+
+/** Whether code itself writes to some object. */
+export const hasWrites = (node: AnyNode): boolean => changes(node, () => true);
 
 function callsOthers(node: AnyNode): boolean {
   if (node.type === 'CallExpression') {

@@ -38,7 +38,7 @@ export function inputsOf(
     };
   }
   const typed = types?.input && payloadSamplesOfType(types.input, model, machine);
-  if (!typed && model.fields.length === 0) return { inputs: [undefined], space: sampleSpaceOf(plain, () => []) };
+  if (!typed && model.fields.length === 0) return { inputs: [undefined] };
   const proposed = typed
     ? payloadsFromType(typed, model, look, settings)
     : [undefined, ...proposePayloads(model, look, seed, settings.most).map(({ value }) => value)];

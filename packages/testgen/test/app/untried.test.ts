@@ -4,6 +4,7 @@ import {
   and,
   assign,
   createMachine,
+  emit,
   enqueueActions,
   fromCallback,
   fromObservable,
@@ -74,6 +75,14 @@ const WAYS: Record<string, (test: Test) => AnyStateMachine> = {
       },
       { n: 0, k: 0 },
     ),
+  'a value that a helper stores in place': (test) => {
+    const put = (context: Args, n: number) => {
+      context.box.n = n;
+      return {};
+    };
+    const SET = { actions: assign(({ context, event }) => put(context, event.n)) };
+    return machineOf({ on: { SET, GO: when(({ context }) => test(context.box.n)) } }, () => ({ box: { n: 0 } }));
+  },
   'two fields': (test) => machineOf({ on: { GO: when(({ event }) => findable(event.k) && test(event.n)) } }),
   'and, or and not': (test) =>
     machineOf({
@@ -176,7 +185,28 @@ describe('a value that a guard needs', () => {
 });
 
 describe('an untried outcome', () => {
+  const counting = (actions: unknown) =>
+    machineOf({ on: { SET: { actions }, GO: when(({ context }) => hidden(context.k)) } }, { n: 0, k: 0 });
+  const remember = (context: Args, n: number) => ({ ...context, n });
+
   it.each<[string, AnyStateMachine, AppOptions?]>([
+    [
+      'a helper stores the sample in another field',
+      counting(assign(({ context, event }) => remember(context, event.n))),
+    ],
+    [
+      'the sample and the context are only emitted',
+      counting(emit((args: Args) => remember({ type: 'seen', k: args.context.k }, args.event.n))),
+    ],
+    [
+      'a local variable holds a counter',
+      counting(
+        assign(({ context, event }) => {
+          const k = (context.k + 1) % 3;
+          return { k, n: event.n };
+        }),
+      ),
+    ],
     [
       'no sample reaches the guard',
       machineOf({ on: { SET: store, GO: when(({ context }) => hidden(context.k)) } }, { n: 0, k: 0 }),

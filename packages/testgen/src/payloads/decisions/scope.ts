@@ -1,5 +1,6 @@
 import type { AnyNode } from 'acorn';
 import { astChildren, type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import { hasWrites } from '../../code/writes.ts';
 
 /** What code can read besides the named fields of a context. */
 export const ANY_FIELD = '*';
@@ -14,25 +15,27 @@ export const descendantsOf = (node: AnyNode): readonly AnyNode[] => [node, ...as
 export class FunctionScope {
   /** The variables that name a part of the first argument, with its path. */
   readonly #aliases = new Map<string, readonly string[]>();
-  /** The other local variables. */
-  readonly #computed = new Set<string>();
+  /** The other local variables, each with its expression if nothing else can change it. */
+  readonly #computed = new Map<string, AnyNode | undefined>();
 
   constructor(syntax: FunctionNode) {
+    const isPure = !hasWrites(syntax);
     for (const node of descendantsOf(syntax)) {
       if (isFunctionNode(node))
         for (const [at, pattern] of node.params.entries())
           this.#bind(pattern, at === 0 && (node === syntax || namesArguments(pattern)) ? [] : undefined);
       if (node.type === 'VariableDeclaration')
         for (const { id, init } of node.declarations)
-          this.#bind(id, init && node.kind === 'const' ? this.pathOf(init) : undefined);
+          if (init && node.kind === 'const') this.#bind(id, this.pathOf(init), isPure ? init : undefined);
+          else this.#bind(id, undefined);
     }
   }
 
-  #bind(pattern: AnyNode, path: readonly string[] | undefined): void {
+  #bind(pattern: AnyNode, path: readonly string[] | undefined, init?: AnyNode): void {
     if (pattern.type === 'Identifier') {
       const known = this.#aliases.get(pattern.name);
       if (path && String(known ?? path) === String(path)) this.#aliases.set(pattern.name, path);
-      else this.#computed.add(pattern.name);
+      else this.#computed.set(pattern.name, this.#computed.has(pattern.name) ? undefined : init);
     } else if (pattern.type === 'AssignmentPattern') this.#bind(pattern.left, path);
     else if (pattern.type === 'Property')
       this.#bind(pattern.value, path && [...path, (!pattern.computed && propertyKeyName(pattern.key)) || ANY_FIELD]);
@@ -48,15 +51,20 @@ export class FunctionScope {
     return path && [...path, propertyKeyName(node.property) ?? ANY_FIELD];
   }
 
-  /** Returns the context fields that code names, with `EVENT` or `INPUT` for a payload. A computed variable gives `ofLocals`. */
+  /** Returns the context fields that code names, with `EVENT` or `INPUT` for a payload. A variable of unknown origin gives `ofLocals`. */
   readsOf(node: AnyNode, ofLocals: readonly string[] = []): readonly string[] {
     const path = this.pathOf(node);
     if (!path && node.type !== 'Identifier') return operandsOf(node).flatMap((each) => this.readsOf(each, ofLocals));
-    return [...(path ? readsAt(path) : []), ...(this.#isComputed(node) ? ofLocals : [])];
+    return [
+      ...(path ? readsAt(path) : []),
+      ...variablesOf(node).flatMap((name) => this.#readsOfLocal(name, node, ofLocals)),
+    ];
   }
 
-  #isComputed(node: AnyNode): boolean {
-    return variablesOf(node).some((name) => this.#computed.has(name));
+  #readsOfLocal(name: string, use: AnyNode, ofLocals: readonly string[]): readonly string[] {
+    if (!this.#computed.has(name) || ofLocals.length === 0) return [];
+    const init = this.#computed.get(name);
+    return init && init.end <= use.start ? [...new Set(this.readsOf(init, ofLocals))] : ofLocals;
   }
 
   /** Whether an expression uses a variable that holds an earlier read of the context or the event. */
