@@ -150,6 +150,7 @@ export class Relevance {
       input: this.#kept.has(INPUTS),
       emit: deploy !== undefined,
       output: this.#children.has(machine) || properties.length > 0,
+      action: false,
       none: false,
     }[use];
     return isNeeded ? deep(result) : ifHoldsActor(result);

@@ -90,7 +90,7 @@ const BUILT_INS = modelsOf({
   'Math.random': () => derived(FORMS.number, dependingOn(RANDOM)),
   'crypto.randomUUID': () => derived(FORMS.string, dependingOn(RANDOM)),
   'new:Date': (call) =>
-    call.args.length === 0 ? derived(FORMS.date, dependingOn(CLOCK)) : computing(valueOfForm(NEW_INSTANCE))(call),
+    call.args.length === 0 ? derived(FORMS.date, dependingOn(CLOCK)) : computing(either(FORMS.date, FORMS.invalidDate))(call),
   'Math Number parseInt parseFloat Number.parseInt Number.parseFloat Date.parse': computing(FORMS.number),
   'isNaN isFinite': computing(FORMS.boolean),
   String: computing(FORMS.string),
@@ -124,7 +124,9 @@ const BUILT_INS = modelsOf({
   'enqueue.raise enqueue.sendTo enqueue.sendParent enqueue.emit enqueue.cancel enqueue.spawnChild enqueue.stopChild enqueue.log':
     acting,
   'enqueue.assign': (call) => {
-    call.effects.updates.add(derived(updateOf(call), call.effects.control));
+    // Any assignment makes XState try the eventless transitions again.
+    call.effects.decide();
+    call.effects.updates.add(updateOf(call));
     return FORMS.undefined;
   },
 });

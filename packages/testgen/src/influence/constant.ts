@@ -20,7 +20,7 @@ export class ConstantCode implements Form {
 }
 
 /** A real object or list, from a closure or an event. */
-class Constant extends Container {
+export class Constant extends Container {
   readonly kind: 'object' | 'array';
   readonly #value: object;
   readonly #fields = new Map<Key, Value>();

@@ -1,3 +1,4 @@
+import { Constant } from './constant.ts';
 import { Created } from './created.ts';
 import { EACH, EVERYTHING, type Key } from './place.ts';
 import { BuiltIn, type Site } from './scope.ts';
@@ -33,6 +34,7 @@ const PROTOTYPES: Readonly<Record<string, object>> = {
   number: Number.prototype,
   boolean: Boolean.prototype,
   date: Date.prototype,
+  invalidDate: Date.prototype,
   object: Object.prototype,
 };
 
@@ -99,7 +101,12 @@ export class Effects {
 
   read(owner: Value, key: Key): Value {
     this.touch(owner);
-    return mapForms(without(owner, ...NULLISH), (form) => fieldOf(form, key));
+    return mapForms(without(owner, ...NULLISH), (form) => {
+      const field = fieldOf(form, key);
+      // A cache in a closure has other contents than when it was analysed.
+      const isCache = form instanceof Constant && this.changed.value.forms.has(form) && !isOnly(field, 'function');
+      return isCache ? either(field, FORMS.code) : field;
+    });
   }
 
   /** Returns the items that a loop or a spread gets. */

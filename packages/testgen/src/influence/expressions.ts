@@ -87,7 +87,7 @@ export abstract class ExpressionInterpreter {
     if (isFunctionNode(node)) return scope.at(node).keep('closure', () => valueOfForm(new Closure(node, scope)));
     switch (node.type) {
       case 'Literal':
-        return node.regex ? valueOfForm(NEW_INSTANCE) : scope.keep(node, () => valueOfConstant(node.value));
+        return scope.keep(node, () => valueOfLiteral(node));
       case 'Identifier':
         if (!scope.read(node.name)) this.effects.risk();
         return scope.read(node.name) ?? FORMS.code;
@@ -237,15 +237,20 @@ export abstract class ExpressionInterpreter {
         return form instanceof BuiltIn ? callBuiltIn(`new:${form.name}`, call) : callUnseen(call);
       if (!method) return this.apply(own, { ...call, receiver: NOTHING });
       if (name && hasBuiltInMethod(form, name))
-        return this.effects.under(target.forms.size > 1 ? target : NOTHING, () => callMethod(form, name, call));
+        return this.effects.under(derived(target, ...(isSpread ? args : [])), () => callMethod(form, name, call));
       return this.apply(name ? this.#link(this.effects.read(own, name), isOptional) : method, call);
     });
   }
 }
 
+function valueOfLiteral({ regex, value }: NodeOf<'Literal'>): Value {
+  if (regex) return valueOfForm(NEW_INSTANCE);
+  return typeof value === 'number' ? valueOfForm({ kind: 'number', text: String(value) }) : valueOfConstant(value);
+}
+
 /** Whether a method treats all of its arguments alike, so that one value can stand for a spread list. */
 const takesAnyCount = (form: Form, name: string): boolean =>
-  form instanceof BuiltIn ? /^(Math|console)$/.test(form.name) : form.kind === 'array' && name === 'concat';
+  form instanceof BuiltIn ? /^(Math|console)$/.test(form.name) : form.kind === 'array' && /^(concat|push|unshift)$/.test(name);
 
 const hasBuiltInMethod = (form: Form, name: string): boolean =>
   OPAQUE.includes(form.kind as 'data') ||

@@ -9,7 +9,7 @@ export interface Fact {
   readonly excluded: readonly Kind[];
 }
 
-const OBJECTS = ['object', 'array', 'date'] as const;
+const OBJECTS = ['object', 'array', 'date', 'invalidDate'] as const;
 const EXACT: readonly Kind[] = [...PRIMITIVE, ...OBJECTS];
 
 /** Names a variable that is never reassigned, or a chain of its fields. */

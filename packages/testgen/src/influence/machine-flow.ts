@@ -31,11 +31,11 @@ import {
 } from './value.ts';
 
 /** Where the result of a function goes. `input` is for actors that are not machines, and `output` is that of the whole machine. */
-export type Use = 'test' | 'effect' | 'context' | 'update' | 'input' | 'output' | 'emit' | 'none';
+export type Use = 'test' | 'effect' | 'context' | 'update' | 'input' | 'output' | 'emit' | 'action' | 'none';
 
 export interface UsedFunction {
   readonly use: Use;
-  readonly given: Pick<MachineFunction, 'fn' | 'params' | 'field'>;
+  readonly given: Pick<MachineFunction, 'fn' | 'params' | 'field' | 'action'>;
   readonly flow: FunctionFlow;
   /** The descriptors of the events that it can get. */
   readonly events: Set<string>;
@@ -56,7 +56,7 @@ const USES: Readonly<Record<string, Use>> = {
   'xstate.assign': 'update',
   'xstate.emit': 'emit',
   'xstate.log': 'none',
-  'xstate.enqueueActions': 'none',
+  'xstate.enqueueActions': 'action',
 };
 
 /** How values flow through the context of one machine. */
@@ -65,9 +65,12 @@ export class MachineFlow {
   readonly root = new Place();
   readonly shape = new Shape();
   readonly functions: UsedFunction[] = [];
+  readonly #ignoresShapes: boolean;
   readonly #received = new Map<string, ReceivedEvents>();
 
-  constructor(machine: AnyStateMachine) {
+  /** With `ignoresShapes`, each field and each event counts as opaque data. */
+  constructor(machine: AnyStateMachine, ignoresShapes = false) {
+    this.#ignoresShapes = ignoresShapes;
     this.machine = machine;
     const factory = contextFactoryOf(machine);
     this.#grow(factory ? NOTHING : valueOfConstant(machine.config.context), []);
@@ -77,6 +80,11 @@ export class MachineFlow {
 
   get context(): Value {
     return this.shape.at(this.root);
+  }
+
+  /** The context, whose spread in an assignment changes nothing. In an enqueued one, it can undo an earlier change. */
+  get unchanged(): readonly Container[] {
+    return [...this.context.forms].filter((form) => form instanceof Container);
   }
 
   /** Records an event. Undefined stands for any event. */
@@ -98,7 +106,7 @@ export class MachineFlow {
           ? use !== 'context'
           : events.has(ANY_EVENT) || [...events].some((one) => fitsDescriptor(type, one));
       const received = [...this.#received].flatMap(([type, known]) => (fits(type) ? known : []));
-      const event = either(...received.map(({ shape }) => shape.at()));
+      const event = this.#ignoresShapes ? FORMS.data : either(...received.map(({ shape }) => shape.at()));
       flow.effects.ambient = either(...received.map(({ ambient }) => ambient.value));
       const input = use === 'context' ? flow.effects.read(event, 'input') : FORMS.undefined;
       const result = flow.resultFor({ context: use === 'context' ? FORMS.undefined : this.context, event, input });
@@ -116,8 +124,7 @@ export class MachineFlow {
 
   /** Returns what the values that are assigned to a place depend on. */
   assignedTo(place: Place): Value {
-    // `...context` in an assignment changes nothing. In an enqueued one, it can undo an earlier change.
-    const unchanged = [...this.context.forms].filter((form) => form instanceof Container);
+    const { unchanged } = this;
     const updates = this.functions.flatMap(({ use, result, flow }) => [
       use === 'update' || use === 'context' ? partOfUpdate(result, place, unchanged) : NOTHING,
       partOfUpdate(flow.effects.updates.value, place, []),
@@ -127,7 +134,7 @@ export class MachineFlow {
 
   #grow(update: Value, ignored: readonly 'absent'[]): void {
     const names = [...update.forms].flatMap((form) => (form instanceof Container ? form.names() : []));
-    this.shape.addFields(names, (name) => without(ownOf(update, name), ...ignored));
+    this.shape.addFields(names, (name) => this.#ignoresShapes ? FORMS.data : without(ownOf(update, name), ...ignored));
   }
 
   #addState(node: AnyStateNode): void {
@@ -158,7 +165,7 @@ export class MachineFlow {
       const { role, action, fn } = each;
       if (role !== 'action' || action)
         this.#add(role === 'guard' ? 'test' : (USES[action ?? ''] ?? 'effect'), each, descriptor);
-      else if (onlyMutatesContext(fn) || mayOnlySend(fn)) this.#add('none', each, descriptor);
+      else if (onlyMutatesContext(fn) || mayOnlySend(fn)) this.#add('action', each, descriptor);
     }
   }
 

@@ -101,33 +101,40 @@ const ARRAY = modelsOf({
   reverse: (call) => change(call, []),
 });
 
+/** Models a method that throws only for invalid arguments. Constants that match `valid` are safe; the default is a locale. */
+const formatting =
+  (result: Value, valid = /^[a-z]{2}(-[A-Z]{2})?$/): Model =>
+  (call) => {
+    const options = deep(...call.args);
+    if (![...options.forms].every(({ text = '' }) => valid.test(text))) call.effects.risk(options);
+    return computing(result)(call);
+  };
+
 const STRING = modelsOf({
-  'trim trimStart trimEnd toLowerCase toUpperCase slice substring substr charAt concat toString replace padStart padEnd':
+  'trim trimStart trimEnd toLowerCase toUpperCase slice substring substr charAt concat toString replace':
     computing(FORMS.string),
   'includes startsWith endsWith': computing(FORMS.boolean),
   'indexOf lastIndexOf charCodeAt': computing(FORMS.number),
-  localeCompare: (call) => formatting(FORMS.number, 1)(call),
+  'padStart padEnd': formatting(FORMS.string, /^..?$/),
+  localeCompare: (call) => (call.args.length > 1 ? callNative(call, FORMS.number) : computing(FORMS.number)(call)),
   split: (call) => listOf(call.site, FORMS.string, computing(NOTHING)(call)),
 });
 
-/** Models a method that throws only for invalid options, which follow the first `count` arguments. */
-const formatting =
-  (result: Value, count = 0): Model =>
-  (call) => {
-    if (call.args.length > count) call.effects.risk(deep(...call.args.slice(count)));
-    return computing(result)(call);
-  };
+const DATE = modelsOf({
+  'getTime valueOf getFullYear getMonth getDate getDay getHours getMinutes getSeconds': computing(FORMS.number),
+  'toString toDateString toLocaleString toLocaleDateString toLocaleTimeString': formatting(FORMS.string),
+});
 
 const METHODS: Readonly<Record<string, ReadonlyMap<string, Model>>> = {
   array: ARRAY,
   string: STRING,
-  number: modelsOf({ 'toString toFixed toPrecision toLocaleString': formatting(FORMS.string) }),
-  date: modelsOf({
-    'getTime valueOf getFullYear getMonth getDate getDay getHours getMinutes getSeconds': computing(FORMS.number),
-    'toISOString toJSON toString toDateString toLocaleString toLocaleDateString toLocaleTimeString': formatting(
-      FORMS.string,
-    ),
+  number: modelsOf({
+    toString: formatting(FORMS.string, /^(2|10|16|32|36)$/),
+    toFixed: formatting(FORMS.string, /^\d\d?$/),
+    toLocaleString: formatting(FORMS.string),
   }),
+  date: new Map([...DATE, ...modelsOf({ 'toISOString toJSON': computing(FORMS.string) })]),
+  invalidDate: DATE,
   actor: modelsOf({
     'send get': ({ effects, receiver, args }) => {
       effects.decide(receiver, ...args);
@@ -144,6 +151,8 @@ export function callMethod({ kind }: Form, name: string, call: Call): Value {
   if (model) return model(call);
   if (kind === 'code' || kind === 'actor') return callUnseen(call);
   const result = callNative(call);
+  // The receiver may be `crypto` or `performance`.
+  if (/random|^now$/i.test(name)) call.effects.risk(call.effects.ambient);
   if (CHANGING.test(name)) call.effects.write(call.receiver, EACH, result);
   return result;
 }

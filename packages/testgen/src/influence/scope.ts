@@ -37,9 +37,12 @@ export class BuiltIn implements Form {
 const GLOBALS =
   /^(Math|Date|JSON|Object|Array|String|Number|Boolean|Set|Map|RegExp|URL|URLSearchParams|(Type|Range)?Error|console|crypto|performance|parseInt|parseFloat|isNaN|isFinite|structuredClone|(en|de)codeURIComponent)$/;
 
+/** An empty variable may be set on its first use. */
+const valueOfCaptured = (value: unknown): Value => (value === undefined || value === null ? FORMS.code : valueOfConstant(value));
+
 const capturedBy = memoizeWeak(
   (fn: Callable) =>
-    new Map([...closureBindings(fn)].map(([name, term]) => [name, valueOfConstant(Object(term).value)])),
+    new Map([...closureBindings(fn)].map(([name, term]) => [name, valueOfCaptured(Object(term).value)])),
 );
 
 /** Keeps the objects and variables of one piece of code, so that evaluating it again creates no new ones. */

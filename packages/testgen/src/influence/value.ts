@@ -11,7 +11,7 @@ export type Kind = keyof typeof FORMS | 'object' | 'array' | 'function';
 /** One form that a value can have. */
 export interface Form {
   readonly kind: Kind;
-  /** The content of a constant string. */
+  /** A constant string, or the digits of a literal number. */
   readonly text?: string;
 }
 
@@ -50,7 +50,7 @@ export const NOTHING: Value = { forms: NONE, sources: NONE };
 export const valueOfForm = (form: Form): Value => ({ forms: new Set([form]), sources: NONE });
 export const dependingOn = (...places: readonly Place[]): Value => ({ forms: NONE, sources: new Set(places) });
 
-const KINDS = ['absent', 'undefined', 'null', 'boolean', 'number', 'string', 'date', 'actor', 'data', 'code'] as const;
+const KINDS = ['absent', 'undefined', 'null', 'boolean', 'number', 'string', 'date', 'invalidDate', 'actor', 'data', 'code'] as const;
 
 /** The values that have one kind, and no sources. */
 export const FORMS: Readonly<Record<(typeof KINDS)[number], Value>> = Object(

@@ -2,7 +2,7 @@ import { BucketQueue } from '../explore/frontier.ts';
 import { StateSearch } from '../explore/search.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { RelevantContext } from './deciding/deciding.ts';
+import { RelevantContext } from './deciding.ts';
 import { classifyStateGrowth } from './growth.ts';
 import { ContextExtremes } from './records.ts';
 import type { SearchNode } from './run.ts';

@@ -44,6 +44,8 @@ const check = (on: object, config?: object, options: AppOptions = {}) =>
 
 const leftOutOf = ({ bounds }: { bounds: readonly string[] }) => /left out: (.*)\.$/m.exec(bounds.join('\n'))?.[1];
 
+const ids = crypto;
+
 class Limit {
   readonly most = 3;
   isReached(n: number) {
@@ -65,6 +67,8 @@ describe('context that decides nothing', () => {
     ['timestamps and ids', (c) => ({ items: [...c.items, { id: crypto.randomUUID(), at: new Date().toISOString() }] })],
     ['a record', (c) => (c.byId[c.n] ? { n: c.byId[c.n].n } : { byId: { ...c.byId, [c.n]: { n: 1 } } })],
     ['a sorted copy', (c) => (c.n > 2 ? c : { items: [...c.items].sort((a, b) => b.id - a.id) })],
+    ['dates', (c) => ({ items: c.items.toSorted((a: any, b: any) => new Date(a.id).getTime() - +new Date(b.id)) })],
+    ['formatted numbers', (c) => ({ user: { name: c.items.map(({ id }: any) => id.toFixed(2)).join() } })],
     ['a sum', (c) => ({ n: c.items.reduce((sum: number, item: any) => sum + item.id, 0) })],
   ])('is left out: %s', async (_, code) => {
     const result = await check({ GO: set(code) });
@@ -97,6 +101,11 @@ describe('context that decides nothing', () => {
 });
 
 describe('context counts if it reaches a guard', () => {
+  let limit: Limit | undefined;
+  const limitOnDemand = () => {
+ limit ??= new Limit();
+ return limit;
+};
   const depth = (n: number): number => (n > 0 ? 1 + depth(n - 1) : 0);
   it.each<[string, object]>([
     ['through another field', { A: set((c) => ({ user: { name: c.n } })), B: when((c) => c.user.name === 3) }],
@@ -107,6 +116,7 @@ describe('context counts if it reaches a guard', () => {
     ['through a length', { A: when((c) => c.items.filter((item: any) => item.id > 1).length > 0) }],
     ['through identity', { A: set((c) => ({ user: c.items[2] })), B: when((c) => c.items.includes(c.user)) }],
     ['through a class', { A: when((c) => new Limit().isReached(c.n)) }],
+    ['through an instance that is created on first use', { A: when((c) => limitOnDemand().isReached(c.n)) }],
     ['through recursion', { A: when((c) => depth(c.n) === 3) }],
     [
       'through a change in place',
@@ -181,6 +191,7 @@ describe('context counts if an error depends on it', () => {
     ['a missing field of an event', (c, e) => ({ title: c.n === 3 ? e.data.name : '' })],
     ['a value from an event', (c, e) => ({ user: c.n === 3 ? e.user : c.user }), (c) => ({ title: c.user.name })],
     ['another type', (c) => ({ user: { name: c.n === 3 ? 1 : 'a' } }), (c) => ({ title: c.user.name.trim() })],
+    ['an invalid date', (c) => ({ title: new Date(1 / (3 - c.n)).toISOString() })],
     ['an invalid argument', (c) => ({ title: 'a'.repeat(2 - c.n) })],
     [
       'a throw',
@@ -207,6 +218,7 @@ it.each<[string, 'always' | 'step', (...states: any[]) => boolean]>([
 it.each<[string, Code, string]>([
   ['a stored time', () => ({ user: { name: Date.now() } }), 'reads the clock'],
   ['a getter', () => ({ user: { name: new Limit().isLate } }), 'reads the clock'],
+  ['a captured crypto', () => ({ user: { name: ids.randomUUID() } }), 'draws random numbers'],
   ['a stored random number', () => ({ user: { name: Math.random() > 2 } }), 'draws random numbers'],
 ])('a guard that depends on %s leaves a gap', async (_, code, gap) => {
   expect((await check({ A: set(code), B: when((c) => c.user.name === 0) })).gaps.join()).toContain(gap);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, and, assign, createMachine, enqueueActions, fromPromise, raise, setup } from 'xstate';
-import { relevantContextFields } from '../../src/search/deciding/fields.ts';
+import { relevantContextFields } from '../../src/influence/fields.ts';
 
 const fieldsOf = (machine: AnyStateMachine) => {
   const fields = relevantContextFields(machine).get(machine);
@@ -44,7 +44,7 @@ describe('the context fields that affect transitions', () => {
       and([({ context }: Args) => context.a === 1, ({ context }: Args) => context.b === 1] as never),
       ['a', 'b'],
     ],
-    ['all, if a helper gets the context', ({ context }: Args) => helper(context), 'all'],
+    ['in a helper', ({ context }: Args) => helper(context), ['a']],
     [
       'all, if a key is computed',
       ({ context, event }: Args & { event: { key: string } }) => context[event.key] === 1,

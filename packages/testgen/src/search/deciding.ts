@@ -1,9 +1,8 @@
 import type { AnyStateMachine } from 'xstate';
-import type { SubjectState, TestSubject } from '../../steps/subject.ts';
-import type { StateKeys } from '../../world/key.ts';
-import type { LazySubjectState } from '../../world/world.ts';
-import { type RelevantFieldOptions, relevantContextFields } from './fields.ts';
-import type { ContextFieldSet } from './reads.ts';
+import type { SubjectState, TestSubject } from '../steps/subject.ts';
+import type { StateKeys } from '../world/key.ts';
+import type { LazySubjectState } from '../world/world.ts';
+import { type ContextFieldSet, type RelevantFieldOptions, relevantContextFields } from '../influence/fields.ts';
 
 type Fielded = Readonly<Record<string, unknown>>;
 
@@ -16,9 +15,10 @@ export class RelevantContext {
   /** Whether the projection may omit any field. */
   readonly isPart: boolean;
 
-  constructor({ machine }: TestSubject, options: RelevantFieldOptions = {}) {
+  constructor({ machine, hosted }: TestSubject, options: RelevantFieldOptions = {}) {
     this.#machine = machine;
-    this.#fields = relevantContextFields(machine, options);
+    // Nearly all of a protocol's context decides, and its code takes long to analyse.
+    this.#fields = hosted ? new Map() : relevantContextFields(machine, options);
     this.isPart = [...this.#fields.values()].some((fields) => fields !== 'all');
   }
 
