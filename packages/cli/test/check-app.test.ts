@@ -1,6 +1,7 @@
 /** @module-tag exhaustive */
 
 import { writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { refused } from '@synod/test-support/command/refused';
@@ -46,6 +47,18 @@ it.each([
   [`export { soundMachine, properties } from '${MODULE}'; export const check = { properties: [] };`, /CHECK_OPTIONS/],
 ])('names the cause if a module cannot be checked: case %#', async (text, says) => {
   expect((await refused('check', await moduleWith(text))).says).toMatch(says);
+});
+
+it('tries the pauses and random numbers of --waits and --draws, and replays such a run', async () => {
+  const module = await moduleWith(`import { createMachine } from '${createRequire(import.meta.url).resolve('xstate')}';
+    const guard = ({ context }) => Date.now() - context.since > 400 && Math.random() > 0.8;
+    export const machine = createMachine({ context: () => ({ since: Date.now() }), initial: 'a', states: { a: { on: { GO: { guard, target: 'b' } } }, b: {} } });
+    export const properties = [{ name: 'Stays', kind: 'always', holds: ({ value }) => value === 'a' }];`);
+  const file = `${module}.json`;
+  expect((await synod('check', module, '--waits', 'none')).code).toBe(0);
+  const { out } = await synod('check', module, '--waits', '5,500', '--draws', '30', '--first', '--save', file);
+  expect(out).toContain('"Stays" is violated');
+  expect((await synod('replay', file)).out).toContain('"Stays" is violated');
 });
 
 it('says that it does not use the cases of a module with several machines, and saves nothing with --no-save', async () => {

@@ -5,7 +5,7 @@ import { saveMachineRun } from '../saved-runs/save.ts';
 import type { AppSource } from './source.ts';
 
 /** The options that a replay needs too, and those that only limit the search. */
-const SETTINGS = ['crashes', 'drops', 'maxEvents', 'outside'] as const;
+const SETTINGS = ['crashes', 'drops', 'maxEvents', 'outside', 'waits', 'draws'] as const;
 const LIMITS = ['maxValues', 'maxDepth', 'maxStates', 'maxSeconds', 'first'] as const;
 
 export interface AppCommandOptions extends Pick<AppOptions, (typeof SETTINGS | typeof LIMITS)[number]> {

@@ -5,7 +5,8 @@ import type { Command } from 'commander';
 import { casesOption, withSetupOption } from '../commands/machine-options.ts';
 import { isSpecificationName, specificationIn } from '../specifications.ts';
 
-const MACHINE_ONLY = ['properties', 'cases', 'outside', 'maxEvents', 'maxValues'];
+const MACHINE_BOUNDS = ['maxEvents', 'maxValues', 'waits', 'draws'];
+const MACHINE_ONLY = ['properties', 'cases', 'outside', ...MACHINE_BOUNDS];
 const SHARED = 'setup dom crashes drops maxDepth maxStates maxSeconds first trace save json'.split(' ');
 
 /** Adds the options with which `check` and `sim` take an ordinary machine. */
@@ -17,7 +18,11 @@ export const withAppOptions = (command: Command): Command =>
       text.split(',').filter(Boolean),
     )
     .option('--max-events <count>', 'events from outside or from callbacks in one run', wholeNumber(0, 1_000_000))
-    .option('--max-values <count>', 'values to try per event without cases; default: 3', wholeNumber(1, 10_000));
+    .option('--max-values <count>', 'values to try per event without cases; default: 3', wholeNumber(1, 10_000))
+    .option('--waits <ms>', 'pauses to try for code that reads the clock, separated by commas, or "none"', (text) =>
+      text === 'none' ? [] : text.split(',').map((each) => wholeNumber(1, Number.MAX_SAFE_INTEGER)(each)),
+    )
+    .option('--draws <count>', 'sequences of random numbers to try in each step that draws', wholeNumber(1, 10_000));
 
 /** Runs `check` or `sim` if the argument names an ordinary machine. Returns false for a protocol. */
 export async function runIfMachine(reference: string, command: Command, output: Output): Promise<boolean> {
@@ -35,7 +40,7 @@ export async function runIfMachine(reference: string, command: Command, output: 
 export async function runIfProject(folder: string, command: Command, output: Output): Promise<boolean> {
   const isFolder = existsSync(folder) && statSync(folder).isDirectory();
   if (isSpecificationName(folder) || !isFolder || specificationIn(folder)) return false;
-  refuseFlags(command, 'a folder of machines', (name) => ![...SHARED, 'maxEvents', 'maxValues'].includes(name));
+  refuseFlags(command, 'a folder of machines', (name) => ![...SHARED, ...MACHINE_BOUNDS].includes(name));
   const { runProjectCheck } = await import('../project/run.ts');
   process.exitCode = await runProjectCheck(folder, command.opts(), output);
   return true;

@@ -24,7 +24,7 @@ Examples:
   synod check ./lease.ts --model small`;
 
 const FLAG_GROUPS = {
-  'For a machine:': '--properties --cases --outside --max-events --max-values',
+  'For a machine:': '--properties --cases --outside --max-events --max-values --waits --draws',
   'Faults and limits, for a machine or a protocol:': '--crashes --drops --max-depth --max-states --max-seconds --first',
   'Results:': '--save --no-save --no-trace --json',
   'For a protocol:': '--model --all-models --nodes --mutant --partition --duplicates --property',

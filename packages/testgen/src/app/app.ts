@@ -177,7 +177,7 @@ export class App {
       constantsComparedIn(this.properties.flatMap((each) => [each.holds, Object(each).when])),
     );
     member.onDecision = (call) => this.coverage.decisions.add(call);
-    if (member.wholeApp) member.wholeApp.onEvent = (ref, event) => this.relevance.noteEvent(ref, event);
+    member.onEvent = (ref, event) => this.relevance.noteEvent(ref, event);
     this.members.set(member.name, member);
     return member;
   }

@@ -88,6 +88,12 @@ async function takeAllRuns(app: App): Promise<SearchOutcome> {
     return true;
   });
   search.findStuck();
+  // Without time to start again, only the violations that do not rest on equal keys remain.
+  if ((app.budget.exceeded || app.options.signal?.aborted) && app.relevance.update()) {
+    for (const [key, { isStuck }] of search.suspects) if (isStuck) search.suspects.delete(key);
+    app.gaps.add('The search was cut off.');
+    return search;
+  }
   const advice =
     search.suspects.size > 0 ? '' : ` Bound the runs with maxEvents, raise ${limitOf(app)}, or take random runs.`;
   if (search.depth !== undefined)

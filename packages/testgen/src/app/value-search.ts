@@ -164,7 +164,8 @@ function takeTrialStep({ member, state, inputWith }: ChosenPayload, value: unkno
   const evaluations: Evaluation[] = [];
   const others: DecisionCall[] = [];
   const before = state?.worlds.get(member);
-  const { onDecision } = member;
+  const { onDecision, onEvent } = member;
+  member.onEvent = undefined;
   member.onDecision = (call) => {
     if (call.decision === decision) evaluations.push(evaluate(call));
     else if (call.outcome && call.decision.machine === decision.machine) others.push(call);
@@ -183,6 +184,6 @@ function takeTrialStep({ member, state, inputWith }: ChosenPayload, value: unkno
   } catch {
     return { evaluations, others };
   } finally {
-    member.onDecision = onDecision;
+    Object.assign(member, { onDecision, onEvent });
   }
 }

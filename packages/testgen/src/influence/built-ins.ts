@@ -90,7 +90,9 @@ const BUILT_INS = modelsOf({
   'Math.random': () => derived(FORMS.number, dependingOn(RANDOM)),
   'crypto.randomUUID': () => derived(FORMS.string, dependingOn(RANDOM)),
   'new:Date': (call) =>
-    call.args.length === 0 ? derived(FORMS.date, dependingOn(CLOCK)) : computing(either(FORMS.date, FORMS.invalidDate))(call),
+    call.args.length === 0
+      ? derived(FORMS.date, dependingOn(CLOCK))
+      : computing(either(FORMS.date, FORMS.invalidDate))(call),
   'Math Number parseInt parseFloat Number.parseInt Number.parseFloat Date.parse': computing(FORMS.number),
   'isNaN isFinite': computing(FORMS.boolean),
   String: computing(FORMS.string),

@@ -116,7 +116,7 @@ export function valueOfConstant(value: unknown): Value {
 export function outlineOf(value: unknown, depth = 8): string {
   if (typeof value !== 'object' || value === null) return value === null ? 'null' : typeof value;
   if (depth > 0 && Array.isArray(value)) return `[${Array.from(value, (item) => outlineOf(item, depth - 1))}]`;
-  if (depth === 0 || !isPlainObject(value) || isActorRef(value))
+  if (depth === 0 || !isPlainObject(value) || isActorRef(value) || hasHooks(value))
     return [...valueOfObject(value).forms].map(({ kind }) => kind).join('|');
   let text = '{';
   for (const key of Object.getOwnPropertyNames(value))

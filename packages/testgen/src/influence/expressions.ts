@@ -250,7 +250,9 @@ function valueOfLiteral({ regex, value }: NodeOf<'Literal'>): Value {
 
 /** Whether a method treats all of its arguments alike, so that one value can stand for a spread list. */
 const takesAnyCount = (form: Form, name: string): boolean =>
-  form instanceof BuiltIn ? /^(Math|console)$/.test(form.name) : form.kind === 'array' && /^(concat|push|unshift)$/.test(name);
+  form instanceof BuiltIn
+    ? /^(Math|console)$/.test(form.name)
+    : form.kind === 'array' && /^(concat|push|unshift)$/.test(name);
 
 const hasBuiltInMethod = (form: Form, name: string): boolean =>
   OPAQUE.includes(form.kind as 'data') ||

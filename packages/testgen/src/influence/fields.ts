@@ -51,7 +51,10 @@ export function relevantContextFields(
   const fieldsOf = (flow: MachineFlow, given: ContextFieldSet) =>
     given === 'all'
       ? given
-      : fieldsBehind(flow, [dependingOn(...[...given].map((name) => flow.root.at(name).at(WHOLE))), ...flow.functions.map(neededOf)]);
+      : fieldsBehind(flow, [
+          dependingOn(...[...given].map((name) => flow.root.at(name).at(WHOLE))),
+          ...flow.functions.map(neededOf),
+        ]);
   return new Map(family.map((each) => [each, fieldsOf(flowOfUnknownData(each), each === machine ? also : new Set())]));
 }
 
@@ -64,7 +67,9 @@ function fieldsWhere({ shape, root }: MachineFlow, isWanted: (place: Place) => b
 export function fieldsAssignedBy(machine: AnyStateMachine, fn: unknown): ContextFieldSet {
   const flow = flowOfUnknownData(machine);
   const uses = flow.functions.filter(({ given }) => given.fn === fn);
-  return fieldsWhere(flow, (place) => uses.some(({ result }) => partOfUpdate(result, place, flow.unchanged) !== NOTHING));
+  return fieldsWhere(flow, (place) =>
+    uses.some(({ result }) => partOfUpdate(result, place, flow.unchanged) !== NOTHING),
+  );
 }
 
 /** Adds the fields that are computed from some fields. */

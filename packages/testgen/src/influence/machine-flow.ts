@@ -106,7 +106,9 @@ export class MachineFlow {
           ? use !== 'context'
           : events.has(ANY_EVENT) || [...events].some((one) => fitsDescriptor(type, one));
       const received = [...this.#received].flatMap(([type, known]) => (fits(type) ? known : []));
-      const event = this.#ignoresShapes ? FORMS.data : either(...received.map(({ shape }) => shape.at()));
+      // The output of a machine gets an event that no step processes.
+      const unseen = use === 'output' ? FORMS.code : NOTHING;
+      const event = this.#ignoresShapes ? FORMS.data : either(unseen, ...received.map(({ shape }) => shape.at()));
       flow.effects.ambient = either(...received.map(({ ambient }) => ambient.value));
       const input = use === 'context' ? flow.effects.read(event, 'input') : FORMS.undefined;
       const result = flow.resultFor({ context: use === 'context' ? FORMS.undefined : this.context, event, input });
@@ -134,7 +136,9 @@ export class MachineFlow {
 
   #grow(update: Value, ignored: readonly 'absent'[]): void {
     const names = [...update.forms].flatMap((form) => (form instanceof Container ? form.names() : []));
-    this.shape.addFields(names, (name) => this.#ignoresShapes ? FORMS.data : without(ownOf(update, name), ...ignored));
+    this.shape.addFields(names, (name) =>
+      this.#ignoresShapes ? FORMS.data : without(ownOf(update, name), ...ignored),
+    );
   }
 
   #addState(node: AnyStateNode): void {
@@ -147,7 +151,9 @@ export class MachineFlow {
       const isForMachine = invocationsOf(this.machine).some((each) => each.id === id && isMachine(each.logic));
       this.#add(isForMachine ? 'effect' : 'input', { fn: input }, ANY_EVENT);
     }
-    this.#add(node.parent ? 'effect' : 'output', { fn: node.config.output }, ANY_EVENT);
+    const { root } = this.machine;
+    const isLast = node === root || (node.parent === root && root.type === 'compound' && !root.config.output);
+    this.#add(isLast ? 'output' : 'effect', { fn: node.config.output }, ANY_EVENT);
     for (const child of Object.values(node.states)) this.#addState(child);
   }
 

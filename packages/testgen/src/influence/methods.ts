@@ -111,8 +111,9 @@ const formatting =
   };
 
 const STRING = modelsOf({
-  'trim trimStart trimEnd toLowerCase toUpperCase slice substring substr charAt concat toString replace':
-    computing(FORMS.string),
+  'trim trimStart trimEnd toLowerCase toUpperCase slice substring substr charAt concat toString replace': computing(
+    FORMS.string,
+  ),
   'includes startsWith endsWith': computing(FORMS.boolean),
   'indexOf lastIndexOf charCodeAt': computing(FORMS.number),
   'padStart padEnd': formatting(FORMS.string, /^..?$/),

@@ -20,9 +20,14 @@ export class Projection {
     const hasKeys = this.#at(KEYS) ?? this.#at(EACH);
     if (Array.isArray(value)) return hasKeys ? value.map((item) => this.#at(EACH)?.of(item)) : [];
     if (!isPlainObject(value)) return value;
-    const names = Object.getOwnPropertyNames(value);
-    const kept = hasKeys ? names : names.filter((name) => this.#at(name)).sort();
-    return Object.fromEntries(kept.map((name) => [name, this.#at(name)?.of(value[name])]));
+    const kept = hasKeys
+      ? Reflect.ownKeys(value)
+      : Object.getOwnPropertyNames(value)
+          .filter((name) => this.#at(name))
+          .sort();
+    const partOf = (key: string | symbol) =>
+      this.#at(typeof key === 'string' ? key : EACH)?.of(Reflect.get(value, key));
+    return Object.fromEntries(kept.map((key) => [key, partOf(key)]));
   }
 
   /** Lists the outermost parts of a shape that are left out, such as `log` or `items[].id`. */

@@ -38,7 +38,8 @@ const GLOBALS =
   /^(Math|Date|JSON|Object|Array|String|Number|Boolean|Set|Map|RegExp|URL|URLSearchParams|(Type|Range)?Error|console|crypto|performance|parseInt|parseFloat|isNaN|isFinite|structuredClone|(en|de)codeURIComponent)$/;
 
 /** An empty variable may be set on its first use. */
-const valueOfCaptured = (value: unknown): Value => (value === undefined || value === null ? FORMS.code : valueOfConstant(value));
+const valueOfCaptured = (value: unknown): Value =>
+  value === undefined || value === null ? FORMS.code : valueOfConstant(value);
 
 const capturedBy = memoizeWeak(
   (fn: Callable) =>

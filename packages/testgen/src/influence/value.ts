@@ -50,7 +50,19 @@ export const NOTHING: Value = { forms: NONE, sources: NONE };
 export const valueOfForm = (form: Form): Value => ({ forms: new Set([form]), sources: NONE });
 export const dependingOn = (...places: readonly Place[]): Value => ({ forms: NONE, sources: new Set(places) });
 
-const KINDS = ['absent', 'undefined', 'null', 'boolean', 'number', 'string', 'date', 'invalidDate', 'actor', 'data', 'code'] as const;
+const KINDS = [
+  'absent',
+  'undefined',
+  'null',
+  'boolean',
+  'number',
+  'string',
+  'date',
+  'invalidDate',
+  'actor',
+  'data',
+  'code',
+] as const;
 
 /** The values that have one kind, and no sources. */
 export const FORMS: Readonly<Record<(typeof KINDS)[number], Value>> = Object(

@@ -205,7 +205,10 @@ class Tally {
       return;
     }
     // A dropped action affects only the fields derived from it. Other mutations can affect any field.
-    const differing = mutant.action === undefined || this.#subject.hosted ? 'all' : fieldsAffectedBy(this.#subject.machine, mutant.action);
+    const differing =
+      mutant.action === undefined || this.#subject.hosted
+        ? 'all'
+        : fieldsAffectedBy(this.#subject.machine, mutant.action);
     const { verdict, run, pairs } = distinguishMutant(this.#subject, mutated, { ...this.#options, differing });
     if (verdict === 'equivalent') this.#equivalent.push(mutant);
     else this.#survivors.push({ mutant, of, ...(run ? { seenBy: run } : { pairs }) });

@@ -30,7 +30,7 @@ const ORIGIN = v.object({
 });
 
 type Origin = Readonly<v.InferOutput<typeof ORIGIN>> & {
-  readonly settings?: Pick<AppOptions, 'crashes' | 'drops' | 'maxEvents' | 'outside'>;
+  readonly settings?: Pick<AppOptions, 'crashes' | 'drops' | 'maxEvents' | 'outside' | 'waits' | 'draws'>;
 };
 
 /** A run of a machine that violates a property. */
@@ -87,7 +87,14 @@ const schemaOf = (command: unknown) =>
     version: v.number(),
     ...ORIGIN.entries,
     settings: v.optional(
-      v.strictObject({ crashes: count, drops: count, maxEvents: count, outside: v.optional(v.array(text)) }),
+      v.strictObject({
+        crashes: count,
+        drops: count,
+        maxEvents: count,
+        outside: v.optional(v.array(text)),
+        waits: v.optional(v.array(v.number())),
+        draws: count,
+      }),
     ),
     path: text,
     broken: v.strictObject({

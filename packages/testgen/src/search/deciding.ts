@@ -1,8 +1,8 @@
 import type { AnyStateMachine } from 'xstate';
+import { type ContextFieldSet, type RelevantFieldOptions, relevantContextFields } from '../influence/fields.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import type { StateKeys } from '../world/key.ts';
 import type { LazySubjectState } from '../world/world.ts';
-import { type ContextFieldSet, type RelevantFieldOptions, relevantContextFields } from '../influence/fields.ts';
 
 type Fielded = Readonly<Record<string, unknown>>;
 

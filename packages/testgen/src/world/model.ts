@@ -55,6 +55,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   skippedSends = 0;
   /** Receives the guards and `enqueueActions` calls of an app's steps. */
   onDecision: WholeAppOptions['onDecision'];
+  /** Receives the events that the machines of an app process. */
+  onEvent: WholeAppOptions['onEvent'];
   readonly #skippedSenders = new Set<string>();
   readonly #original: AnyStateMachine;
   readonly #pure: PureMachine;
@@ -90,6 +92,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       id,
       keepsRemoved: membersUsedBy(this.machine).has('getSnapshot'),
       onDecision: (call) => this.onDecision?.(call),
+      onEvent: (ref, event) => this.onEvent?.(ref, event),
       runsAction: (action, args = []) => {
         const sending = sendingOf(action, args);
         if (sending === 'sends') this.skippedSends++;

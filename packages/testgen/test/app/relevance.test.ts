@@ -103,9 +103,9 @@ describe('context that decides nothing', () => {
 describe('context counts if it reaches a guard', () => {
   let limit: Limit | undefined;
   const limitOnDemand = () => {
- limit ??= new Limit();
- return limit;
-};
+    limit ??= new Limit();
+    return limit;
+  };
   const depth = (n: number): number => (n > 0 ? 1 + depth(n - 1) : 0);
   it.each<[string, object]>([
     ['through another field', { A: set((c) => ({ user: { name: c.n } })), B: when((c) => c.user.name === 3) }],
