@@ -4,10 +4,11 @@ import type { SearchStep } from '../search/run.ts';
 import { toTestStep } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
+import { candidateTestOf } from '../suite/candidates.ts';
 import { lastPayloadText, nameOfTest, uniqueTestNames } from '../suite/name.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
-import type { CoverageTracker, TransitionPredecessors } from '../targets/tracker.ts';
+import type { CoverageTracker } from '../targets/tracker.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
 import { CANDIDATE_RUNS_BY_COVERAGE, type CandidateRun } from './candidate-runs.ts';
 import { stimuliOfPath } from './graph.ts';
@@ -56,12 +57,7 @@ export class ConformanceSuite {
   ): readonly GeneratedTest[] {
     const own = [...this.#candidates.values()].map(({ path, targets: [target, ...also], name }) => {
       const { start, steps, test } = recordModelRun(subject, path.input, stimuliOfPath(path));
-      let trail: TransitionPredecessors = new Map();
-      for (const { stimulus, taken } of [{ stimulus: undefined, taken: start }, ...steps]) {
-        const next = coverage.take(trail, stimulus, taken);
-        coverage.cover(next.covers);
-        trail = next.trail;
-      }
+      coverage.cover([...candidateTestOf(coverage, { input: path.input, taken: start, covers: [] }, steps).covers]);
       return {
         name: name ?? nameOfTest(start.world, steps, coverage),
         detail: lastPayloadText(steps),

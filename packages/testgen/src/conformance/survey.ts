@@ -148,25 +148,20 @@ export class ModelSurvey {
   }
 
   #expand(path: ModelPath): void {
-    for (const stimulus of this.handledIn(path.world)) {
-      const edge = this.graph.step(path.world, stimulus);
-      if (edge) this.#record(extendPath(path, edge), edge);
-    }
+    for (const stimulus of this.handledIn(path.world)) this.#record(path, stimulus);
   }
 
   #recordAll(input: unknown, steps: readonly { readonly stimulus: Stimulus }[]): void {
     let path = this.graph.start(input);
     if (path) this.#reach(path, '');
-    for (const { stimulus } of steps) {
-      const edge = path && this.graph.step(path.world, stimulus);
-      if (!path || !edge) return;
-      path = extendPath(path, edge);
-      this.#record(path, edge);
-    }
+    for (const { stimulus } of steps) path &&= this.#record(path, stimulus);
   }
 
-  #record(path: ModelPath, edge: ModelEdge): void {
-    const { stimulus, behaviour, isRefused, from } = edge;
+  #record(before: ModelPath, stimulus: Stimulus): ModelPath | undefined {
+    const edge = this.graph.step(before.world, stimulus);
+    if (!edge) return undefined;
+    const path = extendPath(before, edge);
+    const { behaviour, isRefused, from } = edge;
     const key = stimulusKey(stimulus);
     if ('send' in stimulus && !stimulus.to && !isRefused) {
       const accepted = this.#accepted.get(stimulus.send.type) ?? new Map<string, Stimulus>();
@@ -186,6 +181,7 @@ export class ModelSurvey {
     this.boundaries.record(path);
     this.mixer.record(edge);
     this.#reach(path, `${behaviour} ${effectOfEdge(edge)}`);
+    return path;
   }
 
   /** Keeps runs to both sides of each new length of a delay, such as the steps of a back-off. */

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { isSynodError } from '@synod/protocol';
 import { withPatchedGlobals } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
@@ -32,8 +33,6 @@ export function defaultAdapterRuns(subject: TestSubject): number {
   return Math.min(MAX_RUNS, Math.max(MIN_RUNS, RUNS_PER_TRANSITION * transitions));
 }
 
-const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
 /** Compares a real system with its model on biased random runs, and shrinks the first run in which they differ. */
 export async function exploreSystem(
   subject: TestSubject,
@@ -57,7 +56,7 @@ export async function exploreSystem(
   const failures: PropertyFailure[] = [];
   let blind: unknown;
   const attempt = async (path: ModelPath, timing: PlayOptions = deadlineMs === undefined ? {} : { deadlineMs }) => {
-    await nextTurn();
+    await setImmediate();
     if (signal?.aborted) return undefined;
     const { test } = withPatchedGlobals(() => recordModelRun(subject, path.input, stimuliOfPath(path)));
     return findMismatch(adapter, test, { ...timing, ...(signal && { signal }) }).catch((error: unknown) => {

@@ -1,11 +1,11 @@
-import { isSynodError, SynodError } from '@synod/protocol';
-import { AssertionError } from '@synod/protocol/internal';
+import { isSynodError, type SynodError } from '@synod/protocol';
 import { EndlessDraws, VirtualEnvironment } from '@synod/statechart/internal';
 import { missingChildEvents, NO_CHILD_EVENTS } from '../explore/direct.ts';
 import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
-import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
+import { stepOrError } from '../world/try-step.ts';
 import type { SearchBounds } from './bounds.ts';
 import { classifyStateGrowth } from './growth.ts';
 import { NearMisses, type StimulusScript } from './near-misses.ts';
@@ -13,7 +13,7 @@ import { SearchObservations } from './notes.ts';
 import { RandomPlayouts } from './playouts.ts';
 import { SearchQueue } from './queue.ts';
 import type { CoverageSearchResult, SearchEndReason, SearchProgress } from './result.ts';
-import { type SearchNode, stimuliLeadingTo } from './run.ts';
+import { type SearchNode, scriptOf } from './run.ts';
 
 /** Once all known targets are covered, the search for new effects ends after this many states without one. */
 const OPEN_PATIENCE = 300;
@@ -100,12 +100,8 @@ export class CoverageExplorer {
   }
 
   #begin(input: unknown): SearchNode | undefined {
-    const taken = this.#attempt(
-      () => this.#subject.start(input),
-      input,
-      () => [],
-    );
-    if (isSynodError(taken)) return undefined;
+    const taken = stepOrError(() => this.#subject.start(input));
+    if (isSynodError(taken)) return this.#noteError(taken, { input, stimuli: [] });
     const { trail, covers } = this.#coverage.take(new Map(), undefined, taken);
     return this.#reach({ world: taken.world, trail, depth: 0, origin: { input, taken, covers } });
   }
@@ -185,22 +181,15 @@ export class CoverageExplorer {
   #step(node: SearchNode, stimulus: Stimulus): SearchNode | undefined {
     this.#steps++;
     const { clockReads } = VirtualEnvironment;
-    const taken = this.#attempt(
-      () => this.#subject.step(node.world, stimulus),
-      node.origin.input,
-      () => [...stimuliLeadingTo(node), stimulus],
-    );
+    const taken = stepOrError(() => this.#subject.step(node.world, stimulus));
     const isCostly = isSynodError(taken)
       ? taken.cause instanceof EndlessDraws
       : classifyStateGrowth(node.world, taken.world) === 'flood';
     if (isCostly) this.#costly.add(stepText(node.world, stimulus));
-    if (isCostly || isSynodError(taken)) return undefined;
+    if (isSynodError(taken)) return this.#noteError(taken, scriptOf(node, stimulus));
+    if (isCostly) return undefined;
     if (VirtualEnvironment.clockReads > clockReads && this.#misses.noteTimed(taken.guards))
-      this.#misses.asked(
-        { input: node.origin.input, stimuli: [...stimuliLeadingTo(node), stimulus] },
-        taken.guards,
-        node.world,
-      );
+      this.#misses.asked(scriptOf(node, stimulus), taken.guards, node.world);
     const { trail, covers } = this.#coverage.take(node.trail, stimulus, taken);
     const step = { stimulus, taken, covers };
     return this.#reach({ world: taken.world, trail, parent: node, step, depth: node.depth + 1, origin: node.origin });
@@ -215,7 +204,7 @@ export class CoverageExplorer {
     if (isNew) this.#newest = this.#worlds;
     const from = parent?.world ?? world;
     if ((this.#isLate && this.#misses.isNewPlace(taken.guards, from)) || isNewOutcome)
-      this.#misses.asked({ input: node.origin.input, stimuli: stimuliLeadingTo(node) }, taken.guards, from);
+      this.#misses.asked(scriptOf(node), taken.guards, from);
     const news = !isNew ? 'none' : this.#isLate ? 'late' : 'new';
     if (this.#queue.add(node, this.#coverage.distinction(world, trail), news)) this.#notes.saw(world);
     return node;
@@ -228,30 +217,11 @@ export class CoverageExplorer {
     return shorter.length > 0 && this.#coverage.cover(covers).length > 0;
   }
 
-  /**
-   * Takes a step, or records and returns the machine's error.
-   * @throws errors that do not come from the machine.
-   */
-  #attempt(take: () => SubjectStep, input: unknown, stimuli: () => readonly Stimulus[]): SubjectStep | SynodError {
-    try {
-      return take();
-    } catch (error) {
-      const [coded, done] = [codedOf(error), stimuli()];
-      this.#notes.threw(coded, input, done);
-      this.#misses.threw({ input, stimuli: done }, coded);
-      return coded;
-    }
+  #noteError(error: SynodError, script: StimulusScript): undefined {
+    this.#notes.threw(error, script.input, script.stimuli);
+    this.#misses.threw(script, error);
   }
 }
 
 const stepText = ({ value }: SubjectState, stimulus: Stimulus): string =>
   `${JSON.stringify(value)} ${stimulusKey(stimulus)}`;
-
-/** Converts a machine's failed assertion to a coded error. Rethrows other uncoded errors. */
-function codedOf(error: unknown): SynodError {
-  if (isSynodError(error)) return error;
-  if (!(error instanceof AssertionError)) throw error;
-  return new SynodError('ASSERTION_BROKEN', `An assertion of the machine failed: ${error.message}.`, {
-    cause: error,
-  });
-}

@@ -1,5 +1,4 @@
 import { isSynodError } from '@synod/protocol';
-import { AssertionError } from '@synod/protocol/internal';
 import { EndlessDraws } from '@synod/statechart/internal';
 import { withoutType } from '../payloads/events.ts';
 import type { GuardOutcome, Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
@@ -7,6 +6,7 @@ import type { Stimulus } from '../steps/test-case.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { splitGuardedInput, withGuards } from '../values/guarded-input.ts';
 import { recordStubCalls } from '../values/returns.ts';
+import { stepOrError } from '../world/try-step.ts';
 import type { SearchBounds } from './bounds.ts';
 import { ClockProbe } from './clock.ts';
 import { formFillingSteps } from './fill-in.ts';
@@ -165,21 +165,20 @@ export class NearMisses {
     let world: SubjectState | undefined;
     for (const [at, stimulus] of [undefined, ...script.stimuli].entries()) {
       this.#steps++;
-      try {
-        const taken = world && stimulus ? this.#subject.step(world, stimulus) : this.#subject.start(script.input);
-        if (this.isNew(taken)) return at;
-        if (classifyStateGrowth(world, taken.world) !== 'little') this.#steps += SLOW_STEP;
-        world = taken.world;
-        if (world.status !== 'active') break;
-      } catch (error) {
-        if (!isSynodError(error) && !(error instanceof AssertionError)) throw error;
-        if (error.cause instanceof EndlessDraws) this.#steps += SLOW_STEP;
+      const taken = stepOrError(() =>
+        world && stimulus ? this.#subject.step(world, stimulus) : this.#subject.start(script.input),
+      );
+      if (isSynodError(taken)) {
+        if (taken.cause instanceof EndlessDraws) this.#steps += SLOW_STEP;
         // An in-place change of the context is detected only the first time, so it must be recorded here.
-        if (isSynodError(error) && error.code === 'CONTEXT_MUTATED')
-          this.#notes.threw(error, script.input, script.stimuli.slice(0, at));
-        if (hasThrown && at === script.stimuli.length) this.threw(script, error);
+        if (taken.code === 'CONTEXT_MUTATED') this.#notes.threw(taken, script.input, script.stimuli.slice(0, at));
+        if (hasThrown && at === script.stimuli.length) this.threw(script, taken);
         break;
       }
+      if (this.isNew(taken)) return at;
+      if (classifyStateGrowth(world, taken.world) !== 'little') this.#steps += SLOW_STEP;
+      world = taken.world;
+      if (world.status !== 'active') break;
     }
     return undefined;
   }

@@ -26,6 +26,8 @@ export interface SearchOrigin {
   readonly covers: readonly string[];
 }
 
-/** Returns the stimuli on the path to a node. */
-export const stimuliLeadingTo = (node: SearchNode): readonly Stimulus[] =>
-  stepsTo(node).map(({ stimulus }) => stimulus);
+/** Returns the input and the stimuli that lead to a node, followed by `more`. */
+export const scriptOf = (node: SearchNode, ...more: readonly Stimulus[]) => ({
+  input: node.origin.input,
+  stimuli: [...stepsTo(node).map(({ stimulus }) => stimulus), ...more],
+});

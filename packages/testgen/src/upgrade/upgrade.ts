@@ -20,6 +20,7 @@ import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { createSubject } from '../world/subject.ts';
+import { stepOrError } from '../world/try-step.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
 /**
@@ -133,14 +134,10 @@ function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generato
 
 /** Takes a step. Returns undefined if it fails, because the runtime never stores a failed step. */
 function unlessRefused(take: () => SubjectStep): SubjectState | undefined {
-  try {
-    const { world } = take();
-    return world.status === 'error' ? undefined : world;
-  } catch (error) {
-    if (isSynodError(error) && /_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/.test(error.code))
-      return undefined;
-    throw error;
-  }
+  const taken = stepOrError(take);
+  if (!isSynodError(taken)) return taken.world.status === 'error' ? undefined : taken.world;
+  if (/_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/.test(taken.code)) return undefined;
+  throw taken;
 }
 
 /** Returns the fields that the initial context has for every input tried, except those that are always undefined. */

@@ -1,14 +1,19 @@
-import { isSynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import { AssertionError } from '@synod/protocol/internal';
 import type { SubjectStep } from '../steps/subject.ts';
 
-/** Takes a step. If the machine throws, returns the error code. */
-export function stepOrErrorCode(take: () => SubjectStep): SubjectStep | string {
+/** Takes a step. If the machine throws, returns the error. */
+export function stepOrError(take: () => SubjectStep): SubjectStep | SynodError {
   try {
     return take();
-  } catch (error) {
-    if (isSynodError(error)) return error.code;
-    if (error instanceof AssertionError) return 'ASSERTION_BROKEN';
-    throw error;
+  } catch (cause) {
+    if (isSynodError(cause)) return cause;
+    if (!(cause instanceof AssertionError)) throw cause;
+    return new SynodError('ASSERTION_BROKEN', `An assertion of the machine failed: ${cause.message}.`, { cause });
   }
+}
+
+export function stepOrErrorCode(take: () => SubjectStep): SubjectStep | string {
+  const taken = stepOrError(take);
+  return isSynodError(taken) ? taken.code : taken;
 }
