@@ -15,6 +15,7 @@ import { toTestStep } from '../steps/step.ts';
 import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus, TestStep } from '../steps/test-case.ts';
 import { actorTitle } from '../targets/titles.ts';
+import { modelOf } from '../world/subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { isIgnored, isStimulusPossible, stimulusChoices, unhandledEvents } from './choices.ts';
 import type { XStateShadowRun } from './shadow-run.ts';
@@ -170,7 +171,11 @@ export class PropertyWalk {
 
   #stepped(world: SubjectState, stimulus: Stimulus): SubjectStep | undefined {
     try {
-      return this.#settings.subject.step(world, stimulus);
+      const { subject, properties, refused } = this.#settings;
+      const skipped = modelOf(subject)?.skippedSends;
+      const taken = subject.step(world, stimulus);
+      // Without the event of a skipped action, a random run could violate a property that the real app keeps.
+      return refused && properties.length > 0 && modelOf(subject)?.skippedSends !== skipped ? undefined : taken;
     } catch (error) {
       const code = isSynodError(error) ? error.code : '';
       if (code === 'NOT_DETERMINISTIC') {

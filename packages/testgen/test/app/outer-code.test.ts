@@ -17,7 +17,7 @@ type Code = (args: Args) => unknown;
 const machineWith = (GO: object, rest: object = {}): AnyStateMachine =>
   createMachine({ initial: 'a', states: { a: { on: { GO, TOLD: 'told' } }, told: {} }, ...rest } as never);
 const NEVER_TOLD: AppProperty = { name: 'Never told', kind: 'always', holds: ({ value }) => value !== 'told' };
-const check = (machine: AnyStateMachine, property = NEVER_TOLD) =>
+const check = (machine: AnyStateMachine, property: AppProperty = NEVER_TOLD) =>
   searchMachine(machine, { outside: ['GO'], properties: [property], ignore: ['error'], maxStates: 20 });
 const gapOf = (text: string) => ({ gaps: expect.arrayContaining([expect.stringContaining(text)]) });
 

@@ -1,27 +1,21 @@
 import { App } from '../../src/app/app.ts';
 import { searchApp } from '../../src/app/check.ts';
-import type { AppOptions, AppProperty } from '../../src/app/options.ts';
+import type { AppOptions, AppProperty, AppSnapshot } from '../../src/app/options.ts';
 import type { MachineProperty } from '../../src/properties/property.ts';
 import { explore } from '../../src/random/explore.ts';
-import { DATA } from './data.ts';
-import { hasChild, machineOf } from './machine.ts';
-import type { Oracle } from './oracle.ts';
-import { type Condition, ignores, outsideOf, type Plan, type Rule, STATUSES } from './plan.ts';
-import type { Move } from './real-run.ts';
+import { leavesOf, type Subject } from './machine.ts';
+import { Oracle, type Outcome, type Reading } from './oracle.ts';
+import { carrierOf, ignores, outsideOf, type Plan, payloadOf } from './plan.ts';
+import { propertiesOf } from './properties.ts';
+import { timed, untimed } from './readings.ts';
+import { type Move, movesOf } from './rules.ts';
 
 const RUN_LENGTH = 12;
-
-interface View {
-  readonly value: unknown;
-  readonly context: unknown;
-  readonly status: string;
-  matches(state: string): boolean;
-}
 
 interface Failure {
   readonly property: string;
   readonly kind: string;
-  readonly steps: readonly (Move & { readonly atMs?: number })[];
+  readonly steps: readonly object[];
 }
 
 export interface Comparison {
@@ -31,47 +25,60 @@ export interface Comparison {
   readonly faults: readonly string[];
 }
 
-const testOf = (plan: Plan, { context }: View) => DATA[plan.data].test(Object(context).data);
 const json = JSON.stringify;
-const casesOf = (plan: Plan) => ({
-  ...(plan.features.includes('callback') && { actors: { ticks: { relay: [{ type: 'TICK' }], fail: [] } } }),
-  ...(outsideOf(plan).includes('REPORT') &&
-    !plan.infersStatuses && { events: { REPORT: STATUSES.map((status) => ({ status })) } }),
+const handles = ({ states }: Plan, type: string) => Object.values(states).some((each) => type in each);
+const casesOf = ({ plan, data }: Subject) => ({
+  actors: {
+    ...(plan.features.includes('callback') && { ticks: { relay: [{ type: 'TICK' }], fail: [] } }),
+    ...(handles(plan, 'onDone') && { load: { done: [1] } }),
+  },
+  events: {
+    ...(plan.hasCases && handles(plan, carrierOf(plan)) && { [carrierOf(plan)]: payloadOf(plan).values as never[] }),
+    ...(handles(plan, 'PONG') && { PONG: [] }),
+    ...(handles(plan, 'TICK') && { TICK: [] }),
+    ...(data.on && { STORE: [] }),
+  },
 });
-const search = (plan: Plan, options: AppOptions) =>
-  searchApp(new App(machineOf(plan), { cases: casesOf(plan), ...options }));
 
-function propertyOf(plan: Plan, { name, kind, when, goal, event, bound }: Rule): AppProperty {
-  const ask =
-    ({ states, test }: Condition) =>
-    (view: View) =>
-      states.some((state) => (plan.seed % 4 === 0 ? view.matches(state) : view.value === state)) &&
-      (test === undefined || test === testOf(plan, view));
-  const [isDue, holds] = [ask(when), ask(goal)];
-  if (kind === 'always') return { name, kind, holds: (view) => !holds(view) };
-  if (kind === 'sometimes' || kind === 'eventually') return { name, kind, holds };
-  if (kind === 'step')
-    return {
-      name,
-      kind,
-      holds: (before, after, step) => !('send' in step && step.send.type === event && isDue(before) && holds(after)),
-    };
-  return { name, kind: 'leadsTo', when: isDue, holds, ...(kind !== 'leadsTo' && { [kind]: bound }) };
+const FAKES: AppOptions = {
+  shared: { isCharged: false },
+  fakes: {
+    load({ input, shared }) {
+      const account = Object(shared);
+      account.isCharged = !account.isCharged;
+      return input ?? account.isCharged;
+    },
+  },
+};
+
+async function search(subject: Subject, options: AppOptions) {
+  const { plan, machine } = subject;
+  const given = {
+    cases: casesOf(subject),
+    ...(plan.features.includes('fake') && FAKES),
+    maxStates: 200,
+    ...plan.options,
+  };
+  const result = await searchApp(new App(machine, { ...given, ...options }));
+  return { ...result, verdicts: new Map(result.properties.map(({ name, verdict }) => [name, verdict])) };
 }
 
-const propertiesOf = (plan: Plan) => plan.rules.map((rule) => propertyOf(plan, rule));
-
-/** Returns two properties that record a random tool's first run. A state that follows no step starts a run. */
-function recorder(plan: Plan) {
-  const run: { move: Move; value: unknown; test: boolean }[] = [];
+/** Adds two properties that record a random tool's first run. A state that follows no step starts a run. */
+function recorder(subject: Subject) {
+  const run: { move: Move; states: readonly string[]; test: boolean }[] = [];
+  const { maxEvents = Infinity, waits } = subject.plan.options;
   let starts = 0;
   let hasEnded = false;
   let hasStepped = false;
-  const onStep = (before: View, after: View, move: Move) => {
+  const onStep = (before: AppSnapshot, after: AppSnapshot, move: Move) => {
     // The tools try ignored events beside the run.
-    const isIgnored = move.send && ignores(plan, before.value, move.send.type);
+    const isIgnored = move.send && ignores(subject.plan, leavesOf(before.value), move.send.type);
+    // After a short run, `sim` searches on from its states.
+    hasEnded ||=
+      run.filter(({ move }) => move.send ?? move.relay ?? (waits && move.wait)).length >= maxEvents ||
+      (run.length > 0 && json(leavesOf(before.value)) !== json(run.at(-1)?.states));
     if (starts === 1 && !hasEnded && !isIgnored && run.length < RUN_LENGTH)
-      run.push({ move, value: after.value, test: testOf(plan, after) });
+      run.push({ move, states: leavesOf(after.value), test: subject.data.test(after) });
     hasEnded ||= after.status !== 'active';
     hasStepped = true;
     return true;
@@ -85,98 +92,94 @@ function recorder(plan: Plan) {
     { name: 'Records steps', kind: 'step', holds: (before, after, step) => onStep(before, after, step as Move) },
     { name: 'Records starts', kind: 'always', holds: onState },
   ];
-  return { run, properties: [...properties, ...propertiesOf(plan)] };
+  return { run, properties: [...properties, ...propertiesOf(subject)] };
 }
 
-function movesOf({ steps }: Failure): Move[] {
-  let now = 0;
-  return steps.flatMap((step) => {
-    const end = now + (step.wait ?? 0);
-    now = step.atMs ?? end;
-    return [...(now > end ? [{ idle: now - end }] : []), ...('overdue' in step ? [] : [step])];
+function falseAlarms(plan: Plan, oracle: Oracle, failures: readonly Failure[]): string[] {
+  return failures.flatMap(({ property, kind, steps }) => {
+    const rule = plan.rules.find(({ name }) => name === property);
+    const run = movesOf(steps).map((move) => timed(plan, oracle, move));
+    // Only the end of a random machine stops a receiver.
+    const isReal =
+      kind === 'stopped'
+        ? oracle.judge(undefined, [...run, ({ status }) => (status === 'done' ? [[]] : [])]).length > 0
+        : oracle.judge(rule, run).some((outcome) => outcome !== 'passes');
+    return isReal ? [] : `false alarm: ${json(rule ?? property)} in ${json(movesOf(steps))}`;
   });
 }
 
-async function falseAlarms(plan: Plan, oracle: Oracle, failures: readonly object[]): Promise<string[]> {
-  const faults = [];
-  for (const failure of failures as Failure[]) {
-    const rule = plan.rules.find(({ name }) => name === failure.property);
-    const { last, judge } = await oracle.repeat(movesOf(failure));
-    if (rule ? judge(rule) === 'passes' : last.status !== 'error')
-      faults.push(`false alarm: ${json(rule ?? failure.property)} in ${json(movesOf(failure))}`);
-  }
-  return faults;
-}
-
 /** Lists the rules that a random tool has passed, although its own run has one of the `outcomes`. */
-async function missesInRun(
+function missesInRun(
   plan: Plan,
   oracle: Oracle,
   run: ReturnType<typeof recorder>['run'],
   verdicts: Comparison['verdicts'],
-  outcomes: readonly string[],
-): Promise<string[]> {
+  { read, outcomes }: { read: typeof timed; outcomes: readonly Outcome[] },
+): string[] {
   const passed = plan.rules.filter(({ name, kind }) => kind !== 'sometimes' && verdicts.get(name) === 'holds');
-  const moves = run.map(({ move }) => move);
-  const { last, judge } = await oracle.repeat(moves);
-  const end = run.at(-1) ?? last;
-  if (passed.length > 0 && (end.value !== last.value || end.test !== last.test))
-    return [`wrong state: ${json(end)} instead of ${last.id} after ${json(moves)}`];
+  const readings = run.flatMap(({ move, states, test }): Reading[] => [
+    read(plan, oracle, move),
+    (at) => (json([at.states, at.test]) === json([states, test]) ? [[]] : []),
+  ]);
+  if (passed.length > 0 && oracle.judge(undefined, readings).length === 0) return [`impossible run: ${json(run)}`];
   return passed
-    .filter((rule) => outcomes.includes(judge(rule)))
-    .map((rule) => `missed: ${json(rule)} in ${json(moves)}`);
+    .filter((rule) => oracle.judge(rule, readings).every((each) => outcomes.includes(each)))
+    .map((rule) => `missed: ${json(rule)} in ${json(run)}`);
 }
 
-async function check(plan: Plan, oracle: Oracle): Promise<Comparison> {
-  const { verdict, properties, failures } = await search(plan, {
-    properties: propertiesOf(plan),
-    maxStates: 300,
-    ...((hasChild(plan) || plan.seed % 2 === 0) && { outside: outsideOf(plan) }),
-    ...plan.options,
-  });
-  const verdicts = new Map(properties.map(({ name, verdict }) => [name, verdict]));
-  const faults = await falseAlarms(plan, oracle, failures);
+async function check(subject: Subject, oracle: Oracle): Promise<Comparison> {
+  const { plan } = subject;
+  const { verdicts, failures } = await search(subject, { properties: propertiesOf(subject) });
+  const faults = falseAlarms(plan, oracle, failures);
   for (const rule of plan.rules.filter(({ name }) => verdicts.get(name) === 'holds')) {
-    const run = await oracle.violation(rule, rule.kind === 'sometimes' ? Infinity : plan.options.maxEvents);
+    const run = oracle.violation(rule, rule.kind === 'sometimes' ? Infinity : plan.options.maxEvents);
     if (rule.kind === 'sometimes' ? !run : run) faults.push(`missed: ${json(rule)} in ${json(run ?? 'all runs')}`);
   }
-  const passesErrors = verdict === 'holds' || verdicts.get('No errors are thrown') === 'holds';
-  const error = passesErrors && (await oracle.violation(undefined, plan.options.maxEvents));
+  const error = verdicts.get('No errors are thrown') === 'holds' && oracle.violation(undefined, plan.options.maxEvents);
   return { verdicts, faults: error ? [...faults, `missed: an error in ${json(error)}`] : faults };
 }
 
-async function sim(plan: Plan, oracle: Oracle): Promise<Comparison> {
-  const { run, properties } = recorder(plan);
-  const result = await search(plan, {
+async function sim(given: Subject, oracle: Oracle): Promise<Comparison> {
+  // Shrinking a stuck run is slow, so each machine gets every second rule.
+  const plan = { ...given.plan, rules: given.plan.rules.filter((_, index) => (index + given.plan.seed) % 2 === 0) };
+  const subject = { ...given, plan };
+  const { run, properties } = recorder(subject);
+  const seeds = { from: plan.seed, to: plan.seed };
+  const { verdicts, failures } = await search(subject, {
     properties,
-    outside: outsideOf(plan),
-    seeds: { from: plan.seed, to: plan.seed },
+    seeds,
     maxDepth: RUN_LENGTH,
-    ...(plan.options.waits && { waits: plan.options.waits }),
+    outside: outsideOf(plan),
+    ignore: [],
   });
-  const verdicts = new Map(result.properties.map(({ name, verdict }) => [name, verdict]));
   // No property sees the error that ends a run, so the recorder cannot tell that run from the searches after it.
-  const hasThrown = result.failures.some(({ kind }) => kind === 'error');
-  const misses = hasThrown ? [] : await missesInRun(plan, oracle, run, verdicts, ['violated', 'stuck']);
-  return { verdicts, faults: [...misses, ...(await falseAlarms(plan, oracle, result.failures))] };
+  const misses = failures.some(({ kind }) => kind === 'error')
+    ? []
+    : missesInRun(plan, oracle, run, verdicts, { read: untimed, outcomes: ['violated', 'stuck'] });
+  return { verdicts, faults: [...misses, ...falseAlarms(plan, oracle, failures)] };
 }
 
-async function property(plan: Plan, oracle: Oracle): Promise<Comparison> {
-  const { run, properties } = recorder(plan);
-  const { checked, failures } = await explore(machineOf(plan), {
+async function property(given: Subject, known: Oracle): Promise<Comparison> {
+  // This command has neither fakes nor the options of a check.
+  const plan = { ...given.plan, features: given.plan.features.filter((each) => each !== 'fake'), options: {} };
+  const subject = { ...given, plan };
+  const isSame = !given.plan.features.includes('fake') && outsideOf(plan).length === outsideOf(given.plan).length;
+  const oracle = isSame ? known : await Oracle.of(subject);
+  const { run, properties } = recorder(subject);
+  const { checked, failures } = await explore(subject.machine, {
     properties: properties as MachineProperty[],
     seed: plan.seed,
     // fast-check keeps its first runs short.
     path: '100',
     runs: 1,
-    values: casesOf(plan),
+    values: casesOf(subject),
     length: RUN_LENGTH,
     roundTrip: false,
   });
-  const verdicts = new Map(checked.map((name) => [name, 'holds']));
+  const verdicts = new Map(plan.rules.map(({ name }) => [name, checked.includes(name) ? 'holds' : 'unknown']));
   for (const { property } of failures) verdicts.set(property, 'violated');
-  const misses = await missesInRun(plan, oracle, run, verdicts, ['violated']);
-  return { verdicts, faults: [...misses, ...(await falseAlarms(plan, oracle, failures))] };
+  const misses = missesInRun(plan, oracle, run, verdicts, { read: timed, outcomes: ['violated'] });
+  return { verdicts, faults: [...misses, ...falseAlarms(plan, oracle, failures)] };
 }
 
 /** For each command, a function that compares its verdicts with the oracle's. */

@@ -1,10 +1,28 @@
-/** A kind of value that a random machine keeps in its context. Each kind has finitely many descriptions. */
-export interface DataKind<T = unknown> {
+import { assign } from 'xstate';
+
+// biome-ignore lint/suspicious/noExplicitAny: each kind has its own context
+type Args = { readonly context: any };
+
+/** The context of a random machine, with the actions `a` and `b` that change it. */
+export interface DataKind {
+  context(): object;
+  readonly a: unknown;
+  readonly b: unknown;
+  /** The condition that guards and properties test. */
+  readonly test: (args: Args) => boolean;
+  /** Everything that the actions and `test` can observe. There are finitely many descriptions. */
+  describe(args: Args): unknown;
+  /** What the actions need in the machine. */
+  readonly actions?: object;
+  readonly on?: object;
+  readonly invoke?: object;
+}
+
+/** A `DataKind` with one field. */
+interface Field<T> {
   initial(): T;
   write(value: T, item: 'a' | 'b'): T;
-  /** The condition that guards and properties test. */
   test(value: T): boolean;
-  /** Everything that `write` and `test` can observe. */
   describe(value: T): unknown;
 }
 
@@ -22,7 +40,13 @@ class Account {
 
 export const PAUSE_MS = 2;
 
-const kind = <T>(data: DataKind<T>): DataKind => data;
+const kind = <T>({ initial, write, test, describe }: Field<T>): DataKind => ({
+  context: () => ({ data: initial() }),
+  a: assign(({ context }) => ({ data: write(context.data, 'a') })),
+  b: assign(({ context }) => ({ data: write(context.data, 'b') })),
+  test: ({ context }) => test(context.data),
+  describe: ({ context }) => describe(context.data),
+});
 const httpError = (status: number) => Object.assign(new Error('Request failed'), { status });
 const counter = (count: number) => () => count;
 
@@ -77,6 +101,13 @@ export const DATA = {
     write: (count, item) => counter(item === 'a' ? Math.min(count() + 1, 2) : 0),
     test: (count) => count() === 2,
     describe: (count) => count(),
+  }),
+  'compared ids': kind({
+    initial: () => ({ latest: '', saved: '' }),
+    write: ({ latest, saved }, item) =>
+      item === 'a' ? { latest: Math.random().toString(36), saved } : { latest, saved: latest },
+    test: ({ latest, saved }) => saved !== '' && latest !== saved,
+    describe: ({ latest, saved }) => [saved === '', latest === saved],
   }),
   clock: kind({
     initial: () => ({ since: Date.now(), isLate: false }),

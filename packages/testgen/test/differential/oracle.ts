@@ -1,70 +1,78 @@
-// Decides properties as CHECK.md defines them. Neither this file nor its imports may use the code of testgen.
-import type { Condition, Plan, Rule } from './plan.ts';
-import { type Move, type Observation, RealRuns } from './real-run.ts';
+import type { Subject } from './machine.ts';
+import { type Observation, RealRun } from './real-run.ts';
+import { advance, fits, type Move, type Progress, type Rule } from './rules.ts';
 
-/** For a rule that awaits its goal, the steps or milliseconds that it has waited. */
-type Progress = number | 'met' | 'violated';
+const MAX_STATES = 20_000;
 
-const fits = ({ states, test }: Condition, seen: Observation) =>
-  states.includes(seen.value) && (test ?? seen.test) === seen.test;
-
-function advanceLeadsTo(rule: Rule, progress: Progress, after: Observation, move: Move = {}): Progress {
-  const cost =
-    { withinMs: move.idle ?? move.wait, withinSteps: move.idle || move.isIgnored ? 0 : 1 }[rule.kind as string] ?? 0;
-  const age = typeof progress === 'number' ? progress + cost : 0;
-  if (rule.kind === 'withinMs' && age > rule.bound) return 'violated';
-  if (fits(rule.goal, after) || (progress === 'met' && !fits(rule.when, after))) return 'met';
-  return rule.kind === 'withinSteps' && age >= rule.bound ? 'violated' : age;
+export interface Edge {
+  readonly from: Observation;
+  readonly move: Move;
+  readonly to: Observation;
 }
 
-/** Follows a rule over one move, or into the first state. A `sometimes` rule counts as violated once it is seen. */
-function advance(rule: Rule, progress: Progress, after: Observation, before?: Observation, move?: Move): Progress {
-  if (progress === 'violated' || after.status === 'error') return progress;
-  const isGoal = fits(rule.goal, after);
-  if (rule.kind === 'always' || rule.kind === 'sometimes') return isGoal ? 'violated' : 'met';
-  if (rule.kind === 'step')
-    return before && move?.send?.type === rule.event && fits(rule.when, before) && isGoal ? 'violated' : 'met';
-  if (rule.kind === 'eventually') return isGoal || (before && progress === 'met') ? 'met' : 0;
-  return advanceLeadsTo(rule, progress, after, move);
-}
+/** `stuck` and `throws` both mean that the goal is out of reach. With `throws`, a tool may report the error instead. */
+export type Outcome = 'passes' | 'violated' | 'stuck' | 'throws';
 
-/** Tries every move in every state of a random machine, each on a new actor. */
+/** For one step of a tool's run, lists the sequences of real moves that it can stand for. */
+export type Reading = (at: Observation) => readonly (readonly Edge[])[];
+
+/** Tries every move in every state of a random machine. */
 export class Oracle {
-  readonly #real: RealRuns;
-  readonly #edges = new Map<string, { readonly from: Observation; readonly move: Move; readonly to: Observation }[]>();
+  readonly #start: Observation;
+  readonly #edges = new Map<string, readonly Edge[]>();
 
-  private constructor(plan: Plan) {
-    this.#real = new RealRuns(plan);
+  private constructor(start: Observation) {
+    this.#start = start;
   }
 
-  static async of(plan: Plan): Promise<Oracle> {
-    const oracle = new Oracle(plan);
-    const queue = [{ path: [] as Move[], at: await oracle.#real.after([]) }];
-    for (const { path, at } of queue) {
-      if (oracle.#edges.has(at.id)) continue;
-      const edges = [];
-      for (const move of at.moves) edges.push({ from: at, move, to: await oracle.#real.after([...path, move]) });
-      oracle.#edges.set(at.id, edges);
-      queue.push(...edges.map(({ move, to }) => ({ path: [...path, move], at: to })));
+  /** Leads one actor from each untried move to the nearest other. If it can reach none, a new actor starts. */
+  static async of(subject: Subject): Promise<Oracle> {
+    const real = new RealRun(subject);
+    const oracle = new Oracle(await real.start());
+    for (let at = oracle.#start; oracle.#edges.size < MAX_STATES; ) {
+      const way = oracle.#wayToUntried(at);
+      if (!way && at.id === oracle.#start.id) return oracle;
+      for (const { move, to } of way?.known ?? []) {
+        at = await real.take(move);
+        if (at.id !== to.id) throw new Error(`The ids omit something: ${at.id} is not ${to.id}.`);
+      }
+      const to = await (way ? real.take(way.move) : real.start());
+      if (way) oracle.#edges.set(at.id, [...oracle.edgesFrom(at), { from: at, move: way.move, to }]);
+      at = to;
     }
-    return oracle;
+    throw new Error('The machine has too many states.');
   }
 
-  get edges() {
+  #wayToUntried(from: Observation): { readonly known: readonly Edge[]; readonly move: Move } | undefined {
+    const ways = new Map([[from.id, [] as Edge[]]]);
+    for (const known of ways.values()) {
+      const at = known.at(-1)?.to ?? from;
+      const move = at.moves[this.edgesFrom(at).length];
+      if (move) return { known, move };
+      for (const edge of this.edgesFrom(at)) if (!ways.has(edge.to.id)) ways.set(edge.to.id, [...known, edge]);
+    }
+    return undefined;
+  }
+
+  get edges(): readonly Edge[] {
     return [...this.#edges.values()].flat();
   }
 
+  edgesFrom({ id }: Observation): readonly Edge[] {
+    return this.#edges.get(id) ?? [];
+  }
+
   /** Returns a shortest run that violates the rule. Without a rule, it returns one that ends in an error. */
-  async violation(rule: Rule | undefined, maxEvents = Infinity): Promise<readonly Move[] | undefined> {
-    const at = await this.#real.after([]);
+  violation(rule: Rule | undefined, maxEvents = Infinity): readonly Move[] | undefined {
+    const at = this.#start;
     const queue = [{ at, progress: rule ? advance(rule, 'met', at) : 'met', left: maxEvents, path: [] as Move[] }];
     const visited = new Set<string>();
     for (const { at, progress, left, path } of queue) {
       const id = `${at.id} ${progress} ${left}`;
       if (left < 0 || visited.has(id)) continue;
       visited.add(id);
-      if (rule ? ['violated', 'stuck'].includes(this.#outcome(rule, progress, at)) : at.status === 'error') return path;
-      for (const { move, to } of this.#edges.get(at.id) ?? [])
+      if (['violated', 'stuck'].includes(this.#outcome(rule, progress, at))) return path;
+      for (const { move, to } of this.edgesFrom(at))
         queue.push({
           at: to,
           progress: rule ? advance(rule, progress, to, at, move) : 'met',
@@ -75,26 +83,30 @@ export class Oracle {
     return undefined;
   }
 
-  /** Repeats one run, and returns its last state and a function that judges it. */
-  async repeat(moves: readonly Move[]) {
-    const states: Observation[] = [];
-    for (let length = 0; length <= moves.length; length++) states.push(await this.#real.after(moves.slice(0, length)));
-    const last = states.at(-1) as Observation;
-    const progressOf = (rule: Rule) =>
-      states.reduce<Progress>((progress, at, i) => advance(rule, progress, at, states[i - 1], moves[i - 1]), 'met');
-    return { last, judge: (rule: Rule) => this.#outcome(rule, progressOf(rule), last) };
+  /** Judges each real run that a tool's run can stand for. The list is empty if there is none. */
+  judge(rule: Rule | undefined, run: readonly Reading[]): readonly Outcome[] {
+    const step = (progress: Progress, { from, move, to }: Edge) =>
+      rule ? advance(rule, progress, to, from, move) : progress;
+    let ends = [{ at: this.#start, progress: rule ? advance(rule, 'met', this.#start) : 'met' }];
+    for (const read of run) {
+      const next = ends.flatMap(({ at, progress }) =>
+        read(at).map((edges) => ({ at: edges.at(-1)?.to ?? at, progress: edges.reduce(step, progress) })),
+      );
+      ends = [...new Map(next.map((end) => [`${end.at.id} ${end.progress}`, end])).values()];
+    }
+    return ends.map(({ at, progress }) => this.#outcome(rule, progress, at));
   }
 
-  /** `stuck` and `throws` both mean that the goal is out of reach. With `throws`, a tool may report the error instead. */
-  #outcome(rule: Rule, progress: Progress, at: Observation): 'passes' | 'violated' | 'stuck' | 'throws' {
+  #outcome(rule: Rule | undefined, progress: Progress, at: Observation): Outcome {
+    if (!rule) return at.status === 'error' ? 'violated' : 'passes';
     if (typeof progress !== 'number') return progress === 'met' ? 'passes' : 'violated';
     if (at.status === 'done') return 'violated';
     const reached = new Map([[at.id, at]]);
-    for (const id of reached.keys())
-      for (const { move, to } of this.#edges.get(id) ?? [])
-        if (!move.send || rule.kind === 'eventually') reached.set(to.id, to);
-    const running = [...reached.values()].filter(({ status }) => status !== 'error');
-    if (running.some((each) => fits(rule.goal, each))) return 'passes';
-    return running.length < reached.size ? 'throws' : 'stuck';
+    for (const state of reached.values()) {
+      if (fits(rule.goal, state)) return 'passes';
+      for (const { move, to } of this.edgesFrom(state))
+        if (!move.abandoned && (!move.send || rule.kind === 'eventually')) reached.set(to.id, to);
+    }
+    return reached.has('error') ? 'throws' : 'stuck';
   }
 }

@@ -1,58 +1,108 @@
 import { streamOf } from '@synod/protocol';
 import { DATA, PAUSE_MS } from './data.ts';
+import { type Flow, randomFlow } from './flows.ts';
+import { PAYLOADS, type PayloadKind } from './payloads.ts';
+import { type Random, type Rule, randomRules } from './rules.ts';
 
-export const STATUSES = ['paid', 'declined', 'pending', 'refunded', 'disputed'];
-export const FEATURES = ['timer', 'promise', 'callback', 'final', 'child', 'helper', 'payload', 'throw'] as const;
-export const RULES = ['always', 'step', 'sometimes', 'eventually', 'leadsTo', 'withinSteps', 'withinMs'] as const;
+const SENDERS = ['child', 'helper', 'skipped sender'] as const;
+export const FEATURES = [
+  'timer',
+  'promise',
+  'fake',
+  'callback',
+  'final',
+  'nested',
+  'history',
+  'parallel',
+  'payload',
+  'throw',
+  ...SENDERS,
+] as const;
+export const OPTIONS = [
+  'maxEvents',
+  'maxDepth',
+  'maxStates',
+  'maxValues',
+  'first',
+  'waits',
+  'draws',
+  'lateMs',
+  'ignore',
+  'outside',
+] as const;
 const STATES = ['s0', 's1', 's2', 's3'];
+const SIDE = ['t0', 't1'];
 const EVENTS = ['A', 'B', 'C'];
+/** So many sequences show both sides of a coin, except once in eight million steps. */
+const COIN_DRAWS = 24;
+
+type Feature = (typeof FEATURES)[number];
 
 export interface Branch {
   /** The required result of the data's `test`. */
   readonly test?: boolean;
-  /** The required `status` of the event. */
-  readonly status?: string;
+  /** The index of the payload's guard. */
+  readonly payload?: number;
+  /** The required output of the fake. */
+  readonly output?: boolean;
   readonly target?: string;
-  readonly action?: 'a' | 'b' | 'child' | 'helper' | 'throw';
+  readonly action?: 'a' | 'b' | 'store' | 'throw' | (typeof SENDERS)[number];
 }
 
 /** Branches by event type, or by `after`, `onDone` and `onError`. */
 export type Handlers = Record<string, readonly Branch[]>;
 
-export interface Condition {
-  readonly states: readonly string[];
-  readonly test?: boolean;
-}
-
-/** A property. `always` forbids `goal`, and `step` forbids that `event` leads from `when` to `goal`. */
-export interface Rule {
-  readonly name: string;
-  readonly kind: (typeof RULES)[number];
-  readonly when: Condition;
-  readonly goal: Condition;
-  readonly event: string;
-  readonly bound: number;
-}
-
 /** A machine, its properties and the options of its check, as JSON. */
 export interface Plan {
   readonly seed: number;
-  readonly data: keyof typeof DATA;
-  readonly features: readonly (typeof FEATURES)[number][];
-  /** Whether the tools get no cases for the event `REPORT`. */
-  readonly infersStatuses?: boolean;
-  readonly root: Handlers;
-  readonly states: Readonly<Record<string, Handlers | 'final'>>;
+  readonly data: keyof typeof DATA | Flow;
+  readonly features: readonly Feature[];
+  readonly payload: keyof typeof PAYLOADS;
+  /** Whether the tools get the values of the payload. */
+  readonly hasCases: boolean;
+  /** `root` has the states `s0` to `s3`. If there is a `group`, it has `s1` and `s2`. A parallel region has `t0` and `t1`. */
+  readonly states: Readonly<Record<string, Handlers>>;
+  /** What reads the data's `test` in a narrow plan. `delay` and `input` are those of the state `s2`. */
+  readonly reader?: 'guard' | 'property' | 'delay' | 'input';
   readonly rules: readonly Rule[];
-  readonly options: { maxEvents?: number; maxDepth?: number; first?: boolean; waits?: number[] };
+  readonly options: Partial<
+    Record<'maxEvents' | 'maxDepth' | 'maxStates' | 'maxValues' | 'draws' | 'lateMs', number>
+  > & {
+    first?: boolean;
+    waits?: number[];
+    ignore?: ('error' | 'stopped' | 'deadlock')[];
+    outside?: string[];
+  };
 }
 
-type Random = ReturnType<typeof streamOf>;
+export const sourceOf = ({ data }: Pick<Plan, 'data'>): string => (typeof data === 'string' ? data : data.source);
+export const payloadOf = ({ payload }: Pick<Plan, 'payload'>): PayloadKind => PAYLOADS[payload];
+/** The type of the event that has the payload. */
+export const carrierOf = (plan: Plan): string => (payloadOf(plan).store ? 'SET' : 'REPORT');
+export const hasChild = ({ features }: Pick<Plan, 'features'>): boolean =>
+  SENDERS.some((each) => features.includes(each));
 
-function randomHandlers(random: Random, features: Plan['features']): Handlers {
-  const uses = (feature: Plan['features'][number], chance = 0.5) => features.includes(feature) && random.chance(chance);
+/** Whether no active state has a handler for an event type. */
+export function ignores({ states }: Plan, active: readonly string[], type: string): boolean {
+  const group = active.includes('s1') || active.includes('s2') ? ['group'] : [];
+  return ['root', ...group, ...active].every((name) => !states[name]?.[type]);
+}
+
+export const handledIn = (states: Plan['states']) =>
+  [...EVENTS, 'ASK', 'REPORT', 'SET'].filter((type) => Object.values(states).some((each) => type in each));
+
+/** The event types that come from outside. */
+export const outsideOf = ({ options, states }: Plan): string[] => options.outside ?? handledIn(states);
+
+function randomHandlers(
+  random: Random,
+  features: readonly Feature[],
+  targets: readonly string[],
+  payload: PayloadKind,
+): Handlers {
+  const uses = (feature: Feature, chance = 0.6) => features.includes(feature) && random.chance(chance);
   const branch = (): Branch => ({
-    ...(random.chance(0.8) && { target: random.pick(STATES) }),
+    ...(random.chance(0.8) && { target: random.pick(targets) }),
     ...(random.chance(0.3) && { action: random.pick(['a', 'b'] as const) }),
     ...(uses('throw', 0.1) && { action: 'throw' }),
   });
@@ -60,65 +110,88 @@ function randomHandlers(random: Random, features: Plan['features']): Handlers {
     random.chance(0.6)
       ? [branch()]
       : [{ test: random.chance(0.7), ...branch() }, branch()].slice(0, random.integer(1, 2));
+  const sender = SENDERS.find((each) => uses(each));
   return {
     ...Object.fromEntries(
       EVENTS.filter((type) => random.chance(type === 'C' ? 0.8 : 0.3)).map((type) => [type, branches()]),
     ),
     ...(uses('timer') && { after: branches() }),
     ...(uses('promise') && { onDone: branches(), ...(!uses('throw') && { onError: [branch()] }) }),
+    ...(uses('fake') && { onDone: [{ output: random.chance(0.5), ...branch() }, branch()], onError: [branch()] }),
     ...(uses('callback') && { TICK: branches() }),
-    ...(uses('child') && { ASK: [{ action: 'child' }], PONG: branches() }),
-    ...(uses('helper') && { ASK: [{ action: 'helper' }], PONG: branches() }),
-    ...(uses('payload') && { REPORT: STATUSES.map((status) => ({ status, ...branch() })) }),
+    ...(sender && { ASK: [{ action: sender }], PONG: branches() }),
+    ...(uses('payload') && { REPORT: payload.guards.map((_, index) => ({ payload: index, ...branch() })) }),
   };
 }
 
-function randomRule(random: Random, kind: Rule['kind'], index: number): Rule {
-  const condition = (most: number): Condition => ({
-    states: random.shuffle(STATES).slice(0, random.integer(1, most)),
-    ...(random.chance(kind === 'always' ? 0.7 : 0.25) && { test: random.chance(0.7) }),
-  });
-  const [when, goal] = [condition(3), condition(kind === 'always' ? 1 : 3)];
-  return { name: `${kind} ${index}`, kind, when, goal, event: random.pick(EVENTS), bound: random.integer(0, 4) };
+function randomStates(random: Random, features: readonly Feature[], payload: PayloadKind): Plan['states'] {
+  const has = (feature: Feature) => features.includes(feature);
+  const targets = [...STATES, ...(has('nested') ? ['end'] : [])];
+  // Only the states `s0` to `s3` invoke, so at most one promise runs.
+  const outer = features.filter((each) => each === 'timer' || each === 'callback');
+  const handlers = (names: readonly string[], used: readonly Feature[], to = targets) =>
+    Object.fromEntries(names.map((name) => [name, randomHandlers(random, used, to, payload)]));
+  return {
+    root: {
+      ...(random.chance(0.7) && { A: [{ action: 'a' }], B: [{ action: 'b' }] }),
+      ...(has('callback') && { TICK: [{ action: 'b' }] }),
+      ...(has('payload') && 'store' in payload && { SET: [{ action: 'store' }] }),
+    },
+    // From within the group, XState would enter the history without an exit, and pile up timers.
+    ...handlers(['s0', 's3'], features, has('history') ? [...targets, 'history', 'history'] : targets),
+    ...handlers(['s1', 's2'], features),
+    ...(has('final') && { s3: {} }),
+    ...((has('nested') || has('history')) && handlers(['group'], outer)),
+    ...(has('parallel') && handlers(SIDE, outer, SIDE)),
+  };
+}
+
+export const cycle = <T>(all: readonly T[], index: number) => all[Math.floor(index) % all.length] as T;
+export const keysOf = <T extends object>(table: T) => Object.keys(table) as (keyof T)[];
+
+/** Returns the options without which a check of the data would mostly be unknown. */
+export function optionsFor(random: Random, data: Plan['data']): Plan['options'] {
+  const source = sourceOf({ data });
+  if (random.chance(0.3)) return {};
+  if (source === 'clock') return { waits: [PAUSE_MS], maxEvents: random.integer(2, 5) };
+  if (source === 'coin') return { draws: COIN_DRAWS };
+  return source === 'compared ids' ? { draws: random.integer(1, 2), maxEvents: random.integer(2, 5) } : {};
 }
 
 export function randomPlan(seed: number): Plan {
   const random = streamOf(seed, 'plan');
-  const kinds = Object.keys(DATA) as Plan['data'][];
-  const data = kinds[seed % kinds.length] as Plan['data'];
-  // A check shows the clock only the pauses of `waits`, so other sources of time would exceed its bounds.
-  const isAllowed = (name: string) => data !== 'clock' || (name !== 'timer' && name !== 'withinMs');
-  const features = FEATURES.filter((_, index) => random.chance(index < 4 ? 0.5 : 0.2)).filter(isAllowed);
-  const states = STATES.map((name) => [
-    name,
-    name === 's3' && features.includes('final') ? 'final' : randomHandlers(random, features),
-  ]);
-  return {
-    seed,
-    data,
-    features,
-    root: {
-      ...(random.chance(0.7) && { A: [{ action: 'a' }], B: [{ action: 'b' }] }),
-      ...(features.includes('callback') && random.chance(0.5) && { TICK: [{ action: 'b' }] }),
-    },
-    states: Object.fromEntries(states),
-    rules: (['always', 'always', ...RULES] as const)
-      .slice(0, random.chance(0.15) ? 2 : undefined)
-      .filter(isAllowed)
-      .map((kind, index) => randomRule(random, kind, index)),
-    options: {
-      ...((data === 'clock' || random.chance(0.3)) && { maxEvents: random.integer(1, 4) }),
-      ...(random.chance(0.1) && { maxDepth: random.integer(1, 6) }),
-      ...(random.chance(0.1) && { first: true }),
-      ...(data === 'clock' && random.chance(0.8) && { waits: [PAUSE_MS] }),
-    },
+  const data = seed % 3 === 0 ? randomFlow(random) : cycle(keysOf(DATA), (seed * 2) / 3);
+  // A check shows the clock only the pauses of `waits`, and a few sequences do not cover two coins in one step.
+  const beyondBounds: string[] =
+    { clock: ['timer', 'withinMs'], coin: ['parallel', ...SENDERS] }[sourceOf({ data })] ?? [];
+  const wanted = [cycle(FEATURES, seed), random.pick(FEATURES)];
+  // Timers multiply the states of a fake, and can be due together only in nested or parallel states.
+  const timerChance = wanted.includes('fake') ? 0.05 : /nested|parallel/.test(wanted.join()) ? 0.6 : 0.25;
+  if (random.chance(timerChance)) wanted.push('timer');
+  if (random.chance(0.25)) wanted.push('final');
+  const features = FEATURES.filter((each) => wanted.includes(each) && !beyondBounds.includes(each));
+  const payload = random.pick(keysOf(PAYLOADS));
+  const states = randomStates(random, features, PAYLOADS[payload]);
+  const testChance = random.pick([0, 0.7, 0.7]);
+  const rules = randomRules(random, EVENTS, (most) => ({
+    states: random.shuffle([...STATES, ...(states.t1 ? ['t1'] : [])]).slice(0, random.integer(1, most)),
+    ...(random.chance(testChance / most) && { test: random.chance(0.7) }),
+    ...(features.includes('fake') && random.chance(0.4) && { isCharged: random.chance(0.7) }),
+  }));
+  const options = {
+    ...(random.chance(0.25) && { maxEvents: random.integer(0, 4) }),
+    ...(random.chance(0.08) && { maxDepth: random.integer(1, 9) }),
+    ...(random.chance(0.08) && { maxStates: random.integer(1, 60) }),
+    ...(random.chance(0.08) && { maxValues: random.integer(1, 5) }),
+    ...(random.chance(0.08) && { first: true }),
+    ...(features.includes('timer') && random.chance(0.35) && { lateMs: random.integer(1, 2) }),
+    ...(random.chance(0.08) && { ignore: [random.pick(['error', 'stopped', 'deadlock'] as const)] }),
+    // By default, an event of the app comes from outside until a run shows who sends it.
+    ...((random.chance(0.3) || hasChild({ features }) || typeof data !== 'string') && {
+      outside: handledIn(states).filter(() => random.chance(0.95)),
+    }),
+    ...optionsFor(random, data),
   };
+  const kept = rules.slice(0, random.chance(0.15) ? 2 : undefined).filter(({ kind }) => !beyondBounds.includes(kind));
+  return { seed, data, features, payload, hasCases: random.chance(0.4), states, rules: kept, options };
 }
-
-/** Whether a state has no handler for an event type. */
-export const ignores = ({ root, states }: Plan, state: unknown, type: string): boolean =>
-  !(type in root || type in Object(states[String(state)]));
-
-/** The event types that come from outside. */
-export const outsideOf = (plan: Plan): string[] =>
-  [...EVENTS, 'ASK', 'REPORT'].filter((type) => STATES.some((state) => !ignores(plan, state, type)));

@@ -1,78 +1,123 @@
-import { fuzzRuns } from '@synod/test-support/fuzz';
-import { expect, it } from 'vitest';
+import { it } from 'vitest';
+import { runCampaign } from './campaign.ts';
 import { TOOLS } from './compare.ts';
 import { DATA } from './data.ts';
-import { isKnownFalseAlarm, isKnownMiss, KNOWN_MISSES } from './known-misses.ts';
-import { Oracle } from './oracle.ts';
-import { FEATURES, type Plan, RULES, randomPlan } from './plan.ts';
+import { compareDeployed } from './deployed/compare.ts';
+import { LAYOUTS, randomDeployment } from './deployed/plan.ts';
+import { NOISES, TEMPLATES } from './flows.ts';
+import { subjectOf } from './machine.ts';
+import { narrowPlan, READERS } from './narrow-plan.ts';
+import { type Edge, Oracle } from './oracle.ts';
+import { PAYLOADS } from './payloads.ts';
+import { FEATURES, OPTIONS, type Plan, randomPlan, sourceOf } from './plan.ts';
+import { RULES } from './rules.ts';
 
-/** A short run goes on until it has covered `REQUIRED`, for at most this many machines. */
-const MAX_MACHINES = 200;
+/** Lists the ingredients of a plan that have an effect in a real step. */
+function ingredientsOf(plan: Plan, { from, move, to }: Edge): unknown[] {
+  if (from.id === to.id) return [move.isIgnored && 'ignored event'];
+  const [branch] = plan.states[from.states[0] as string]?.[move.send?.type ?? ''] ?? [];
+  const [next = 0, second] = from.timers;
+  return [
+    to.test && sourceOf(plan),
+    move.fire && ['timer', next === second && 'simultaneous timers', next < 0 && 'late timer'],
+    move.done && 'promise',
+    move.effect && ['fake', move.abandoned && 'abandoned call'],
+    move.relay && 'callback',
+    move.send?.type === 'ASK' && branch?.action,
+    move.send?.type === 'REPORT' && 'payload',
+    branch?.target === 'history' && to.states[0] === 's2' && 'history',
+    branch?.target === 'end' && to.states[0] === 's3' && 'nested',
+    to.states[1] === 't1' && 'parallel',
+    to.status === 'error' && 'throw',
+    to.status === 'done' && 'final',
+  ].flat();
+}
 
-const REQUIRED = [
-  ...Object.keys(DATA),
-  ...FEATURES,
-  ...['ignored event', 'maxEvents', 'maxDepth', 'first', 'waits'],
-  ...Object.keys(TOOLS).flatMap((tool) => [
-    `${tool} sometimes unknown`,
-    ...RULES.map((kind) => `${tool} ${kind} holds`),
-    ...RULES.filter((kind) => kind !== 'sometimes').map((kind) => `${tool} ${kind} violated`),
-  ]),
+async function compareTools(plan: Plan) {
+  const subject = subjectOf(plan);
+  const oracle = await Oracle.of(subject);
+  const ingredients = oracle.edges.flatMap((edge) => ingredientsOf(plan, edge));
+  const covered = [...ingredients.filter(Boolean).map(String), ...Object.keys(plan.options)];
+  const faults = [];
+  for (const [tool, compare] of Object.entries(TOOLS)) {
+    const result = await compare(subject, oracle);
+    for (const { name, kind } of plan.rules)
+      if (result.verdicts.has(name)) covered.push(`${tool} ${kind} ${result.verdicts.get(name)}`);
+    faults.push(...result.faults.map((fault) => `${tool}: ${fault}`));
+  }
+  return { covered, faults };
+}
+
+const verdictsOf = (tool: string) => [
+  ...RULES.map((kind) => `${tool} ${kind} holds`),
+  ...RULES.map((kind) => `${tool} ${kind} ${kind === 'sometimes' ? 'unknown' : 'violated'}`),
 ];
 
-function* seeds(hasGaps: () => boolean): Generator<number> {
-  const { seed, numRuns } = fuzzRuns(54);
-  const minutes = Number(process.env.FUZZ_MINUTES ?? 0);
-  const end = performance.now() + minutes * 60_000;
-  const isDue = (count: number) => (minutes ? performance.now() < end : count < numRuns);
-  for (let count = 0; isDue(count) || (count < MAX_MACHINES && hasGaps()); count++) yield seed + count;
+it('check, sim and property agree with real runs of random machines', () =>
+  runCampaign({
+    seeds: [6, 21, 31, 33, 40, 50, 51, 52, 54, 61, 63, 68, 83],
+    runs: 24,
+    share: 0.5,
+    required: [
+      ...FEATURES,
+      ...OPTIONS,
+      'ignored event',
+      'simultaneous timers',
+      'late timer',
+      'abandoned call',
+      ...Object.keys(TOOLS).flatMap(verdictsOf),
+    ],
+    rare: [...Object.keys(DATA), 'counter', 'coin'],
+    planOf: randomPlan,
+    compare: compareTools,
+  }));
+
+const templateName = (index: number) => `template ${index}`;
+
+async function compareReductions(plan: Plan) {
+  const { data, options, states, payload } = plan;
+  const subject = subjectOf(plan);
+  const { verdicts, faults } = await TOOLS.check(subject, await Oracle.of(subject));
+  if (typeof data === 'string')
+    return { faults, covered: states.s0?.REPORT ? [payload, `value ${verdicts.get('Never s1')}`] : [data] };
+  // No run reaches `s3`. With noise and without a bound, only a check that leaves the noise out can prove that.
+  const isReduced = verdicts.get('Never s3') === 'holds' && !options.maxEvents && !options.draws;
+  const covered = [
+    `${data.source} source`,
+    verdicts.get('Never s1') === 'violated' && plan.reader,
+    data.noise && isReduced && `${data.noise} left out`,
+    data.throws && `unread field ${verdicts.get('No errors are thrown')}`,
+    ...data.templates.map(templateName),
+  ];
+  return { faults, covered: covered.filter(Boolean).map(String) };
 }
 
-/** Lists the options of a plan, and the ingredients that have an effect in its real runs. */
-function ingredientsOf(plan: Plan, { edges }: Oracle): string[] {
-  const found = edges.flatMap(({ from, move, to }) => {
-    if (from.id === to.id) return [move.isIgnored && 'ignored event'];
-    return [
-      to.test && plan.data,
-      move.fire && 'timer',
-      move.done && 'promise',
-      move.relay && 'callback',
-      move.send?.type === 'ASK' && Object(plan.states[from.value]).ASK[0].action,
-      move.send?.type === 'REPORT' && 'payload',
-      to.status === 'error' && 'throw',
-      to.status === 'done' && 'final',
-    ];
-  });
-  return [...new Set(found.filter(Boolean)), ...Object.keys(plan.options)];
-}
+it('check leaves out no context and no value that decides a verdict', () =>
+  runCampaign({
+    seeds: [57, 65, 73, 81, 83, 86, 88, 89, 90, 91, 96, 97, 100, 102, 104, 105, 112, 113, 120, 121, 122, 128, 129],
+    runs: 80,
+    share: 0.2,
+    required: [
+      ...Object.keys({ ...DATA, ...PAYLOADS, ...READERS }),
+      ...Object.keys(NOISES).map((noise) => `${noise} left out`),
+      ...['coin source', 'clock source', 'value violated', 'unread field violated'],
+    ],
+    rare: [...TEMPLATES.keys()].map(templateName),
+    planOf: narrowPlan,
+    compare: compareReductions,
+  }));
 
-it('check, sim and property agree with real runs of random machines', async () => {
-  const covered = new Map<string, number>();
-  const count = (name: string) => covered.set(name, (covered.get(name) ?? 0) + 1);
-  const disagreements: string[] = [];
-  const gaps = () => REQUIRED.filter((name) => !covered.has(name));
-  for (const seed of seeds(() => gaps().length > 0)) {
-    const plan = randomPlan(seed);
-    const oracle = await Oracle.of(plan);
-    for (const name of ['machines', ...ingredientsOf(plan, oracle)]) count(name);
-    for (const [tool, compare] of Object.entries(TOOLS)) {
-      if (isKnownMiss(tool, plan)) continue;
-      const where = `${tool} with FUZZ_SEED=${seed}, on ${JSON.stringify({ ...plan, rules: undefined })}`;
-      const { verdicts, faults } = await compare(plan, oracle).catch((cause) => {
-        throw new Error(where, { cause });
-      });
-      for (const { name, kind } of plan.rules) count(`${tool} ${kind} ${verdicts.get(name) ?? 'unknown'}`);
-      const unexpected = faults.filter((fault) => !isKnownFalseAlarm(fault, plan));
-      if (unexpected.length > 0) disagreements.push([where, ...unexpected].join('\n'));
-    }
-  }
-  const counts = [...covered].map(([name, times]) => `${name}: ${times}`);
-  process.stdout.write(`The differential test covered ${counts.sort().join(', ')}.\n`);
-  expect(disagreements.slice(0, 5).join('\n\n'), `${disagreements.length} disagreements`).toBe('');
-  expect(gaps(), 'never occurred').toEqual([]);
-});
-
-it.each(KNOWN_MISSES)('known fault: %s %s', async (tool, _, plan) => {
-  const { faults } = await TOOLS[tool](plan, await Oracle.of(plan));
-  expect(faults).toEqual([]);
-});
+it('check and sim agree with the runtime on random deployments', () =>
+  runCampaign({
+    seeds: [3, 11, 12, 18, 20],
+    runs: 8,
+    share: 0.3,
+    required: [
+      ...Object.keys(LAYOUTS),
+      ...['holds', 'check violated', 'sim violated', 'deliver', 'lose', 'fire', 'done', 'fail'],
+      ...['crash with persist', 'crash without persist', 'crash of entities'],
+    ],
+    rare: ['reorder', 'ENTITY_DONE', 'ENTITY_NOT_FOUND', 'EVENT_REFUSED'],
+    planOf: randomDeployment,
+    compare: compareDeployed,
+  }));
