@@ -76,10 +76,16 @@ async function takeAllRuns(app: App): Promise<SearchOutcome> {
     (app.inputs.get(app.main) ?? []).map((input) => startApp(app, input)),
   );
   let nextAnalysis = 1_000;
+  // New keys restart the search, which costs least at its beginning.
+  let nextKeys = 16;
   await repeat(app, search, () => {
     if ((search.depth ?? Infinity) >= maxDepth || search.states >= maxStates || app.budget.exceeded) return false;
     if (search.suspects.size > 0 && !hasOwnLimit && (search.states >= states || app.budget.spent > work)) return false;
     search.expand();
+    if (search.states >= nextKeys) {
+      app.updateKeys();
+      nextKeys *= 4;
+    }
     if (search.states >= nextAnalysis) {
       search.findStuck();
       app.updateKeys();

@@ -27,7 +27,10 @@ export class Projection {
           .sort();
     const partOf = (key: string | symbol) =>
       this.#at(typeof key === 'string' ? key : EACH)?.of(Reflect.get(value, key));
-    return Object.fromEntries(kept.map((key) => [key, partOf(key)]));
+    if (kept.includes('__proto__')) return value;
+    const part: Record<string | symbol, unknown> = {};
+    for (const key of kept) part[key] = partOf(key);
+    return part;
   }
 
   /** Lists the outermost parts of a shape that are left out, such as `log` or `items[].id`. */
