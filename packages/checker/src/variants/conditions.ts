@@ -17,6 +17,8 @@ export class ConditionComparison {
   readonly #maxCombinations: number;
   readonly #ofAllStates: readonly Condition[];
   readonly #contexts: ReadFields<ActorState>;
+  /** For the conditions that read the network. They are tested in more states, and usually read fewer fields. */
+  readonly #contextsWithNetwork: ReadFields<ActorState>;
   readonly #messages: ReadFields<ActorEvent>;
   /** By the states of the actors: the conditions that read the network. The others need only one test. */
   readonly #ofNetwork = new Map<string, readonly Condition[]>();
@@ -30,6 +32,7 @@ export class ConditionComparison {
       .concat(within)
       .filter((each) => each !== undefined);
     this.#contexts = new ReadFields(space.scope.keys, ({ view }) => view.context as object);
+    this.#contextsWithNetwork = new ReadFields(space.scope.keys, ({ view }) => view.context as object);
     this.#messages = new ReadFields(space.scope.keys, ({ message }) => message as Message);
   }
 
@@ -41,11 +44,12 @@ export class ConditionComparison {
     if (!states.some(hasSeveral) && !events.some(hasSeveral)) return;
     const key = wasNetworkRead ? row.subarray(0, firstInbox).join() : '';
     const conditions = this.#ofNetwork.get(key) ?? this.#conditionsOf(row);
+    const contexts = this.#ofNetwork.has(key) ? this.#contextsWithNetwork : this.#contexts;
     const readers = new Set<Condition>();
     let expected: string | undefined;
-    for (let version = -1; conditions.length > 0 && version < this.#contexts.version + this.#messages.version; ) {
-      version = this.#contexts.version + this.#messages.version;
-      const choices = states.map((each) => this.#contexts.distinct(each));
+    for (let version = -1; conditions.length > 0 && version < contexts.version + this.#messages.version; ) {
+      version = contexts.version + this.#messages.version;
+      const choices = states.map((each) => contexts.distinct(each));
       for (const each of events) choices.push(this.#messages.distinct(each));
       const isSampled = countOf(choices) > this.#maxCombinations;
       this.#space.scope.isSampled ||= isSampled;
@@ -65,7 +69,10 @@ export class ConditionComparison {
     records: readonly object[],
     readers: Set<Condition>,
   ): string {
-    const views = this.#space.views(row).map((view, at) => ({ ...view, context: records[at] }));
+    const views = this.#space.actors.map((each, at) => {
+      const { node, actor, role, up, value } = each.state(row[at] as number).view;
+      return { node, actor, role, up, value, context: records[at] };
+    });
     const network = new LazyNetworkView(this.#space, row, records.slice(views.length) as Message[]);
     let results = '';
     for (const condition of conditions) {

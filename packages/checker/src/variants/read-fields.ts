@@ -10,7 +10,7 @@ export class ReadFields<T> {
   #areKeysRead = false;
   readonly #distinct = new Map<readonly T[], readonly object[]>();
   readonly #handler: ProxyHandler<object> = {
-    get: (record, field) => Reflect.get(record, this.#read(field)),
+    get: (record, field) => (record as Record<string | symbol, unknown>)[this.#read(field)],
     has: (record, field) => Reflect.has(record, this.#read(field)),
     getOwnPropertyDescriptor: (record, field) => Reflect.getOwnPropertyDescriptor(record, this.#read(field)),
     ownKeys: (record) => {
