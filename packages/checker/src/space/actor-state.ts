@@ -71,7 +71,7 @@ export interface StepOutcome {
 const NONE: readonly never[] = [];
 
 export function outcomeOf(next: number, outputs: readonly ActorOutput[], broken: readonly StepProperty[]): StepOutcome {
-  const sends = outputs.filter((output) => output.kind === 'send');
+  const sends = outputs.length === 0 ? NONE : outputs.filter((output) => output.kind === 'send');
   const operations =
     sends.length === outputs.length
       ? undefined

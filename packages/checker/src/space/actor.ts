@@ -210,12 +210,8 @@ export class ModelActor {
 
   /** Repeats a step to report its transitions and guard results. */
   retake(from: ActorState, event: number, taken: TakenTransitions, asked?: GuardOutcomeListener): AnyMachineSnapshot {
-    return this.#stepper.take(
-      from.snapshot as AnyMachineSnapshot,
-      this.#received(from, this.event(event)),
-      taken,
-      asked,
-    ).snapshot;
+    const received = this.#received(from, this.event(event));
+    return this.#stepper.take(from.snapshot as AnyMachineSnapshot, received, taken, asked).snapshot;
   }
 
   /** Executes a step with any variants of a state and an event. Without an event, restarts the machine. */
@@ -235,7 +231,7 @@ export class ModelActor {
     const execute = () => this.#stepper.take(from.snapshot as AnyMachineSnapshot, received);
     const step = isNew ? this.#keys.withConstants(execute, from.snapshot) : execute();
     // A timer that fired is inactive, unless the step sets it again.
-    const timers = from.timers.filter((timer) => timer.event !== event.id);
+    const timers = from.timers.length === 0 ? from.timers : from.timers.filter((timer) => timer.event !== event.id);
     const outputs = this.#outputsOf(step);
     const saved =
       this.written === undefined ? undefined : saveSlowly(from, { ...step, outputs }, this.protocol.durable);
@@ -263,6 +259,7 @@ export class ModelActor {
 
   /** The outputs of a step that the model observes. */
   #outputsOf({ outputs }: HostStep): readonly ActorOutput[] {
+    if (outputs.length === 0) return outputs;
     return outputs.filter(
       (output) => output.kind === 'send' || (this.#hasHistory && OPERATION_EVENTS.includes(output.event.type)),
     );

@@ -176,11 +176,14 @@ export class StateSpace {
   deliveries(sender: number, outcome: StepOutcome): readonly ModelDelivery[] {
     if (outcome.deliveries) return outcome.deliveries;
     const from = (this.actors[sender] as ModelActor).address;
-    outcome.deliveries = outcome.sends.flatMap(({ to, message }) => {
+    const deliveries: ModelDelivery[] = [];
+    for (const { to, message } of outcome.sends) {
       const actor = this.#indices.get(to);
-      return actor === undefined ? [] : [{ actor, event: (this.actors[actor] as ModelActor).message(from, message) }];
-    });
-    return outcome.deliveries;
+      if (actor !== undefined)
+        deliveries.push({ actor, event: (this.actors[actor] as ModelActor).message(from, message) });
+    }
+    outcome.deliveries = deliveries;
+    return deliveries;
   }
 
   /** Returns the summary of the clients' history after an actor's events. */
