@@ -78,12 +78,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       machine,
       hosted ? { hosted } : { prepare, ...(this.wholeApp && { wholeApp: this.wholeApp }) },
     );
-    // The states of a protocol are compared as in the protocol checker.
-    this.#keys = new StateKeys(
-      hosted
-        ? { byValue: true }
-        : { constants: [...constantsComparedBy(original), ...(options.constants ?? [])], reachesReplaced },
-    );
+    const constants = [...constantsComparedBy(original), ...(options.constants ?? [])];
+    this.#keys = new StateKeys({ constants, reachesReplaced });
     this.#repeats = new DeterminismCheck(machine, this.#keys);
   }
 
