@@ -158,7 +158,7 @@ export class Relevance {
 
   #readByProperties(): Value {
     const predicates = (this.#options.properties ?? []).flatMap((each) =>
-      'when' in each ? [each.when, each.holds] : [each.holds],
+      each.kind === 'leadsTo' ? [each.when, each.holds] : [each.holds],
     );
     const contexts = either(...[...this.#flows.values()].map(({ context }) => context));
     const read = new Cell();
