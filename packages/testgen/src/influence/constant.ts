@@ -116,10 +116,10 @@ export function valueOfConstant(value: unknown): Value {
 export function outlineOf(value: unknown, depth = 8): string {
   if (typeof value !== 'object' || value === null) return value === null ? 'null' : typeof value;
   if (depth > 0 && Array.isArray(value)) return `[${Array.from(value, (item) => outlineOf(item, depth - 1))}]`;
-  if (depth === 0 || !isPlainObject(value) || isActorRef(value) || hasHooks(value))
+  if (depth === 0 || !isPlainObject(value) || isActorRef(value))
     return [...valueOfObject(value).forms].map(({ kind }) => kind).join('|');
   let text = '{';
-  for (const key of Object.getOwnPropertyNames(value))
-    text += `${key}:${outlineOf(tryReadProperty(value, key), depth - 1)},`;
+  for (const key of Reflect.ownKeys(value))
+    text += `${String(key)}:${outlineOf(tryReadProperty(value, key as string), depth - 1)},`;
   return `${text}}`;
 }

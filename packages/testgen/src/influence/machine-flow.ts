@@ -67,6 +67,7 @@ export class MachineFlow {
   readonly functions: UsedFunction[] = [];
   readonly #ignoresShapes: boolean;
   readonly #received = new Map<string, ReceivedEvents>();
+  #lastEvent: EventObject | undefined;
 
   /** With `ignoresShapes`, each field and each event counts as opaque data. */
   constructor(machine: AnyStateMachine, ignoresShapes = false) {
@@ -91,6 +92,9 @@ export class MachineFlow {
   receive(event: EventObject | undefined): ReceivedEvents {
     const create = () => ({ shape: new Shape(), outlines: new Set<string>(), ambient: new Cell() });
     const known = entryOf(this.#received, event?.type ?? ANY_EVENT, create);
+    // Each microstep repeats its event.
+    if (event && event === this.#lastEvent) return known;
+    this.#lastEvent = event;
     const outline = outlineOf(event);
     if (!known.outlines.has(outline)) known.shape.add(event ? valueOfConstant(event) : FORMS.code);
     known.outlines.add(outline);
