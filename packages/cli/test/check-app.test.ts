@@ -52,12 +52,13 @@ it.each([
 it('tries the pauses and random numbers of --waits and --draws, and replays such a run', async () => {
   const module = await moduleWith(`import { createMachine } from '${createRequire(import.meta.url).resolve('xstate')}';
     const guard = ({ context }) => Date.now() - context.since > 400 && Math.random() > 0.8;
-    export const machine = createMachine({ context: () => ({ since: Date.now() }), initial: 'a', states: { a: { on: { GO: { guard, target: 'b' } } }, b: {} } });
+    export const machine = createMachine({ context: () => ({ since: Date.now(), title: '' }), initial: 'a', states: { a: { on: { GO: { guard, target: 'b' } } }, b: {} } });
     export const properties = [{ name: 'Stays', kind: 'always', holds: ({ value }) => value === 'a' }];`);
   const file = `${module}.json`;
   expect((await synod('check', module, '--waits', 'none')).code).toBe(0);
   const { out } = await synod('check', module, '--waits', '5,500', '--draws', '30', '--first', '--save', file);
   expect(out).toContain('"Stays" is violated');
+  expect(out).toContain('was left out: title.');
   expect((await synod('replay', file)).out).toContain('"Stays" is violated');
 });
 

@@ -1,3 +1,5 @@
+import { missingGlobalAdvice } from '@synod/files/internal/modules';
+import { isSynodError, SynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal';
 import { pathOf, VirtualEnvironment } from '@synod/statechart/internal';
 import { type AppStep, isEventStep } from '../steps/app-step.ts';
@@ -34,7 +36,14 @@ export function startApp(app: App, input: unknown): AppTransition {
   };
   const state = { ...empty, input, shared: app.options.shared, left: app.limits };
   const draft = new AppDraft(app, state);
-  for (const member of app.inputs.keys()) draft.start(member);
+  try {
+    for (const member of app.inputs.keys()) draft.start(member);
+  } catch (error) {
+    if (!isSynodError(error) || !missingGlobalAdvice(error)) throw error;
+    throw new SynodError(error.code, `${error.message} Define the global with --dom or --setup.`, {
+      cause: error.cause,
+    });
+  }
   return finish(app, state, draft, undefined, {});
 }
 

@@ -406,3 +406,8 @@ it.each([{ maxEvent: 1 }, { outside: ['TYPO'] }, { crashes: 1 }, { deploy: [] },
     await expect(searchMachine(machine, options as AppOptions)).rejects.toMatchObject({ code: 'CHECK_OPTIONS' });
   },
 );
+
+it('says how to define a global that the start needs', async () => {
+  const machine = createMachine({ context: () => ({ title: new Function('return document.title')() }) });
+  await expect(searchMachine(machine)).rejects.toThrow('Define the global with --dom or --setup.');
+});
