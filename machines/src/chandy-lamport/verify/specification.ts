@@ -1,4 +1,3 @@
-import { isConsistentCut } from '@synod/clocks';
 import {
   type Address,
   address,
@@ -29,14 +28,16 @@ const RECENT = 20;
 
 /** The recorded states so far, by snapshot. `most` limits it to the latest snapshots. */
 function cuts(nodes: readonly NodeView[], most = Number.POSITIVE_INFINITY): readonly Cut[] {
-  const now = processes(nodes);
-  const snapshots = new Set(now.flatMap(({ context }) => Object.keys(context.recordings)));
-  return [...snapshots].slice(-most).map((snapshot) =>
-    now.flatMap(({ actor, context }) => {
-      const recording = context.recordings[snapshot];
-      return recording ? [[actor, recording] as const] : [];
-    }),
-  );
+  const bySnapshot = new Map<string, Cut[number][]>();
+  for (const { actor, context } of processes(nodes)) {
+    const { recordings } = context;
+    for (const snapshot in recordings) {
+      const cut = bySnapshot.get(snapshot) ?? [];
+      if (cut.length === 0) bySnapshot.set(snapshot, cut);
+      cut.push([actor, recordings[snapshot] as SnapshotRecording<Account>]);
+    }
+  }
+  return [...bySnapshot.values()].slice(-most);
 }
 
 const isComplete = (cut: Cut, nodes: readonly NodeView[]) =>
@@ -53,7 +54,10 @@ const consistentCut: Property = {
   kind: 'always',
   holds: (nodes) =>
     cuts(nodes, RECENT).every((cut) =>
-      isConsistentCut(Object.fromEntries(cut.map(([actor, { state }]) => [actor, state.clock]))),
+      cut.every(([sender, own]) => {
+        const sent = own.state.clock[sender] ?? 0;
+        return cut.every(([, { state }]) => (state.clock[sender] ?? 0) <= sent);
+      }),
     ),
   evidence: (nodes) =>
     describeFirst(cuts(nodes, RECENT), (cut) =>
