@@ -38,7 +38,8 @@ export const evaluateCompiled = async (file: string, source: string): Promise<ob
 
 /** Compiles a module to CommonJS without running it. Code keeps its line. Undefined if the module has a syntax error. */
 export function compileModule(file: string, source: string): string | undefined {
-  const code = compiler.transform({ filename: file, source, ts: /\.[cm]?tsx?$/.test(file), jsx: true });
+  const { jsx = false } = compiler.options;
+  const code = compiler.transform({ filename: file, source, ts: /\.[cm]?tsx?$/.test(file), jsx });
   return code.startsWith('exports.__JITI_ERROR__') ? undefined : code;
 }
 

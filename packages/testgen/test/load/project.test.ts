@@ -83,6 +83,12 @@ it('lists an exported child, unless it would get the properties of its parent', 
   expect(listed(folder)).toEqual(['a.ts 2 door', 'a.ts 3 house', 'b.ts 3 house']);
 });
 
+it('parses the files of a project that has React installed', () => {
+  const view = `${DOOR} export const View = () => <p />;`;
+  const folder = appFolder({ 'ui/node_modules/react/jsx-runtime.js': '', 'ui/a.ts': DOOR, 'ui/b.tsx': view });
+  expect(listed(folder)).toEqual(['ui/a.ts 2 door', 'ui/b.tsx 2 door']);
+});
+
 it('gives the reason for each machine that it cannot load', () => {
   const folder = appFolder({
     'a.vue': `<template>\n<p>It's ${MAKE}</p></template>\n<script setup lang="ts">\n${DOOR}</script>`,
