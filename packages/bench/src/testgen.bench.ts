@@ -70,7 +70,7 @@ async function measure(
 ): Promise<TestgenRow | GenerationFailure | Pick<TestgenRow, 'best'> | CheckRates> {
   switch (by) {
     case 'check':
-      return measureCheck(measured);
+      return measureCheck(measured).catch((error: Error) => ({ trouble: `not compared: ${error.message}` }));
     case 'ours':
       return measureSynod(measured);
     case 'our-best':
