@@ -8,7 +8,7 @@ import { Oracle, type Outcome, type Reading } from './oracle.ts';
 import { carrierOf, ignores, outsideOf, type Plan, payloadOf } from './plan.ts';
 import { propertiesOf } from './properties.ts';
 import { timed, untimed } from './readings.ts';
-import { type Move, movesOf } from './rules.ts';
+import { type Facts, type Move, movesOf } from './rules.ts';
 
 const RUN_LENGTH = 12;
 
@@ -127,10 +127,36 @@ function missesInRun(
     .map((rule) => `missed: ${json(rule)} in ${json(run)}`);
 }
 
+/** Returns a property that stands for all `step` properties over states: it records each step that a check shows to it. */
+function stepRecorder({ plan, data }: Subject) {
+  const seen = new Set<string>();
+  // It reads no more of the context than the rules do.
+  const readsTest = plan.rules.some(({ goal }) => goal.test !== undefined);
+  const test = readsTest ? data.test : () => false;
+  const ofView = (view: AppSnapshot) => `${leavesOf(view.value)} ${test(view)} ${!!Object(view.shared).isCharged}`;
+  const ofFacts = (facts: Facts) => `${facts.states} ${readsTest && facts.test} ${facts.isCharged}`;
+  const property: AppProperty = {
+    name: 'Records steps',
+    kind: 'step',
+    holds: (before, after, step) => !!seen.add(`${ofView(before)}, ${Object(step).send?.type}, ${ofView(after)}`),
+  };
+  const unseenIn = (oracle: Oracle) =>
+    oracle
+      .edgesWithin(plan.options.maxEvents)
+      .filter(({ from, move, to }) => to.status !== 'error' && (move.isIgnored || ofFacts(from) !== ofFacts(to)))
+      .map(({ from, move, to }) => `${ofFacts(from)}, ${move.send?.type}, ${ofFacts(to)}`)
+      .find((step) => !seen.has(step));
+  return { property, unseenIn };
+}
+
 async function check(subject: Subject, oracle: Oracle): Promise<Comparison> {
   const { plan } = subject;
-  const { verdicts, failures } = await search(subject, { properties: propertiesOf(subject) });
+  const { property, unseenIn } = stepRecorder(subject);
+  const properties = [...propertiesOf(subject), ...(plan.rules.some(({ kind }) => kind === 'step') ? [property] : [])];
+  const { verdicts, failures } = await search(subject, { properties });
   const faults = falseAlarms(plan, oracle, failures);
+  const unseen = verdicts.get(property.name) === 'holds' && unseenIn(oracle);
+  if (unseen) faults.push(`missed: the step ${unseen}`);
   for (const rule of plan.rules.filter(({ name }) => verdicts.get(name) === 'holds')) {
     const run = oracle.violation(rule, rule.kind === 'sometimes' ? Infinity : plan.options.maxEvents);
     if (rule.kind === 'sometimes' ? !run : run) faults.push(`missed: ${json(rule)} in ${json(run ?? 'all runs')}`);

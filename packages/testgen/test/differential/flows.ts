@@ -177,7 +177,7 @@ export function randomFlow(random: ReturnType<typeof streamOf>): Flow {
   const lines = [
     `const toX = (n) => (${fill(x[0], 'n')}), toY = (n) => (${fill(y[0], 'n')}); return {`,
     `context: () => ({ x: toX(0), y: toY(0), z: 0, noise: 0, since: ${age && 'Date.now()'} }),`,
-    `a: assign({ x: ({ context }) => toX(${SOURCES[source].replace('$', plainX)}),`,
+    `a: assign({ x: ({ context }) => toX(${SOURCES[source].replace('$', plainX).replace('<', random.pick(['<', '>=']))}),`,
     `${noise ? `noise: ({ context, event }) => ${NOISES[noise]}` : ''} }),`,
     `b: ${b},`,
     `test: ({ context }) => ${read('y', y[1])} === 2,`,

@@ -3,6 +3,9 @@ import { type Observation, RealRun } from './real-run.ts';
 import { advance, fits, type Move, type Progress, type Rule } from './rules.ts';
 
 const MAX_STATES = 20_000;
+const MAX_BOUND = 9;
+
+const eventsIn = ({ send, relay, wait }: Move) => Number(Boolean(send ?? relay ?? wait));
 
 export interface Edge {
   readonly from: Observation;
@@ -54,12 +57,30 @@ export class Oracle {
     return undefined;
   }
 
-  get edges(): readonly Edge[] {
-    return [...this.#edges.values()].flat();
-  }
-
   edgesFrom({ id }: Observation): readonly Edge[] {
     return this.#edges.get(id) ?? [];
+  }
+
+  /** Lists the moves of all runs with at most so many events. */
+  edgesWithin(maxEvents = Infinity): readonly Edge[] {
+    const queue = new Map([['', { at: this.#start, left: maxEvents }]]);
+    const edges = new Set<Edge>();
+    for (const { at, left: before } of queue.values())
+      for (const edge of this.edgesFrom(at)) {
+        const left = before - eventsIn(edge.move);
+        if (left < 0) continue;
+        edges.add(edge);
+        queue.set(`${edge.to.id} ${left}`, { at: edge.to, left });
+      }
+    return [...edges];
+  }
+
+  /** Moves the bound of a rule to where its verdict changes, if there is such a place. */
+  withTightBound(rule: Rule, maxEvents?: number): Rule {
+    if (!rule.kind.startsWith('within') || this.violation({ ...rule, bound: MAX_BOUND }, maxEvents)) return rule;
+    let bound = 0;
+    while (this.violation({ ...rule, bound }, maxEvents)) bound++;
+    return { ...rule, bound: Math.max(0, bound - Number(rule.bound > 1)) };
   }
 
   /** Returns a shortest run that violates the rule. Without a rule, it returns one that ends in an error. */
@@ -76,7 +97,7 @@ export class Oracle {
         queue.push({
           at: to,
           progress: rule ? advance(rule, progress, to, at, move) : 'met',
-          left: left - Number(Boolean(move.send ?? move.relay ?? move.wait)),
+          left: left - eventsIn(move),
           path: [...path, move],
         });
     }

@@ -99,8 +99,9 @@ function randomHandlers(
   features: readonly Feature[],
   targets: readonly string[],
   payload: PayloadKind,
+  isSparse: boolean,
 ): Handlers {
-  const uses = (feature: Feature, chance = 0.6) => features.includes(feature) && random.chance(chance);
+  const uses = (feature: Feature, chance = isSparse ? 0.9 : 0.6) => features.includes(feature) && random.chance(chance);
   const branch = (): Branch => ({
     ...(random.chance(0.8) && { target: random.pick(targets) }),
     ...(random.chance(0.3) && { action: random.pick(['a', 'b'] as const) }),
@@ -113,7 +114,10 @@ function randomHandlers(
   const sender = SENDERS.find((each) => uses(each));
   return {
     ...Object.fromEntries(
-      EVENTS.filter((type) => random.chance(type === 'C' ? 0.8 : 0.3)).map((type) => [type, branches()]),
+      EVENTS.filter((type) => random.chance((type === 'C' ? 0.8 : 0.3) * (isSparse ? 0.2 : 1))).map((type) => [
+        type,
+        branches(),
+      ]),
     ),
     ...(uses('timer') && { after: branches() }),
     ...(uses('promise') && { onDone: branches(), ...(!uses('throw') && { onError: [branch()] }) }),
@@ -127,11 +131,13 @@ function randomHandlers(
 function randomStates(random: Random, features: readonly Feature[], payload: PayloadKind): Plan['states'] {
   const has = (feature: Feature) => features.includes(feature);
   const targets = [...STATES, ...(has('nested') ? ['end'] : [])];
+  // With many outside events, a machine reaches every state in some way, and meets no deadline.
+  const isSparse = (has('timer') || has('promise') || has('fake')) && random.chance(0.5);
   // Only the states `s0` to `s3` invoke, so at most one promise runs.
   const outer = features.filter((each) => each === 'timer' || each === 'callback');
   const handlers = (names: readonly string[], used: readonly Feature[], to = targets) =>
-    Object.fromEntries(names.map((name) => [name, randomHandlers(random, used, to, payload)]));
-  return {
+    Object.fromEntries(names.map((name) => [name, randomHandlers(random, used, to, payload, isSparse)]));
+  const states: Record<string, Handlers> = {
     root: {
       ...(random.chance(0.7) && { A: [{ action: 'a' }], B: [{ action: 'b' }] }),
       ...(has('callback') && { TICK: [{ action: 'b' }] }),
@@ -144,6 +150,14 @@ function randomStates(random: Random, features: readonly Feature[], payload: Pay
     ...((has('nested') || has('history')) && handlers(['group'], outer)),
     ...(has('parallel') && handlers(SIDE, outer, SIDE)),
   };
+  const link = (from: string, type: string, target: string) => {
+    states[from] = { ...states[from], [type]: [{ target }] };
+  };
+  // Chance alone rarely gives a history that is used, or a timer that always leaves its state.
+  if (has('history'))
+    for (const [from, to] of Object.entries({ s0: 'history', s1: 's2', s2: 's0' })) link(from, 'C', to);
+  if (has('timer') && isSparse) link('s0', 'after', 's1');
+  return states;
 }
 
 export const cycle = <T>(all: readonly T[], index: number) => all[Math.floor(index) % all.length] as T;
@@ -178,6 +192,9 @@ export function randomPlan(seed: number): Plan {
     ...(random.chance(testChance / most) && { test: random.chance(0.7) }),
     ...(features.includes('fake') && random.chance(0.4) && { isCharged: random.chance(0.7) }),
   }));
+  // Most random goals can be put off for ever. Leaving one state is a goal that timers and promises often meet.
+  const [left = '', ...others] = states.s0?.after ? STATES : random.shuffle(STATES);
+  const leaving = random.chance(0.7) && { when: { states: [left] }, goal: { states: others } };
   const options = {
     ...(random.chance(0.25) && { maxEvents: random.integer(0, 4) }),
     ...(random.chance(0.08) && { maxDepth: random.integer(1, 9) }),
@@ -192,6 +209,9 @@ export function randomPlan(seed: number): Plan {
     }),
     ...optionsFor(random, data),
   };
-  const kept = rules.slice(0, random.chance(0.15) ? 2 : undefined).filter(({ kind }) => !beyondBounds.includes(kind));
+  const kept = rules
+    .slice(0, random.chance(0.15) ? 2 : undefined)
+    .filter(({ kind }) => !beyondBounds.includes(kind))
+    .map((rule) => ({ ...rule, ...(rule.kind.startsWith('within') && leaving) }));
   return { seed, data, features, payload, hasCases: random.chance(0.4), states, rules: kept, options };
 }

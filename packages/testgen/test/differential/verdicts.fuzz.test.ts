@@ -36,11 +36,12 @@ function ingredientsOf(plan: Plan, { from, move, to }: Edge): unknown[] {
 async function compareTools(plan: Plan) {
   const subject = subjectOf(plan);
   const oracle = await Oracle.of(subject);
-  const ingredients = oracle.edges.flatMap((edge) => ingredientsOf(plan, edge));
+  const ingredients = oracle.edgesWithin().flatMap((edge) => ingredientsOf(plan, edge));
   const covered = [...ingredients.filter(Boolean).map(String), ...Object.keys(plan.options)];
+  const rules = plan.rules.map((rule) => oracle.withTightBound(rule, plan.options.maxEvents));
   const faults = [];
   for (const [tool, compare] of Object.entries(TOOLS)) {
-    const result = await compare(subject, oracle);
+    const result = await compare({ ...subject, plan: { ...plan, rules } }, oracle);
     for (const { name, kind } of plan.rules)
       if (result.verdicts.has(name)) covered.push(`${tool} ${kind} ${result.verdicts.get(name)}`);
     faults.push(...result.faults.map((fault) => `${tool}: ${fault}`));
@@ -55,7 +56,7 @@ const verdictsOf = (tool: string) => [
 
 it('check, sim and property agree with real runs of random machines', () =>
   runCampaign({
-    seeds: [6, 21, 31, 33, 40, 50, 51, 52, 54, 61, 63, 68, 83],
+    seeds: [10, 24, 250, 252, 271, 280, 303, 304, 316, 327, 331, 334, 343, 363],
     runs: 24,
     share: 0.5,
     required: [
@@ -94,7 +95,9 @@ async function compareReductions(plan: Plan) {
 
 it('check leaves out no context and no value that decides a verdict', () =>
   runCampaign({
-    seeds: [57, 65, 73, 81, 83, 86, 88, 89, 90, 91, 96, 97, 100, 102, 104, 105, 112, 113, 120, 121, 122, 128, 129],
+    seeds: [
+      25, 35, 38, 42, 56, 57, 65, 72, 73, 81, 86, 88, 89, 90, 96, 97, 100, 112, 113, 121, 122, 123, 125, 128, 129,
+    ],
     runs: 80,
     share: 0.2,
     required: [
@@ -109,7 +112,7 @@ it('check leaves out no context and no value that decides a verdict', () =>
 
 it('check and sim agree with the runtime on random deployments', () =>
   runCampaign({
-    seeds: [3, 11, 12, 18, 20],
+    seeds: [14, 20, 42, 71],
     runs: 8,
     share: 0.3,
     required: [

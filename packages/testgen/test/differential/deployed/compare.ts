@@ -9,7 +9,7 @@ import { advance, type Condition, type Move, movesOf, type Progress, type Random
 import { type Deployment, factsOf, isDisturbed, machineOf } from './plan.ts';
 import { RealNodes } from './real-nodes.ts';
 
-const RUNS = 12;
+const RUNS = 20;
 const RUN_LENGTH = 14;
 
 const json = JSON.stringify;

@@ -64,6 +64,9 @@ export function randomDeployment(seed: number): Deployment {
     states: random.shuffle(members.flatMap(({ states }) => Object.keys(states))).slice(0, random.integer(1, most)),
     ...(random.chance(0.6 / most) && { test: true }),
   })).map((rule) => (rule.kind === 'withinMs' ? { ...rule, bound: rule.bound * TICK_MS } : rule));
+  // One kind of fault can stand in for another, so most plans have only one.
+  const fault = random.pick(['crash', 'crash', 'drop', 'drop', 'reorder', 'all']);
+  const has = (kind: string) => fault === kind || fault === 'all';
   return {
     seed,
     layout,
@@ -72,11 +75,11 @@ export function randomDeployment(seed: number): Deployment {
     // Only messages between nodes can be held back. In the other layouts, a real run shows just some of its states.
     rules: [...rules.slice(0, 3), ...(layout === 'two nodes' ? random.shuffle(rules.slice(3)).slice(0, 2) : [])],
     options: {
-      maxEvents: random.pick([1, 2, 2, 3]),
+      maxEvents: random.pick(fault === 'all' ? [1, 2] : [2, 2, 3]),
       // A check gives each entity its own owner, so the crash of their node counts twice.
-      crashes: random.chance(0.6) ? 1 + Number(isEntity) : 0,
-      drops: random.integer(0, 1),
-      reorder: random.chance(0.3),
+      crashes: has('crash') || (layout !== 'two nodes' && random.chance(0.5)) ? 1 + Number(isEntity) : 0,
+      drops: Number(has('drop')),
+      reorder: has('reorder'),
     },
   };
 }
