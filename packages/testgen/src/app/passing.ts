@@ -73,8 +73,11 @@ function findDecidingStep(app: App, failure: AppFailure, onTry?: () => void): Ap
         if ((other && isSameStep(other, step)) || !passes(app, run, failure)) continue;
         const timed = followSteps(app, failure.input, timedStepsOf(run));
         if (timed.length < run.length || !passes(app, timed, failure) || !repeatsUnderXState(timed)) continue;
-        const story = tellRun(timed).slice(at + 1, at + 1 + SHOWN_STEPS);
-        return { step: at + 1, instead: story.map(([text = '']) => text) };
+        // The change may need another time for an earlier step. The runs then part there.
+        const moved = stepsOf(timed).findIndex(({ atMs }, index) => atMs !== failure.steps[index]?.atMs);
+        const deciding = 1 + (moved < 0 ? at : Math.min(moved, at));
+        const story = tellRun(timed).slice(deciding, deciding + SHOWN_STEPS);
+        return { step: deciding, instead: story.map(([text = '']) => text) };
       }
     }
   }

@@ -58,6 +58,14 @@ it.each([
   expect(await searchMachine(drift, { lateMs, properties: never('timedOut') })).toMatchObject({ verdict, gaps: [] });
 });
 
+it('the deciding step is the timer that was late', async () => {
+  const { failures } = await searchMachine(drift, { lateMs: 50, properties: never('timedOut') });
+  expect(failures[0]?.deciding).toEqual({
+    step: 1,
+    instead: ['at 100 ms, the timer "after 100" fires', 'at 200 ms, the timer "after 100" fires'],
+  });
+});
+
 it('late timers of one machine keep their order', async () => {
   const machine = createMachine({ initial: 'a', states: { a: { after: { 10: 'b', 11: 'c' } }, b: {}, c: {} } });
   expect(await searchMachine(machine, { lateMs: 100, properties: never('c') })).toMatchObject({ verdict: 'holds' });
