@@ -19,6 +19,8 @@ const CLIENT = 'client@outside';
 
 /** How to take a step in one state. */
 interface StepPlan {
+  /** The step with the message that is in flight. A shrunk or saved run may name another. */
+  readonly step?: AppStep;
   readonly timing?: StepTiming;
   readonly input?: Omit<MemberInput, 'atMs'>;
   apply(draft: AppDraft): void;
@@ -58,7 +60,7 @@ export function takeAppStep(app: App, state: AppState, step: AppStep): AppTransi
   const draft = new AppDraft(app, { ...state, zone });
   if (isEventStep(step)) draft.spend('events');
   plan.apply(draft);
-  return finish(app, state, draft, step, timing);
+  return finish(app, state, draft, plan.step ?? step, timing);
 }
 
 function finish(
@@ -150,10 +152,11 @@ function planMessage(
       draw,
       sender: step.from,
     } as const;
-    return { input, apply: (draft) => draft.deliver(message, input) };
+    return { step: { ...step, deliver: message.event }, input, apply: (draft) => draft.deliver(message, input) };
   }
   if (isReliable || (!message.isAtRisk && state.left.drops <= 0)) return undefined;
   return {
+    step: { ...step, lose: message.event },
     apply: (draft) => {
       if (!message.isAtRisk) draft.spend('drops');
       draft.remove(message);
