@@ -15,6 +15,9 @@ type Done = (error?: Error | null) => void;
 /** The original `process.stdout.write`, while a module's output is captured. */
 let real: typeof process.stdout.write | undefined;
 
+/** What the user's modules have printed, and the command has not shown yet. */
+let printed = new CapturedOutput();
+
 /** Whether the command called `process.exit`, as opposed to a user's module. */
 let isLeaving = false;
 
@@ -57,18 +60,28 @@ export const outStream = (): Writable =>
 /** Writes to standard error. At a terminal, control characters are escaped. */
 export const writeErr = (text: string): void => void process.stderr.write(escapeFor(process.stderr, text));
 
+function writePrinted(): void {
+  writeErr(String(printed));
+  printed = new CapturedOutput();
+}
+
+/** Writes what the user's modules have printed so far, so that a report can follow it. */
+export async function showModuleOutput(): Promise<void> {
+  // Node reports an unhandled rejection only in the next turn of the event loop.
+  await setImmediate();
+  writePrinted();
+}
+
 /**
  * Runs a command that loads the user's modules. Their output goes to stderr, with similar lines merged. Errors in
  * their background work do not end the command.
  */
 export async function withUserModules<T>(work: () => Promise<T>): Promise<T> {
-  const printed = new CapturedOutput();
   const keep = (text: string) => printed.add(text);
   const fail = (error: unknown) => keep(`failed in the background: ${describeError(error)}`);
   const restore = redirect(keep);
-  const tell = () => writeErr(String(printed));
   const cut = () => {
-    tell();
+    writePrinted();
     if (isLeaving) return;
     const why = [undefined, UNSETTLED].includes(process.exitCode as number | undefined)
       ? 'waits for something that never happens'
@@ -80,11 +93,9 @@ export async function withUserModules<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } finally {
-    // Node reports an unhandled rejection only in the next turn of the event loop.
-    await setImmediate();
+    await showModuleOutput();
     process.off('uncaughtException', fail).off('exit', cut);
     restore();
-    tell();
   }
 }
 

@@ -1,3 +1,4 @@
+import { installDomFor, isDomInstalled, withDomIfNeeded } from '@synod/files/internal/modules';
 import type { Output } from '@synod/terminal/output';
 import type { AppOptions } from '@synod/testgen';
 import { type AppFindings, type PayloadSource, savedRunOf, searchLoadedMachine } from '@synod/testgen/internal';
@@ -49,9 +50,10 @@ export async function checkAppSource(
   const { machine } = source.subject;
   const { save } = flags;
   const begun = performance.now();
-  const result = await searchLoadedMachine(machine, source.subjects, { ...appOptionsOf(source, flags), ...control });
+  const result = await searchWithDomIfNeeded(source, { ...appOptionsOf(source, flags), ...control });
   const wallSeconds = (performance.now() - begun) / 1_000;
-  const about = { module, machine: machine.id, ...pick(flags, ['properties', 'cases']), real: true };
+  const dom = isDomInstalled() && !source.subjects.needsDom && { dom: true };
+  const about = { module, machine: machine.id, ...pick(flags, ['properties', 'cases']), ...dom, real: true };
   const failures = result.failures.map((failure, index) => {
     const run = savedRunOf(
       { ...about, command: control.seeds ? 'sim' : 'check', seed: failure.seed ?? 1, settings: pick(flags, SETTINGS) },
@@ -60,6 +62,13 @@ export async function checkAppSource(
     return { ...failure, replay: typeof save === 'string' ? saveMachineRun(save, index, run, output) : null };
   });
   return { machine: machine.id, module, ...result, failures, notes: loadingNotesOf(source), wallSeconds };
+}
+
+/** If the start or a step misses a global that the project's DOM has, searches again with that DOM. */
+async function searchWithDomIfNeeded({ subject, subjects }: AppSource, options: AppOptions): Promise<AppFindings> {
+  const search = () => searchLoadedMachine(subject.machine, subjects, options);
+  const result = await withDomIfNeeded(subjects.module, search);
+  return !options.signal?.aborted && (await installDomFor(subjects.module, result.gaps)) ? search() : result;
 }
 
 export const loadingNotesOf = ({ ignoresCases, notes, payloads }: AppSource): readonly string[] => [

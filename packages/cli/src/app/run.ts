@@ -4,6 +4,7 @@ import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
+import { showModuleOutput } from '@synod/terminal/stdout';
 import { fileNameOf } from '../saved-runs/save.ts';
 import { VERDICT_EXIT } from '../verdict.ts';
 import { type AppCommandOptions, appOptionsOf, checkAppSource, loadingNotesOf } from './check.ts';
@@ -34,6 +35,7 @@ export async function runAppCheck(
     const control = { ...random, signal, onProgress };
     return checkAppSource(module, source, { ...flags, save }, control, output).finally(status.stop);
   });
+  await showModuleOutput();
   output.result(describeAppReport(report, appOptionsOf(source, flags), flags), report);
   return VERDICT_EXIT[report.verdict];
 }

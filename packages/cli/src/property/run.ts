@@ -4,6 +4,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, formatCount, type Output, shellQuote } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
+import { showModuleOutput } from '@synod/terminal/stdout';
 import { type ExploreResult, explore } from '@synod/testgen';
 import {
   type AnyAdapter,
@@ -64,6 +65,7 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     `${countWithNoun(explored.runs, 'random run')} of at most ${countWithNoun(length, 'step')}`,
     `seed ${seed}`,
   ];
+  await showModuleOutput();
   output.result(`${describeExploreResult(explored, wallSeconds)}\n${verdictLine(verdict, bounds)}`, {
     machine: source.subject.machine.id,
     module: machine,

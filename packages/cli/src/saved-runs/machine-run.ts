@@ -1,4 +1,5 @@
 import { inFile } from '@synod/files/internal';
+import { installDom } from '@synod/files/internal/modules';
 import type { AppOptions } from '@synod/testgen';
 import {
   type PayloadSource,
@@ -18,11 +19,13 @@ export async function loadMachineRun({ path, text }: PropertyFile, module: strin
   const file = inFile(path, () => parseSavedRun(text));
   const app = file.command === 'property' ? undefined : await loadAppSource(module ?? file.module, file);
   const source = app ?? (await loadPropertySource(module ?? file.module, file.seed, file));
+  if (file.dom) await installDom(source.subjects.module);
+  const subjects = { ...source.subjects, ...(file.dom && { needsDom: true }) };
   const { subject, properties } = source;
   const values = (source.payloads as PayloadSource).options ?? {};
   const options: AppOptions = { cases: values, ...app?.options, ...file.settings };
   const run = { property: file.broken.property, input: file.input, steps: file.steps };
   const search = () => replayRun(subject.machine, run, options);
   const walk = () => replayProperty(subject, file as PropertyRun, { properties, values });
-  return { ...source, file, run, options, search, walk };
+  return { ...source, subjects, file, run, options, search, walk };
 }

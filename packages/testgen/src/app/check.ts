@@ -100,13 +100,18 @@ async function takeAllRuns(app: App): Promise<SearchOutcome> {
     app.gaps.add('The search was cut off.');
     return search;
   }
-  const advice =
-    search.suspects.size > 0 ? '' : ` Bound the runs with maxEvents, raise ${limitOf(app)}, or take random runs.`;
-  if (search.depth !== undefined)
-    app.gaps.add(`The search was cut off. It covered all runs of up to ${counted(search.depth, 'step')}.${advice}`);
+  if (search.depth !== undefined) app.gaps.add(describeCutOff(app, search, search.depth));
   else await settleDoubts(app, search);
   await settleValues(app, search.suspects, search.depth === undefined);
   return search;
+}
+
+function describeCutOff(app: App, { suspects, growth }: AppSearch, depth: number): string {
+  const covered = `The search was cut off. It covered all runs of up to ${counted(depth, 'step')}.`;
+  if (suspects.size > 0) return covered;
+  const fields = growth.fields(app);
+  const cause = fields.length > 0 ? ` Context that keeps taking new values: ${fields.join(', ')}.` : '';
+  return `${covered}${cause} Bound the runs with maxEvents, raise ${limitOf(app)}, or take random runs.`;
 }
 
 async function settleDoubts(app: App, search: AppSearch): Promise<void> {

@@ -73,6 +73,10 @@ export class Relevance {
     return [...new Set(paths)];
   }
 
+  keptPartOf(machine: AnyStateMachine, context: unknown): unknown {
+    return this.#projections.get(machine)?.of(context) ?? context;
+  }
+
   keyOf(world: LazySubjectState): string {
     return this.#keyOf(world);
   }

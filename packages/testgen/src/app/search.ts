@@ -7,6 +7,7 @@ import { type AppStep, causeOf, isEventStep, type StepCause } from '../steps/app
 import type { App } from './app.ts';
 import { appChoices, ignoredEvents } from './choices.ts';
 import { type Goal, goalsOf } from './goals.ts';
+import { ContextGrowth } from './growth.ts';
 import type { AppState, AppTransition } from './state.ts';
 import { takeAppStep } from './transition.ts';
 
@@ -50,8 +51,11 @@ export function tryAppStep(app: App, state: AppState, step: AppStep): AppTransit
     return takeAppStep(app, state, step);
   } catch (error) {
     if (!isSynodError(error) || /^(PROPERTY_|CHECK_OPTIONS|CONTEXT_MUTATED)/.test(error.code)) throw error;
-    const advice = missingGlobalAdvice(error) ? ' Define the global with --dom or --setup.' : '';
-    app.gaps.add(`A step was left out: ${error.message}${advice}`);
+    const advice = missingGlobalAdvice(error);
+    const gap = `A step was left out: ${error.message}`;
+    if (!advice) app.gaps.add(gap);
+    // The advice names the global, so each global gets one gap.
+    else if (![...app.gaps].some((each) => each.endsWith(advice))) app.gaps.add(`${gap} ${advice}`);
     return 'unknown';
   }
 }
@@ -89,6 +93,7 @@ export function tryWithCertainty(
 export class AppSearch {
   /** The first, and so the shortest, run for each violation. */
   readonly suspects = new Map<string, Suspect>();
+  readonly growth = new ContextGrowth();
   readonly #app: App;
   readonly #causes: readonly StepCause[] | undefined;
   readonly #search = new StateSearch<SearchNode>();
@@ -149,6 +154,7 @@ export class AppSearch {
     if (isFatal) return undefined;
     const known = this.#search.reach(this.#app.keyOf(state), node);
     if (known !== node) return known;
+    this.growth.add(state);
     for (const goal of goalsOf(this.#app, state)) goals.push({ goal, node, next: [], earlier: [], hasExit: false });
     this.#goals.push(...goals);
     return node;

@@ -4,7 +4,7 @@ import { constantsUsedBy, membersUsedBy } from '../code/used.ts';
 import { type ConditionRecord, type DecisionRecord, recordCondition } from '../payloads/decisions/coverage.ts';
 import { ANY_FIELD } from '../payloads/decisions/scope.ts';
 import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';
-import { hintsIn, variationsOf } from '../payloads/vary.ts';
+import { hintsIn, substitutionsOf, variationsOf } from '../payloads/vary.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import type { ChosenPayload } from './sampled.ts';
 import type { AppState } from './state.ts';
@@ -93,13 +93,14 @@ export class ValueSearch {
     yield* proposals;
     const handlers = machineAndDescendants(member.machine).flatMap((each) => functionsOn(each, type));
     const { machine, guard, collect } = this.#decision.first.decision;
-    const hints = [
+    const constants = [
       // An `enqueueActions` can check any named guard.
       ...constantsUsedBy([condition.fn, ...(collect ? Object.values(machine.implementations.guards) : [])]),
       Object(guard).params,
       ...examples.flatMap(({ call }) => [...fields].map((field) => Object(call.args.context)[field])),
       ...constantsUsedBy(place[0] === 'inputs' ? [contextFactoryOf(member.machine)] : handlers.map(({ fn }) => fn)),
-    ].flatMap((each) => hintsIn(each));
+    ];
+    const hints = constants.flatMap((each) => hintsIn(each));
     // The samples that lead to the condition come first.
     const leading = tried.filter((value) => this.#try(chosen, value).isRelevant);
     const bases = [
@@ -111,10 +112,15 @@ export class ValueSearch {
     const missing = isEvent ? [...payload].filter((field) => field !== ANY_FIELD && !(field in Object(tried[0]))) : [];
     const extended = missing.map((field) => ({ ...Object(bases[0]), [field]: undefined }));
     const names = new Set([...membersUsedBy(member.machine), ...payload]);
-    let left = most;
-    for (const value of variationsOf([...bases, ...extended], hints, names)) {
-      if (left-- === 0) return;
-      if ((!isEvent || Object(value).type === type) && space?.allows(value)) yield value;
+    for (const values of [
+      substitutionsOf(bases, constants, names),
+      variationsOf([...bases, ...extended], hints, names),
+    ]) {
+      let left = most;
+      for (const value of values) {
+        if (left-- === 0) break;
+        if ((!isEvent || Object(value).type === type) && space?.allows(value)) yield value;
+      }
     }
   }
 

@@ -1,4 +1,4 @@
-import { functionsOf, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
+import { contextFactoryOf, functionsOf, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 import { type Capture, capturesWithHelpers } from './captured.ts';
@@ -41,8 +41,27 @@ function conflicts(readers: readonly Callable[], writers: readonly Callable[]): 
     .map(({ path, use }) => path.at(use === 'call' ? -2 : -1) as string);
 }
 
-/** Names the variables and fields outside a machine that its own code changes, and on which its steps depend. */
-export const outerStateOf = memoizeWeak((root: AnyStateMachine): readonly string[] => {
+const GLOBAL_OBJECTS = ['window', 'self', 'globalThis'];
+const STORAGE_WRITES = ['setItem', 'removeItem', 'clear'];
+
+/** Lists the uses of defined globals. A storage counts as one variable, and another global as one for each path. */
+const globalUsesIn = (functions: readonly Callable[]) =>
+  [...codeOf(functions).values()].flat().flatMap(({ path, use, isGlobal }) => {
+    if (!isGlobal || !((path[0] as string) in globalThis)) return [];
+    const names = GLOBAL_OBJECTS.includes(path[0] as string) ? path.slice(1) : path;
+    const [name = '', member = ''] = names;
+    const isStorage = /^(local|session)Storage$/.test(name);
+    const isWrite = use === 'write' || (isStorage && STORAGE_WRITES.includes(member));
+    return { name: isStorage ? name : names.join('.'), reads: !isWrite, writes: isWrite || use === 'update' };
+  });
+
+function globalConflicts(readers: readonly Callable[], writers: readonly Callable[]): readonly string[] {
+  const read = new Set(globalUsesIn(readers).flatMap(({ name, reads }) => (reads && name) || []));
+  return globalUsesIn(writers).flatMap(({ name, writes }) => (writes && read.has(name) ? name : []));
+}
+
+/** Sorts the functions of a machine and its children by whether a search runs them. */
+const functionsByUse = memoizeWeak((root: AnyStateMachine) => {
   const machines = machineAndDescendants(root);
   const all = machines.flatMap(functionsOf);
   const actors = machines
@@ -55,5 +74,13 @@ export const outerStateOf = memoizeWeak((root: AnyStateMachine): readonly string
   const custom = all.filter(({ role, action }) => role === 'action' && action === undefined).map(({ fn }) => fn);
   const run = all.map(({ fn }) => fn).filter((fn) => !custom.includes(fn));
   const guards = all.filter(({ role }) => role === 'guard').map(({ fn }) => fn);
-  return [...new Set([...conflicts(run, [...custom, ...actors]), ...conflicts(guards, run)])];
+  const starts = machines.flatMap((each) => contextFactoryOf(each) ?? []);
+  return { run, guards, starts, skipped: [...custom, ...actors] };
 });
+
+/** Names the variables and fields outside a machine that its own code changes, and on which its steps depend. */
+export function outerStateOf(root: AnyStateMachine): readonly string[] {
+  const { run, guards, starts, skipped } = functionsByUse(root);
+  const globals = [...globalConflicts(run, [...run, ...skipped]), ...globalConflicts(starts, run)];
+  return [...new Set([...conflicts(run, skipped), ...conflicts(guards, run), ...globals])];
+}

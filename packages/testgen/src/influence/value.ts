@@ -69,19 +69,27 @@ export const FORMS: Readonly<Record<(typeof KINDS)[number], Value>> = Object(
   Object.fromEntries(KINDS.map((kind) => [kind, valueOfForm({ kind })])),
 );
 
-function union<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): ReadonlySet<T> {
-  if (a.size === 0) return b;
-  for (const item of b) if (!a.has(item)) return new Set([...a, ...b]);
-  return a;
+/** Makes at most one copy, and none if the first set with items has them all. */
+function union<T>(sets: readonly ReadonlySet<T>[]): ReadonlySet<T> {
+  let first: ReadonlySet<T> = NONE;
+  let copy: Set<T> | undefined;
+  for (const set of sets) {
+    if (first.size === 0) first = set;
+    if (set === first) continue;
+    for (const item of set) if (copy || !first.has(item)) copy = (copy ?? new Set(first)).add(item);
+  }
+  return copy ?? first;
 }
 
-export const either = (...values: readonly Value[]): Value =>
-  values.reduce((a, b) => ({ forms: union(a.forms, b.forms), sources: union(a.sources, b.sources) }), NOTHING);
+export const either = (...values: readonly Value[]): Value => ({
+  forms: union(values.map(({ forms }) => forms)),
+  sources: union(values.map(({ sources }) => sources)),
+});
 
 /** Returns `value` with the sources of `others` added. */
 export const derived = (value: Value, ...others: readonly Value[]): Value => ({
   forms: value.forms,
-  sources: others.reduce((all, { sources }) => union(all, sources), value.sources),
+  sources: union([value, ...others].map(({ sources }) => sources)),
 });
 
 /** Computes a result for each form of a value. */

@@ -141,9 +141,18 @@ export class PayloadSlots {
 
   #model(type: string, at: readonly string[]): PayloadModel {
     const model = inferEventModel(this.#machine, type, at, this.#context);
-    return this.#isBounded ? withFiniteValues(model, this.#machine) : model;
+    if (!this.#isBounded) return model;
+    return withFiniteValues(at[0] === 'error' ? withTextMessage(model) : model, this.#machine);
   }
 }
+
+/** An error's message is a string, unless the code uses it as something else. */
+const withTextMessage = (model: PayloadModel): PayloadModel => ({
+  ...model,
+  fields: model.fields.map((field) =>
+    field.path.join() === 'message' && field.kinds.size === 0 ? { ...field, kinds: new Set(['string']) } : field,
+  ),
+});
 
 const same = (value: unknown): unknown => value;
 

@@ -41,6 +41,28 @@ export function* variationsOf(
     }
 }
 
+/** Yields copies of `bases` in which a list or object is replaced by one within `constants` that has its fields, such as a puzzle's solution. */
+export function* substitutionsOf(
+  bases: readonly unknown[],
+  constants: readonly unknown[],
+  names: ReadonlySet<string>,
+): Generator<unknown> {
+  const objectsIn = (values: readonly unknown[], depth: number) =>
+    values
+      .flatMap((value) => partsOf({ value, replace: (part) => part }, names, depth))
+      .filter(({ value }) => isPlain(value));
+  const parts = objectsIn(bases, MAX_DEPTH);
+  for (const constant of new Set(objectsIn(constants, 1).map(({ value }) => value)))
+    for (const { value, replace } of parts) if (hasFormOf(constant, value)) yield replace(deepCopy(constant));
+}
+
+function hasFormOf(value: unknown, sample: unknown, depth = MAX_DEPTH): boolean {
+  if (depth === 0 || !isPlain(sample)) return typeof value === typeof sample;
+  if (!isPlain(value) || Array.isArray(value) !== Array.isArray(sample)) return false;
+  const fields = Object.entries(Array.isArray(sample) ? sample.slice(0, 1) : sample);
+  return fields.length > 0 && fields.every(([key, part]) => hasFormOf(Reflect.get(value, key), part, depth - 1));
+}
+
 /** Returns the values to try, each with whether it may also be a length. */
 function replacementsOf(hints: readonly unknown[]): ReadonlyMap<unknown, boolean> {
   const numbers = [...new Set(hints.filter((each) => typeof each === 'number').filter(Number.isFinite))];

@@ -22,6 +22,8 @@ const ORIGIN = v.object({
   cases: v.exactOptional(text),
   /** Present if the run was taken on a real system. */
   adapter: v.exactOptional(text),
+  /** Whether the project's DOM was installed after the module had loaded. */
+  dom: v.exactOptional(v.boolean()),
   /** The machine's id. */
   machine: text,
   seed: v.pipe(v.number(), v.integer()),

@@ -203,7 +203,7 @@ function kindsOf(value: unknown): readonly InferredType[] {
 /** Extracts the facts about one payload. */
 function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): PayloadModel {
   const here = (each: { readonly root: FieldRoot; readonly path: readonly string[] }) =>
-    each.root === root && at.every((key, index) => each.path[index] === key) && !isEnvelope(each.path, at);
+    each.root === root && at.every((key, index) => each.path[index] === key) && !isEnvelope(root, each.path, at);
   const fields = new Map<string, Omit<FieldFacts, 'root'>>();
   const add = (path: readonly string[], { kinds, shown }: Partial<FieldFacts> = {}): void => {
     const inner = path.slice(at.length);
@@ -240,6 +240,6 @@ function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): Pa
   };
 }
 
-/** The event itself and its `type` are not payload fields. */
-const isEnvelope = (path: readonly string[], at: readonly string[]): boolean =>
-  at.length === 0 && (path.length === 0 || path[0] === 'type');
+/** The event itself and its `type` are not payload fields. An event has no items either, even if code loops over it. */
+const isEnvelope = (root: FieldRoot, path: readonly string[], at: readonly string[]): boolean =>
+  at.length === 0 && (path.length === 0 || path[0] === 'type' || (root === 'event' && path[0] === '*'));

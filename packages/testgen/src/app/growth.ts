@@ -1,0 +1,48 @@
+import { isMachine } from '@synod/statechart/internal';
+import { structuralKey } from '../values/identity.ts';
+import type { App } from './app.ts';
+import type { AppState } from './state.ts';
+
+const MAX_SAMPLES = 256;
+/** A field with fewer values does not explain a large search. */
+const MIN_VALUES = 8;
+const MAX_NAMED = 3;
+
+/** Finds the context fields that make a search large, from an even sample of its states. */
+export class ContextGrowth {
+  #samples: AppState[] = [];
+  #seen = 0;
+  #stride = 1;
+
+  add(state: AppState): void {
+    if (this.#seen++ % this.#stride !== 0 || this.#samples.push(state) < MAX_SAMPLES) return;
+    this.#samples = this.#samples.filter((_, index) => index % 2 === 0);
+    this.#stride *= 2;
+  }
+
+  /** The fields that still take new values in the last quarter of the search. The one with the most values is first. */
+  fields(app: App): readonly string[] {
+    const values = new Map<string, Set<string>>();
+    const growing = new Map<string, number>();
+    for (const [index, state] of this.#samples.entries())
+      for (const [name, value] of decidingFieldsOf(app, state)) {
+        const known = values.get(name) ?? new Set();
+        values.set(name, known);
+        const isNew = known.size < known.add(structuralKey(value)).size;
+        if (isNew && known.size >= MIN_VALUES && index >= 0.75 * this.#samples.length) growing.set(name, known.size);
+      }
+    return [...growing]
+      .sort(([, a], [, b]) => b - a)
+      .slice(0, MAX_NAMED)
+      .map(([name]) => name);
+  }
+}
+
+function* decidingFieldsOf({ main, relevance }: App, { worlds }: AppState): Generator<readonly [string, unknown]> {
+  for (const { ref, snapshot } of [...worlds.values()].flatMap(({ open }) => [...open.actors.values()])) {
+    const { logic } = ref;
+    if (!isMachine(logic)) continue;
+    for (const [name, value] of Object.entries(Object(relevance.keptPartOf(logic, snapshot.context))))
+      yield [logic === main.machine ? name : `${logic.id}: ${name}`, value];
+  }
+}
