@@ -1,4 +1,5 @@
 import type { ContextLookup } from '../code/lens.ts';
+import { isActorRef } from '../values/refs.ts';
 
 /** Maximum elements to read from one collection. */
 const MAX_ELEMENTS = 8;
@@ -10,6 +11,8 @@ export const contextLookup =
 
 function partsOf(value: unknown, key: string): readonly unknown[] {
   if (typeof value === 'string' || typeof value !== 'object' || value === null) return [];
+  // The objects within an actor are XState's own, and have cycles.
+  if (isActorRef(value) && (key === '*' || typeof Reflect.get(value, key) === 'object')) return [];
   if (key === '*') return collectionValues(value).slice(0, MAX_ELEMENTS);
   if (value instanceof Map) return value.has(key) ? [value.get(key)] : [];
   const part = (value as Record<string, unknown>)[key];
