@@ -92,6 +92,11 @@ class UntriedOutcomes {
     if (!causes) this.#payloads.push(chosenInput(app));
   }
 
+  /** The limit on work does not apply, because the trials have their own. */
+  get #mustStop(): boolean {
+    return this.#app.budget.exceeded === 'time' || this.#app.options.signal?.aborted === true;
+  }
+
   /** Searches for values, and returns a gap for each decision that remains in doubt. */
   *settle(): Generator<void, readonly string[]> {
     if (!this.#payloads.some(({ space }) => space)) return [];
@@ -109,6 +114,7 @@ class UntriedOutcomes {
           ({ type, space }) => record.condition.isSimple && sources.get(type) && !space?.isOpaque,
         );
         if (!isOpen(record) || (yield* this.#settleCondition(decision, record, sampled, isSimple))) continue;
+        if (this.#mustStop) return [...gaps, 'The search for other values was cut off.'];
         gaps.push(describeGap(decision, record, sampled));
       }
     }
@@ -128,11 +134,12 @@ class UntriedOutcomes {
       .filter((each) => each.decision.machine === machine && each.snapshot);
     const search = new ValueSearch(decision, record, guards);
     const endless = sampled.filter(({ space }) => !space?.all);
+    if (endless.length > 0 && this.#mustStop) return false;
     for (const payload of promisingOf(endless, search, record)) {
       const trials = search.run(payload, MAX_TRIALS[isSimple ? 'simple' : 'other']);
       let next = trials.next();
-      for (; !next.done && this.#trials++ < MAX_ALL_TRIALS; next = trials.next()) yield;
-      if (!next.done && search.found.length === 0) return false;
+      for (; !next.done && !this.#mustStop && this.#trials++ < MAX_ALL_TRIALS; next = trials.next()) yield;
+      if (!next.done && (search.found.length === 0 || this.#mustStop)) return false;
       if (next.value || search.found.length > 0) break;
     }
     const listed = sampled.flatMap((payload) => (payload.space?.all ?? []).map((value) => [payload, value] as const));

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import {
   type AnyStateMachine,
   and,
@@ -17,6 +17,7 @@ import {
 } from 'xstate';
 import { searchMachine } from '../../src/app/check.ts';
 import type { AppOptions } from '../../src/app/options.ts';
+import { ValueSearch } from '../../src/app/value-search.ts';
 import type { TypeShape } from '../../src/payloads/types/shape.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
@@ -308,4 +309,29 @@ it('lets an observable fail only if it has onError or cases', async () => {
   expect((await search(machineOf({ invoke }), { cases: { actors: { ticks: { fail: ['lost'] } } } })).verdict).toBe(
     'violated',
   );
+});
+
+describe('the search for other values', () => {
+  afterEach(() => void vi.restoreAllMocks());
+
+  it.each(['an abort', 'maxSeconds'])('stops at %s', async (cause) => {
+    const controller = new AbortController();
+    const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+    const { run } = ValueSearch.prototype;
+    let trials = 0;
+    vi.spyOn(ValueSearch.prototype, 'run').mockImplementation(function* (this: ValueSearch, ...args) {
+      for (const _ of run.apply(this, args)) {
+        if (++trials === 3) cause === 'an abort' ? controller.abort() : now.mockReturnValue(2_000);
+        yield;
+      }
+      return false;
+    });
+    const machine = machineOf({ on: { GO: when(({ event }) => hidden(event.value)) } });
+    const { verdict, gaps } = await search(machine, { signal: controller.signal, maxSeconds: 1 });
+    expect({ verdict, gaps, trials }).toEqual({
+      verdict: 'unknown',
+      gaps: ['The search for other values was cut off.'],
+      trials: 3,
+    });
+  });
 });
