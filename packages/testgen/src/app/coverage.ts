@@ -46,7 +46,8 @@ export class AppCoverage {
       this.isNondeterministic ||= world.twin !== undefined;
       for (const { snapshot } of world.open.actors.values()) {
         const states = activeStates(snapshot);
-        if (!this.#counted.has(states)) for (const { id } of states) this.#entered.add(id);
+        if (this.#counted.has(states)) continue;
+        for (const { id } of states) this.#entered.add(id);
         this.#counted.add(states);
       }
     }

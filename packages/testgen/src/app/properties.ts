@@ -48,6 +48,7 @@ export function runEndOf(app: App, { state, step }: Pick<AppTransition, 'state' 
 
 /** Evaluates the properties after a step, or at the start. */
 export function judgeStep(app: App, before: AppState, after: AppState, step: AppStep | undefined): Judgement {
+  if (app.properties.length === 0) return { awaited: before.awaited, violations: [] };
   const overdue = step && 'overdue' in step ? step.overdue : undefined;
   const properties = overdue ? app.properties.filter(({ kind }) => kind !== 'step') : app.properties;
   return judgeProperties(properties, runEndOf(app, { state: after, step }, before), {

@@ -52,6 +52,8 @@ export class TimeZone {
 
   /** Lets time pass until the next step. Returns undefined if another deadline must come first. */
   advance({ fires, afterMs = 0, atMs }: StepTiming): TimeZone | undefined {
+    const isUnbounded = this.#size === FIRST && this.#bound(NOW, START) === Infinity;
+    if (isUnbounded && afterMs === 0 && atMs === undefined) return this;
     const next = new TimeZone(this.deadlines, [...this.#bounds]);
     for (let other = 0; other < this.#size; other++) {
       if (other === NOW) continue;

@@ -9,6 +9,8 @@ export class Projection {
   readonly #places: readonly Place[];
   readonly #kept: ReadonlySet<Place>;
   readonly #children = new Map<PlaceKey, Projection | undefined>();
+  /** The fields of the last object. Most objects at one position have the same. */
+  #last: Record<'names' | 'kept', readonly string[]> = { names: [], kept: [] };
 
   constructor(places: readonly Place[], kept: ReadonlySet<Place>) {
     this.#places = places;
@@ -20,17 +22,20 @@ export class Projection {
     const hasKeys = this.#at(KEYS) ?? this.#at(EACH);
     if (Array.isArray(value)) return hasKeys ? value.map((item) => this.#at(EACH)?.of(item)) : [];
     if (!isPlainObject(value)) return value;
-    const kept = hasKeys
-      ? Reflect.ownKeys(value)
-      : Object.getOwnPropertyNames(value)
-          .filter((name) => this.#at(name))
-          .sort();
+    const kept = hasKeys ? Reflect.ownKeys(value) : this.#keptOf(Object.getOwnPropertyNames(value));
     const partOf = (key: string | symbol) =>
       this.#at(typeof key === 'string' ? key : EACH)?.of(Reflect.get(value, key));
     if (kept.includes('__proto__')) return value;
     const part: Record<string | symbol, unknown> = {};
     for (const key of kept) part[key] = partOf(key);
     return part;
+  }
+
+  #keptOf(names: readonly string[]): readonly (string | symbol)[] {
+    const last = this.#last.names;
+    if (names.length !== last.length || names.some((name, at) => name !== last[at]))
+      this.#last = { names, kept: names.filter((name) => this.#at(name)).sort() };
+    return this.#last.kept;
   }
 
   /** Lists the outermost parts of a shape that are left out, such as `log` or `items[].id`. */

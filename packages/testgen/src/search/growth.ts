@@ -27,7 +27,12 @@ const actorsIn = (world: SubjectState | undefined): number =>
 function newValues(before: unknown, after: unknown): number {
   if (before === after || typeof after !== 'object' || after === null) return 0;
   const were = (typeof before === 'object' ? before : null) as Fields | null;
-  const seen = new Set(Object.entries(after).flatMap(([field, value]) => (value === were?.[field] ? [] : [value])));
+  let seen: Set<unknown> | undefined;
+  for (const field in after) {
+    const value = (after as Fields)[field];
+    if (typeof value === 'object' && value !== were?.[field]) seen = (seen ?? new Set()).add(value);
+  }
+  if (!seen) return 0;
   let count = 0;
   // Iterating a Set also visits the items added during the loop, each once.
   for (const value of seen) {

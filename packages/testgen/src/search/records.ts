@@ -15,7 +15,7 @@ interface Range {
  * as four moves in each of ten rounds.
  */
 export class ContextExtremes {
-  readonly #ranges = new Map<string, Range>();
+  readonly #ranges = new Map<string, Map<string, Range>>();
   /** The era of each state: the id of the last overall extreme on the path to it. */
   readonly #eras = new WeakMap<object, number>();
   #last = 0;
@@ -35,10 +35,12 @@ export class ContextExtremes {
   }
 
   #widen(place: string, numbers: readonly (readonly [string, number])[]): boolean {
+    const ranges = this.#ranges.get(place) ?? new Map<string, Range>();
+    this.#ranges.set(place, ranges);
     let isWider = false;
     for (const [name, value] of numbers) {
-      const range = this.#ranges.get(place + name);
-      if (!range) this.#ranges.set(place + name, { low: value, high: value });
+      const range = ranges.get(name);
+      if (!range) ranges.set(name, { low: value, high: value });
       else if (value > range.high) range.high = value;
       else if (value < range.low) range.low = value;
       else continue;

@@ -149,7 +149,7 @@ export class CoverageTracker {
     if (this.#kinds.has('guards')) for (const outcome of guards) this.#coverGuard(outcome, covers);
     if (this.#kinds.has('effects')) this.#coverEffects(taken, covers);
     for (const { name, holds } of this.#sometimes) if (holds(world)) covers.add(`sometimes||${name}`);
-    parts.push([...covers].filter((id) => this.#targets.has(id)));
+    if (covers.size > 0) parts.push([...covers].filter((id) => this.#targets.has(id)));
     return { trail: after, covers: unionOfLists(parts) };
   }
 

@@ -2,7 +2,27 @@
  * Deep-copies arrays, plain objects, maps, sets and dates, so that a machine cannot mutate the original. Other values, such as class
  * instances, are shared because they cannot be copied faithfully.
  */
-export const deepCopy = <T>(value: T): T => copyOf(value, new Map()) as T;
+export function deepCopy<T>(value: T): T {
+  return (copyOfChain(value, MAX_CHAIN) ?? copyOf(value, new Map())) as T;
+}
+
+const MAX_CHAIN = 4;
+
+/** Copies a short chain of plain objects, such as most events. It has neither cycles nor shared parts. Returns undefined for other values. */
+function copyOfChain(value: unknown, depth: number): Fields | undefined {
+  if (depth === 0 || !value || Object.getPrototypeOf(value) !== Object.prototype) return undefined;
+  const copy: Fields = {};
+  let objects = 0;
+  for (const key of Object.keys(value)) {
+    let part = (value as Fields)[key];
+    if (typeof part === 'object' && part !== null) {
+      part = objects++ === 0 && copyOfChain(part, depth - 1);
+      if (!part) return undefined;
+    }
+    copy[key] = part;
+  }
+  return copy;
+}
 
 type Fields = Record<string, unknown>;
 

@@ -31,6 +31,9 @@ export class ValueKeys {
   readonly #functions = new WeakMap<object, number>();
   #lastUniqueId = 0;
   #cycles = 0;
+  #highestId = 0;
+  /** The last value of `ofShortLived`, which need not be in `#nodes`. */
+  #recent: { readonly value: object; readonly node: ObjectNode } | undefined;
 
   /** `constants` and their parts differ from their copies. */
   constructor(values: ValueInterner, constants: readonly object[] = [], hiddenPartsOf: HiddenParts = () => undefined) {
@@ -56,9 +59,25 @@ export class ValueKeys {
     return id;
   }
 
+  /** Like `of`, but does not cache a copy of an earlier value. Most new contexts are such copies, and a `WeakMap` is slow to fill. */
+  ofShortLived(value: unknown): number {
+    if (this.#recent && this.#recent.value === value) return this.#recent.node.id;
+    if (!isPlainObject(value) || this.#nodes.has(value)) return this.of(value);
+    const cycles = this.#cycles;
+    const node = this.#createNode(value);
+    this.#recent = { value, node };
+    this.#complete(value, node);
+    if (node.id < 0 || node.id > this.#highestId) this.#nodes.set(value, node);
+    this.#highestId = Math.max(this.#highestId, node.id);
+    if (this.#cycles > cycles) this.#values.of(value);
+    return node.id;
+  }
+
   /** Describes which references within some values lead to the same object, to a constant, or to an actor. */
   referencesIn(values: readonly unknown[], actorKeyOf?: (ref: object) => string): string {
-    const queue = values.filter(isReference).map((value) => this.#nodeOf(value));
+    const queue: ObjectNode[] = [];
+    for (const value of values)
+      if (isReference(value)) queue.push(this.#recent?.value === value ? this.#recent.node : this.#nodeOf(value));
     let text = '';
     for (let at = 0; at < queue.length; at++) {
       const node = queue[at] as ObjectNode;
@@ -95,14 +114,23 @@ export class ValueKeys {
   }
 
   #nodeOf(value: object): ObjectNode {
+    if (this.#recent?.value === value) this.#nodes.set(value, this.#recent.node);
     const known = this.#nodes.get(value);
     if (known && !known.isComplete) this.#cycles++;
     if (known) return known;
+    const node = this.#createNode(value);
+    this.#nodes.set(value, node);
+    return this.#complete(value, node);
+  }
+
+  #createNode(value: object): ObjectNode {
     const actor = isActorRef(value) ? value : undefined;
     // An object that is unreadable or in a cycle equals only itself, because of this first id.
     const id = --this.#lastUniqueId;
-    const node: ObjectNode = { id, isComplete: false, actor, parts: [], constant: undefined, position: 0 };
-    this.#nodes.set(value, node);
+    return { id, isComplete: false, actor, parts: [], constant: undefined, position: 0 };
+  }
+
+  #complete(value: object, node: ObjectNode): ObjectNode {
     try {
       node.id = this.#read(value, node);
     } catch {

@@ -47,8 +47,14 @@ export class DeterminismCheck {
     this.#keys = keys;
   }
 
+  get hasTwins(): boolean {
+    return this.#twinning.size > 0;
+  }
+
   /** @throws SynodError `NOT_DETERMINISTIC` if a step has two results, and for each later step with its transitions; `CONTEXT_MUTATED`. */
   check(taken: LazySubjectStep, before: LazySubjectState | undefined, again: () => LazySubjectStep): void {
+    const isPlain = before && !before.twin && !this.hasTwins && this.#refusals.length === 0;
+    if (isPlain && taken.transitions.every((each) => this.#tried.has(each))) return;
     const marks = marksOf(taken, before);
     for (const refusal of this.#refusals)
       if ([...refusal.marks].every((mark) => marks.includes(mark))) throw refusal.error;

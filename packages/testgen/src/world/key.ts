@@ -131,10 +131,12 @@ export class StateKeys {
     }: Snapshot<unknown> & SnapshotFields = snapshot;
     const context = this.#partOf(actor, maskedContextOf(given));
     const states = this.#numberOf(activeStates(snapshot));
+    const ids = this.#ids;
+    const contents = actor.path === '' && ids instanceof ValueKeys ? ids.ofShortLived(context) : ids.of(context);
     const remembered = Object.keys(historyValue);
     // Fast path: an active machine without history is interned without building a string.
-    if (status === 'active' && remembered.length === 0) return this.values.ofPair(states, this.#ids.of(context));
-    let text = `${status}|${states}|${this.#ids.of(context)}`;
+    if (status === 'active' && remembered.length === 0) return this.values.ofPair(states, contents);
+    let text = `${status}|${states}|${contents}`;
     for (const id of remembered.sort()) text += `|${id}:${this.#numberOf(historyValue[id] ?? NO_NODES)}`;
     if (status !== 'active') text += `|${this.#ids.of([output, error])}`;
     return this.values.ofText(text);

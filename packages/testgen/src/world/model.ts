@@ -158,6 +158,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     const [action, now] = [this.prepare(input), input.atMs];
     if (action.kind === 'start') return this.#pure.start(action.input, now);
     const { open } = before as LazySubjectState;
-    return this.#pure.step(now === undefined ? open : { ...open, now, drawn: drawnFor(open.drawn, input) }, action);
+    // With the same object, a step that changes nothing returns the same state, whose keys are known.
+    const isSame = now === undefined || (now === open.now && !input.draw && !this.#repeats.hasTwins);
+    return this.#pure.step(isSame ? open : { ...open, now, drawn: drawnFor(open.drawn, input) }, action);
   }
 }

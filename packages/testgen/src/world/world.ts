@@ -15,6 +15,7 @@ export class LazySubjectState implements SubjectState {
   readonly keys: StateKeys;
   readonly #snapshot: AnyMachineSnapshot;
   #key: string | undefined;
+  #other: { readonly keys: StateKeys; readonly key: string } | undefined;
   #isRecorded = false;
   #twin: LazySubjectState | undefined;
   #actors: readonly ActorView[] | undefined;
@@ -29,6 +30,12 @@ export class LazySubjectState implements SubjectState {
   get key(): string {
     this.#key ??= this.keys.of(this.open);
     return this.#key;
+  }
+
+  /** Returns the key that other keys, such as restricted ones, give this state. */
+  keyBy(keys: StateKeys): string {
+    if (this.#other?.keys !== keys) this.#other = { keys, key: keys.of(this.open) };
+    return this.#other.key;
   }
 
   /** Records the key and the values. Call it before a step, which may mutate a context. */
