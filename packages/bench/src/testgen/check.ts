@@ -47,12 +47,17 @@ export function describeCheckRates(
   return [
     'States per CPU second of check (left) and of @xstate/graph (right)',
     '',
-    line('', [...heads, ...heads, 'ratio']),
+    line('', [...heads, ...heads, 'ratio', 'of steps']),
     ...rows.map(({ name, ours, theirs, trouble = '' }) => {
       if (!ours || !theirs) return line(name, [trouble]);
       const numbers = [ours, theirs].flatMap(({ states, steps, statesPerSecond }) => [states, steps, statesPerSecond]);
       const ratio = ours.statesPerSecond / theirs.statesPerSecond;
-      return line(name, [...numbers.map((each) => Math.round(each).toLocaleString('en-US')), ratio.toFixed(2)]);
+      const ofSteps = (ratio * (ours.steps / ours.states)) / (theirs.steps / theirs.states);
+      return line(name, [
+        ...numbers.map((each) => Math.round(each).toLocaleString('en-US')),
+        ratio.toFixed(2),
+        ofSteps.toFixed(2),
+      ]);
     }),
     '',
   ].join('\n');

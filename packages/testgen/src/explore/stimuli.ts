@@ -81,7 +81,14 @@ export function directStimuliOf(
 }
 
 /** Returns a key that two stimuli share if their values are equal, including the order of entries. */
-export const stimulusKey = memoizeWeak((stimulus: Stimulus): string =>
+export function stimulusKey(stimulus: Stimulus): string {
+  // Each state has its own stimuli, but many share their events.
+  return 'send' in stimulus && Object.keys(stimulus).length === 1 ? keyOfEvent(stimulus.send) : keyOfFields(stimulus);
+}
+
+const keyOfEvent = memoizeWeak((send: object) => keyOfFields({ send }));
+
+const keyOfFields = memoizeWeak((stimulus: object): string =>
   Object.entries(stimulus)
     .map(([field, value]) => `${field}:${orderedKey(value)}`)
     .join(),

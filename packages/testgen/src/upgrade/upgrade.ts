@@ -1,5 +1,11 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { type ActorTreeState, describeError, isMachine, type PureActorRef } from '@synod/protocol/internal';
+import {
+  type ActorTreeState,
+  describeError,
+  isMachine,
+  type PureActorRef,
+  withPatchedGlobals,
+} from '@synod/protocol/internal';
 import { activeStates } from '@synod/statechart/internal';
 import {
   type ActorHost,
@@ -127,8 +133,10 @@ function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generato
   for (const input of payloads.inputs) add(() => subject.start(input));
   for (const reached of search.nodes()) {
     yield reached;
-    for (const step of possibleStimuli(subject, payloads, reached.world, VALUES))
-      add(() => subject.step(reached.world, step), reached, step);
+    withPatchedGlobals(() => {
+      for (const step of possibleStimuli(subject, payloads, reached.world, VALUES))
+        add(() => subject.step(reached.world, step), reached, step);
+    });
   }
 }
 
