@@ -117,7 +117,7 @@ export class Relevance {
     );
     const partOf = (machine: AnyStateMachine, context: unknown) => parts.get(machine)?.(Object(context)) ?? context;
     const restricted = memoizeWeak((keys: StateKeys) => keys.restrictedTo(partOf, this.#needs(INPUTS)));
-    this.#keyOf = flows.length > 0 ? memoizeWeak(({ keys, open }) => restricted(keys).of(open)) : ({ key }) => key;
+    this.#keyOf = flows.length > 0 ? (world) => world.keyBy(restricted(world.keys)) : ({ key }) => key;
     return true;
   }
 
