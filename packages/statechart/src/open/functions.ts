@@ -182,8 +182,8 @@ class Collector {
     for (const { fn, params } of conditionsOf(this.#machine, guard)) this.#add('guard', fn, params);
   }
 
-  #delay(delay: unknown): void {
-    this.#add('delay', typeof delay === 'string' ? this.#machine.implementations.delays[delay] : delay);
+  #delay(delay: unknown, params?: unknown): void {
+    this.#add('delay', typeof delay === 'string' ? this.#machine.implementations.delays[delay] : delay, params);
   }
 
   #actions(actions: readonly unknown[]): void {
@@ -214,7 +214,7 @@ class Collector {
           ...own,
           isTarget: name === 'to',
         });
-      else if (name === 'delay') this.#delay(part);
+      else if (name === 'delay') this.#delay(part, params);
       else if (name === 'assignment' && part !== null)
         for (const [field, fn] of Object.entries(part as object)) this.#add('assign', fn, params, { ...own, field });
     }

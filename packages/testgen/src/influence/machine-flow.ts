@@ -1,4 +1,5 @@
 import {
+  assignmentOf,
   contextFactoryOf,
   fitsDescriptor,
   functionsIn,
@@ -171,12 +172,29 @@ export class MachineFlow {
 
   #addParts(parts: Parameters<typeof functionsIn>[1], descriptor: string): void {
     for (const part of [parts.guard, ...parts.actions]) this.#add('none', { fn: Object(part).params }, descriptor);
-    for (const each of functionsIn(this.machine, parts)) {
+    for (const action of parts.actions) this.#addConstants(action);
+    // `functionsIn` lists a function once, but two actions can use it differently.
+    const singles = [{ guard: parts.guard, actions: [] }, ...parts.actions.map((action) => ({ actions: [action] }))];
+    for (const each of singles.flatMap((single) => functionsIn(this.machine, single))) {
       const { role, action, fn } = each;
       if (role !== 'action' || action)
         this.#add(role === 'guard' ? 'test' : (USES[action ?? ''] ?? 'effect'), each, descriptor);
       else if (onlyMutatesContext(fn) || mayOnlySend(fn)) this.#add('action', each, descriptor);
     }
+  }
+
+  /** Adds the values in `assign({ user: null })` to the shape of the context. */
+  #addConstants(action: unknown): void {
+    const { actions } = this.machine.implementations;
+    const assignment = assignmentOf(
+      Object(typeof action === 'function' ? action : actions[Object(action).type ?? action]),
+    );
+    for (const [field, value] of Object.entries(assignment ?? {}))
+      if (typeof value !== 'function') this.#growField(field, valueOfConstant(value));
+  }
+
+  #growField(field: string, value: Value): void {
+    this.shape.addFields([field], (name) => (this.#ignoresShapes ? FORMS.data : name === field ? value : NOTHING));
   }
 
   #add(use: Use, part: Omit<UsedFunction['given'], 'fn'> & { readonly fn: unknown }, descriptor: string): void {
