@@ -11,6 +11,7 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { ValueKeys } from '../values/value-keys.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import type { Budget } from '../world/work.ts';
+import { senderIndexOf } from './callbacks.ts';
 import { AppCoverage } from './coverage.ts';
 import { budgetOf } from './limits.ts';
 import { AppMember, activeActorsOf } from './member.ts';
@@ -137,7 +138,7 @@ export class App {
     }
   }
 
-  keyOf({ input, worlds, calls, messages, shared, zone, awaited, left, down, expired }: AppState): string {
+  keyOf({ input, worlds, calls, sends, messages, shared, zone, awaited, left, down, expired }: AppState): string {
     const id = (value: unknown) => this.#keys.of(value) + this.#keys.referencesIn([value]);
     const parts: unknown[] = [shared === undefined ? '' : id(shared), zone.key, this.#keys.of(left)];
     if (this.options.deploy) {
@@ -153,6 +154,8 @@ export class App {
     for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
     for (const { from, to, event, create, isAtRisk } of messages)
       parts.push(`m${[from.name, to.name, event, create, isAtRisk].map(id)}`);
+    if (sends.length > 0)
+      parts.push(sends.map((each) => `s${[each.member.name, senderIndexOf(worlds, each), each.type].map(id)}`).sort());
     if (calls.length === 0) return parts.join('|');
     const callKeys = calls.map(({ member, path, input, ref, outcome }) => {
       const world = worlds.get(member);

@@ -13,6 +13,7 @@ import { typesTaken } from '../world/subject.ts';
 import { descriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
+import { assumptionOf, canStillSend, hasCases, ordersOf } from './callbacks.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState } from './state.ts';
 import { planStep } from './transition.ts';
@@ -169,7 +170,7 @@ class ActorChoices {
     if (kind === 'transition') return [];
     const code = Object(ref.logic).config;
     const args = [{ input: ref.options.input, self: ref, system: ref.system }];
-    if (typeof code === 'function' && !this.#hasCases(actor, 'relay') && canReachActor(code, args))
+    if (typeof code === 'function' && !hasCases(this.#member, actor, 'relay') && canReachActor(code, args))
       this.#app.gaps.add(
         `The code of ${actorTitle(path)} can send to an actor, and is not run; give the events for its parent as "relay" cases, or [] if it sends none.`,
       );
@@ -177,6 +178,8 @@ class ActorChoices {
     // A callback fails only if its own code throws.
     if (kind === 'callback') {
       this.#app.assumptions.add('A callback fails only if it has "fail" cases.');
+      for (const step of relays)
+        if ('relay' in step) this.#app.assumptions.add(assumptionOf(this.#member, actor, step.event.type));
       return [...relays, ...this.#given(actor, 'fail')];
     }
     const isFaked = this.#state.calls.some((call) => call.ref === ref);
@@ -191,7 +194,7 @@ class ActorChoices {
   /** Most observables, such as timers and DOM events, never fail. A handler for the error shows that one can. */
   #mayFail(actor: PureActorState): boolean {
     const { kind, ref } = actor;
-    if ((kind !== 'observable' && kind !== 'events') || this.#hasCases(actor, 'fail')) return true;
+    if ((kind !== 'observable' && kind !== 'events') || hasCases(this.#member, actor, 'fail')) return true;
     const parent = this.#world.open.actors.get(parentOf(ref) as typeof ref);
     const descriptors = parent
       ? activeStates(parent.snapshot).flatMap(({ transitions }) => [...transitions.keys()])
@@ -204,7 +207,7 @@ class ActorChoices {
   unhandled(actor: PureActorState): readonly AppStep[] {
     if (actor.kind === 'machine') return this.#outsideEvents(actor, typesUnhandled);
     // `of` lists the cases in every state.
-    const isInferred = ['callback', 'events'].includes(actor.kind) && !this.#hasCases(actor, 'relay');
+    const isInferred = ['callback', 'events'].includes(actor.kind) && !hasCases(this.#member, actor, 'relay');
     return isInferred ? this.#relays(actor, typesUnhandled) : [];
   }
 
@@ -228,19 +231,20 @@ class ActorChoices {
   #relays(actor: PureActorState, typesOf = typesTaken): readonly AppStep[] {
     const { ref, kind, path } = actor;
     const parent = this.#world.open.actors.get(parentOf(ref) as typeof ref);
-    if (this.#hasCases(actor, 'relay')) return this.#given(actor, 'relay');
+    if (hasCases(this.#member, actor, 'relay')) return this.#given(actor, 'relay');
     if (!parent || kind === 'other' || (kind === 'callback' && !canSend(Object(ref.logic).config))) return [];
     const accepted = typesOf(activeStates(parent.snapshot));
     const fits = (descriptors: readonly string[]) => (type: string) =>
       descriptors.some((each) => fitsDescriptor(type, each));
-    const written = writtenTypesOf(ref.logic).filter(fits(descriptorsOf(parent.ref.logic as never)));
+    const named = new Set([...writtenTypesOf(ref.logic), ...ordersOf(this.#member, actor).keys()]);
+    const written = [...named].filter(fits(descriptorsOf(parent.ref.logic as never)));
     if (written.length === 0)
       this.#app.assumptions.add(
         `The code of ${actorTitle(path)} does not show its events, so it may send any; give them as "relay" cases.`,
       );
     const types =
       written.length > 0
-        ? written.filter(fits(accepted))
+        ? written.filter(fits(accepted)).filter((type) => canStillSend(this.#state, this.#member, actor, type))
         : accepted.filter((type) => !this.#member.outside.isInternal(type, parent.path));
     return types.flatMap((type) => this.#events(type, parent)).map((event) => ({ relay: path, event }));
   }
@@ -255,12 +259,8 @@ class ActorChoices {
     });
   }
 
-  #hasCases({ path, ref, src }: PureActorState, kind: 'relay' | 'fail'): boolean {
-    return [path, ref.id, src].some((name) => this.#member.payloads.options?.actors?.[name]?.[kind]);
-  }
-
   #given(actor: PureActorState, kind: 'relay' | 'fail'): readonly AppStep[] {
-    const steps = this.#hasCases(actor, kind) ? this.#values(actor, kind) : [];
+    const steps = hasCases(this.#member, actor, kind) ? this.#values(actor, kind) : [];
     for (const step of steps)
       if ('relay' in step) this.#app.noteSent(this.#member, step.event.type, pathOf(parentOf(actor.ref) ?? actor.ref));
     return steps;

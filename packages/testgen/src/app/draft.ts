@@ -143,6 +143,7 @@ export class AppDraft {
   #restart(member: AppMember): void {
     const world = this.state.worlds.get(member);
     this.#abandonCalls(member, []);
+    this.state.sends = this.state.sends.filter((each) => each.member !== member);
     if (!member.isDurable) this.start(member);
     else if (world) for (const { ref } of activeActorsOf(world)) this.#beginCall(member, ref);
   }

@@ -6,6 +6,7 @@ import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf } from './confirm.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
+import type { AppFailure } from './result.ts';
 import { RESULT_FIELDS } from './sampled.ts';
 import type { Suspect } from './search.ts';
 import type { AppState } from './state.ts';
@@ -47,6 +48,22 @@ export function gapOfGuessedValue(app: App, { violation, input, steps }: Suspect
       return `The machine fails with an inferred value; give real ones as the cases ${guess.cases}. ${message}`;
   }
   return undefined;
+}
+
+/** Adds a note to the last step of a failure in which a callback sends fields that have no cases or schema. */
+export function withInventedEventNote(app: App, failure: AppFailure): AppFailure {
+  const { input, steps, story } = failure;
+  if (!steps.some((step) => 'relay' in step)) return failure;
+  const run = followSteps(app, input, steps);
+  for (const [index, step] of [...steps.entries()].reverse()) {
+    const [state, member] = [run[index]?.state, app.members.get(step.on ?? '')];
+    if (!('relay' in step) || Object.keys(step.event).length === 1) continue;
+    if (!state || !member || !guessIn(app, state, step)) continue;
+    const [name] = namesOfActor(state, member, step.relay);
+    const note = `The sender's code is not run, so the event's fields are invented; give real events as the cases actors["${name}"].relay.`;
+    return { ...failure, story: story.map((lines, at) => (at === index + 1 ? [...lines, note] : lines)) };
+  }
+  return failure;
 }
 
 function guessIn(app: App, state: AppState, step: AppStep): Guess | undefined {

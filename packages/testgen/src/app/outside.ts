@@ -1,6 +1,6 @@
 import { machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { sentEventTypesOf } from '../payloads/sent-events.ts';
+import { callbackEventTypesOf, sentEventTypesOf } from '../payloads/sent-events.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 
 /** XState 4's own events. Migrated machines may still have handlers for them. */
@@ -15,16 +15,20 @@ export class OutsideEvents {
   readonly #internal: Record<'root' | 'child', Set<string>>;
   /** The event types that a child gets only through the root. */
   readonly #throughRoot: Set<string>;
+  /** These do not come from outside, but a callback with unknown events may send them too. */
+  readonly #ofCallbacks: Record<'root' | 'child', readonly string[]>;
   readonly #listed: readonly string[] | undefined;
 
   /** `peers` are the other deployed machines, and `listed` is the option `outside`. */
   constructor(root: AnyStateMachine, peers: readonly AnyStateMachine[], listed: readonly string[] | undefined) {
     const own = sentEventTypesOf(root);
     const remote = peers.flatMap(machineAndDescendants).flatMap((each) => sentEventTypesOf(each).remote);
+    const children = machineAndDescendants(root).slice(1);
     this.#listed = listed;
+    this.#ofCallbacks = { root: callbackEventTypesOf(root), child: children.flatMap(callbackEventTypesOf) };
     this.#throughRoot = new Set(eventDescriptorsOf(root));
     this.#internal = { root: new Set(['entity.undelivered', ...own.self, ...remote]), child: new Set(own.down) };
-    for (const child of machineAndDescendants(root).slice(1)) {
+    for (const child of children) {
       const { self, up, down } = sentEventTypesOf(child);
       const handled = eventDescriptorsOf(child);
       for (const type of [...self, ...down]) this.#internal.child.add(type);
@@ -50,7 +54,8 @@ export class OutsideEvents {
 
   /** Whether the search sends this event type to the actor at `path`. The answer is recorded for the report. */
   offers(type: string, path: string): boolean {
-    const isOutside = this.#listed?.includes(type) ?? !this.isInternal(type, path);
+    const isOutside =
+      this.#listed?.includes(type) ?? !(this.isInternal(type, path) || this.#ofCallbacks[levelOf(path)].includes(type));
     const isOffered = isOutside && (path === '' || !this.#throughRoot.has(type));
     (isOffered ? this.#offered[levelOf(path)] : this.withheld).add(type);
     return isOffered;

@@ -22,6 +22,13 @@ export interface FakeCall {
   readonly outcome?: FakeOutcome;
 }
 
+/** An event type that a running callback has sent, and cannot send again. */
+export interface CallbackSend {
+  readonly member: AppMember;
+  readonly ref: PureActorRef;
+  readonly type: string;
+}
+
 export interface MessageInFlight {
   readonly from: AppMember;
   readonly to: AppMember;
@@ -38,6 +45,7 @@ export interface AppState {
   readonly input: unknown;
   readonly worlds: ReadonlyMap<AppMember, LazySubjectState>;
   readonly calls: readonly FakeCall[];
+  readonly sends: readonly CallbackSend[];
   readonly messages: readonly MessageInFlight[];
   readonly shared: unknown;
   /** The nodes that have crashed and not started again, sorted. */

@@ -5,7 +5,7 @@ import { confirmSuspect } from './confirm.ts';
 import { counted } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
-import { gapOfGuessedValue } from './guesses.ts';
+import { gapOfGuessedValue, withInventedEventNote } from './guesses.ts';
 import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
 import type { AppResult } from './result.ts';
 import type { Suspect } from './search.ts';
@@ -34,6 +34,7 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
       if (gap) app.gaps.add(gap);
       return gap ? [] : (confirmSuspect(app, suspect) ?? []);
     })
+    .map((failure) => withInventedEventNote(app, failure))
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
   const unused = app.properties

@@ -8,6 +8,7 @@ import { withActorPaths } from '../values/refs.ts';
 import { toPureStepInput } from '../world/subject.ts';
 import { addWork, WORK } from '../world/work.ts';
 import type { App } from './app.ts';
+import { sendsAfter, withSend } from './callbacks.ts';
 import { AppDraft } from './draft.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import { judgeStep } from './properties.ts';
@@ -30,6 +31,7 @@ export function startApp(app: App, input: unknown): AppTransition {
   const empty = {
     worlds: new Map(),
     calls: [],
+    sends: [],
     messages: [],
     down: [],
     expired: [],
@@ -76,6 +78,7 @@ function finish(
     const judged = judgeStep(app, before, state, step);
     violations.push(...judged.violations);
     state.awaited = judged.awaited;
+    if (state.sends.length > 0) state.sends = sendsAfter(state, members);
     if (state.expired.length > 0)
       state.expired = [...state.worlds.keys()].flatMap((member) => expiredTimersOf(state, member));
     state.zone = state.zone.with(deadlinesOf(state, app.options.lateMs));
@@ -196,5 +199,9 @@ function planMachineStep(state: AppState, member: AppMember, step: Extract<AppSt
       'error' in call.outcome ? { kind: 'fail', path, ...call.outcome } : { kind: 'done', path, ...call.outcome };
   }
   const input = { action: { nth, ...action }, guards, draw, sender: CLIENT };
-  return { input, apply: (draft) => draft.run(member, input) };
+  const apply = (draft: AppDraft) => {
+    if ('relay' in step) draft.state.sends = withSend(state, member, actor, step.event.type);
+    draft.run(member, input);
+  };
+  return { input, apply };
 }

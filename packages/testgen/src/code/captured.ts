@@ -28,7 +28,8 @@ export interface Capture extends OuterName {
 const MAX_DEPTH = 3;
 const MAX_HELPERS = 20;
 
-function pathOf(node: AnyNode): readonly string[] | undefined {
+/** Returns the parts of a name such as `limits.retries`. */
+export function pathOf(node: AnyNode): readonly string[] | undefined {
   if (node.type === 'Identifier') return [node.name];
   if (node.type === 'ThisExpression') return ['this'];
   // Compilers emit calls of imported functions as `(0, module.check)(…)`.

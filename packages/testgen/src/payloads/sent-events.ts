@@ -1,6 +1,7 @@
 import { invocationsOf, logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { sendOrdersOf } from '../code/send-order.ts';
 import { astChildren, parseFunction } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { eventTypesIn } from './relay.ts';
@@ -21,6 +22,17 @@ export function eventTypesOf(event: unknown): readonly string[] {
   return syntax ? eventTypesIn(syntax.body) : [];
 }
 
+const logicsOf = (machine: AnyStateMachine) => [
+  ...Object.values(machine.implementations.actors),
+  ...invocationsOf(machine).map(({ logic }) => logic),
+];
+
+/** Returns the event types that a machine's callbacks pass to `sendBack`, also in helpers. */
+export const callbackEventTypesOf = (machine: AnyStateMachine): readonly string[] =>
+  logicsOf(machine).flatMap((logic) =>
+    logicKindOf(logic as never) === 'callback' ? [...sendOrdersOf(logic as object).keys()] : [],
+  );
+
 /** Reads which events a machine's actions send. The events of its callbacks and observables count as `self`. */
 export const sentEventTypesOf = memoizeWeak((machine: AnyStateMachine): SentEventTypes => {
   const sent: Record<keyof SentEventTypes, string[]> = { self: [], up: [], down: [], remote: [] };
@@ -32,11 +44,7 @@ export const sentEventTypesOf = memoizeWeak((machine: AnyStateMachine): SentEven
   for (const action of [...inline, ...Object.values(machine.implementations.actions)])
     if (typeof action === 'function')
       for (const [receiver, event] of sendsOf(action)) sent[receiver].push(...eventTypesOf(event));
-  const logics = [
-    ...Object.values(machine.implementations.actors),
-    ...invocationsOf(machine).map(({ logic }) => logic),
-  ];
-  for (const logic of logics)
+  for (const logic of logicsOf(machine))
     if (['callback', 'events'].includes(logicKindOf(logic as never)))
       sent.self.push(...eventTypesOf(Object(logic).config));
   return sent;

@@ -11,7 +11,7 @@ const count = (field: string) => set(field, (old) => old + 1);
 const page = (TICK: object, failed: object = {}) =>
   createMachine({
     context: { ticks: 0, tries: 0 },
-    invoke: { src: fromCallback(({ sendBack }) => sendBack({ type: 'TICK' })) },
+    invoke: { src: fromCallback(({ sendBack, receive }) => receive(() => sendBack({ type: 'TICK' }))) },
     on: { TICK },
     initial: 'loading',
     states: {

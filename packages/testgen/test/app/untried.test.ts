@@ -54,7 +54,7 @@ const WAYS: Record<string, (test: Test) => AnyStateMachine> = {
     machineOf({ on: { GO: when(({ context }) => test(context.n)) } }, ({ input }: Args) => ({ n: input.n })),
   "a callback's event": (test) =>
     machineOf({
-      invoke: { src: fromCallback(({ sendBack }) => sendBack({ type: 'TICK' })) },
+      invoke: { src: fromCallback(({ sendBack, receive }) => receive(() => sendBack({ type: 'TICK' }))) },
       on: { TICK: when(({ event }) => test(event.n)) },
     }),
   'a stored value': (test) => machineOf({ on: { SET: store, GO: when(({ context: { n } }) => test(n)) } }, { n: 0 }),

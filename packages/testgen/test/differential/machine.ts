@@ -93,7 +93,10 @@ export interface Subject {
   readonly machine: AnyStateMachine;
 }
 
-const actors = { load: fromPromise(async () => 1), ticks: fromCallback(({ sendBack }) => sendBack({ type: 'TICK' })) };
+const actors = {
+  load: fromPromise(async () => 1),
+  ticks: fromCallback(({ sendBack, receive }) => receive(() => sendBack({ type: 'TICK' }))),
+};
 
 export function subjectOf(plan: Plan): Subject {
   const data = typeof plan.data === 'string' ? DATA[plan.data] : compileFlow(plan.data);

@@ -1,0 +1,48 @@
+import type { PureActorState } from '@synod/statechart/internal';
+import { type SendOrder, sendOrdersOf } from '../code/send-order.ts';
+import { actorTitle } from '../targets/titles.ts';
+import { type AppMember, activeActorsOf } from './member.ts';
+import type { AppState, CallbackSend, MemberStep } from './state.ts';
+
+export const hasCases = (member: AppMember, { path, ref, src }: PureActorState, kind: 'relay' | 'fail'): boolean =>
+  [path, ref.id, src].some((name) => member.payloads.options?.actors?.[name]?.[kind]);
+
+/** Returns what the code of a callback proves about its events. `relay` cases replace the code. */
+export const ordersOf = (member: AppMember, actor: PureActorState): ReadonlyMap<string, SendOrder> =>
+  actor.kind === 'callback' && !hasCases(member, actor, 'relay') ? sendOrdersOf(actor.ref.logic) : new Map();
+
+const mayFollow = (order: SendOrder | undefined, type: string) => !order || order.isFree || order.after.has(type);
+
+const typesSentBy = ({ sends }: AppState, { ref }: PureActorState) =>
+  sends.filter((each) => each.ref === ref).map(({ type }) => type);
+
+/** Whether a callback can send an event type after those that it has sent since its start. */
+export const canStillSend = (state: AppState, member: AppMember, actor: PureActorState, type: string): boolean =>
+  typesSentBy(state, actor).every((sent) => mayFollow(ordersOf(member, actor).get(type), sent));
+
+/** Records an event that a callback sends only once. An event ahead of its turn is left out, because it would rule out those before it. */
+export function withSend(state: AppState, member: AppMember, actor: PureActorState, type: string): AppState['sends'] {
+  const order = ordersOf(member, actor).get(type);
+  const isInTurn = [undefined, ...typesSentBy(state, actor)].some((each) => order?.previous.has(each));
+  return isInTurn && !mayFollow(order, type) ? [...state.sends, { member, ref: actor.ref, type }] : state.sends;
+}
+
+/** Returns the position of a sender among the active actors of its machine, or -1. */
+export function senderIndexOf(worlds: AppState['worlds'], { member, ref }: CallbackSend): number {
+  const world = worlds.get(member);
+  return world ? activeActorsOf(world).findIndex((actor) => actor.ref === ref) : -1;
+}
+
+/** Forgets the sends of the callbacks that a step has stopped or started. */
+export const sendsAfter = ({ sends, worlds }: AppState, members: readonly MemberStep[]): AppState['sends'] =>
+  sends.filter(
+    (send) => senderIndexOf(worlds, send) >= 0 && !members.some(({ result }) => result?.born.includes(send.ref)),
+  );
+
+/** States how often a callback is taken to send an event type. */
+export function assumptionOf(member: AppMember, actor: PureActorState, type: string): string {
+  const once = [...ordersOf(member, actor)].flatMap(([each, order]) => (mayFollow(order, each) ? [] : each));
+  return once.includes(type)
+    ? `The code of ${actorTitle(actor.path)} sends at most once for each start: ${once.sort().join(', ')}.`
+    : `The check assumes that ${actorTitle(actor.path)} can go on sending${once.length > 0 ? ' the events that its code may repeat' : ''}.`;
+}

@@ -1,0 +1,128 @@
+import { expect, it } from 'vitest';
+import { type AnyEventObject, createMachine, fromCallback } from 'xstate';
+import { type AppProperty, searchMachine } from '../../src/index.ts';
+
+type Send = (event: AnyEventObject) => void;
+type Code = (args: { sendBack: Send; receive: (listener: () => void) => void }) => void;
+
+const load = async (_?: unknown) => true;
+const kept: Send[] = [];
+const finish = (send: Send) => send({ type: 'DONE' });
+async function work({ report }: { report: Send }) {
+  for (const _ of kept) report({ type: 'PROGRESS' });
+  if (await load()) return finish(report);
+  report({ type: 'DONE' });
+}
+const viaHelper: Code = ({ sendBack }) => void work({ report: sendBack });
+
+const eventually: AppProperty = { name: 'Ends', kind: 'eventually', holds: (state) => state.matches('end') };
+const leadsTo: AppProperty = { ...eventually, kind: 'leadsTo', when: (state) => !state.matches('end') };
+const invokeOf = (code: Code) => ({ id: 'job', src: fromCallback(code) });
+const check = (config: object, options: object = {}) =>
+  searchMachine(createMachine({ initial: 'a', ...config }), { properties: [leadsTo], ...options });
+/** A machine that needs a further event after `DONE`. */
+const needsTwo = (code: Code) => ({
+  invoke: invokeOf(code),
+  states: { a: { on: { DONE: 'b' } }, b: { on: { DONE: 'end', FAILED: 'end' } }, end: {} },
+});
+
+const ONCE: Record<string, Code> = {
+  'a timeout': (args) => {
+    const timer = setTimeout(() => args.sendBack({ type: 'DONE' }));
+    return () => clearTimeout(timer);
+  },
+  'a promise': ({ sendBack }) =>
+    load()
+      .then(() => sendBack({ type: 'DONE' }))
+      .catch(() => sendBack({ type: 'FAILED' })),
+  'a local function': ({ sendBack }) => {
+    const run = async () => {
+      try {
+        await load();
+        sendBack({ type: 'DONE' });
+      } catch {
+        sendBack({ type: 'FAILED' });
+      }
+    };
+    run();
+  },
+  'exclusive places in helpers': viaHelper,
+};
+it.each(Object.entries(ONCE))('expects no further event from %s', async (_, code) => {
+  const { failures, bounds } = await check(needsTwo(code));
+  expect(failures).toMatchObject([{ property: 'Ends', steps: [{ relay: 'job', event: { type: 'DONE' } }] }]);
+  expect(bounds.join()).toMatch(/job sends at most once for each start: DONE/);
+});
+
+const AGAIN: Record<string, Code> = {
+  'an interval': ({ sendBack }) => setInterval(() => finish(sendBack)),
+  'a listener': ({ sendBack, receive }) => receive(() => finish(sendBack)),
+  'a loop': ({ sendBack }) => {
+    for (const _ of kept) setTimeout(() => finish(sendBack));
+  },
+  recursion: ({ sendBack }) => {
+    setTimeout(function poll() {
+      finish(sendBack);
+      setTimeout(poll);
+    });
+  },
+  'two calls': ({ sendBack }) => [finish(sendBack), finish(sendBack)],
+  'a stored sendBack': ({ sendBack }) => [finish(sendBack), kept.push(sendBack)],
+  'a computed type': ({ sendBack }) => [finish(sendBack), sendBack({ type: String(kept) })],
+  'an earlier timeout': ({ sendBack }) => [setTimeout(() => sendBack({ type: 'FAILED' })), finish(sendBack)],
+  'a shadowed setTimeout': ({ sendBack, receive: setTimeout }) => setTimeout(() => finish(sendBack)),
+  'a later error': ({ sendBack }) =>
+    load()
+      .then(() => finish(sendBack))
+      .then(load)
+      .catch(() => finish(sendBack)),
+  'a finally block': ({ sendBack }) => {
+    try {
+      return finish(sendBack);
+    } finally {
+      finish(sendBack);
+    }
+  },
+};
+it.each(Object.entries(AGAIN))('expects a further event from %s', async (_, code) => {
+  expect((await check(needsTwo(code))).verdict).toBe('holds');
+});
+
+it("does not send a helper's event from outside, and says so", async () => {
+  const { verdict, bounds } = await check(
+    { invoke: invokeOf(viaHelper), states: { a: { on: { DONE: 'b' } }, b: { on: { DONE: 'end' } }, end: {} } },
+    { properties: [eventually] },
+  );
+  expect(verdict).toBe('violated');
+  expect(bounds).toContain('Not sent from outside: DONE.');
+});
+
+it('lets a restarted callback send again', async () => {
+  const invoke = invokeOf(viaHelper);
+  const states = { a: { invoke, on: { DONE: 'b' } }, b: { invoke, on: { DONE: 'end' } }, end: {} };
+  expect((await check({ states })).verdict).toBe('holds');
+});
+
+it('repeats relay cases, and says so', async () => {
+  const cases = { actors: { job: { relay: [{ type: 'DONE' }] } } };
+  const { verdict, bounds } = await check(needsTwo(viaHelper), { cases });
+  expect(verdict).toBe('holds');
+  expect(bounds).toContain('The check assumes that job can go on sending.');
+});
+
+it.each([
+  { on: { BEGUN: '.a', DONE: '.end' }, states: { a: {}, end: {} } },
+  { states: { a: { on: { BEGUN: 'b', DONE: 'a' } }, b: { on: { DONE: 'end' } }, end: {} } },
+])('is not stuck by an order that the code rules out', async (config) => {
+  const invoke = invokeOf(({ sendBack }) => [sendBack({ type: 'BEGUN' }), work({ report: sendBack })]);
+  expect((await check({ invoke, ...config })).verdict).toBe('holds');
+});
+
+it('marks a step whose fields were invented', async () => {
+  const DONE = { guard: ({ event }: { event: AnyEventObject }) => event.size === 3, target: 'b' };
+  const config = { invoke: invokeOf(viaHelper), states: { a: { on: { DONE } }, b: {} } };
+  const properties = [{ name: 'Stays', kind: 'always', holds: ({ value }: { value: unknown }) => value === 'a' }];
+  const storyOf = async (cases: object) => (await check(config, { properties, cases })).failures[0]?.story[1]?.join();
+  expect(await storyOf({})).toContain('actors["job"].relay');
+  expect(await storyOf({ events: { DONE: [{ size: 3 }] } })).not.toContain('invented');
+});
