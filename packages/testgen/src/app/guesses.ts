@@ -1,5 +1,6 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical, machineAndDescendants } from '@synod/protocol/internal';
 import { schemasOf } from '../payloads/options.ts';
+import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { constrainsValues, isUnknownAt } from '../payloads/types/shape.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import type { App } from './app.ts';
@@ -55,12 +56,16 @@ export function withInventedEventNote(app: App, failure: AppFailure): AppFailure
   const { input, steps, story } = failure;
   if (!steps.some((step) => 'relay' in step)) return failure;
   const run = followSteps(app, input, steps);
+  const callbackTypes = app.roots.flatMap(machineAndDescendants).flatMap(callbackEventTypesOf);
   for (const [index, step] of [...steps.entries()].reverse()) {
     const [state, member] = [run[index]?.state, app.members.get(step.on ?? '')];
     if (!('relay' in step) || Object.keys(step.event).length === 1) continue;
     if (!state || !member || !guessIn(app, state, step)) continue;
     const [name] = namesOfActor(state, member, step.relay);
-    const note = `The sender's code is not run, so the event's fields are invented; give real events as the cases actors["${name}"].relay.`;
+    // An event that comes only once would repeat as a `relay` case.
+    const isKnown = callbackTypes.includes(step.event.type);
+    const cases = isKnown ? `events["${step.event.type}"]` : `actors["${name}"].relay`;
+    const note = `The sender's code is not run, so the event's fields are invented; give real ones as the cases ${cases}.`;
     return { ...failure, story: story.map((lines, at) => (at === index + 1 ? [...lines, note] : lines)) };
   }
   return failure;

@@ -47,6 +47,16 @@ export class OutsideEvents {
     return [...this.#offered.root, ...this.#offered.child];
   }
 
+  /** The event types that come from outside or from callbacks. */
+  get arriving(): readonly string[] {
+    return [...this.offered, ...this.#ofCallbacks.root, ...this.#ofCallbacks.child];
+  }
+
+  /** The event types that the app itself sends to any actor. */
+  get internal(): readonly string[] {
+    return [...this.#internal.root, ...this.#internal.child];
+  }
+
   /** Whether the app itself sends this event type to the actor at `path`. */
   isInternal(type: string, path: string): boolean {
     return this.#internal[levelOf(path)].has(type) || V4_EVENT.test(type);

@@ -66,6 +66,13 @@ const lacksField = ({ payload, examples }: ConditionRecord<AppState>): boolean =
 
 const placeOf = ({ member, place, type }: ChosenPayload): string => `${member.name} ${place} ${type}`;
 
+/** Returns the event types that no machine sends. If a stuck run cannot get one, no other payload can arrive inside it. */
+function foreignTypesOf({ members }: App): readonly string[] {
+  const all = [...members.values()].map(({ outside }) => outside);
+  const internal = new Set(all.flatMap((each) => each.internal));
+  return all.flatMap((each) => each.arriving).filter((type) => !internal.has(type));
+}
+
 /** The conditions that have had only one outcome in a search, although they depend on samples. */
 class UntriedOutcomes {
   readonly #app: App;
@@ -73,12 +80,14 @@ class UntriedOutcomes {
   readonly #decisions: readonly DecisionRecord<AppState>[];
   readonly #open: readonly DecisionRecord<AppState>[];
   readonly #payloads: ChosenPayload[] = [];
+  readonly #foreignTypes: readonly string[];
   #trials = 0;
 
   /** `causes` are those of the steps of a search that did not begin at the start. */
   constructor(app: App, { decisions, landmarks }: AppCoverage, mayAdd: boolean, causes?: readonly StepCause[]) {
     this.#app = app;
     this.#mayAdd = mayAdd;
+    this.#foreignTypes = causes ? foreignTypesOf(app) : [];
     this.#decisions = [...decisions.records.values()];
     this.#open = this.#decisions.filter(
       ({ outcomes, conditions }) => outcomes.size < 2 && [...conditions.values()].some(isOpen),
@@ -100,7 +109,8 @@ class UntriedOutcomes {
   /** Searches for values, and returns a gap for each decision that remains in doubt. */
   *settle(): Generator<void, readonly string[]> {
     if (!this.#payloads.some(({ space }) => space)) return [];
-    const influence = new PayloadSources(this.#app.roots, new Set(this.#payloads.map(({ type }) => type)));
+    const types = new Set([...this.#payloads.map(({ type }) => type), ...this.#foreignTypes]);
+    const influence = new PayloadSources(this.#app.roots, types);
     const gaps: string[] = [];
     for (const decision of this.#open) {
       let isSimple = true;

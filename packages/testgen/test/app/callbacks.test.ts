@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type AnyEventObject, createMachine, fromCallback } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, fromCallback } from 'xstate';
 import { type AppProperty, searchMachine } from '../../src/index.ts';
 
 type Send = (event: AnyEventObject) => void;
@@ -118,11 +118,33 @@ it.each([
   expect((await check({ invoke, ...config })).verdict).toBe('holds');
 });
 
-it('marks a step whose fields were invented', async () => {
+it.each<[string, Code]>([
+  ['events["DONE"]', viaHelper],
+  ['actors["job"].relay', ({ sendBack }) => [sendBack({ type: 'DONE' }), kept.push(sendBack)]],
+])('marks a step whose fields were invented, and suggests %s', async (advice, code) => {
   const DONE = { guard: ({ event }: { event: AnyEventObject }) => event.size === 3, target: 'b' };
-  const config = { invoke: invokeOf(viaHelper), states: { a: { on: { DONE } }, b: {} } };
+  const config = { invoke: invokeOf(code), states: { a: { on: { DONE } }, b: {} } };
   const properties = [{ name: 'Stays', kind: 'always', holds: ({ value }: { value: unknown }) => value === 'a' }];
   const storyOf = async (cases: object) => (await check(config, { properties, cases })).failures[0]?.story[1]?.join();
-  expect(await storyOf({})).toContain('actors["job"].relay');
+  expect(await storyOf({})).toContain(advice);
   expect(await storyOf({ events: { DONE: [{ size: 3 }] } })).not.toContain('invented');
+});
+
+it('is stuck although the callback still sends values that the machine only emits', async () => {
+  const src: Code = ({ sendBack, receive }) => [receive(() => sendBack({ type: 'PROGRESS' })), finish(sendBack)];
+  const guard = ({ context }: { context: { text: string } }) => btoa(encodeURI(context.text)) === '?';
+  const { failures } = await check(
+    {
+      context: { text: '' },
+      invoke: invokeOf(src),
+      on: { PROGRESS: { actions: emit(({ event }) => ({ type: 'shown', part: event.part })) } },
+      states: {
+        a: { on: { DONE: { target: 'b', actions: assign({ text: ({ event }) => event.text }) }, PROGRESS: 'end' } },
+        b: { always: { guard, target: 'end' } },
+        end: {},
+      },
+    },
+    { cases: { events: { DONE: [{ text: 'a' }] } } },
+  );
+  expect(failures).toMatchObject([{ property: 'Ends' }]);
 });
