@@ -12,6 +12,7 @@ import type { AppResult } from './result.ts';
 import { AppSearch, type Suspect } from './search.ts';
 import { type SearchOutcome, summarise } from './summary.ts';
 import { startApp } from './transition.ts';
+import { gapsOfStoredGlobals } from './uncontrolled.ts';
 import { tryOtherValues } from './untried.ts';
 
 /**
@@ -34,6 +35,7 @@ export async function searchApp(app: App): Promise<AppResult> {
   for (;;) {
     const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds) : takeAllRuns(app));
     app.updateKeys();
+    for (const gap of gapsOfStoredGlobals(app)) app.gaps.add(gap);
     if (!app.isStale) return summarise(app, outcome);
     app.forgetRuns();
   }

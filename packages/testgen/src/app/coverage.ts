@@ -15,6 +15,8 @@ export class AppCoverage {
   readonly decisions = new DecisionCoverage<AppState>();
   /** For each state node and actor, the first expanded state in which it is active. */
   readonly landmarks = new Set<AppState>();
+  /** The delays of the timers and time limits that have run beside another, by event type or property. Undefined if a delay varies. */
+  readonly competingDelays = new Map<unknown, number | undefined>();
   readonly #marked = new Set<unknown>();
   readonly #entered = new Set<string>();
   readonly #taken = new Set<string>();
@@ -32,6 +34,17 @@ export class AppCoverage {
       }
     }
     if (this.#marked.size > size) this.landmarks.add(state);
+    if (state.zone.deadlines.length > 1) this.#noteDelays(state);
+  }
+
+  #noteDelays({ worlds, zone }: AppState): void {
+    const timers = [...worlds.values()].flatMap(({ open }) => open.timers);
+    const known = this.competingDelays;
+    for (const { token, delayMs } of zone.deadlines) {
+      const name = timers.find((each) => each.token === token)?.event.type ?? token;
+      // A timer that has ended during a crash has no delay left.
+      if (delayMs > 0) known.set(name, known.has(name) && known.get(name) !== delayMs ? undefined : delayMs);
+    }
   }
 
   add(members: readonly MemberStep[], isStep: boolean, readsClock: boolean): void {

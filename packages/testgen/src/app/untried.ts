@@ -6,6 +6,7 @@ import { distinctByValue, structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf } from './confirm.ts';
 import type { AppCoverage } from './coverage.ts';
+import { addDelayValues } from './delay-values.ts';
 import { goalOf } from './goals.ts';
 import { searchOn } from './lookahead.ts';
 import { type ChosenPayload, chosenInput, chosenPayloads, writeCases } from './sampled.ts';
@@ -33,6 +34,11 @@ export function* tryOtherValues(
   mayAdd: boolean,
 ): Generator<void> {
   if (isComplete) for (const gap of yield* new UntriedOutcomes(app, app.coverage, mayAdd).settle()) app.gaps.add(gap);
+  const needsDelays = isComplete || [...suspects.values()].some(({ isStuck }) => isStuck);
+  if (needsDelays && !app.isStale && addDelayValues(app, mayAdd)) {
+    if (mayAdd) app.isStale = true;
+    else app.gaps.add('A delay depends on samples, and not all orders of its timer were tried; give cases.');
+  }
   for (const [key, { isStuck, input, steps, violation }] of suspects) {
     if (!isStuck || app.isStale) continue;
     const { property } = violation;
@@ -120,10 +126,10 @@ class UntriedOutcomes {
         const sampled = this.#payloads
           .filter(({ type, space }) => space && sources.has(type))
           .filter((each) => !isBare(each) || sources.get(each.type) || lacksField(record));
-        isSimple &&= sampled.every(
-          ({ type, space }) => record.condition.isSimple && sources.get(type) && !space?.isOpaque,
-        );
-        if (!isOpen(record) || (yield* this.#settleCondition(decision, record, sampled, isSimple))) continue;
+        const isCopied = sampled.every(({ type }) => sources.get(type));
+        isSimple &&= isCopied && sampled.every(({ space }) => record.condition.isSimple && !space?.isOpaque);
+        if (!isOpen(record) || (yield* this.#settleCondition(decision, record, sampled, { isSimple, isCopied })))
+          continue;
         if (this.#mustStop) return [...gaps, 'The search for other values was cut off.'];
         gaps.push(describeGap(decision, record, sampled));
       }
@@ -136,7 +142,7 @@ class UntriedOutcomes {
     decision: DecisionRecord<AppState>,
     record: ConditionRecord<AppState>,
     sampled: readonly ChosenPayload[],
-    isSimple: boolean,
+    { isSimple, isCopied }: { readonly isSimple: boolean; readonly isCopied: boolean },
   ): Generator<void, boolean> {
     const { machine } = decision.first.decision;
     const guards = this.#decisions
@@ -154,7 +160,7 @@ class UntriedOutcomes {
     }
     const listed = sampled.flatMap((payload) => (payload.space?.all ?? []).map((value) => [payload, value] as const));
     const added = [...search.found, ...listed].filter(([payload, value]) => this.#add(payload, value));
-    return added.length > 0 ? this.#mayAdd : endless.length === 0 || isSimple || search.isPossible;
+    return added.length > 0 ? this.#mayAdd : endless.length === 0 || search.isRuledOut(isSimple, isCopied);
   }
 
   /** Adds a value to a payload in all states. Returns whether it is new. */

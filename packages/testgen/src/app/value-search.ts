@@ -2,8 +2,10 @@ import { contextFactoryOf, functionsOn, isPlainObject, machineAndDescendants } f
 import type { DecisionCall } from '@synod/statechart/internal';
 import { constantsUsedBy, membersUsedBy } from '../code/used.ts';
 import { type ConditionRecord, type DecisionRecord, recordCondition } from '../payloads/decisions/coverage.ts';
+import { isPreempted, RelatedConditions } from '../payloads/decisions/related.ts';
 import { ANY_FIELD } from '../payloads/decisions/scope.ts';
 import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';
+import { ordersOf } from '../payloads/orders.ts';
 import { hintsIn, substitutionsOf, variationsOf } from '../payloads/vary.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import type { ChosenPayload } from './sampled.ts';
@@ -13,6 +15,8 @@ import type { AppState } from './state.ts';
 const MAX_ADDED = 4;
 /** The number of samples that are varied. */
 const BASES = 3;
+/** The most orders of related fields to try for one payload. */
+const MAX_ORDERS = 2_000;
 
 /** A call of the decision that a value has led to. */
 interface Evaluation extends DecisionTrace {
@@ -33,7 +37,10 @@ interface Trial {
 /** Searches for values that give a condition the outcome that it has never had. */
 export class ValueSearch {
   /** Whether some value gives the outcome, even if no run may bring it to the decision. */
-  isPossible = false;
+  #isPossible = false;
+  /** Whether an earlier transition takes the event for each such value. */
+  #isPreempted = true;
+  readonly #related: RelatedConditions;
   readonly found: (readonly [ChosenPayload, unknown])[] = [];
   readonly #decision: DecisionRecord<AppState>;
   readonly #record: ConditionRecord<AppState>;
@@ -45,6 +52,19 @@ export class ValueSearch {
     this.#decision = decision;
     this.#record = record;
     this.#guards = guards;
+    this.#related = new RelatedConditions(record);
+    for (const { condition, fields, payload } of decision.conditions.values())
+      this.#related.add(condition, fields, payload);
+  }
+
+  /**
+   * Whether the tried values stand for all others. `isCopied` says that the payloads reach the condition unchanged. `isSimple` adds that
+   * the decision only compares them.
+   */
+  isRuledOut(isSimple: boolean, isCopied: boolean): boolean {
+    const { areBounds, areOneTest } = this.#related;
+    if (!this.#isPossible) return isSimple && areBounds;
+    return this.#isPreempted || (isCopied && (areBounds || areOneTest));
   }
 
   /** Tries a payload's samples, and returns whether any of them affects the condition. */
@@ -58,7 +78,7 @@ export class ValueSearch {
   *run(payload: ChosenPayload, most: number): Generator<void, boolean> {
     const seen = new Set(payload.tried.map(structuralKey));
     const failing: unknown[] = [];
-    for (const value of this.#candidates(payload, most)) {
+    for (const value of this.#values(payload, most)) {
       if (seen.size === seen.add(structuralKey(value)).size) continue;
       if (this.found.length >= MAX_ADDED) break;
       yield;
@@ -77,13 +97,42 @@ export class ValueSearch {
 
   /** Records the conditions that follow the wanted outcome. Returns whether the machine's guards give a new combination of outcomes. */
   #note({ call, conditions, outcome }: Evaluation, { state }: ChosenPayload): boolean {
-    this.isPossible = true;
+    this.#isPossible = true;
+    this.#isPreempted &&= isPreempted(call, conditions, this.#guards);
     const decision = this.#decision;
     if (outcome === undefined || decision.outcomes.has(outcome))
       for (const each of conditions)
         if (!decision.conditions.has(each.condition)) recordCondition(decision, each, call, state);
-    const signature = this.#guards.map((each) => traceDecision({ ...each, args: call.args }).outcome).join();
+    const traces = this.#guards.map((each) => traceDecision({ ...each, args: call.args }));
+    for (const { condition, fields } of traces.flatMap((each) => each.conditions))
+      this.#related.add(condition, fields, []);
+    const signature = traces.map((each) => each.outcome).join();
     return this.#signatures.size < this.#signatures.add(signature).size;
+  }
+
+  /** Changes one part of a sample at a time, and then the fields of all related conditions. */
+  *#values(chosen: ChosenPayload, most: number): Generator<unknown> {
+    yield* this.#candidates(chosen, most);
+    const base = chosen.tried.find((value) => this.#try(chosen, value).isRelevant);
+    if (base === undefined) return;
+    const { examples, fields } = this.#record;
+    const related = this.#related.all;
+    const names = new Set(related.flatMap(({ text }) => text.match(/[\w$]+/g) ?? []));
+    const constants = [
+      ...constantsUsedBy(related.map(({ fn }) => fn)),
+      ...[...new Set([...fields, ...names])].map((field) => Object(examples.at(-1)?.call.args.context)[field]),
+    ].flatMap((each) => hintsIn(each));
+    const isEvent = Object(base).type === chosen.type;
+    let left = MAX_ORDERS;
+    for (const value of ordersOf(
+      base,
+      constants,
+      names,
+      related.some((each) => each.isRelation),
+    )) {
+      if (left-- === 0) return;
+      if ((!isEvent || Object(value).type === chosen.type) && chosen.space?.allows(value)) yield value;
+    }
   }
 
   *#candidates(chosen: ChosenPayload, most: number): Generator<unknown> {
@@ -136,7 +185,7 @@ export class ValueSearch {
       ),
     );
     // An earlier transition may have taken the event.
-    for (const { args } of evaluations.length === 0 ? others : [])
+    for (const { args } of evaluations.length === 0 ? others.filter(({ outcome }) => outcome) : [])
       supposed.push(
         ...examples
           .filter(({ call }) => call.args.event.type === args.event.type)
@@ -145,6 +194,9 @@ export class ValueSearch {
       );
     const isWanted = ({ conditions }: Evaluation) =>
       conditions.some((each) => each.condition === condition && !outcomes.has(each.outcome));
+    if (supposed.some(isWanted) || (stored.length + evaluations.length > 0 && payload.tried.includes(value)))
+      for (const each of others.flatMap((call) => traceDecision(call).conditions))
+        this.#related.add(each.condition, each.fields, each.payload);
     return {
       isRelevant: [...evaluations, ...supposed].some(({ conditions }) =>
         conditions.some((each) => each.condition === condition),
@@ -163,7 +215,7 @@ const typesOf = (value: unknown): string =>
   isPlainObject(value) ? `{${Object.values(value).map(typesOf)}}` : typeof value;
 
 /**
- * Takes a step with a value. Returns its calls of one decision, and those of the other guards that were true. Unless the step fails,
+ * Takes a step with a value. Returns its calls of one decision, and those of its machine's other guards. Unless the step fails,
  * `changes` has the changed context fields of each actor with that decision.
  */
 function takeTrialStep({ member, state, inputWith }: ChosenPayload, value: unknown, { decision }: DecisionCall) {
@@ -174,7 +226,7 @@ function takeTrialStep({ member, state, inputWith }: ChosenPayload, value: unkno
   member.onEvent = undefined;
   member.onDecision = (call) => {
     if (call.decision === decision) evaluations.push(evaluate(call));
-    else if (call.outcome && call.decision.machine === decision.machine) others.push(call);
+    else if (call.snapshot && call.decision.machine === decision.machine) others.push(call);
   };
   try {
     const { world } = member.take(before, inputWith(value));

@@ -85,6 +85,10 @@ function replacementsOf(hints: readonly unknown[]): ReadonlyMap<unknown, boolean
 const pairsOf = <T>(values: readonly T[]): readonly (readonly [T, T])[] =>
   values.slice(0, PAIRED).flatMap((a) => values.slice(0, PAIRED).map((b) => [a, b] as const));
 
+/** Returns the primitive parts of a value that `variationsOf` would change. */
+export const leavesOf = (value: unknown, names: ReadonlySet<string>): readonly Part[] =>
+  partsOf({ value, replace: (part) => part }, names, MAX_DEPTH).filter((each) => Object(each.value) !== each.value);
+
 function partsOf(whole: Part, names: ReadonlySet<string>, depth: number): readonly Part[] {
   const { value, replace } = whole;
   if (depth === 0 || !(isPlain(value) || value instanceof Error)) return [whole];

@@ -12,6 +12,7 @@ export interface Condition {
   readonly fn: DecisionCode;
   /** See `FunctionScope`. */
   readonly isSimple: boolean;
+  readonly isRelation: boolean;
   readonly usesEarlierReads: boolean;
 }
 
@@ -20,7 +21,7 @@ export type ConditionTap = (condition: Condition, evaluate: () => unknown) => un
 
 /** Compiles a copy of a guard or an `enqueueActions` callback whose conditions go through `tap`. An unreadable guard is one condition. */
 export function tapConditions(fn: DecisionCode, isGuard: boolean, tap: ConditionTap): DecisionCode {
-  const whole = { text: `${fn.name}(…)`, fn, isSimple: false, usesEarlierReads: true };
+  const whole = { text: `${fn.name}(…)`, fn, isSimple: false, isRelation: false, usesEarlierReads: true };
   const untapped: DecisionCode = (args, params) => isGuard && tap(whole, () => fn(args, params));
   const template = (isGuard ? guardTemplateOf : actionTemplateOf)(fn);
   if (!template) return untapped;
@@ -70,6 +71,7 @@ function rewrite(source: string, syntax: FunctionNode, isGuard: boolean) {
     conditions.push({
       text: parts.map(textOf).join(' === ').replaceAll(/\s+/g, ' '),
       isSimple: parts.every((each) => scope.isSimple(each)),
+      isRelation: scope.isRelation(node) || (switched !== undefined && scope.readsOf(node).length > 0),
       usesEarlierReads: switched !== undefined || scope.usesEarlierReads(node),
     });
   };

@@ -22,7 +22,7 @@ export interface Flow {
 
 type Callable = MachineFunction['fn'];
 
-function readsOfFunction(fn: unknown): readonly string[] {
+export function readsOfFunction(fn: unknown): readonly string[] {
   if (typeof fn !== 'function') return [];
   const syntax = parseFunction(fn as Callable);
   return syntax ? new FunctionScope(syntax).readsOf(syntax) : [ANY_FIELD, EVENT, INPUT];
@@ -106,7 +106,11 @@ class Assignments {
   #flow(to: string, value: AnyNode, tests: readonly AnyNode[]): Flow {
     const readsOf = (node: AnyNode) => this.#scope.readsOf(node, this.#all);
     const nodes = [value, ...tests].filter((node) => readsOf(node).length > 0);
-    return { to, reads: nodes.flatMap(readsOf), isSimple: nodes.every((node) => this.#scope.isSimple(node)) };
+    return {
+      to,
+      reads: nodes.flatMap(readsOf),
+      isSimple: nodes.every((node) => this.#scope.isSimple(node) && !this.#scope.isRelation(node)),
+    };
   }
 }
 

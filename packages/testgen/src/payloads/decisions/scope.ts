@@ -72,6 +72,13 @@ export class FunctionScope {
     return variablesOf(node).some((name) => this.#computed.has(name) || (this.#aliases.get(name)?.length ?? 0) > 1);
   }
 
+  /** Whether an expression has an operator with fields on both sides. */
+  isRelation(node: AnyNode): boolean {
+    return descendantsOf(node).some(
+      (each) => each.type === 'BinaryExpression' && operandsOf(each).every((side) => this.readsOf(side).length > 0),
+    );
+  }
+
   /** Whether an expression only copies or compares fields and constants. The values that decide it are then in the code or the context. */
   isSimple(node: AnyNode): boolean {
     const areSimple = (nodes: readonly AnyNode[]) => nodes.every((each) => this.isSimple(each));
