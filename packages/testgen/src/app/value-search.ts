@@ -123,16 +123,14 @@ export class ValueSearch {
       ...[...new Set([...fields, ...names])].map((field) => Object(examples.at(-1)?.call.args.context)[field]),
     ].flatMap((each) => hintsIn(each));
     const isEvent = Object(base).type === chosen.type;
+    const areRelated = related.some(({ isRelation }) => isRelation);
     let left = MAX_ORDERS;
-    for (const value of ordersOf(
-      base,
-      constants,
-      names,
-      related.some((each) => each.isRelation),
-    )) {
-      if (left-- === 0) return;
-      if ((!isEvent || Object(value).type === chosen.type) && chosen.space?.allows(value)) yield value;
-    }
+    // Untyped samples can mix numbers and texts.
+    for (const each of distinctByValue([base, ...chosen.tried], typesOf))
+      for (const value of ordersOf(each, constants, names, areRelated)) {
+        if (left-- === 0) return;
+        if ((!isEvent || Object(value).type === chosen.type) && chosen.space?.allows(value)) yield value;
+      }
   }
 
   *#candidates(chosen: ChosenPayload, most: number): Generator<unknown> {
