@@ -2,6 +2,7 @@ import { isObject } from '@synod/protocol/internal';
 import { errorOfClass } from '../code/error-classes.ts';
 import { distinctByValue } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { addWorkOfValues } from '../world/work.ts';
 import { type Ranking, rankPayloads } from './choose.ts';
 import { atStart } from './contexts.ts';
 import { limitPayloads } from './first.ts';
@@ -21,16 +22,25 @@ export function samplesForTests(slot: PayloadSlot, context: unknown, limit: numb
 
 /** Returns the values for a check in a context. The limit does not cut off a value that a guard needs. */
 export function samplesForCheck(slot: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
-  const { values, needed } = rankingOf(slot, context, slot.model.contextFields);
+  const { values, needed } = rankingOf(slot, context, slot.model.contextFields, addWorkOfValues);
   const samples = limitPayloads(values, Math.max(limit, needed), slot.named);
   return slot.found.length === 0 ? samples : distinctByValue([...samples, ...slot.found]);
 }
 
-function rankingOf(slot: PayloadSlot, context: unknown, fields?: readonly string[]): Ranking {
+function rankingOf(
+  slot: PayloadSlot,
+  context: unknown,
+  fields?: readonly string[],
+  charge?: typeof addWorkOfValues,
+): Ranking {
   const { cases, model, cached } = slot;
   if (cases && !slot.drawn) return { values: cases, needed: cases.length };
   return cached.of(model.usesContext ? context : undefined, fields, () => {
-    const ranking = atStart(() => rankPayloads(proposalsOf(slot, context), slot.eventOf, slot.evaluators, context));
+    const ranking = atStart(() => {
+      const proposals = proposalsOf(slot, context);
+      charge?.(proposals.length, context);
+      return rankPayloads(proposals, slot.eventOf, slot.evaluators, context);
+    });
     return { values: distinctByValue([...(cases ?? []), ...ranking.values]), needed: cases?.length ?? ranking.needed };
   });
 }

@@ -8,6 +8,7 @@ export const WORK = {
   transition: 1 / 8,
   changedValue: 1 / 32,
   keptValue: 1 / 512,
+  triedValue: 1 / 8,
   timerPair: 1 / 64,
   error: 8,
   loop: 2_000,
@@ -65,6 +66,15 @@ export function addWorkOfStep(
       if (isReference(value))
         addWork(SAMPLING * sizeOf(value) * (value === was[field] ? WORK.keptValue : WORK.changedValue));
   }
+}
+
+/** Adds the work of trying guards and assignments with several values in one context. */
+export function addWorkOfValues(count: number, context: unknown): void {
+  if (!current) return;
+  const sizes = Object.values(context ?? {})
+    .filter(isReference)
+    .map(sizeOf);
+  addWork(count * sizes.reduce((sum, size) => sum + size * WORK.keptValue, WORK.triedValue));
 }
 
 const isReference = (value: unknown): value is object => typeof value === 'object' && value !== null;

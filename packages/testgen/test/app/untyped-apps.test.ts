@@ -1,7 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import { App } from '../../src/app/app.ts';
 import { searchMachine } from '../../src/app/check.ts';
+import { appChoices } from '../../src/app/choices.ts';
 import type { AppOptions } from '../../src/app/options.ts';
+import { startApp } from '../../src/app/transition.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
 type Args = any;
@@ -80,4 +83,16 @@ it('has a gap for a storage only if the machine both reads and writes it', async
   expect((await search({ on: { SAVE } })).gaps).toEqual([]);
   expect((await search({ on: { GO, SAVE } })).gaps).toContainEqual(gap);
   expect((await search({ on: { SAVE } }, () => ({ seen: sessionStorage.getItem('seen') }))).gaps).toContainEqual(gap);
+});
+
+it('counts the choice of samples as work, by the size of the context', () => {
+  const workFor = (cells: number) => {
+    const GO = when(({ context, event }) => event.cell < context.board.length);
+    const context = { board: Array(cells).fill(0) };
+    const app = new App(createMachine({ context, initial: 'idle', states: { idle: { on: { GO } }, hit: {} } }), {});
+    const { state } = startApp(app, undefined);
+    app.budget.charge(() => appChoices(app, state));
+    return app.budget.spent;
+  };
+  expect(workFor(1_000)).toBeGreaterThan(5 * workFor(10));
 });
