@@ -76,6 +76,7 @@ export {
   type TransitionConfig,
   type TransitionLocation,
 } from './open/rebuild.ts';
+export { silenced } from './open/silenced.ts';
 export * from './play/player.ts';
 export * from './play/steps.ts';
 export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryView } from './protocol-view.ts';

@@ -12,6 +12,7 @@ import type { ActorTreeState, PureActorRef, PureActorState, PureStepInput, PureS
 import type { InternedOutcomes } from './outcomes.ts';
 import { machineLabelOf, PureStepRecorder } from './record.ts';
 import { createRootRef, type SharedStepState } from './shared-state.ts';
+import { silenced } from './silenced.ts';
 import { ActorWorkQueue } from './work-queue.ts';
 
 /** XState removes the input from the snapshot of an actor that has ended. */
@@ -129,7 +130,7 @@ export class StepExecution implements ActionHost {
   act(ref: PureActorRef, { type, params, exec, info }: CalledAction): void {
     const task =
       exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec, [info, params])
-        ? () => exec(info as never, params)
+        ? () => silenced(exec)(info as never, params)
         : () => performAction(this, ref, type, params as Readonly<Record<string, unknown>>);
     if (this.isStarted(ref)) task();
     else this.defer(ref, task);

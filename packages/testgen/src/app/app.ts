@@ -180,6 +180,7 @@ export class App {
       constantsComparedIn(this.properties.flatMap((each) => [each.holds, Object(each).when])),
     );
     member.onDecision = (call) => this.coverage.decisions.add(call);
+    member.decides = (owner, field) => this.relevance.decides(owner, field);
     member.onEvent = (ref, event) => this.relevance.noteEvent(ref, event);
     this.members.set(member.name, member);
     return member;

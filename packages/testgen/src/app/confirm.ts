@@ -35,8 +35,8 @@ export function timedStepsOf(untimed: TakenRun): readonly AppStep[] {
   return stepsOf(untimed).map((step, index) => ({ ...step, atMs: times[index] as number }));
 }
 
-const skippedSendsOf = ({ members }: App): number =>
-  [...members.values()].reduce((sum, { skippedSends }) => sum + skippedSends, 0);
+const skippedEffectsOf = ({ members }: App): number =>
+  [...members.values()].reduce((sum, { skippedEffects }) => sum + skippedEffects, 0);
 
 /** Gives each step of a suspect a time, and repeats the run under XState. If the violation does not occur again, records a gap. */
 export function confirmSuspect(app: App, suspect: Suspect): AppFailure | undefined {
@@ -44,9 +44,9 @@ export function confirmSuspect(app: App, suspect: Suspect): AppFailure | undefin
   const untimed = followSteps(app, input, suspect.steps);
   const steps = timedStepsOf(untimed);
   // A run can be stuck for lack of an event that any later step would send.
-  const skippedBefore = isStuck ? 0 : skippedSendsOf(app);
+  const skippedBefore = isStuck ? 0 : skippedEffectsOf(app);
   const run = followSteps(app, input, steps);
-  if (skippedSendsOf(app) > skippedBefore) {
+  if (skippedEffectsOf(app) > skippedBefore) {
     const story = tellRun(run).map(([title]) => title);
     app.gaps.add(
       `A run violates "${violation.property}", unless an action that was not run prevents it: ${story.join('; ')}`,

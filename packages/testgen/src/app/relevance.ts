@@ -1,6 +1,7 @@
 import { isMachine, machineAndDescendants, type PureActorRef, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { unbound } from '../code/captured.ts';
+import { ANY_FIELD } from '../code/changed-fields.ts';
 import { Created } from '../influence/created.ts';
 import { listOf } from '../influence/effects.ts';
 import { FunctionFlow } from '../influence/function-flow.ts';
@@ -75,6 +76,14 @@ export class Relevance {
 
   keptPartOf(machine: AnyStateMachine, context: unknown): unknown {
     return this.#projections.get(machine)?.of(context) ?? context;
+  }
+
+  /** Whether some part of a context field is kept. */
+  decides(machine: AnyStateMachine, field: string): boolean {
+    const root = this.#flows.get(machine)?.root;
+    if (!root || this.#needs(EVERYTHING)) return true;
+    const fits = (key: unknown) => key === field || field === ANY_FIELD || typeof key !== 'string';
+    return [...root.children].some(([key, place]) => fits(key) && this.#kept.has(place));
   }
 
   keyOf(world: LazySubjectState): string {

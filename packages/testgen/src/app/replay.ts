@@ -29,6 +29,8 @@ export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOpt
   // A changed delay moves the steps, so their order is also tried without their times.
   const untimed = run.steps.map(withoutTime);
   const suspect = withPatchedGlobals(() => suspectOf(app, run) ?? suspectOf(app, { ...run, steps: untimed }));
+  // A skipped change of the context matters only if its field decides.
+  if ([...app.members.values()].some(({ skippedEffects }) => skippedEffects > 0)) app.updateKeys();
   const failure = suspect && confirmSuspect(app, suspect);
   if (failure) return withDecidingStep(machine, options, failure);
   if (suspect) throw new SynodError('CHECK_INCOMPLETE', [...app.gaps].join('\n'));

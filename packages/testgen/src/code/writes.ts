@@ -74,15 +74,18 @@ function contextOf({ params: [first] }: FunctionNode): IsContext {
   return (node) => node.type === 'Identifier' && node.name === name;
 }
 
+/** Returns the target of an assignment, an update or `delete`, or the method in a call such as `items.push(…)`. */
+export const writeTargetOf = (node: AnyNode): AnyNode | undefined =>
+  node.type === 'AssignmentExpression'
+    ? node.left
+    : node.type === 'UpdateExpression' || (node.type === 'UnaryExpression' && node.operator === 'delete')
+      ? node.argument
+      : node.type === 'CallExpression' && CHANGING.has(methodOf(node) ?? '')
+        ? node.callee
+        : undefined;
+
 function changes(node: AnyNode, isContext: IsContext): boolean {
-  const target =
-    node.type === 'AssignmentExpression'
-      ? node.left
-      : node.type === 'UpdateExpression' || (node.type === 'UnaryExpression' && node.operator === 'delete')
-        ? node.argument
-        : node.type === 'CallExpression' && CHANGING.has(methodOf(node) ?? '')
-          ? node.callee
-          : undefined;
+  const target = writeTargetOf(node);
   if (target?.type === 'MemberExpression' && isWithin(target.object, isContext)) return true;
   return astChildren(node).some((child) => changes(child, isContext));
 }
@@ -93,7 +96,7 @@ function isWithin(node: AnyNode, isContext: IsContext): boolean {
   return node.type === 'MemberExpression' && isWithin(node.object, isContext);
 }
 
-const methodOf = ({ callee }: CallExpression): string | undefined =>
+export const methodOf = ({ callee }: CallExpression): string | undefined =>
   callee.type === 'MemberExpression' && !callee.computed ? propertyKeyName(callee.property) : undefined;
 
 /** Whether a function only computes, without using the network, the DOM, timers or actors. */

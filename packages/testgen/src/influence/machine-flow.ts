@@ -8,7 +8,8 @@ import {
   type MachineFunction,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
-import { mayOnlySend } from '../code/actions.ts';
+import { mayRun } from '../code/actions.ts';
+import { ANY_FIELD, fieldsChangedBy } from '../code/changed-fields.ts';
 import { onlyMutatesContext } from '../code/writes.ts';
 import { outlineOf, valueOfConstant } from './constant.ts';
 import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';
@@ -179,7 +180,9 @@ export class MachineFlow {
       const { role, action, fn } = each;
       if (role !== 'action' || action)
         this.#add(role === 'guard' ? 'test' : (USES[action ?? ''] ?? 'effect'), each, descriptor);
-      else if (onlyMutatesContext(fn) || mayOnlySend(fn)) this.#add('action', each, descriptor);
+      else if (onlyMutatesContext(fn) || mayRun(fn)) this.#add('action', each, descriptor);
+      // The action is not run, but its change leaves a gap if it could make other code throw.
+      else for (const field of fieldsChangedBy(fn)) this.#growField(field, FORMS.data);
     }
   }
 
@@ -194,7 +197,10 @@ export class MachineFlow {
   }
 
   #growField(field: string, value: Value): void {
-    this.shape.addFields([field], (name) => (this.#ignoresShapes ? FORMS.data : name === field ? value : NOTHING));
+    const isAny = field === ANY_FIELD;
+    this.shape.addFields(isAny ? [] : [field], (name) =>
+      this.#ignoresShapes ? FORMS.data : isAny || name === field ? value : NOTHING,
+    );
   }
 
   #add(use: Use, part: Omit<UsedFunction['given'], 'fn'> & { readonly fn: unknown }, descriptor: string): void {

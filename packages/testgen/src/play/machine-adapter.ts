@@ -222,6 +222,7 @@ export class MachineRun implements Implementation {
     actor.logic = isMachine(prepared)
       ? withRecordedActions(prepared, {
           runs: wholeApp?.runsAction ?? (() => runActions),
+          isSilent: wholeApp !== undefined,
           prepare: (event) => (this.#options.hosted ? withTimerTimestamp(event, this.#lateMs) : event),
           action: (type, params) => {
             if (!isChild) this.#actions.push(params === undefined ? type : { type, params: withActorPaths(params) });

@@ -1,5 +1,5 @@
 import { supplyActors } from '@synod/protocol/internal';
-import { standInLogic, withExecutor, withRealEnvironment } from '@synod/statechart/internal';
+import { silenced, standInLogic, withExecutor, withRealEnvironment } from '@synod/statechart/internal';
 import type { AnyActorLogic, AnyEventObject, AnyStateMachine, EventObject } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 
@@ -11,15 +11,19 @@ export interface ActionRecorder {
   action(type: string, params: unknown): void;
   /** Whether a custom action is run as well. */
   runs(implementation: (...args: never[]) => unknown, args: readonly unknown[]): boolean;
+  /** Whether the actions that run print nothing. */
+  readonly isSilent?: boolean;
   /** Returns an event as the machine receives it. */
   prepare(event: EventObject): EventObject;
 }
 
 /** Wraps a machine so that its custom actions are recorded. Built-in actions (timers, emits, messages, children) run normally. */
 export function withRecordedActions(machine: AnyStateMachine, calls: ActionRecorder): AnyActorLogic {
-  const logic = withExecutor(machine, ({ type, params, exec, info }, proceed) => {
+  const logic = withExecutor(machine, (action, proceed) => {
+    const { type, params, exec, info } = action;
     const own = !type.startsWith('xstate.');
     if (own) calls.action(type === '(anonymous)' ? '(inline)' : type, params);
+    if (own && exec && calls.isSilent) Object.assign(action, { exec: silenced(exec) });
     // XState gives an unnamed timer a random id. That must not consume the machine's seeded random numbers.
     if (!own && isDelayed(params)) withRealEnvironment(proceed);
     else if (!own || (exec && calls.runs(exec, [info, params]))) proceed();

@@ -172,10 +172,10 @@ export class PropertyWalk {
   #stepped(world: SubjectState, stimulus: Stimulus): SubjectStep | undefined {
     try {
       const { subject, properties, refused } = this.#settings;
-      const skipped = modelOf(subject)?.skippedSends;
+      const skipped = modelOf(subject)?.skippedEffects;
       const taken = subject.step(world, stimulus);
-      // Without the event of a skipped action, a random run could violate a property that the real app keeps.
-      return refused && properties.length > 0 && modelOf(subject)?.skippedSends !== skipped ? undefined : taken;
+      // Without the effect of a skipped action, a random run could violate a property that the real app keeps.
+      return refused && properties.length > 0 && modelOf(subject)?.skippedEffects !== skipped ? undefined : taken;
     } catch (error) {
       const code = isSynodError(error) ? error.code : '';
       if (code === 'NOT_DETERMINISTIC') {

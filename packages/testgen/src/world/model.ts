@@ -1,6 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import {
   createPureMachine,
+  isMachine,
   machineAndDescendants,
   type PureMachine,
   type PureStepInput,
@@ -9,6 +10,7 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { actionTitle, sendingOf } from '../code/actions.ts';
+import { fieldsChangedBy } from '../code/changed-fields.ts';
 import { withErrorClasses } from '../code/error-classes.ts';
 import { outerStateOf } from '../code/outer-state.ts';
 import { constantsComparedBy, membersUsedBy } from '../code/used.ts';
@@ -34,12 +36,20 @@ interface ModelOptions {
   readonly hosted?: boolean;
   /** For a changed copy of a machine: the original, whose source code names its constants and error classes. */
   readonly original?: AnyStateMachine;
-  /** The id of the root actor in an app. With it, reducers and the custom actions that only send events are run. */
+  /** The id of the root actor in an app. With it, reducers and the custom actions that only log, throw or send are run. */
   readonly appId?: string;
   /** The objects that properties compare by identity. */
   readonly constants?: readonly object[];
   /** As for `StateKeys`. */
   readonly reachesReplaced?: boolean;
+}
+
+/** A change of a context field by an action that was not run. */
+interface SkippedChange {
+  readonly machine: AnyStateMachine;
+  readonly name: string;
+  readonly field: string;
+  count: number;
 }
 
 /** Returns the count that seeds a step's random numbers. The sequences of different `draw`s never overlap. */
@@ -51,12 +61,14 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   readonly hosted: boolean;
   readonly wholeApp: WholeAppOptions | undefined;
   hasGuardStubs: boolean;
-  /** How often code that sends to an actor was not run. */
-  skippedSends = 0;
+  /** Whether a context field of a machine can influence a verdict. */
+  decides: (machine: AnyStateMachine, field: string) => boolean = () => true;
   /** Receives the guards and `enqueueActions` calls of an app's steps. */
   onDecision: WholeAppOptions['onDecision'];
   /** Receives the events that the machines of an app process. */
   onEvent: WholeAppOptions['onEvent'];
+  #skippedSends = 0;
+  readonly #skippedChanges: SkippedChange[] = [];
   readonly #skippedSenders = new Set<string>();
   readonly #original: AnyStateMachine;
   readonly #pure: PureMachine;
@@ -91,11 +103,34 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       onEvent: (ref, event) => this.onEvent?.(ref, event),
       runsAction: (action, args = []) => {
         const sending = sendingOf(action, args);
-        if (sending === 'sends') this.skippedSends++;
+        if (sending === 'sends') this.#skippedSends++;
         if (sending === 'sends' || sending === 'passes') this.#skippedSenders.add(actionTitle(action.name));
+        if (sending !== 'runs') this.#noteChanges(action, Object(args[0]).self?.logic);
         return sending === 'runs';
       },
     };
+  }
+
+  #noteChanges(action: (...args: never[]) => unknown, machine: unknown): void {
+    // A run under XState has a wrapped machine, and only repeats the model's steps.
+    if (!isMachine(machine)) return;
+    const name = actionTitle(action.name);
+    for (const field of fieldsChangedBy(action)) {
+      const known = this.#skippedChanges.find(
+        (each) => each.machine === machine && each.name === name && each.field === field,
+      );
+      if (known) known.count++;
+      else this.#skippedChanges.push({ machine, name, field, count: 1 });
+    }
+  }
+
+  get #decidingChanges(): readonly SkippedChange[] {
+    return this.#skippedChanges.filter(({ machine, field }) => this.decides(machine, field));
+  }
+
+  /** How often code was not run that sends to an actor, or changes a field that decides. */
+  get skippedEffects(): number {
+    return this.#decidingChanges.reduce((sum, { count }) => sum + count, this.#skippedSends);
   }
 
   /** Describes where the steps so far may differ from those of the real app. */
@@ -104,13 +139,17 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       (name) =>
         `The action "${name}" can send to an actor, but was not run because it may have other effects; send with sendTo, and pass only data to other functions.`,
     );
+    const changes = this.#decidingChanges.map(
+      ({ name, field }) =>
+        `The action "${name}" changes "context.${field}", but was not run because it may have other effects; make the change with assign.`,
+    );
     const variables = outerStateOf(this.#original).map(
       (name) => `The machine reads and changes "${name}", which is outside its context; keep it in the context.`,
     );
     const classes = [...this.#repeats.privateFields.changed].map(
       (name) => `A step changes the private fields of an instance of ${name}; assign a new instance instead.`,
     );
-    return [...senders, ...variables, ...classes];
+    return [...senders, ...changes, ...variables, ...classes];
   }
 
   /** @throws SynodError as `TestSubject.step`. */

@@ -113,7 +113,7 @@ describe('code that is not run', () => {
   it.each<(args: Args) => unknown>([
     ({ context, self }) => helper(context.rows.length, context.rows[context.at]?.title, self.id),
     ({ context }) => context.worker && helper({ self: JSON.stringify(context) }),
-    // biome-ignore lint/suspicious/noConsole: the action is read, and never run
+    // biome-ignore lint/suspicious/noConsole: the action under test logs
     ({ context }) => console.warn({ context }),
     ({ system }) => helper(system.get('worker').getSnapshot().value),
     (args) => {

@@ -124,6 +124,15 @@ const DISCARDS = [
   '{ type: "note", params: ({ context }) => ({ value: $ }) }',
 ];
 
+/** Actions that store a constant in `z`, after which `context.z.toFixed()` throws. */
+const CONSTANTS = [
+  'assign({ z: null })',
+  'assign({ z: undefined, unread: () => 0 })',
+  'assign({ z: "" })',
+  'assign({ z: {} })',
+  'enqueueActions(({ enqueue }) => enqueue.assign({ z: null }))',
+];
+
 /** Values without end, for a field that nothing reads. */
 export const NOISES = {
   counter: 'context.noise + 1',
@@ -133,7 +142,7 @@ export const NOISES = {
 };
 
 export const TEMPLATES: readonly string[] = [
-  ...new Set([CONTAINERS.flat(), READS, COPIES, WRITES, THROWS, DISCARDS].flat()),
+  ...new Set([CONTAINERS.flat(), READS, COPIES, WRITES, THROWS, DISCARDS, CONSTANTS].flat()),
 ];
 
 const HELPERS = `
@@ -186,7 +195,18 @@ export function randomFlow(random: ReturnType<typeof streamOf>): Flow {
     /raise|mirror|tell/.test(b) && 'on: { STORE: { actions: assign({ y: ({ event }) => toY(event.n) }) } },',
     b.includes('mirror') && `invoke: { id: 'mirror', src: ${MIRROR} },`,
   ];
+  if (throws && source === 'counter' && !noise && random.chance(0.7)) return constantFlow(random);
   return { source, noise, throws, templates, code: `${lines.filter(Boolean).join('\n')} };` };
+}
+
+/** Returns a flow in which a constant is the only cause of an error. */
+function constantFlow(random: ReturnType<typeof streamOf>): Flow {
+  const [store, discard] = [random.pick(CONSTANTS), random.pick(DISCARDS)];
+  const code = `return {
+    context: () => ({ z: 0 }), a: ${store}, b: ${discard.replace('$', 'context.z.toFixed()')},
+    test: () => false, describe: ({ context }) => [context.z === 0], actions: { note: () => {} } };`;
+  const templates = [store, discard].map((each) => TEMPLATES.indexOf(each));
+  return { source: 'counter', noise: undefined, throws: true, templates, code };
 }
 
 export const compileFlow = ({ code }: Flow): DataKind =>

@@ -88,6 +88,7 @@ async function compareReductions(plan: Plan) {
     verdicts.get('Never s1') === 'violated' && plan.reader,
     data.noise && isReduced && `${data.noise} left out`,
     data.throws && `unread field ${verdicts.get('No errors are thrown')}`,
+    data.code.includes('z.toFixed') && `constant ${verdicts.get('No errors are thrown')}`,
     ...data.templates.map(templateName),
   ];
   return { faults, covered: covered.filter(Boolean).map(String) };
@@ -103,7 +104,7 @@ it('check leaves out no context and no value that decides a verdict', () =>
     required: [
       ...Object.keys({ ...DATA, ...PAYLOADS, ...READERS }),
       ...Object.keys(NOISES).map((noise) => `${noise} left out`),
-      ...['coin source', 'clock source', 'value violated', 'unread field violated'],
+      ...['coin source', 'clock source', 'value violated', 'unread field violated', 'constant violated'],
     ],
     rare: [...TEMPLATES.keys()].map(templateName),
     planOf: narrowPlan,
