@@ -78,6 +78,8 @@ export interface RecordedCustomAction {
   readonly path: string;
   readonly type: string;
   readonly params: unknown;
+  /** Set if `runsAction` let it run. */
+  readonly hasRun?: true;
 }
 
 /** A transition that an actor took. These objects are interned. */

@@ -130,7 +130,10 @@ export class StepExecution implements ActionHost {
   act(ref: PureActorRef, { type, params, exec, info }: CalledAction): void {
     const task =
       exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec, [info, params])
-        ? () => silenced(exec)(info as never, params)
+        ? () => {
+            this.#record.action({ path: pathOf(ref), type, params, hasRun: true });
+            silenced(exec)(info as never, params);
+          }
         : () => performAction(this, ref, type, params as Readonly<Record<string, unknown>>);
     if (this.isStarted(ref)) task();
     else this.defer(ref, task);

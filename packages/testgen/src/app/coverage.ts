@@ -53,7 +53,7 @@ export class AppCoverage {
     for (const { world, result } of members) {
       if (!world || !result) continue;
       for (const { transition } of result.transitions) this.#taken.add(transition);
-      for (const { type } of result.actions) this.skippedActions.add(actionTitle(type));
+      for (const { type, hasRun } of result.actions) if (!hasRun) this.skippedActions.add(actionTitle(type));
       this.hasTimers ||= world.open.timers.length > 0;
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;

@@ -97,3 +97,11 @@ describe.each([
     expect((await run(machineWith(actions, {}))).failures).toEqual([]);
   });
 });
+
+it('lists an action that has run in its step, and not as skipped', async () => {
+  const report = () => console.info('Going');
+  const machine = machineWith([], { actions: report });
+  const properties: AppProperty[] = [{ name: 'p', kind: 'always', holds: ({ value }) => value !== 'b' }];
+  expect(JSON.stringify((await explore(machine, { ...RUNS, properties })).failures)).toContain('"actions":["report"]');
+  expect((await searchMachine(machine)).bounds.join()).not.toContain('not run');
+});

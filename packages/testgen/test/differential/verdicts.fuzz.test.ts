@@ -97,7 +97,7 @@ async function compareReductions(plan: Plan) {
 it('check leaves out no context and no value that decides a verdict', () =>
   runCampaign({
     seeds: [
-      25, 35, 38, 42, 56, 57, 65, 72, 73, 81, 86, 88, 89, 90, 96, 97, 100, 112, 113, 121, 122, 123, 125, 128, 129,
+      25, 34, 35, 38, 42, 56, 57, 65, 72, 73, 81, 86, 88, 89, 90, 96, 97, 100, 112, 113, 121, 122, 123, 125, 128, 129,
     ],
     runs: 80,
     share: 0.2,
