@@ -25,8 +25,6 @@ export interface ActionHost {
   stop(child: PureActorRef): void;
   unregister(child: PureActorRef): void;
   isStarted(child: PureActorRef): boolean;
-  /** Records a custom action without running it. */
-  note(ref: PureActorRef, type: string, params: unknown): void;
 }
 
 /** Executes an action in the same order as XState 5.33, which defers most effects until after the macrostep. */
@@ -57,8 +55,6 @@ export function performAction(host: ActionHost, ref: PureActorRef, type: string,
       else host.stop(child);
       return;
     }
-    default:
-      if (!type.startsWith('xstate.')) host.note(ref, type, params);
   }
 }
 

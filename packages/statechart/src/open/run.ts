@@ -122,19 +122,14 @@ export class StepExecution implements ActionHost {
     this.#record.emitted({ path: pathOf(ref), event });
   }
 
-  note(ref: PureActorRef, type: string, params: unknown): void {
-    this.#record.action({ path: pathOf(ref), type, params });
-  }
-
   /** Executes an action, or defers it until its actor has started. */
   act(ref: PureActorRef, { type, params, exec, info }: CalledAction): void {
-    const task =
-      exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec, [info, params])
-        ? () => {
-            this.#record.action({ path: pathOf(ref), type, params, hasRun: true });
-            silenced(exec)(info as never, params);
-          }
-        : () => performAction(this, ref, type, params as Readonly<Record<string, unknown>>);
+    const runs = exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec, [info, params]);
+    const task = () => {
+      if (type.startsWith('xstate.')) return performAction(this, ref, type, params as Record<string, unknown>);
+      this.#record.action({ path: pathOf(ref), type, params, ...(runs && { hasRun: true }) });
+      if (runs) silenced(exec)(info as never, params);
+    };
     if (this.isStarted(ref)) task();
     else this.defer(ref, task);
   }
