@@ -82,11 +82,13 @@ export function directStimuliOf(
 
 /** Returns a key that two stimuli share if their values are equal, including the order of entries. */
 export function stimulusKey(stimulus: Stimulus): string {
+  if (Object.keys(stimulus).length > 1) return keyOfFields(stimulus);
+  if ('wait' in stimulus) return `wait:${orderedKey(stimulus.wait)}`;
   // Each state has its own stimuli, but many share their events.
-  return 'send' in stimulus && Object.keys(stimulus).length === 1 ? keyOfEvent(stimulus.send) : keyOfFields(stimulus);
+  return 'send' in stimulus ? keyOfEvent(stimulus.send) : keyOfFields(stimulus);
 }
 
-const keyOfEvent = memoizeWeak((send: object) => keyOfFields({ send }));
+const keyOfEvent = memoizeWeak((send: object) => `send:${orderedKey(send)}`);
 
 const keyOfFields = memoizeWeak((stimulus: object): string =>
   Object.entries(stimulus)

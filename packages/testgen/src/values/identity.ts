@@ -19,9 +19,10 @@ const orderedKeyOfObject = memoizeWeak((value: object): string => {
   for (const each of objects) {
     const hasFields = isPlain(each) || each instanceof Error;
     const entries = each instanceof Map || each instanceof Set ? each.entries() : hasFields ? Object.entries(each) : [];
-    for (const part of [...entries].flat())
-      if (typeof part === 'object' && part !== null) objects.add(part);
-      else key += `,${canonical(part)}`;
+    for (const entry of entries)
+      for (const part of entry)
+        if (typeof part === 'object' && part !== null) objects.add(part);
+        else key += `,${canonical(part)}`;
   }
   return key;
 });
