@@ -137,7 +137,7 @@ it('is stuck although the callback still sends values that the machine only emit
     {
       context: { text: '' },
       invoke: invokeOf(src),
-      on: { PROGRESS: { actions: emit(({ event }) => ({ type: 'shown', part: event.part })) } },
+      on: { PROGRESS: { actions: emit(({ event }) => ({ type: 'shown', part: (event as AnyEventObject).part })) } },
       states: {
         a: { on: { DONE: { target: 'b', actions: assign({ text: ({ event }) => event.text }) }, PROGRESS: 'end' } },
         b: { always: { guard, target: 'end' } },

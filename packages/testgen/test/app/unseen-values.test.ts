@@ -18,7 +18,7 @@ const machineWith = (actions: unknown, b: object = { entry: READ }) =>
     actions: {
       clear: CLEAR,
       store: assign((_, params: any) => params),
-      later: raise({ type: 'DUE' }, { delay: 'given' }),
+      later: raise({ type: 'DUE' }, { delay: 'given' as never }),
     },
     delays: { given: (_: unknown, params: unknown) => params },
   } as never);
@@ -45,7 +45,7 @@ describe('a constant that makes later code throw', () => {
       'a field beside a function': assign({ user: null, n: () => 1 }),
       'a provided action': 'clear',
       'an action object': { type: 'clear' },
-      'an enqueued name': enqueueActions(({ enqueue }) => enqueue('clear')),
+      'an enqueued name': enqueueActions(({ enqueue }) => enqueue('clear' as never)),
       'an enqueued constant': enqueueActions(({ enqueue }) => enqueue(CLEAR as never)),
       params: { type: 'store', params: { user: null } },
       'a raised event': raise(SET),

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { AnyEventObject } from 'xstate';
 import {
   type AnyStateMachine,
   and,
@@ -98,7 +99,7 @@ const WAYS: Record<string, (test: Test) => AnyStateMachine> = {
       on: {
         GO: {
           actions: enqueueActions(({ event, enqueue }) => {
-            if (test(event.n)) enqueue.raise({ type: 'HIT' });
+            if (test((event as AnyEventObject).n)) enqueue.raise({ type: 'HIT' });
           }),
         },
       },
@@ -110,7 +111,7 @@ const WAYS: Record<string, (test: Test) => AnyStateMachine> = {
   'a raised event': (test) =>
     machineOf({
       on: {
-        GO: { actions: raise(({ event }) => ({ type: 'NEXT', k: event.n })) },
+        GO: { actions: raise(({ event }) => ({ type: 'NEXT', k: (event as AnyEventObject).n })) },
         NEXT: when(({ event }) => test(event.k)),
       },
     }),
