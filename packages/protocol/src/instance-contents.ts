@@ -1,3 +1,4 @@
+import { builtInStateOf } from './built-in-state.ts';
 import { canonical } from './canonical.ts';
 
 const privateByClass = new WeakMap<object, boolean>();
@@ -56,5 +57,5 @@ function shownBy(instance: object): readonly unknown[] {
     // A collection finds a function by its identity, not by its source code.
     return items.map((item) => (typeof item === 'function' ? canonical(item) : item));
   }
-  return 'toJSON' in instance && typeof instance.toJSON === 'function' ? [instance.toJSON()] : [];
+  return 'toJSON' in instance && typeof instance.toJSON === 'function' ? [instance.toJSON()] : builtInStateOf(instance);
 }

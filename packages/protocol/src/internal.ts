@@ -73,6 +73,7 @@ export {
 export { isActorName, isAddress, isName } from './address.ts';
 export { SequenceComparer } from './agreement.ts';
 export { describeEvent, describeState, formatCompact, truncateText } from './brief.ts';
+export { builtInStateOf } from './built-in-state.ts';
 export { canonical } from './canonical.ts';
 export type { ExternalRequest } from './cluster.ts';
 export { type Equality, firstDifference } from './difference.ts';

@@ -10,6 +10,15 @@ type Callable = (...args: never[]) => unknown;
 type Path = readonly string[] | undefined;
 type Variables = Map<string, Path>;
 
+/** A field that code writes, or a changing method that it calls. */
+interface Write {
+  readonly path: readonly string[];
+  readonly isCall: boolean;
+}
+
+/** Methods that change a date, a form or an `AbortController`. Other classes use these names too. */
+const MAYBE_CHANGING = /^(set[A-Z]\w+|append|abort)$/;
+
 /** Stands for a computed key. */
 export const ANY_FIELD = '*';
 
@@ -49,7 +58,7 @@ function bind(pattern: AnyNode | null | undefined, path: Path, variables: Variab
 
 /** Follows the parts of an action's argument through variables, loops, callbacks and helpers. */
 class WriteFinder {
-  readonly written: Path[] = [];
+  readonly written: Write[] = [];
   readonly #helpers = new Map<AnyNode, AnyNode | undefined>();
   readonly #entered = new Set<AnyNode>();
 
@@ -75,13 +84,18 @@ class WriteFinder {
       bind(Object(node.left).declarations?.[0].id, within(pathOf(node.right, variables)), variables);
     if (node.type === 'CallExpression') this.#call(node, variables);
     const target = writeTargetOf(node);
-    if (target?.type !== 'Identifier') this.written.push(pathOf(target, variables));
+    if (target?.type !== 'Identifier') this.#add(pathOf(target, variables), node.type === 'CallExpression');
     for (const child of astChildren(node)) this.#visit(child, variables);
+  }
+
+  #add(path: Path, isCall: boolean): void {
+    if (path) this.written.push({ path, isCall });
   }
 
   #call(node: CallExpression, variables: Variables): void {
     const args = node.arguments.map((each) => pathOf(each, variables));
-    if (methodOf(node) === 'assign' && Object(node.callee).object.name === 'Object') this.written.push(within(args[0]));
+    if (methodOf(node) === 'assign' && Object(node.callee).object.name === 'Object') this.#add(within(args[0]), false);
+    if (MAYBE_CHANGING.test(methodOf(node) ?? '')) this.#add(pathOf(node.callee, variables), true);
     if (args.some(Boolean)) this.enter(this.#helpers.get(node.callee), args);
     const [item, [callback]] = [pathOf(node.callee, variables), node.arguments];
     if (!item || !callback) return;
@@ -90,10 +104,16 @@ class WriteFinder {
   }
 }
 
-/** Returns the context fields that a custom action or its helpers change in place. */
-export const fieldsChangedBy = memoizeWeak((action: Callable): readonly string[] => {
-  const finder = new WriteFinder(action);
+/** Lists what a function or its helpers may change within its first argument. */
+export const writesOf = memoizeWeak((fn: Callable): readonly Write[] => {
+  const finder = new WriteFinder(fn);
   // An enqueued action has `context` from the function around it.
-  finder.enter(parseFunction(internFunction(action)), [[]], new Map([['context', ['context']]]));
-  return [...new Set(finder.written.flatMap((path) => (path?.[0] === 'context' ? path.slice(1, 2) : [])))];
+  finder.enter(parseFunction(internFunction(fn)), [[]], new Map([['context', ['context']]]));
+  return finder.written;
+});
+
+/** Returns the context fields that a custom action changes in place, as far as its code alone shows. */
+export const fieldsChangedBy = memoizeWeak((action: Callable): readonly string[] => {
+  const certain = writesOf(action).filter(({ path, isCall }) => !isCall || !MAYBE_CHANGING.test(`${path.at(-1)}`));
+  return [...new Set(certain.flatMap(({ path }) => (path[0] === 'context' ? path.slice(1, 2) : [])))];
 });

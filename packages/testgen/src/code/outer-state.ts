@@ -60,6 +60,16 @@ function globalConflicts(readers: readonly Callable[], writers: readonly Callabl
   return globalUsesIn(writers).flatMap(({ name, writes }) => (writes && read.has(name) ? name : []));
 }
 
+/** Lists the regular expressions that keep their position between calls. An assignment, a `replace` or a loop is taken to reset it. */
+const regExpPositionsIn = (functions: readonly Callable[]) =>
+  [...codeOf(functions)].flatMap(([fn, captures]) =>
+    captures.flatMap(({ owner, path }) => {
+      if (!(owner instanceof RegExp) || !/[gy]/.test(owner.flags) || !/^(test|exec)$/.test(`${path.at(-1)}`)) return [];
+      const isReset = captures.some((each) => each.value === owner || (each.owner === owner && writes(each)));
+      return isReset || /\bfor ?\(.*\.exec\(|\bwhile ?\(/.test(String(fn)) ? [] : `${path.at(-2)}.lastIndex`;
+    }),
+  );
+
 /** Sorts the functions of a machine and its children by whether a search runs them. */
 const functionsByUse = memoizeWeak((root: AnyStateMachine) => {
   const machines = machineAndDescendants(root);
@@ -82,5 +92,5 @@ const functionsByUse = memoizeWeak((root: AnyStateMachine) => {
 export function outerStateOf(root: AnyStateMachine): readonly string[] {
   const { run, guards, starts, skipped } = functionsByUse(root);
   const globals = [...globalConflicts(run, [...run, ...skipped]), ...globalConflicts(starts, run)];
-  return [...new Set([...conflicts(run, skipped), ...conflicts(guards, run), ...globals])];
+  return [...new Set([...conflicts(run, skipped), ...conflicts(guards, run), ...globals, ...regExpPositionsIn(run)])];
 }

@@ -137,7 +137,8 @@ const currentDataOf = (actor: AnyActorRef): object | undefined =>
     return { context, children };
   });
 
-function partsOf(value: object): readonly unknown[] {
+/** Lists the entries of a collection, or the fields of another object. No getter is called. */
+export function partsOf(value: object): readonly unknown[] {
   if (value instanceof Map || value instanceof Set) return [...value];
   if (ArrayBuffer.isView(value)) return [];
   return Object.values(Object.getOwnPropertyDescriptors(value)).map((field) => field.value);

@@ -13,8 +13,9 @@ import {
 } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 
-/** A text with which a property compares a state's `value`, or a region of it. */
+/** A text with which a property compares a state's `status`, its `value`, or a region of that. */
 export interface ComparedName {
+  readonly field: 'value' | 'status';
   /** The keys after `value`, and then the text. */
   readonly path: readonly string[];
   /** Whether the state is one of `machines`. */
@@ -71,10 +72,10 @@ function namesOf(state: SymbolicTerm, name: SymbolicTerm): readonly ComparedName
   if (state?.kind !== 'field' || name?.kind !== 'known') return [];
   const isDeployed = state.path[0] === 'machines';
   const [field, ...regions] = state.path.slice(isDeployed ? 2 : 0);
-  if (field !== 'value' || regions.some((key) => /^(\*|\d+)$/.test(key))) return [];
+  if ((field !== 'value' && field !== 'status') || regions.some((key) => /^(\*|\d+)$/.test(key))) return [];
   return (name.value instanceof Set ? [...name.value] : [name.value].flat())
     .filter((text) => typeof text === 'string')
-    .map((text) => ({ path: [...regions, text], isDeployed }));
+    .map((text) => ({ field, path: [...regions, text], isDeployed }));
 }
 
 function termOf(node: Operand, names: VariableBindings): SymbolicTerm {

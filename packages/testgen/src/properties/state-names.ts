@@ -46,6 +46,12 @@ export function assertKnownTag(tag: string, machines: readonly AnyStateMachine[]
   throw new UnknownStateError(`calls hasTag(), but ${describeUnknown('tag', tag, machines.flatMap(tagsOf))}`);
 }
 
+/** @throws UnknownStateError if XState has no such status. */
+export function assertKnownStatus(status: string): void {
+  if (['active', 'done', 'error', 'stopped'].includes(status)) return;
+  throw new UnknownStateError(`compares status with "${status}", but the status is "active", "done" or "error".`);
+}
+
 /** @throws UnknownStateError if no state value has the last text of `path` under the keys before it. */
 export function assertPossibleValue(path: readonly string[], machines: readonly AnyStateMachine[]): void {
   const name = path.join('.');

@@ -3,7 +3,7 @@ import type { AnyStateMachine } from 'xstate';
 import type { LazySubjectState } from '../world/world.ts';
 import { namesComparedBy } from './compared-names.ts';
 import type { MachineProperty, MachineState } from './property.ts';
-import { assertKnownState, assertKnownTag, assertPossibleValue } from './state-names.ts';
+import { assertKnownState, assertKnownStatus, assertKnownTag, assertPossibleValue } from './state-names.ts';
 
 /** The view of one machine that properties get. Most read few fields, so the costly ones are getters. */
 export class MachineView implements MachineState {
@@ -26,12 +26,13 @@ export class MachineView implements MachineState {
     this.output = world.output;
   }
 
-  /** @throws UnknownStateError if the property compares `value` with a text that it never has. */
+  /** @throws UnknownStateError if the property compares `value` or `status` with a text that it never has. */
   static assertComparedNames(property: MachineProperty, state: MachineState): void {
     const functions = property.kind === 'leadsTo' ? [property.when, property.holds] : [property.holds];
-    for (const { path, isDeployed } of functions.flatMap(namesComparedBy)) {
+    for (const { field, path, isDeployed } of functions.flatMap(namesComparedBy)) {
       const view = isDeployed ? Object.values(Object(state).machines ?? {})[0] : state;
-      if (view instanceof MachineView) assertPossibleValue(path, view.#machines);
+      if (field === 'status') assertKnownStatus(path.join('.'));
+      else if (view instanceof MachineView) assertPossibleValue(path, view.#machines);
     }
   }
 

@@ -32,10 +32,7 @@ export function encodeReplayValue(value: unknown): unknown {
     return TAG in value ? { [TAG]: 'object', value: fields } : fields;
   }
   const what = typeof value === 'object' ? `an instance of ${value.constructor?.name}` : `a ${typeof value}`;
-  throw new SynodError(
-    'VALUE_UNWRITABLE',
-    `A replay file cannot store ${what}; use plain data instead, or repeat the run with its seed.`,
-  );
+  throw new SynodError('VALUE_UNWRITABLE', `A replay file cannot store ${what}; use plain data instead.`);
 }
 
 const DECODERS: Readonly<Record<string, (inner: never) => unknown>> = {

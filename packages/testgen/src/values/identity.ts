@@ -1,4 +1,4 @@
-import { canonical, isPlain } from '@synod/protocol/internal';
+import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal';
 import { memoizeWeak } from './memoize.ts';
 
 /** Returns a key that is equal for structurally equal values. It includes an error's own fields. */
@@ -6,15 +6,30 @@ export const structuralKey = (value: unknown): string =>
   typeof value === 'object' && value !== null ? identityOfObject(value) : canonical(value);
 
 const identityOfObject = memoizeWeak((value: object): string =>
-  value instanceof Error ? `${canonical(value)}${canonical({ ...value })}` : canonical(value),
+  value instanceof Error ? `${canonical(value)}${contentKey({ ...value })}` : contentKey(value),
 );
+
+/** Extends `canonical` with the state of built-in objects, such as the size of a `Blob`. */
+function contentKey(value: object): string {
+  let key = canonical(value);
+  const hasInstance = /\w\{/.test(key);
+  if (!hasInstance) return key;
+  const objects = new Set([value]);
+  for (const each of objects) {
+    const state = builtInStateOf(each);
+    if (state.length > 0) key += canonical(state);
+    const parts = each instanceof Map || each instanceof Set ? each : isPlain(each) ? Object.values(each) : state;
+    for (const part of parts) if (typeof part === 'object' && part !== null) objects.add(part);
+  }
+  return key;
+}
 
 /** Like `structuralKey`, but includes the order of keys, Maps and Sets, and the fields of nested errors. */
 export const orderedKey = (value: unknown): string =>
   typeof value === 'object' && value !== null ? orderedKeyOfObject(value) : canonical(value);
 
 const orderedKeyOfObject = memoizeWeak((value: object): string => {
-  let key = canonical(value);
+  let key = contentKey(value);
   const objects = new Set([value]);
   for (const each of objects) {
     const hasFields = isPlain(each) || each instanceof Error;

@@ -11,6 +11,7 @@ import {
 import type { AnyStateMachine } from 'xstate';
 import { actionTitle, sendingOf } from '../code/actions.ts';
 import { fieldsChangedBy } from '../code/changed-fields.ts';
+import { fieldsReachedBy, objectsChangedBy } from '../code/changed-objects.ts';
 import { withErrorClasses } from '../code/error-classes.ts';
 import { outerStateOf } from '../code/outer-state.ts';
 import { constantsComparedBy, membersUsedBy } from '../code/used.ts';
@@ -44,7 +45,7 @@ interface ModelOptions {
   readonly reachesReplaced?: boolean;
 }
 
-/** A change of a context field by an action that was not run. */
+/** A change of a context field by an action or actor that was not run. */
 interface SkippedChange {
   readonly machine: AnyStateMachine;
   readonly name: string;
@@ -105,17 +106,43 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
         const sending = sendingOf(action, args);
         if (sending === 'sends') this.#skippedSends++;
         if (sending === 'sends' || sending === 'passes') this.#skippedSenders.add(actionTitle(action.name));
-        if (sending !== 'runs') this.#noteChanges(action, Object(args[0]).self?.logic);
+        if (sending !== 'runs') this.#noteAction(action, Object(args[0]));
         return sending === 'runs';
       },
     };
   }
 
-  #noteChanges(action: (...args: never[]) => unknown, machine: unknown): void {
+  #noteAction(action: (...args: never[]) => unknown, { context, self }: Record<string, unknown>): void {
+    const fields = [...fieldsChangedBy(action), ...this.#fieldsChanged(action, { context }, context)];
+    this.#noteChanges(`action "${actionTitle(action.name)}"`, Object(self).logic, fields);
+  }
+
+  /** Records what new promises, callbacks and observables would change through their input. */
+  #noteActors({ born, world }: PureStepResult): void {
+    for (const { logic, options, id } of born) {
+      const code = Object(logic).config;
+      if (typeof code !== 'function') continue;
+      for (const { ref, snapshot } of world.actors.values())
+        this.#noteChanges(
+          `actor "${id}"`,
+          ref.logic,
+          this.#fieldsChanged(code, { input: options.input }, snapshot.context),
+        );
+    }
+  }
+
+  #fieldsChanged(code: (...args: never[]) => unknown, argument: object, context: unknown): readonly string[] {
+    // Most machines only pass a signal on.
+    const changes = objectsChangedBy(code, argument).filter(
+      ({ key }) => key !== 'abort' || membersUsedBy(this.machine).has('aborted'),
+    );
+    return fieldsReachedBy(changes, context);
+  }
+
+  #noteChanges(name: string, machine: unknown, fields: readonly string[]): void {
     // A run under XState has a wrapped machine, and only repeats the model's steps.
     if (!isMachine(machine)) return;
-    const name = actionTitle(action.name);
-    for (const field of fieldsChangedBy(action)) {
+    for (const field of fields) {
       const known = this.#skippedChanges.find(
         (each) => each.machine === machine && each.name === name && each.field === field,
       );
@@ -141,7 +168,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     );
     const changes = this.#decidingChanges.map(
       ({ name, field }) =>
-        `The action "${name}" changes "context.${field}", but was not run because it may have other effects; make the change with assign.`,
+        `The ${name} changes "context.${field}", but was not run because it may have other effects; make the change with assign.`,
     );
     const variables = outerStateOf(this.#original).map(
       (name) => `The machine reads and changes "${name}", which is outside its context; keep it in the context.`,
@@ -185,6 +212,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   #compute(before: LazySubjectState | undefined, input: TInput): PureStepResult {
     try {
       const result = this.#run(before, input);
+      if (this.wholeApp) this.#noteActors(result);
       addWorkOfStep(before?.open, result);
       return result;
     } catch (error) {
