@@ -27,7 +27,8 @@ export class SequenceComparer<T> {
    * dropped cannot be compared, and count as the same.
    */
   agree(sequences: readonly Sequence<T>[], one: number, other: number, length: number): boolean {
-    const [a, b] = [sequences[one] as Sequence<T>, sequences[other] as Sequence<T>];
+    const a = sequences[one] as Sequence<T>;
+    const b = sequences[other] as Sequence<T>;
     if (length > a.length || length > b.length) return false;
     const pair = one * MAX_REPLICAS + other;
     const known = this.#known.get(pair);

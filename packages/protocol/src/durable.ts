@@ -36,7 +36,8 @@ export function durableChanges(
 ): readonly DurableChange[] | undefined {
   let changes: DurableChange[] | undefined;
   for (const field of fields) {
-    const [old, now] = [before[field], after[field]];
+    const old = before[field];
+    const now = after[field];
     if (Object.is(old, now)) continue;
     changes ??= [];
     changes.push(now instanceof Sequence ? sequenceChange(field, old, now) : { field, kind: 'value', value: now });

@@ -112,10 +112,10 @@ export class StateRenamer {
     const target = this.#target(index);
     if (!up || !snapshot) return target.down(this.#of(durable));
     const context = this.#of(snapshot.context as object);
-    const armed = timers.map((timer) =>
+    const armed = Array.from(timers, (timer) =>
       timer.fired
         ? target.timer(timer.id, this.#of(timer.fired))
-        : { id: timer.id, event: this.#eventOf(index, timer.event) },
+        : { id: timer.id, event: this.#eventOf(index, timer.event), fired: undefined },
     );
     const disk = unwritten.length > 0 ? this.#of({ durable, unwritten }) : undefined;
     if (
@@ -149,7 +149,7 @@ export class StateRenamer {
   #inbox(index: number, id: number): number {
     const known = this.#inboxes[index] as number[];
     known[id] ??= (this.#space.inboxes[this.#targets[index] as number] as Inboxes).of(
-      (this.#space.inboxes[index] as Inboxes).at(id).all.map((event) => this.#eventOf(index, event)),
+      Array.from((this.#space.inboxes[index] as Inboxes).at(id).all, (event) => this.#eventOf(index, event)),
     );
     return known[id] as number;
   }

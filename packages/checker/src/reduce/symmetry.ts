@@ -52,7 +52,7 @@ export class SymmetryReduction {
     this.#group = {
       origins: space.actors.map(() => []),
       compose: (first, second) =>
-        this.#at((this.#orderOf.get(second) ?? []).map((node) => this.#orderOf.get(first)?.[node] as number)),
+        this.#at(Array.from(this.#orderOf.get(second) ?? [], (node) => this.#orderOf.get(first)?.[node] as number)),
     };
     this.#ofStates = space.actors.map(() => []);
     this.#ofInboxes = space.actors.map(() => []);

@@ -67,7 +67,7 @@ export class PropertyEvaluator {
 
   /** Evaluates the properties in a state. Returns a mark: an integer that `holds` and `isWithin` decode. */
   of(row: StateVector): number {
-    let mark = this.#ofActors(row);
+    let mark = this.#marks.at(this.combinationOf(row));
     if (this.#results.at(mark >> 1).open >= 0) mark = this.#complete(mark, row);
     return this.#exceedsMaxInFlight(row) ? mark & ~WITHIN : mark;
   }
@@ -104,7 +104,8 @@ export class PropertyEvaluator {
     return inboxes.some((inbox, index) => inbox.at(row[firstInbox + index] as number).all.length > most);
   }
 
-  #ofActors(row: StateVector): number {
+  /** Returns the same number for states in which all actors have the same states. */
+  combinationOf(row: StateVector): number {
     let low = 0;
     let high = 0;
     for (let slot = 0; slot < this.#space.firstInbox; slot++) {
@@ -112,11 +113,9 @@ export class PropertyEvaluator {
       high = (high + hashSlotHigh(slot, row[slot] as number)) | 0;
     }
     const known = this.#known.find(low, high);
-    if (known >= 0) return this.#marks.at(known);
-    this.#known.add(low, high, row);
-    const mark = this.#evaluate(row);
-    this.#marks.push(mark);
-    return mark;
+    if (known >= 0) return known;
+    this.#marks.push(this.#evaluate(row));
+    return this.#known.add(low, high, row);
   }
 
   static isWithin(mark: number): boolean {
@@ -126,11 +125,13 @@ export class PropertyEvaluator {
   #evaluate(row: StateVector): number {
     const views = this.#space.views(row);
     const network = new LazyNetworkView(this.#space, row);
-    const values = this.#conditions.map(({ name, declared, builtIn }) => {
+    const values: (boolean | undefined)[] = [];
+    for (let at = 0; at < this.#conditions.length; at++) {
+      const { name, declared, builtIn } = this.#conditions[at] as Condition;
       const { reads } = network;
       const value = evaluateProperty(name, () => declared(views, network));
-      return network.reads > reads || (builtIn && !value) ? undefined : value;
-    });
+      values.push(network.reads > reads || (builtIn && !value) ? undefined : value);
+    }
     if (network.reads > 0) this.#space.isNetworkJudged = true;
     // Most states have the results of the one before.
     const last = this.#lastMark < 0 ? undefined : this.#results.at(this.#lastMark >> 1);

@@ -143,7 +143,10 @@ export class StateSearch {
     if (this.#currentDepth >= (this.#options.maxDepth ?? Number.POSITIVE_INFINITY)) {
       this.cutByDepth = true;
       this.#firstCut = Math.min(this.#firstCut, this.#current);
-    } else this.#expansion.each(this.#row, this.#visit);
+      return true;
+    }
+    const combination = this.space.configuration.timerMayFire ? this.evaluator.combinationOf(this.#row) : -1;
+    this.#expansion.each(this.#row, this.#visit, combination);
     return true;
   }
 
@@ -162,7 +165,8 @@ export class StateSearch {
     if (outcome) {
       if (outcome.failure !== undefined)
         return this.#find('assertions', { at: this.#current, step: { failure: outcome.failure } });
-      for (const property of outcome.broken) this.#find(property, { at: this.#current, step: { property } });
+      if (outcome.broken.length > 0)
+        for (const property of outcome.broken) this.#find(property, { at: this.#current, step: { property } });
     }
     const row = this.#row;
     const child = this.#child;

@@ -9,8 +9,8 @@ const ENTRY = 3;
  * lists. With `keepRows`, whole states are also stored and compared.
  */
 export class VisitedStates {
-  #table = new Int32Array(ENTRY << 12);
-  #mask = (1 << 12) - 1;
+  #table = new Int32Array(ENTRY << 6);
+  #mask = (1 << 6) - 1;
   readonly #low = new IntList();
   readonly #high = new IntList();
   readonly rows: IntList | undefined;

@@ -12,6 +12,7 @@ import {
   canonical,
   describeError,
   durableState,
+  type Engine,
   evaluateProperty,
   type GuardOutcomeListener,
   type HostStep,
@@ -59,6 +60,8 @@ export class ModelActor {
   readonly events: VariantInterner<ActorEvent>;
   /** The first step, by the recovered fields. */
   readonly #starts = new Map<object | undefined, HostStep>();
+  /** By type: the number of a timer event without a payload. */
+  readonly #bareEvents = new Map<string, number>();
   /** By state: the state after a crash. */
   readonly #crashed = new Map<number, number>();
   readonly #crash = ({ durable }: ActorState) => this.down(durable);
@@ -70,7 +73,7 @@ export class ModelActor {
 
   constructor(
     member: Member,
-    stepper: Stepper,
+    { protocol, engine }: { protocol: Protocol; engine: Engine | undefined },
     configuration: CheckConfiguration,
     memoLimit: number,
     scope: VariantScope,
@@ -79,8 +82,9 @@ export class ModelActor {
     this.address = member.address;
     this.node = nodeOf(member.address);
     this.stable = member.stable ?? false;
-    this.protocol = stepper.protocol;
-    this.#stepper = stepper;
+    this.protocol = protocol;
+    // Only a slow disk needs the durable changes of each step.
+    this.#stepper = new Stepper(configuration.faults?.slowDisks ? protocol : { ...protocol, durable: [] }, engine);
     this.#exact = scope.keys;
     this.#keys = new ActorStateKeys(configuration.ignored, scope.keys);
     this.states = new VariantInterner(scope);
@@ -114,7 +118,7 @@ export class ModelActor {
   /** Returns the event number of a message from this sender. */
   message(from: Address, message: Message): number {
     const key = () => `m${from}${canonical(message)}`;
-    return this.events.id([from, ...fieldsOf(message)], key, (id) => {
+    return this.events.id(fieldsOf(message, from), key, (id) => {
       return { id, event: withModelHostValues(toReceivedEvent(message, from, 0), this), from, message };
     });
   }
@@ -127,8 +131,11 @@ export class ModelActor {
   }
 
   timer(id: string, event: EventObject): ModelTimer {
-    const fired = Object.keys(event).length > 1 ? withModelHostValues({ ...event, at: 0 }, this) : undefined;
-    return { id, event: this.local(event), fired };
+    if (Object.keys(event).length > 1)
+      return { id, event: this.local(event), fired: withModelHostValues({ ...event, at: 0 }, this) };
+    const number = this.#bareEvents.get(event.type) ?? this.local(event);
+    this.#bareEvents.set(event.type, number);
+    return { id, event: number, fired: undefined };
   }
 
   /** Starts the machine, and returns its first state and messages. Throws if the start fails. */
@@ -143,8 +150,9 @@ export class ModelActor {
   }
 
   #firstStep(recovered?: Readonly<Record<string, unknown>>): HostStep {
-    const step =
-      this.#starts.get(recovered) ?? this.#keys.withConstants(() => this.#stepper.start(this.#input(recovered)));
+    const start = () => this.#stepper.start(this.#input(recovered));
+    const step = this.#starts.get(recovered) ?? start();
+    if (!this.#starts.has(recovered)) this.#keys.findConstants(step, start);
     this.#starts.set(recovered, step);
     return step;
   }
@@ -165,12 +173,11 @@ export class ModelActor {
   /** Restarts the machine from the durable fields of `state`. */
   restart(state: number): StepOutcome {
     const from = this.state(state);
-    const known = from.steps.get(RESTART);
-    if (known) return known;
-    this.states.use(state, RESTART);
-    const outcome = this.compute(from);
-    from.steps.set(RESTART, outcome);
-    return outcome;
+    if (!from.steps.has(RESTART)) {
+      this.states.use(state, RESTART);
+      from.steps.set(RESTART, this.compute(from));
+    }
+    return from.steps.get(RESTART) as StepOutcome;
   }
 
   /** Returns the state after a crash, which keeps only the durable fields. */
@@ -184,7 +191,7 @@ export class ModelActor {
 
   down(durable: Readonly<Record<string, unknown>>): number {
     const key = () => `down${canonical(durable)}`;
-    return this.states.id(['down', ...fieldsOf(durable)], key, (id) => {
+    return this.states.id(fieldsOf(durable, 'down'), key, (id) => {
       const { snapshot } = this.#firstStep(durable);
       const view = viewOf(this.member, snapshot, false);
       return { id, up: false, timers: [], durable, unwritten: [], view, steps: new Map() };
@@ -193,11 +200,11 @@ export class ModelActor {
 
   /** Returns the result of `event` in `state`. Steps are pure, so results are cached. */
   step(state: number, event: number): StepOutcome {
-    const from = this.state(state);
-    const known = from.steps.get(event);
-    if (known) return known;
-    const isNew = this.states.use(state, event);
-    const outcome = this.compute(from, this.event(event), isNew);
+    return this.state(state).steps.get(event) ?? this.#remember(this.state(state), event);
+  }
+
+  #remember(from: ActorState, event: number): StepOutcome {
+    const outcome = this.compute(from, this.event(event), this.states.use(from.id, event));
     const limit = this.#exact.hasUnreadable ? Number.POSITIVE_INFINITY : this.#memoLimit;
     if (limit === 0) return outcome;
     if (this.#remembered++ >= limit) {
@@ -228,15 +235,15 @@ export class ModelActor {
 
   #take(from: ActorState, event: ActorEvent, isNew: boolean): StepOutcome {
     const received = this.#received(from, event);
-    const execute = () => this.#stepper.take(from.snapshot as AnyMachineSnapshot, received);
-    const step = isNew ? this.#keys.withConstants(execute, from.snapshot) : execute();
+    const before = from.snapshot as AnyMachineSnapshot;
+    const step = this.#stepper.take(before, received);
+    if (isNew) this.#keys.findConstants(step, () => this.#stepper.take(before, received), before);
     // A timer that fired is inactive, unless the step sets it again.
     const timers = from.timers.length === 0 ? from.timers : from.timers.filter((timer) => timer.event !== event.id);
     const outputs = this.#outputsOf(step);
     const saved =
       this.written === undefined ? undefined : saveSlowly(from, { ...step, outputs }, this.protocol.durable);
-    const isUnchanged =
-      step.snapshot === from.snapshot && step.timers.length === 0 && timers.length === from.timers.length;
+    const isUnchanged = step.snapshot === before && step.timers.length === 0 && timers.length === from.timers.length;
     const next = isUnchanged && !saved?.disk ? from.id : this.#up(step, timers, saved?.disk);
     const broken = this.#stepProperties.filter(
       (property) =>
@@ -248,13 +255,9 @@ export class ModelActor {
   /** Returns the object that the machine gets. As on a real network, a message shares no objects with its receiver. */
   #received({ snapshot, timers }: ActorState, { id, event, message }: ActorEvent): EventObject {
     const fired = message ? undefined : timers.find((timer) => timer.event === id)?.fired;
-    return (
-      fired ??
-      this.#exact.detached(event, () => [
-        ...Object.values(snapshot?.context ?? {}),
-        ...timers.map((timer) => timer.fired),
-      ])
-    );
+    if (fired || !this.#exact.mayBeHeld(event)) return fired ?? event;
+    const held = [...Object.values(snapshot?.context ?? {}), ...timers.map((timer) => timer.fired)];
+    return this.#exact.detached(event, held);
   }
 
   /** The outputs of a step that the model observes. */
@@ -274,12 +277,12 @@ export class ModelActor {
 
   #up({ snapshot, timers: changed }: HostStep, before: readonly ModelTimer[], disk?: Disk): number {
     if (changed.length === 0) return this.up(snapshot, before, disk);
-    const timers = new Map(before.map((timer) => [timer.id, timer]));
+    let timers = [...before];
     for (const timer of changed) {
-      if (timer.kind === 'cancelTimer') timers.delete(timer.id);
-      else timers.set(timer.id, this.timer(timer.id, timer.event));
+      timers = timers.filter(({ id }) => id !== timer.id);
+      if (timer.kind === 'setTimer') timers.push(this.timer(timer.id, timer.event));
     }
-    const armed = [...timers.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+    const armed = timers.sort((a, b) => (a.id < b.id ? -1 : 1));
     return this.up(snapshot, armed, disk);
   }
 

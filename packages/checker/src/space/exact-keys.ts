@@ -61,7 +61,7 @@ export class ExactKeys {
         const node = nodes[at];
         if (node) roots.push(node);
       }
-      codes.length = 2 * values.length;
+      if (codes.length > 2 * values.length) codes.length = 2 * values.length;
       return `${this.#references(roots)};${String.fromCharCode.apply(null, codes)}`;
     };
   }
@@ -77,7 +77,7 @@ export class ExactKeys {
       else {
         node.walk = walk;
         node.position = at;
-        for (const part of node.parts) queue.push(part);
+        for (let part = 0; part < node.parts.length; part++) queue.push(node.parts[part] as ObjectNode);
       }
     }
     return found.join();
@@ -94,18 +94,23 @@ export class ExactKeys {
     if (once === again) return void this.#nodeOf(once, true);
     // The empty node ends the recursion in a cycle.
     const node = this.#add(once);
-    const [parts, others] = [partsOf(once), partsOf(again)];
-    for (let at = 0; parts && at < parts.length; at++) this.findConstants(parts[at], others?.[at]);
+    const parts = partsOf(once);
+    const others = parts?.some(isReference) ? partsOf(again) : undefined;
+    for (let at = 0; others && at < others.length; at++) this.findConstants(parts?.[at], others[at]);
     this.#read(node, parts, false);
   }
 
+  /** Whether a state may contain a message or one of its objects. A message that no walk has reached is in no state. */
+  mayBeHeld(message: object): boolean {
+    const { walk, parts } = this.#nodeOf(message);
+    return walk > 0 || (parts.length > 0 && parts.some(({ constant }) => constant === 0));
+  }
+
   /** Returns a copy of a message if its receiver already holds one of its objects. Constants are not copied. */
-  detached<T extends object>(message: T, held: () => readonly unknown[]): T {
+  detached<T extends object>(message: T, held: readonly unknown[]): T {
     const root = this.#nodeOf(message);
-    // A message that no walk has reached is in no state.
-    if (root.walk === 0 && root.parts.every(({ constant }) => constant > 0)) return message;
     const roots: ObjectNode[] = [];
-    for (const value of held()) {
+    for (const value of held) {
       const node = isReference(value) && this.#nodes.get(value);
       if (node) roots.push(node);
     }
@@ -149,7 +154,8 @@ export class ExactKeys {
     this.hasUnreadable ||= !parts && !isConstant;
     if (!parts) return node;
     const ids: number[] = [];
-    for (const part of parts) {
+    for (let at = 0; at < parts.length; at++) {
+      const part = parts[at];
       const inner = isReference(part) ? this.#nodeOf(part, isConstant) : undefined;
       if (inner) node.parts.push(inner);
       ids.push(inner ? inner.id : this.idOf(part));
@@ -165,9 +171,9 @@ export class ExactKeys {
 
 const isReference = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
-/** Lists the keys and values of a record. */
-export const fieldsOf = (record: object): unknown[] => {
-  const parts: unknown[] = [Object];
+/** Lists `label`, then the keys and values of a record. */
+export const fieldsOf = (record: object, label: unknown = Object): unknown[] => {
+  const parts: unknown[] = [label];
   for (const key in record) parts.push(key, (record as Record<string, unknown>)[key]);
   return parts;
 };

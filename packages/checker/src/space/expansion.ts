@@ -1,11 +1,9 @@
-import type { NodeView } from '@synod/protocol';
-import type { ExternalRequest, NetworkView } from '@synod/protocol/internal';
 import { type ActionKind, ALL_MESSAGES, EVENTS_PER_ACTOR, fairnessIdOf, NO_FAIRNESS } from './action.ts';
 import type { ModelActor } from './actor.ts';
-import type { ModelDelivery, StepOutcome } from './actor-state.ts';
+import type { ModelDelivery, ModelTimer, StepOutcome } from './actor-state.ts';
+import { Assumptions } from './assumptions.ts';
 import type { Inboxes } from './inbox.ts';
 import { LazyLoss } from './lazy-loss.ts';
-import { LazyNetworkView } from './network-view.ts';
 import type { StateSpace, StateVector } from './state-space.ts';
 
 /**
@@ -31,31 +29,31 @@ export class StateExpansion {
   /** Whether delivered messages stay in the network and can arrive again. */
   readonly #keeps: boolean;
   readonly #lazyLoss: LazyLoss | undefined;
-  /** The current state as the model's assumptions see it. Built at most once per state. */
-  #views: readonly NodeView[] | undefined;
-  #network: NetworkView | undefined;
+  readonly #assumptions: Assumptions;
   #row: StateVector = new Int32Array();
   /** The state vector index that tracks the current request, and its value after the request. */
-  #request = { slot: 0, used: 0 };
+  readonly #request = { slot: 0, used: 0 };
   #visit: () => void = () => {};
 
   /** With `losesLazily`, there is no action `drop`: a step that overfills an inbox is visited once for each way to make room. */
   constructor(space: StateSpace, losesLazily = false) {
     this.#lazyLoss = losesLazily ? new LazyLoss(space, (slot, inbox) => this.#set(slot, inbox)) : undefined;
     this.#space = space;
+    this.#assumptions = new Assumptions(space);
     this.#keeps = space.configuration.network?.order === 'duplicating';
     this.slots = new Int32Array(space.width + 1);
     this.values = new Int32Array(space.width + 1);
   }
 
-  /** Calls `visit` for each enabled action of the state `row`. */
-  each(row: StateVector, visit: () => void): void {
+  /** Calls `visit` for each enabled action of the state `row`. For `combination`, see `Assumptions`. */
+  each(row: StateVector, visit: () => void, combination = -1): void {
     this.#row = row;
     this.#visit = this.#lazyLoss ? () => this.#lazyLoss?.each(visit) : visit;
-    this.#views = this.#network = undefined;
-    const { actors } = this.#space;
+    this.#assumptions.enter(row, combination);
+    const { actors, configuration } = this.#space;
     for (let index = 0; index < actors.length; index++) this.#ofActor(index, actors[index] as ModelActor);
     this.#ofRequests();
+    if (!configuration.faults) return;
     this.#ofNodes();
     this.#ofPartitions();
   }
@@ -80,22 +78,14 @@ export class StateExpansion {
     return this.#row[slot] as number;
   }
 
-  #allows<T>(
-    assumption: (subject: T, nodes: readonly NodeView[], network: NetworkView) => boolean,
-    subject: T,
-  ): boolean {
-    this.#views ??= this.#space.views(this.#row);
-    this.#network ??= new LazyNetworkView(this.#space, this.#row);
-    return assumption(subject, this.#views, this.#network);
-  }
-
   #ofActor(index: number, actor: ModelActor): void {
     const { firstInbox, inboxes, configuration, drops, duplicates, partition } = this.#space;
     const row = this.#row;
     const state = actor.state(row[index] as number);
     const inbox = (inboxes[index] as Inboxes).at(row[firstInbox + index] as number);
     const lossy = configuration.network?.lossy ?? false;
-    for (const event of inbox.next) {
+    for (let at = 0; at < inbox.next.length; at++) {
+      const event = inbox.next[at] as number;
       const isCut = row[partition] !== 0 && this.#isCut(actor, event);
       if (!isCut) {
         if (state.up) this.#step('deliver', index, actor, event, true);
@@ -104,10 +94,9 @@ export class StateExpansion {
       if (lossy ? !this.#lazyLoss : (row[drops] as number) > 0) this.#lose('drop', index, event);
       if (!isCut && state.up && (row[duplicates] as number) > 0) this.#step('duplicate', index, actor, event, false);
     }
-    for (const timer of state.timers) {
-      const may = configuration.timerMayFire;
-      if (may && !this.#allows(may, { actor: actor.address, id: timer.id })) continue;
-      this.#step('timer', index, actor, timer.event, true);
+    for (let at = 0; at < state.timers.length; at++) {
+      const { id, event } = state.timers[at] as ModelTimer;
+      if (this.#assumptions.allowsTimer(actor.address, id)) this.#step('timer', index, actor, event, true);
     }
     if (actor.written !== undefined && state.unwritten.length > 0)
       this.#step('write', index, actor, actor.written, true);
@@ -119,8 +108,7 @@ export class StateExpansion {
   }
 
   #ofRequests(): void {
-    const { requests, firstRequest, actors, configuration } = this.#space;
-    const may = configuration.requestMayCome;
+    const { requests, firstRequest, actors } = this.#space;
     for (let index = 0; index < requests.length; index++) {
       const { actor: to, event, once } = requests[index] as (typeof requests)[number];
       const actor = actors[to] as ModelActor;
@@ -128,9 +116,9 @@ export class StateExpansion {
       const slot = firstRequest + Math.floor(index / 30);
       const used = (this.#row[slot] as number) | (1 << (index % 30));
       if (once && used === this.#row[slot]) continue;
-      const request = configuration.requests?.[index] as ExternalRequest;
-      if (may && !this.#allows(may, request)) continue;
-      this.#request = { slot, used: once ? used : (this.#row[slot] as number) };
+      if (!this.#assumptions.allowsRequest(index)) continue;
+      this.#request.slot = slot;
+      this.#request.used = once ? used : (this.#row[slot] as number);
       this.#step('request', to, actor, event, once);
     }
   }
@@ -148,8 +136,8 @@ export class StateExpansion {
     this.#set(index, outcome.next);
     this.#send(index, outcome, ALL_MESSAGES);
     this.#visit();
-    const { crashes, stable, nodes } = this.#space;
-    if (this.#row[crashes] === 0) return;
+    if (this.#row[this.#space.crashes] === 0) return;
+    const { stable, nodes } = this.#space;
     const node = nodes.indexOf(actor.node);
     if (stable[node] || outcome.failure !== undefined) return;
     const count = this.#space.deliveries(index, outcome).length;

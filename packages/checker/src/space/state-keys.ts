@@ -36,14 +36,12 @@ export class ActorStateKeys {
     return parts;
   }
 
-  /** Executes a step. If its result has new objects, executes it again to learn which of them are constants. */
-  withConstants(execute: () => HostStep, before?: AnyMachineSnapshot): HostStep {
-    const step = execute();
+  /** If the result of a step has new objects, executes the step again to learn which of them are constants. */
+  findConstants(step: HostStep, execute: () => HostStep, before?: AnyMachineSnapshot): void {
     const values = this.#ofStep(step, before?.context);
-    if (!values.some((value) => this.#exact.isNew(value))) return step;
+    if (!values.some((value) => this.#exact.isNew(value))) return;
     const again = this.#ofStep(execute(), before?.context);
     for (let at = 0; at < values.length; at++) this.#exact.findConstants(values[at], again[at]);
-    return step;
   }
 
   /** Returns a context without the ignored fields. */

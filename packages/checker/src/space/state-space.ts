@@ -17,7 +17,6 @@ import {
   LINEARIZABILITY,
   type NetworkView,
   type Roles,
-  Stepper,
 } from '@synod/protocol/internal';
 import { ModelActor } from './actor.ts';
 import type { ModelDelivery, StepOutcome } from './actor-state.ts';
@@ -109,7 +108,7 @@ export class StateSpace {
         `member ${member.address} has the role "${member.role}", which the specification does not define`,
       );
       assert(isAddress(member.address) && actorOf(member.address), `"${member.address}" is not an address`);
-      return new ModelActor(member, new Stepper(protocol, engineOf?.(protocol)), configuration, memo, this.scope);
+      return new ModelActor(member, { protocol, engine: engineOf?.(protocol) }, configuration, memo, this.scope);
     });
     for (const [index, { address }] of this.actors.entries()) {
       assert(!this.#indices.has(address), `${address} appears twice among the members`);
@@ -193,7 +192,11 @@ export class StateSpace {
 
   /** All actors as properties see them. */
   views(row: StateVector): NodeView[] {
-    return this.actors.map((actor, index) => actor.state(row[index] as number).view);
+    // Once V8 optimises `map`, it returns another kind of array, and every property would be compiled again.
+    const views: NodeView[] = [];
+    for (let index = 0; index < this.actors.length; index++)
+      views.push((this.actors[index] as ModelActor).state(row[index] as number).view);
+    return views;
   }
 
   /** Whether a partition keeps `a` from reaching `b`. */

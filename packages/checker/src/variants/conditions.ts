@@ -1,5 +1,9 @@
 import type { Message, NodeView } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal';
+import { fingerprint } from '../search/fingerprint.ts';
+import type { IntList } from '../search/int-list.ts';
+import { VisitedStates } from '../search/visited.ts';
+import type { ModelActor } from '../space/actor.ts';
 import type { ActorEvent, ActorState } from '../space/actor-state.ts';
 import type { Inboxes } from '../space/inbox.ts';
 import { LazyNetworkView } from '../space/network-view.ts';
@@ -7,6 +11,16 @@ import type { StateSpace, StateVector } from '../space/state-space.ts';
 import { ReadFields } from './read-fields.ts';
 
 type Condition = (nodes: readonly NodeView[], network: NetworkView) => boolean;
+
+/** The comparison of the variants of one state. */
+interface StateTest {
+  readonly conditions: readonly Condition[];
+  readonly row: StateVector;
+  /** The results for the first combination of variants. */
+  readonly results: (boolean | 'throws')[];
+  /** Collects the conditions that read the network, unless they are known. */
+  readonly readers: Set<Condition> | undefined;
+}
 
 /** With `symmetry`, a state with more combinations of variants than this is tested with one variant at a time. */
 const MAX_COMBINATIONS = 256;
@@ -20,11 +34,14 @@ export class ConditionComparison {
   /** For the conditions that read the network. They are tested in more states, and usually read fewer fields. */
   readonly #contextsWithNetwork: ReadFields<ActorState>;
   readonly #messages: ReadFields<ActorEvent>;
-  /** By the states of the actors: the conditions that read the network. The others need only one test. */
-  readonly #ofNetwork = new Map<string, readonly Condition[]>();
+  /** The states of the actors that were tested together. */
+  readonly #tested: VisitedStates;
+  /** By the number in `#tested`: the conditions that read the network. The others need only one test. */
+  readonly #ofNetwork: (readonly Condition[])[] = [];
 
   constructor(space: StateSpace, isSymmetric: boolean) {
     this.#space = space;
+    this.#tested = new VisitedStates(space.firstInbox, true);
     this.#maxCombinations = isSymmetric ? MAX_COMBINATIONS : Number.POSITIVE_INFINITY;
     const { properties, within } = space.configuration;
     this.#ofAllStates = properties
@@ -36,56 +53,59 @@ export class ConditionComparison {
     this.#messages = new ReadFields(space.scope.keys, ({ message }) => message as Message);
   }
 
-  /** Yields for each combination of variants whether its results are those of the others. */
-  *compare(row: StateVector): Generator<boolean> {
-    const { actors, firstInbox, wasInFlightRead, wasNetworkRead } = this.#space;
-    const states = actors.map((actor, index) => actor.states.groups.at(row[index] as number).variants);
-    const events = wasInFlightRead ? this.#inFlight(row) : [];
-    if (!states.some(hasSeveral) && !events.some(hasSeveral)) return;
-    const key = wasNetworkRead ? row.subarray(0, firstInbox).join() : '';
-    const conditions = this.#ofNetwork.get(key) ?? this.#conditionsOf(row);
-    const contexts = this.#ofNetwork.has(key) ? this.#contextsWithNetwork : this.#contexts;
-    const readers = new Set<Condition>();
-    let expected: string | undefined;
-    for (let version = -1; conditions.length > 0 && version < contexts.version + this.#messages.version; ) {
-      version = contexts.version + this.#messages.version;
-      const choices = states.map((each) => contexts.distinct(each));
-      for (const each of events) choices.push(this.#messages.distinct(each));
-      const isSampled = countOf(choices) > this.#maxCombinations;
-      this.#space.scope.isSampled ||= isSampled;
-      for (const records of isSampled ? oneAtATime(choices) : combinations(choices)) {
-        const results = this.#evaluate(conditions, row, records, readers);
-        expected ??= results;
-        yield results === expected && !results.includes('!');
+  /** Yields for the combinations of variants in each of these states whether they all have the same results. */
+  *compare(rows: IntList): Generator<boolean> {
+    const { actors, firstInbox, width } = this.#space;
+    const row = new Int32Array(width);
+    const ofActors = row.subarray(0, firstInbox);
+    for (let start = 0; start < rows.length; start += width) {
+      rows.copyTo(row, start);
+      const { wasInFlightRead, wasNetworkRead } = this.#space;
+      const states = actors.map((actor, index) => actor.states.groups.at(row[index] as number).variants);
+      const events = wasInFlightRead ? this.#inFlight(row) : [];
+      if (!states.some(hasSeveral) && !events.some(hasSeveral)) continue;
+      const [low, high] = fingerprint(ofActors);
+      const known = this.#tested.find(low, high, ofActors);
+      const conditions = known < 0 ? this.#conditionsOf(row) : (this.#ofNetwork[known] as readonly Condition[]);
+      const contexts = known < 0 ? this.#contexts : this.#contextsWithNetwork;
+      const test: StateTest = { conditions, row, results: [], readers: known < 0 ? new Set() : undefined };
+      for (let version = -1; conditions.length > 0 && version < contexts.version + this.#messages.version; ) {
+        version = contexts.version + this.#messages.version;
+        const choices = states.map((each) => contexts.distinct(each));
+        for (const each of events) choices.push(this.#messages.distinct(each));
+        const count = countOf(choices);
+        if (count > this.#maxCombinations) {
+          this.#space.scope.isSampled = true;
+          for (const records of oneAtATime(choices)) yield this.#agrees(test, records);
+        } else for (let number = 0; number < count; number++) yield this.#agrees(test, combination(choices, number));
       }
+      if (wasNetworkRead && test.readers) this.#ofNetwork[this.#tested.add(low, high, ofActors)] = [...test.readers];
     }
-    if (wasNetworkRead) this.#ofNetwork.set(key, [...readers]);
   }
 
-  /** `records` are the contexts, then the messages in flight. Adds the conditions that read the network to `readers`. */
-  #evaluate(
-    conditions: readonly Condition[],
-    row: StateVector,
-    records: readonly object[],
-    readers: Set<Condition>,
-  ): string {
-    const views = this.#space.actors.map((each, at) => {
-      const { node, actor, role, up, value } = each.state(row[at] as number).view;
-      return { node, actor, role, up, value, context: records[at] };
-    });
+  /** Whether a combination has the results of the first one. `records` are the contexts, then the messages in flight. */
+  #agrees({ conditions, row, results, readers }: StateTest, records: readonly object[]): boolean {
+    const views = this.#space.views(row);
+    for (let at = 0; at < views.length; at++) {
+      const { node, actor, role, up, value, context } = views[at] as NodeView;
+      if (context !== records[at]) views[at] = { node, actor, role, up, value, context: records[at] };
+    }
     const network = new LazyNetworkView(this.#space, row, records.slice(views.length) as Message[]);
-    let results = '';
-    for (const condition of conditions) {
+    for (let at = 0; at < conditions.length; at++) {
+      const condition = conditions[at] as Condition;
       const { reads } = network;
+      let result: boolean | 'throws' = 'throws';
       try {
-        results += condition(views, network) ? '1' : '0';
+        result = Boolean(condition(views, network));
       } catch {
         // A condition may throw for a proxy, or in a state in which the search never called it.
-        results += this.#throwsInSearch(condition, row) ? '-' : '!';
+        if (!this.#throwsInSearch(condition, row)) return false;
       }
-      if (network.reads > reads) readers.add(condition);
+      if (network.reads > reads) readers?.add(condition);
+      if (at === results.length) results.push(result);
+      else if (results[at] !== result) return false;
     }
-    return results;
+    return true;
   }
 
   #throwsInSearch(condition: Condition, row: StateVector): boolean {
@@ -100,9 +120,9 @@ export class ConditionComparison {
   #inFlight(row: StateVector): (readonly ActorEvent[])[] {
     const { actors, inboxes, firstInbox } = this.#space;
     const all = [];
-    for (const [index, { events }] of actors.entries())
+    for (let index = 0; index < actors.length; index++)
       for (const id of (inboxes[index] as Inboxes).at(row[firstInbox + index] as number).all)
-        all.push(events.groups.at(id).variants);
+        all.push((actors[index] as ModelActor).events.groups.at(id).variants);
     return all;
   }
 
@@ -130,15 +150,13 @@ function* oneAtATime(lists: Lists): Generator<readonly object[]> {
   for (const [at, list] of lists.entries()) for (const item of list) yield firsts.with(at, item);
 }
 
-/** Yields each way to choose one item from every list. */
-function* combinations(lists: Lists): Generator<readonly object[]> {
-  const count = countOf(lists);
-  for (let number = 0; number < count; number++) {
-    let rest = number;
-    yield lists.map((list) => {
-      const item = list[rest % list.length] as object;
-      rest = Math.floor(rest / list.length);
-      return item;
-    });
-  }
+/** Chooses one item from every list. Each number below `countOf(lists)` gives another choice. */
+function combination(lists: Lists, number: number): readonly object[] {
+  let rest = number;
+  return lists.map((list) => {
+    if (rest === 0) return list[0] as object;
+    const item = list[rest % list.length] as object;
+    rest = Math.floor(rest / list.length);
+    return item;
+  });
 }

@@ -57,15 +57,10 @@ export class MergeTest {
     if (space.scope.merged === 0) return;
     for (const isSame of compareSteps(space, this.#isSymmetric ? MAX_SYMMETRIC_VARIANTS : MAX_VARIANTS))
       yield isSame && !this.#mayBeEndless();
-    const row = new Int32Array(space.width);
     // If only a variant makes a condition read the messages, their variants need another round.
     for (let withMessages: boolean | undefined; withMessages !== space.wasInFlightRead; ) {
       withMessages = space.wasInFlightRead;
-      const conditions = new ConditionComparison(space, this.#isSymmetric);
-      for (let at = 0; at < this.#rows.length; at += row.length) {
-        this.#rows.copyTo(row, at);
-        yield* conditions.compare(row);
-      }
+      yield* new ConditionComparison(space, this.#isSymmetric).compare(this.#rows);
     }
   }
 }
