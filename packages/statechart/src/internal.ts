@@ -36,7 +36,7 @@ export { effectOf, type RunningTimer, timersOf, transitionsOf } from './inspecti
 export { type LiveActorReason, liveActorReasonOf, mayNeedActor } from './live/needs-actor.ts';
 export type { StoredActor, StoredTimer } from './live/stored-actor.ts';
 export type { Address, Message } from './message.ts';
-export { guardConditions, guardNamesOf } from './open/conditions.ts';
+export { guardConditions, guardNamesOf, usedGuardNamesOf } from './open/conditions.ts';
 export type { Decision, DecisionCall } from './open/decisions.ts';
 export {
   assignmentOf,

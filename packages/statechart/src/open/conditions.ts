@@ -46,8 +46,8 @@ function* conditionsIn(machine: AnyStateMachine, guard: unknown, place: string, 
   else if (place !== '') yield name || guard.name || place;
 }
 
-/** Lists the guards that a machine implements or refers to by name, also inside `and`, `or` and `not`. */
-export function guardNamesOf(machine: AnyStateMachine): ReadonlySet<string> {
+/** Lists the guards that a machine refers to by name, also inside `and`, `or` and `not`. */
+export function usedGuardNamesOf(machine: AnyStateMachine): ReadonlySet<string> {
   const written = ({ transitions, always = [], states }: Node): readonly unknown[] => [
     ...[...[...transitions.values()].flat(), ...always].map(({ guard }) => guard),
     ...Object.values(states).flatMap(written),
@@ -57,6 +57,11 @@ export function guardNamesOf(machine: AnyStateMachine): ReadonlySet<string> {
     const { type, guards = [] } = Object(guard) as { readonly type?: string; readonly guards?: readonly unknown[] };
     return typeof guard === 'function' || type === undefined ? guards.flatMap(namesIn) : [type];
   };
-  const provided = Object.entries(machine.implementations.guards).flat();
+  const provided = Object.values(machine.implementations.guards);
   return new Set([...written(machine.root as unknown as Node), ...provided].flatMap(namesIn));
+}
+
+/** Lists the guards that a machine implements or refers to by name. */
+export function guardNamesOf(machine: AnyStateMachine): ReadonlySet<string> {
+  return new Set([...usedGuardNamesOf(machine), ...Object.keys(machine.implementations.guards)]);
 }

@@ -16,16 +16,31 @@ const mayFollow = (order: SendOrder | undefined, type: string) => !order || orde
 const typesSentBy = ({ sends }: AppState, { ref }: PureActorState) =>
   sends.filter((each) => each.ref === ref).map(({ type }) => type);
 
-/** Whether a callback can send an event type after those that it has sent since its start. */
-export const canStillSend = (state: AppState, member: AppMember, actor: PureActorState, type: string): boolean =>
-  typesSentBy(state, actor).every((sent) => mayFollow(ordersOf(member, actor).get(type), sent));
+const mayBeFirst = ({ previous }: SendOrder) => previous.size === 0 || previous.has(undefined);
 
-/** Records an event that a callback sends only once. An event ahead of its turn is left out, because it would rule out those before it. */
-export function withSend(state: AppState, member: AppMember, actor: PureActorState, type: string): AppState['sends'] {
-  const order = ordersOf(member, actor).get(type);
-  const isInTurn = [undefined, ...typesSentBy(state, actor)].some((each) => order?.previous.has(each));
-  return isInTurn && !mayFollow(order, type) ? [...state.sends, { member, ref: actor.ref, type }] : state.sends;
+/** Whether a callback can send an event type after those that it has sent since its start. */
+export function canSendNow(state: AppState, member: AppMember, actor: PureActorState, type: string): boolean {
+  const orders = ordersOf(member, actor);
+  const order = orders.get(type);
+  const sent = typesSentBy(state, actor);
+  const isInTurn = !order || mayBeFirst(order) || sent.some((each) => order.previous.has(each));
+  return isInTurn && sent.every((each) => mayFollow(orders.get(each), each) || mayFollow(order, each));
 }
+
+/** Whether an event changes what its callback can send next: it comes only once, or another must wait for it. */
+export function advancesCallback(state: AppState, member: AppMember, actor: PureActorState, type: string): boolean {
+  const orders = ordersOf(member, actor);
+  const isAwaited = [...orders.values()].some((each) => !mayBeFirst(each) && each.previous.has(type));
+  return (
+    (isAwaited || !mayFollow(orders.get(type), type)) &&
+    !typesSentBy(state, actor).includes(type) &&
+    canSendNow(state, member, actor, type)
+  );
+}
+
+/** Records an event if it advances its callback. */
+export const withSend = (state: AppState, member: AppMember, actor: PureActorState, type: string): AppState['sends'] =>
+  advancesCallback(state, member, actor, type) ? [...state.sends, { member, ref: actor.ref, type }] : state.sends;
 
 /** Returns the position of a sender among the active actors of its machine, or -1. */
 export function senderIndexOf(worlds: AppState['worlds'], { member, ref }: CallbackSend): number {

@@ -13,7 +13,7 @@ import { typesTaken } from '../world/subject.ts';
 import { descriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
-import { assumptionOf, canStillSend, hasCases, ordersOf } from './callbacks.ts';
+import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf } from './callbacks.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState } from './state.ts';
 import { planStep } from './transition.ts';
@@ -178,9 +178,12 @@ class ActorChoices {
     // A callback fails only if its own code throws.
     if (kind === 'callback') {
       this.#app.assumptions.add('A callback fails only if it has "fail" cases.');
-      for (const step of relays)
+      const sends = [...relays, ...this.#lostSends(actor, relays)];
+      if (sends.length > 0)
+        this.#app.assumptions.add('A callback is assumed not to fall silent while its code can still send an event.');
+      for (const step of sends)
         if ('relay' in step) this.#app.assumptions.add(assumptionOf(this.#member, actor, step.event.type));
-      return [...relays, ...this.#given(actor, 'fail')];
+      return [...sends, ...this.#given(actor, 'fail')];
     }
     const isFaked = this.#state.calls.some((call) => call.ref === ref);
     return [
@@ -238,15 +241,25 @@ class ActorChoices {
       descriptors.some((each) => fitsDescriptor(type, each));
     const named = new Set([...writtenTypesOf(ref.logic), ...ordersOf(this.#member, actor).keys()]);
     const written = [...named].filter(fits(descriptorsOf(parent.ref.logic as never)));
-    if (written.length === 0)
+    const isShown = written.length > 0 || ordersOf(this.#member, actor).size > 0;
+    if (!isShown)
       this.#app.assumptions.add(
         `The code of ${actorTitle(path)} does not show its events, so it may send any; give them as "relay" cases.`,
       );
-    const types =
-      written.length > 0
-        ? written.filter(fits(accepted)).filter((type) => canStillSend(this.#state, this.#member, actor, type))
-        : accepted.filter((type) => !this.#member.outside.isInternal(type, parent.path));
+    const types = isShown
+      ? written.filter(fits(accepted)).filter((type) => canSendNow(this.#state, this.#member, actor, type))
+      : accepted.filter((type) => !this.#member.outside.isInternal(type, parent.path));
     return types.flatMap((type) => this.#events(type, parent)).map((event) => ({ relay: path, event }));
+  }
+
+  /** Lists the events that advance a callback although its parent has no handler for them now. */
+  #lostSends(actor: PureActorState, handled: readonly AppStep[]): readonly AppStep[] {
+    const parent = this.#world.open.actors.get(parentOf(actor.ref) as typeof actor.ref);
+    return [...ordersOf(this.#member, actor).keys()]
+      .filter((type) => !handled.some((step) => 'relay' in step && step.event.type === type))
+      .filter((type) => advancesCallback(this.#state, this.#member, actor, type))
+      .flatMap((type) => (parent ? this.#events(type, parent).slice(0, 1) : []))
+      .map((event) => ({ relay: actor.path, event }));
   }
 
   #events(type: string, { path, kind, src, input, snapshot }: PureActorState) {

@@ -11,6 +11,7 @@ export class AppCoverage {
   drawsRandom = false;
   isNondeterministic = false;
   hasTimers = false;
+  longestDelayMs = 0;
   readonly skippedActions = new Set<string>();
   readonly decisions = new DecisionCoverage<AppState>();
   /** For each state node and actor, the first expanded state in which it is active. */
@@ -55,6 +56,7 @@ export class AppCoverage {
       for (const { transition } of result.transitions) this.#taken.add(transition);
       for (const { type, hasRun } of result.actions) if (!hasRun) this.skippedActions.add(actionTitle(type));
       this.hasTimers ||= world.open.timers.length > 0;
+      for (const { dueMs } of world.open.timers) if (dueMs > this.longestDelayMs) this.longestDelayMs = dueMs;
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;
       for (const { snapshot } of world.open.actors.values()) {

@@ -22,7 +22,7 @@ export interface FakeCall {
   readonly outcome?: FakeOutcome;
 }
 
-/** An event type that a running callback has sent, and cannot send again. */
+/** An event type that a running callback has sent, and that decides what it can send next. */
 export interface CallbackSend {
   readonly member: AppMember;
   readonly ref: PureActorRef;

@@ -6,6 +6,7 @@ import { counted } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
 import { gapOfGuessedValue, withInventedEventNote } from './guesses.ts';
+import { noteMissingImplementations } from './implementations.ts';
 import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
 import type { AppResult } from './result.ts';
 import type { Suspect } from './search.ts';
@@ -41,6 +42,7 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
     .filter((each) => !app.used.has(each))
     .map(({ name }) => [name, `No run satisfied or violated "${name}"; give cases that lead there.`] as const);
   const undecided = new Map([...unused, ...app.undecided].filter(([name]) => !isViolated(name)));
+  noteMissingImplementations(app);
   const general = [...app.gaps, ...gapsOf(app)];
   const gaps = [...general, ...undecided.values()];
   const unreached = [...app.members.values()].flatMap(({ machine }) =>
@@ -68,6 +70,8 @@ function* gapsOf({ coverage, options, members, used, relevance }: App): Generato
     yield 'The app reads the clock, and only the earliest time of each step was tried; give pauses as "waits", or [] if the time decides nothing.';
   if (coverage.drawsRandom && relevance.needsRandom && !options.draws)
     yield 'The app draws random numbers, and only one sequence was tried; give the number of sequences as "draws", or 1 if they only make ids.';
+  if (coverage.longestDelayMs >= 2 ** 31 && !options.deploy)
+    yield `A delay of ${coverage.longestDelayMs} ms is over the 24.8 days that setTimeout allows, so it fires at once; split it, or set "deploy" if Synod's runtime runs the machine.`;
   if (coverage.isNondeterministic)
     yield 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.';
   yield* new Set([...members.values()].flatMap(({ gaps }) => gaps));

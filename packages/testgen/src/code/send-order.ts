@@ -40,12 +40,22 @@ const join = (...flows: readonly Flow[]): Flow =>
     last: union(a.last, b.last),
   }));
 
+/** Stands for the last send before the callback returns. Timers and the handlers of promises run after that. */
+const RETURNED = 'synod.returned';
+const deferred = (flow: Flow): Flow => ({ ...flow, last: flow.last.map((each) => each ?? RETURNED) });
+
 /** Reads the event types that a callback and its helpers pass to `sendBack`. Empty unless every use of `sendBack` is understood. */
 export const sendOrdersOf = memoizeWeak((logic: object): ReadonlyMap<string, SendOrder> => {
   const callback = scopedFunctionOf(Object(logic).config);
   const reader = new SendReader();
   try {
-    if (callback) reader.enter(callback, [ARGUMENT], { ...UNREACHED, last: [undefined] });
+    if (!callback) return reader.orders;
+    const { last } = reader.enter(callback, [ARGUMENT], { ...UNREACHED, last: [undefined] });
+    for (const { previous } of reader.orders.values()) {
+      if (!previous.has(RETURNED)) continue;
+      for (const each of callback.node.async ? [undefined] : last) previous.add(each);
+      previous.delete(RETURNED);
+    }
     return reader.orders;
   } catch (error) {
     if (error instanceof UnreadableSends) return new Map();
@@ -53,18 +63,28 @@ export const sendOrdersOf = memoizeWeak((logic: object): ReadonlyMap<string, Sen
   }
 });
 
-function literalTypeOf(event: AnyNode | undefined): string {
-  const last = (event?.type === 'ObjectExpression' ? event.properties : []).findLast(
-    (each) => each.type !== 'Property' || each.computed || propertyKeyName(each.key) === 'type',
+function literalFieldOf(object: AnyNode | undefined, name: string): unknown {
+  const last = (object?.type === 'ObjectExpression' ? object.properties : []).findLast(
+    (each) => each.type !== 'Property' || each.computed || propertyKeyName(each.key) === name,
   );
-  if (last?.type !== 'Property' || last.computed || last.value.type !== 'Literal') throw new UnreadableSends();
-  return String(last.value.value);
+  return last?.type === 'Property' && !last.computed && last.value.type === 'Literal' ? last.value.value : undefined;
+}
+
+function literalTypeOf(event: AnyNode | undefined): string {
+  const type = literalFieldOf(event, 'type');
+  if (type === undefined) throw new UnreadableSends();
+  return String(type);
 }
 
 const promiseMethodOf = (node: AnyNode): string | undefined =>
   node.type === 'CallExpression' && node.callee.type === 'MemberExpression' && !node.callee.computed
     ? propertyKeyName(node.callee.property)?.match(/^(then|catch|finally)$/)?.[0]
     : undefined;
+
+/** Recognises `addEventListener(type, listener, { once: true })`. */
+const listensOnce = ({ callee, arguments: args }: CallExpression): boolean =>
+  Object(callee.type === 'MemberExpression' ? callee.property : callee).name === 'addEventListener' &&
+  literalFieldOf(args[2], 'once') === true;
 
 /** Follows all paths through a callback. Its methods take the flow before a piece of code, and return the flow after it. */
 class SendReader {
@@ -92,7 +112,7 @@ class SendReader {
   #defaults(node: AnyNode, scope: SendScope, flow: Flow): Flow {
     const code = node.type === 'AssignmentPattern' ? node.right : Object(node).computed && Object(node).key;
     return astChildren(node).reduce(
-      (now, each) => (each === code ? this.#read(each, scope, now) : this.#defaults(each, scope, now)),
+      (now, each) => (each === code ? join(now, this.#read(each, scope, now)) : this.#defaults(each, scope, now)),
       flow,
     );
   }
@@ -132,6 +152,11 @@ class SendReader {
         const tested = this.#read(node.test, scope, flow);
         return join(this.#read(node.consequent, scope, tested), this.#read(node.alternate, scope, tested));
       }
+      // These may skip an operand.
+      case 'LogicalExpression':
+      case 'AssignmentExpression':
+      case 'ChainExpression':
+        return join(flow, this.#expression(node, scope, flow));
       case 'ReturnStatement':
       case 'ThrowStatement':
         return this.#exit(node.type === 'ThrowStatement' ? 'thrown' : 'returned', this.#all(children, scope, flow));
@@ -193,12 +218,16 @@ class SendReader {
     const { callee, arguments: args } = node;
     const local = scope.senderOf(callee);
     const senders = args.map((each) => scope.senderOf(each));
-    const [first] = senders;
+    const [first, second] = senders;
     if (local?.kind === 'sendBack') return this.#send(literalTypeOf(args[0]), this.#all(args, scope, flow));
     if (promiseMethodOf(node))
       return isAwaited ? this.#chain(node, scope, flow) : this.#later(flow, () => this.#chain(node, scope, flow));
     if (first?.kind === 'function' && scope.isScheduler(callee))
-      return this.#later(flow, () => this.enter(first, [], this.#all(args.slice(1), scope, flow)));
+      return this.#later(flow, () => this.enter(first, [], deferred(this.#all(args.slice(1), scope, flow))));
+    if (second?.kind === 'function' && listensOnce(node)) {
+      const added = this.#all([callee, ...args.toSpliced(1, 1)], scope, flow);
+      return this.#later(added, () => this.enter(second, [], added));
+    }
     const passesOn = senders.some((each) => each && each.kind !== 'function');
     const helper = local ?? (passesOn ? scopedFunctionOf(scope.outerValueOf(callee)) : undefined);
     if (helper?.kind !== 'function' || args.some(({ type }) => type === 'SpreadElement'))
@@ -218,7 +247,7 @@ class SendReader {
     const ends = node.arguments.map((each, index) => {
       const start = method === 'finally' ? join(resolved, thrown) : method === 'catch' || index > 0 ? thrown : resolved;
       const handler = scope.senderOf(each);
-      if (handler?.kind === 'function') return this.enter(handler, [], start);
+      if (handler?.kind === 'function') return this.enter(handler, [], deferred(start));
       const from = this.#sends.length;
       this.#read(each, scope, this.#mayThrow(start));
       if (this.#sends.length > from) throw new UnreadableSends();

@@ -46,6 +46,8 @@ const ONCE: Record<string, Code> = {
     };
     run();
   },
+  'a listener with once': ({ sendBack }) =>
+    new EventTarget().addEventListener('a', () => finish(sendBack), { once: true }),
   'exclusive places in helpers': viaHelper,
 };
 it.each(Object.entries(ONCE))('expects no further event from %s', async (_, code) => {
@@ -57,6 +59,8 @@ it.each(Object.entries(ONCE))('expects no further event from %s', async (_, code
 const AGAIN: Record<string, Code> = {
   'an interval': ({ sendBack }) => setInterval(() => finish(sendBack)),
   'a listener': ({ sendBack, receive }) => receive(() => finish(sendBack)),
+  'a listener without once': ({ sendBack }) =>
+    new EventTarget().addEventListener('a', () => finish(sendBack), { once: false }),
   'a loop': ({ sendBack }) => {
     for (const _ of kept) setTimeout(() => finish(sendBack));
   },
@@ -147,4 +151,34 @@ it('is stuck although the callback still sends values that the machine only emit
     { cases: { events: { DONE: [{ text: 'a' }] } } },
   );
   expect(failures).toMatchObject([{ property: 'Ends' }]);
+});
+
+it.each<[string, Code]>([
+  ['DOEN', ({ sendBack }) => setTimeout(() => sendBack({ type: 'DOEN' }))],
+  ['FAILED', ONCE['a promise'] as Code],
+])('is stuck after %s, which no state handles', async (type, code) => {
+  const { failures, bounds } = await check({ invoke: invokeOf(code), states: { a: { on: { DONE: 'end' } }, end: {} } });
+  expect(failures).toMatchObject([{ property: 'Ends', steps: [{ event: { type } }] }]);
+  expect(bounds.join()).not.toContain('may send any');
+});
+
+it('is stuck after an event that comes too early', async () => {
+  const states = { a: { after: { 10: 'b' } }, b: { on: { DONE: 'end' } }, end: {} };
+  const { verdict, bounds } = await check({ invoke: invokeOf(viaHelper), states });
+  expect(verdict).toBe('violated');
+  expect(bounds).toContain('A callback is assumed not to fall silent while its code can still send an event.');
+});
+
+const begin = (send: Send) => send({ type: 'BEGUN' });
+it.each<[string, string, Code]>([
+  ['an await', 'holds', async ({ sendBack }) => [begin(sendBack), await load(), finish(sendBack)]],
+  ['a repeated event', 'holds', ({ sendBack }) => [begin(sendBack), begin(sendBack), finish(sendBack)]],
+  ['an unhandled event', 'holds', ({ sendBack }) => [sendBack({ type: 'LOG' }), begin(sendBack), finish(sendBack)]],
+  ['&&', 'violated', ({ sendBack }) => [kept[0] && begin(sendBack), finish(sendBack)]],
+  ['?.', 'violated', ({ sendBack }) => [Object(kept).log?.(begin(sendBack)), finish(sendBack)]],
+  ['a default', 'violated', ({ sendBack }, _ = begin(sendBack)) => finish(sendBack)],
+  ['a timeout', 'violated', ({ sendBack }) => [setTimeout(() => begin(sendBack)), finish(sendBack)]],
+])('follows the order of sends with %s: %s', async (_, verdict, code) => {
+  const states = { a: { on: { BEGUN: 'b', DONE: 'bad' } }, b: { on: { DONE: 'end' } }, bad: {}, end: {} };
+  expect((await check({ invoke: invokeOf(code), states })).verdict).toBe(verdict);
 });
