@@ -14,7 +14,7 @@ function isMisspelling(one: string, other: string): boolean {
 function usedActorNamesOf({ coverage }: App, machine: AnyStateMachine): ReadonlySet<string> {
   const spawned = [...coverage.landmarks]
     .flatMap(({ worlds }) => [...worlds.values()].flatMap(({ open }) => [...open.actors.values()]))
-    .filter(({ ref }) => Object(parentOf(ref)?.logic).config === machine.config);
+    .filter(({ ref }) => Object(parentOf(ref)).logic?.config === machine.config);
   const sources: unknown[] = [...invocationsOf(machine), ...spawned.map(({ ref }) => ref)].map(({ src }) => src);
   return new Set(sources.filter((src): src is string => typeof src === 'string' && !src.startsWith('xstate.')));
 }
