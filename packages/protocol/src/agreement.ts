@@ -27,6 +27,7 @@ export class SequenceComparer<T> {
    * dropped cannot be compared, and count as the same.
    */
   agree(sequences: readonly Sequence<T>[], one: number, other: number, length: number): boolean {
+    if (length === 0) return true;
     const a = sequences[one] as Sequence<T>;
     const b = sequences[other] as Sequence<T>;
     if (length > a.length || length > b.length) return false;

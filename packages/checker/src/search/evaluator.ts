@@ -2,6 +2,7 @@ import type { NodeView } from '@synod/protocol';
 import { evaluateProperty, type NetworkView, type StateProperty, type StepProperty } from '@synod/protocol/internal';
 import { isLiveness } from '../reduce/sound-reductions.ts';
 import { StateExpansion } from '../space/expansion.ts';
+import type { Inboxes } from '../space/inbox.ts';
 import { Interner } from '../space/interner.ts';
 import { LazyNetworkView } from '../space/network-view.ts';
 import type { ModelProperty, StateSpace, StateVector } from '../space/state-space.ts';
@@ -101,7 +102,9 @@ export class PropertyEvaluator {
     const { configuration, inboxes, firstInbox } = this.#space;
     const most = configuration.maxInFlight;
     if (most === undefined) return false;
-    return inboxes.some((inbox, index) => inbox.at(row[firstInbox + index] as number).all.length > most);
+    for (let index = 0; index < inboxes.length; index++)
+      if ((inboxes[index] as Inboxes).at(row[firstInbox + index] as number).all.length > most) return true;
+    return false;
   }
 
   /** Returns the same number for states in which all actors have the same states. */

@@ -18,7 +18,10 @@ export class IntList {
 
   pushAll(values: Int32Array): void {
     if (this.length + values.length > this.#items.length) this.#grow(this.length + values.length);
-    this.#items.set(values, this.length);
+    const items = this.#items;
+    const start = this.length;
+    // For so few numbers, a loop is faster than `set`.
+    for (let at = 0; at < values.length; at++) items[start + at] = values[at] as number;
     this.length += values.length;
   }
 
