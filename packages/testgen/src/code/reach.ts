@@ -1,6 +1,7 @@
 import { isMachine, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
 import { parentOf } from '@synod/statechart/internal';
-import { type AnyActorRef, type AnyStateMachine, isMachineSnapshot } from 'xstate';
+import type { AnyActorRef, AnyStateMachine } from 'xstate';
+import * as xstate from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
 import { type ArgumentPath, argumentUsesOf } from './argument-uses.ts';
@@ -113,7 +114,7 @@ export function canReachForeignMethod(fn: Callable, args: readonly unknown[], na
 function harmlessPartsOf(value: object, names: ReadonlySet<string>): readonly unknown[] | undefined {
   if (isSystem(value)) return actorsOf(value);
   if (isActorRef(value)) return names.has('getSnapshot') ? [currentDataOf(value), parentOf(value)] : [];
-  if (isMachineSnapshot(value)) return [value.context, value.children];
+  if (xstate.isMachineSnapshot(value)) return [value.context, value.children];
   if (Array.isArray(value) || value.constructor === Map || value.constructor === Set) return partsOf(value);
   const named = [...names].map((name) => tryReadProperty(value, name));
   return named.some((part) => typeof part === 'function') ? undefined : [...named, ...partsOf(value)];
