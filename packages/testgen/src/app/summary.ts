@@ -100,6 +100,9 @@ function* boundsOf({
   if (maxEvents !== undefined) yield `A run has at most ${counted(maxEvents, 'event')} from outside or from callbacks.`;
   if (options.seeds) yield `A run has at most ${counted(maxDepth, 'step')}.`;
   yield `Values: ${counted(inputs.get(main)?.length ?? 0, 'input')}; for each event and result, its cases, or up to ${counted(maxValues, 'sample')} and those that guards need.`;
+  const throwing = [...new Set(all.flatMap(({ payloads }) => payloads.slots.namesWithSamplesLeftOut()))].sort();
+  if (throwing.length > 0)
+    yield `Guessed samples on which a guard or assignment throws were not tried; give cases for ${throwing.join(', ')}.`;
   if (options.deploy)
     yield `Faults: at most ${counted(limits.crashes, 'crash', 'crashes')} and ${counted(limits.drops, 'dropped message')}; messages ${options.reorder ? 'may change' : 'keep'} their order.`;
   if (waits) yield `Pauses for code that reads the clock: ${waits.map((ms) => `${ms} ms`).join(', ') || 'none'}.`;

@@ -99,8 +99,22 @@ export class SendScope {
   /** Whether a node names a global function that calls its argument once. */
   isScheduler(node: AnyNode): boolean {
     const path = pathOf(node) ?? [];
-    return SCHEDULER.test(path.join('.')) && !this.#names.has(path[0] as string) && !this.outerValueOf(node);
+    if (!SCHEDULER.test(path.join('.')) || this.#names.has(path[0] as string) || this.outerValueOf(node)) return false;
+    return !isRefreshed(node, parseFunction(this.#owner) as FunctionNode);
   }
+}
+
+const nodesIn = (node: AnyNode): readonly AnyNode[] => [node, ...astChildren(node).flatMap(nodesIn)];
+
+/** Whether a function stores the timer of a scheduler and uses its `refresh`, which in Node.js lets it fire again. */
+function isRefreshed(scheduler: AnyNode, code: FunctionNode): boolean {
+  const nodes = nodesIn(code);
+  const paths = new Set(nodes.map((each) => pathOf(each)?.join('.')));
+  return nodes.some((each) => {
+    const target = each.type === 'VariableDeclarator' ? each.id : each.type === 'AssignmentExpression' && each.left;
+    const holdsTimer = target && each.start <= scheduler.start && scheduler.end <= each.end;
+    return holdsTimer && paths.has(`${pathOf(target)?.join('.')}.refresh`);
+  });
 }
 
 const SCHEDULER = /^((window|globalThis)\.)?(setTimeout|setImmediate|queueMicrotask|requestAnimationFrame)$/;

@@ -8,6 +8,8 @@ import { changedContextPaths } from './changed-paths.ts';
 export interface Ranking {
   readonly values: readonly unknown[];
   readonly needed: number;
+  /** The dropped values, grouped by the outcomes of guards and by the assignments that throw. */
+  readonly throwing?: readonly (readonly unknown[])[];
 }
 
 /**
@@ -61,7 +63,13 @@ function ordered<T>(
   for (const index of lookAhead(shown, events, usable, context, outcomeOf)) fresh.add(index);
   const needed = fresh.size;
   for (const index of byPlaces(shown, usable.updates, context)) fresh.add(index);
-  return { values: [...fresh].map((index) => values[index]), needed };
+  const throwing = new Map<string, T[]>();
+  for (const [index, value] of values.entries()) {
+    if (fresh.has(index)) continue;
+    const key = `${outcomeOf(index)} ${updates.map((each) => each[index] === THREW)}`;
+    throwing.set(key, [...(throwing.get(key) ?? []), value]);
+  }
+  return { values: [...fresh].map((index) => values[index]), needed, throwing: [...throwing.values()] };
 }
 
 /** The guards and assignments that can be evaluated for an event without taking a step. */

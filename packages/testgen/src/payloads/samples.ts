@@ -1,13 +1,15 @@
 import { isObject } from '@synod/protocol/internal';
 import { errorOfClass } from '../code/error-classes.ts';
-import { distinctByValue } from '../values/identity.ts';
+import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { addWorkOfValues } from '../world/work.ts';
 import { type Ranking, rankPayloads } from './choose.ts';
 import { atStart } from './contexts.ts';
+import { withoutType } from './events.ts';
 import { limitPayloads } from './first.ts';
 import { proposePayloads } from './propose.ts';
 import type { PayloadSlot } from './slot.ts';
+import { hasGuessedPart } from './types/fits.ts';
 import { payloadsFromType } from './types/values.ts';
 import { type PayloadValidator, payloadsFromSchema } from './values.ts';
 
@@ -20,12 +22,36 @@ export function samplesForTests(slot: PayloadSlot, context: unknown, limit: numb
   return limitPayloads(rankingOf(slot, context).values, Math.max(limit, slot.cases?.length ?? 0), slot.named);
 }
 
-/** Returns the values for a check in a context. The limit does not cut off a value that a guard needs. */
+/** Returns the values for a check in a context. The limit does not cut off a value that a guard needs, or a declared one that throws. */
 export function samplesForCheck(slot: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
-  const { values, needed } = rankingOf(slot, context, slot.model.contextFields, addWorkOfValues);
+  const { values, needed, throwing } = rankingOf(slot, context, slot.model.contextFields, addWorkOfValues);
   const samples = limitPayloads(values, Math.max(limit, needed), slot.named);
-  return slot.found.length === 0 ? samples : distinctByValue([...samples, ...slot.found]);
+  const further = throwing?.length ? [...throwingSamplesOf(slot)(throwing), ...slot.found] : slot.found;
+  if (slot.errorClasses && !slot.cases && !slot.drawn) notePlainError(slot, values[0], context);
+  return further.length === 0 ? samples : distinctByValue([...samples, ...further]);
 }
+
+/** Guessed errors have every field that the code reads. Records a plain error as left out if the code throws without these fields. */
+function notePlainError({ model, leftOut, eventOf, evaluators }: PayloadSlot, sample: unknown, context: unknown): void {
+  if (leftOut.size > 0 || model.fields.every(({ path: [field = 'message'] }) => field === 'message')) return;
+  const plain = new Error('a');
+  const { values } = atStart(() => rankPayloads([sample, plain], eventOf, { ...evaluators, later: [] }, context));
+  if (!values.includes(plain)) leftOut.add(structuralKey(plain));
+}
+
+/** Picks a declared value from each group of throwing ones. Records the groups that have only guesses. */
+const throwingSamplesOf = memoizeWeak((slot: PayloadSlot) =>
+  memoizeWeak((groups: readonly (readonly unknown[])[]) =>
+    groups.flatMap((group) => {
+      const declared = group.filter((value) => isDeclared(slot, value));
+      if (declared.length === 0) for (const value of group) slot.leftOut.add(structuralKey(value));
+      return limitPayloads(declared, 1, slot.named);
+    }),
+  ),
+);
+
+const isDeclared = ({ typed, drawn, isEvent }: PayloadSlot, value: unknown): boolean =>
+  typed ? !hasGuessedPart(isEvent ? withoutType(value) : value, typed.shape) : drawn !== undefined;
 
 function rankingOf(
   slot: PayloadSlot,
@@ -41,7 +67,11 @@ function rankingOf(
       charge?.(proposals.length, context);
       return rankPayloads(proposals, slot.eventOf, slot.evaluators, context);
     });
-    return { values: distinctByValue([...(cases ?? []), ...ranking.values]), needed: cases?.length ?? ranking.needed };
+    return {
+      ...ranking,
+      values: distinctByValue([...(cases ?? []), ...ranking.values]),
+      needed: cases?.length ?? ranking.needed,
+    };
   });
 }
 

@@ -23,6 +23,8 @@ export interface PayloadSlot {
   readonly errorClasses?: readonly string[];
   /** The values that a check has found for untried outcomes of guards. */
   readonly found: unknown[];
+  /** Keys of the guessed values that a check has dropped because a guard or assignment throws on them. */
+  readonly leftOut: Set<string>;
   readonly seed: number;
   readonly isEvent: boolean;
   readonly cached: PayloadCache;

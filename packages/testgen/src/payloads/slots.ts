@@ -3,6 +3,7 @@ import { withErrorClasses } from '../code/error-classes.ts';
 import { errorClassesUsedBy } from '../code/used.ts';
 import type { ActorView } from '../steps/subject.ts';
 import { deepCopy } from '../values/deep-copy.ts';
+import { structuralKey } from '../values/identity.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { PayloadCache } from './cache.ts';
 import { type EventEvaluators, eventEvaluatorsOf } from './choose.ts';
@@ -45,6 +46,14 @@ export class PayloadSlots {
   /** Returns a slot that was already built, by its event type, or by its kind and actor path. */
   known(key: string): PayloadSlot | undefined {
     return this.#places.get(key);
+  }
+
+  /** Names the payloads with throwing samples that a check has not tried. */
+  namesWithSamplesLeftOut(): readonly string[] {
+    return [...this.#places.values()].flatMap(({ what, leftOut, found }) => {
+      const tried = new Set(found.map((value) => structuralKey(value)));
+      return [...leftOut].every((key) => tried.has(key)) ? [] : what;
+    });
   }
 
   /** Returns undefined for relayed events without cases or a schema, which use the slots of their types. */
@@ -129,6 +138,7 @@ export class PayloadSlots {
       what,
       shape,
       found: [],
+      leftOut: new Set<string>(),
       seed: this.#options.seed ?? 0,
       cached: new PayloadCache(this.#contexts),
       ...(cases && { cases: validateCases(cases.map(shape), validate, what) }),

@@ -31,6 +31,11 @@ const ONCE: Record<string, Code> = {
     const timer = setTimeout(() => args.sendBack({ type: 'DONE' }));
     return () => clearTimeout(timer);
   },
+  'a timeout that refreshes something else': ({ sendBack }) => {
+    const session = { refresh: load };
+    const timer = setTimeout(() => [session.refresh(), finish(sendBack)]);
+    return () => clearTimeout(timer);
+  },
   'a promise': ({ sendBack }) =>
     load()
       .then(() => sendBack({ type: 'DONE' }))
@@ -61,6 +66,12 @@ const AGAIN: Record<string, Code> = {
   'a listener': ({ sendBack, receive }) => receive(() => finish(sendBack)),
   'a listener without once': ({ sendBack }) =>
     new EventTarget().addEventListener('a', () => finish(sendBack), { once: false }),
+  'a refreshed timeout': ({ sendBack }) => {
+    const timer = setTimeout(() => {
+      finish(sendBack);
+      timer.refresh();
+    });
+  },
   'a loop': ({ sendBack }) => {
     for (const _ of kept) setTimeout(() => finish(sendBack));
   },

@@ -1,5 +1,5 @@
 import { ActorStandIn } from '@synod/statechart/internal';
-import type { TypeShape } from './shape.ts';
+import { constrainsValues, type TypeShape } from './shape.ts';
 
 /** Whether a value matches a type. Extra fields are rejected. */
 export function matchesType(value: unknown, shape: TypeShape): boolean {
@@ -37,6 +37,32 @@ export function matchesType(value: unknown, shape: TypeShape): boolean {
       return Array.isArray(value) && fitsTuple(value, shape);
     case 'object':
       return typeof value === 'object' && value !== null && !Array.isArray(value) && fitsFields(value, shape);
+  }
+}
+
+/** Whether a sample has a part that its type does not describe, such as a field of type `any`. */
+export function hasGuessedPart(value: unknown, shape: TypeShape | undefined): boolean {
+  if (!shape || !matchesType(value, shape)) return true;
+  const parts = Object(value);
+  switch (shape.kind) {
+    case 'union':
+      return shape.members.every((member) => hasGuessedPart(value, member)) || !constrainsValues(shape);
+    case 'list':
+    case 'set':
+      return [...parts].some((item) => hasGuessedPart(item, shape.item));
+    case 'map':
+      return [...parts].some(([key, item]) => hasGuessedPart(key, shape.key) || hasGuessedPart(item, shape.value));
+    case 'tuple':
+      return [...parts].some((item, index) => hasGuessedPart(item, shape.items[index] ?? shape.rest));
+    case 'object':
+      return [...new Set([...shape.fields.keys(), ...Object.keys(parts)])].some((key) => {
+        const field = shape.fields.get(key);
+        return (
+          !(field?.optional && parts[key] === undefined) && hasGuessedPart(parts[key], field?.shape ?? shape.others)
+        );
+      });
+    default:
+      return shape.kind === 'actor' || !constrainsValues(shape);
   }
 }
 
