@@ -1,8 +1,12 @@
-import { activeStates, transitionRefs } from '@synod/statechart/internal';
+import { activeStates, type PureActorState, transitionRefs } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { actionTitle } from '../code/actions.ts';
 import { DecisionCoverage } from '../payloads/decisions/coverage.ts';
+import { UnlistedLogic } from '../payloads/decisions/unlisted.ts';
 import type { AppState, MemberStep } from './state.ts';
+
+/** An action that creates its child's logic makes a new one in every step. */
+const MAX_LOGICS = 200;
 
 /** Collects what the steps of a search have reached and depended on. */
 export class AppCoverage {
@@ -18,6 +22,8 @@ export class AppCoverage {
   readonly landmarks = new Set<AppState>();
   /** The delays of the timers and time limits that have run beside another, by event type or property. Undefined if a delay varies. */
   readonly competingDelays = new Map<unknown, number | undefined>();
+  /** One actor for each logic that has run. */
+  readonly #actors = new Map<unknown, PureActorState>();
   readonly #marked = new Set<unknown>();
   readonly #entered = new Set<string>();
   readonly #taken = new Set<string>();
@@ -59,13 +65,18 @@ export class AppCoverage {
       for (const { dueMs } of world.open.timers) if (dueMs > this.longestDelayMs) this.longestDelayMs = dueMs;
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;
-      for (const { snapshot } of world.open.actors.values()) {
-        const states = activeStates(snapshot);
+      for (const actor of world.open.actors.values()) {
+        if (this.#actors.size < MAX_LOGICS) this.#actors.set(actor.ref.logic, actor);
+        const states = activeStates(actor.snapshot);
         if (this.#counted.has(states)) continue;
         for (const { id } of states) this.#entered.add(id);
         this.#counted.add(states);
       }
     }
+  }
+
+  unlistedIn(roots: readonly AnyStateMachine[]): UnlistedLogic {
+    return new UnlistedLogic(roots, [...this.#actors.values()]);
   }
 
   /** Returns the outermost states that were never active. States that can be left within a step are not listed. */

@@ -28,7 +28,10 @@ export function addDelayValues(app: App, mayAdd: boolean): boolean {
   app.offRecord(() => {
     const payloads = [chosenInput(app), ...[...landmarks].flatMap((state) => chosenPayloads(app, state))];
     const types = new Set(payloads.map(({ type }) => type));
-    const sources = new PayloadSources(app.roots, types).on(reads, reads.includes(EVENT) ? types : []);
+    const sources = new PayloadSources(app.roots, types, app.coverage.unlistedIn(app.roots)).on(
+      reads,
+      reads.includes(EVENT) ? types : [],
+    );
     for (const payload of payloads.filter(({ space, type }) => space && sources.has(type))) {
       const seen = new Set(payload.tried.flatMap((value) => sidesOf(payload, value, fixed)));
       for (const value of candidatesOf(payload, numbers)) {

@@ -1,8 +1,9 @@
 import { canonical, machineAndDescendants } from '@synod/protocol/internal';
+import { membersUsedByFunction } from '../code/used.ts';
 import { schemasOf } from '../payloads/options.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { constrainsValues, isUnknownAt } from '../payloads/types/shape.ts';
-import type { AppStep } from '../steps/app-step.ts';
+import { type AppStep, causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf } from './confirm.ts';
@@ -51,6 +52,25 @@ export function gapOfGuessedValue(app: App, { violation, input, steps }: Suspect
   return undefined;
 }
 
+/** Returns a gap if a step that could continue a stuck run only fails because of a guessed value. */
+export function gapOfErrorAfter(
+  app: App,
+  stuck: Pick<Suspect, 'input' | 'steps'>,
+  suspects: Iterable<Suspect>,
+  helpful: readonly StepCause[],
+): string | undefined {
+  for (const error of suspects) {
+    const last = error.steps.at(-1);
+    if (error.violation.kind !== 'error' || !last || !helpful.includes(causeOf(last))) continue;
+    const steps = [...stuck.steps, withoutTime(last)];
+    const { violations } = lastOf(followSteps(app, stuck.input, steps));
+    if (!violations.some(({ message }) => message === error.violation.message)) continue;
+    const gap = gapOfGuessedValue(app, { ...error, input: stuck.input, steps });
+    if (gap) return gap;
+  }
+  return undefined;
+}
+
 /** Adds a note to the last step of a failure in which a callback sends fields that have no cases or schema. */
 export function withInventedEventNote(app: App, failure: AppFailure): AppFailure {
   const { input, steps, story } = failure;
@@ -86,7 +106,10 @@ function guessIn(app: App, state: AppState, step: AppStep): Guess | undefined {
     const others = Object.keys(fields)
       .filter((field) => !shape || isUnknownAt(shape, [field]))
       .flatMap((field) => [{}, undefined].map((value) => ({ ...step, [key]: { ...event, [field]: value } })));
-    return { cases: `events["${type}"]`, filled: [], others };
+    const readers = shape ? [] : app.coverage.unlistedIn(app.roots).readersOf(type);
+    const missing = readers.flatMap((each) => [...membersUsedByFunction(each)]).map((field) => [field, {}]);
+    const filled = missing.length > 0 ? [{ ...step, [key]: { ...Object.fromEntries(missing), ...event } }] : [];
+    return { cases: `events["${type}"]`, filled, others };
   }
   const kind = (['done', 'fail', 'next'] as const).find((each) => each in step);
   if (!kind) return undefined;

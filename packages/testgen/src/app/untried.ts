@@ -8,6 +8,7 @@ import { followSteps, lastOf } from './confirm.ts';
 import type { AppCoverage } from './coverage.ts';
 import { addDelayValues } from './delay-values.ts';
 import { goalOf } from './goals.ts';
+import { gapOfErrorAfter } from './guesses.ts';
 import { searchOn } from './lookahead.ts';
 import { type ChosenPayload, chosenInput, chosenPayloads, writeCases } from './sampled.ts';
 import type { Suspect } from './search.ts';
@@ -45,12 +46,9 @@ export function* tryOtherValues(
     const last = lastOf(followSteps(app, input, steps));
     const state = { ...last.state, left: { ...last.state.left, events: Infinity } };
     const { coverage } = app.offRecord(() => searchOn(app, { ...last, state }, property, MAX_STUCK_STATES));
-    const [gap] = yield* new UntriedOutcomes(
-      app,
-      coverage,
-      mayAdd,
-      goalOf(app, state, property)?.helpful ?? [],
-    ).settle();
+    const helpful = goalOf(app, state, property)?.helpful ?? [];
+    const [untried] = yield* new UntriedOutcomes(app, coverage, mayAdd, helpful).settle();
+    const gap = untried ?? app.offRecord(() => gapOfErrorAfter(app, { input, steps }, suspects.values(), helpful)).result;
     if (!gap) continue;
     suspects.delete(key);
     app.undecided.set(
@@ -66,6 +64,8 @@ const isOpen = ({ outcomes, fields, types }: ConditionRecord<AppState>): boolean
 /** Whether an event has no fields, because none of its handlers reads one. It may still be passed on whole. */
 const isBare = ({ place, tried }: ChosenPayload): boolean =>
   place[0] === 'events' && tried.every((event) => Object.keys(Object(event)).length === 1);
+
+const isTyped = ({ member, type }: ChosenPayload): boolean => member.payloads.options?.types?.events.has(type) === true;
 
 const lacksField = ({ payload, examples }: ConditionRecord<AppState>): boolean =>
   examples.some(({ call }) => [...payload].some((field) => Object(call.args.event)[field] === undefined));
@@ -116,7 +116,10 @@ class UntriedOutcomes {
   *settle(): Generator<void, readonly string[]> {
     if (!this.#payloads.some(({ space }) => space)) return [];
     const types = new Set([...this.#payloads.map(({ type }) => type), ...this.#foreignTypes]);
-    const influence = new PayloadSources(this.#app.roots, types);
+    const { roots, coverage } = this.#app;
+    const unlisted = coverage.unlistedIn(roots);
+    const influence = new PayloadSources(roots, types, unlisted);
+    const readUnlisted = new Set([...types].filter((type) => unlisted.readersOf(type).length > 0));
     const gaps: string[] = [];
     for (const decision of this.#open) {
       let isSimple = true;
@@ -125,7 +128,13 @@ class UntriedOutcomes {
         const sources = influence.on(record.fields, record.types);
         const sampled = this.#payloads
           .filter(({ type, space }) => space && sources.has(type))
-          .filter((each) => !isBare(each) || sources.get(each.type) || lacksField(record));
+          .filter(
+            (each) =>
+              !isBare(each) ||
+              sources.get(each.type) ||
+              lacksField(record) ||
+              (readUnlisted.has(each.type) && !isTyped(each)),
+          );
         const isCopied = sampled.every(({ type }) => sources.get(type));
         isSimple &&= isCopied && sampled.every(({ space }) => record.condition.isSimple && !space?.isOpaque);
         if (!isOpen(record) || (yield* this.#settleCondition(decision, record, sampled, { isSimple, isCopied })))

@@ -8,6 +8,7 @@ import {
 import { type AnyStateMachine, type AnyStateNode, createMachine } from 'xstate';
 import { type Flow, flowsOf, PASSED_ON } from './flows.ts';
 import { ANY_FIELD, EVENT, INPUT } from './scope.ts';
+import type { UnlistedLogic } from './unlisted.ts';
 
 /** The type of the event that carries a machine's input. */
 export const INIT = 'xstate.init';
@@ -15,17 +16,22 @@ export const INIT = 'xstate.init';
 /** The types of the events whose payloads can influence a value. True means that the payload is only copied or compared on its way. */
 export type Sources = Map<string, boolean>;
 
+/** The states of all reducers count as one field, which may depend on anything that the app passes on. */
+const INTO_REDUCERS = { to: '#reduced', reads: [PASSED_ON], types: [], isSimple: false };
+
 /** Finds the payloads that can influence each context field. Fields of different machines are not told apart. */
 export class PayloadSources {
   readonly #outside: ReadonlySet<string>;
   readonly #sources = new Map<string, Sources>();
 
   /** `outside` has the types of the events whose payloads the search chooses. The app itself makes all others. */
-  constructor(roots: readonly AnyStateMachine[], outside: ReadonlySet<string>) {
+  constructor(roots: readonly AnyStateMachine[], outside: ReadonlySet<string>, unlisted: UnlistedLogic) {
     this.#outside = outside;
     const flows = roots
       .flatMap(machineAndDescendants)
+      .concat(unlisted.machines)
       .flatMap((machine) => flowsOfMachine(machine, outside, roots.includes(machine)));
+    if (unlisted.reducers.length > 0) flows.push(INTO_REDUCERS);
     for (let hasGrown = true; hasGrown; ) {
       hasGrown = false;
       for (const { to, reads, types, isSimple } of flows) {

@@ -6,6 +6,7 @@ import {
   VirtualEnvironment,
   withVirtualEnvironment,
 } from '@synod/statechart/internal';
+import { membersUsedByFunction } from '../../code/used.ts';
 import { mayMutate } from '../../code/writes.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
@@ -31,6 +32,8 @@ export interface DecisionTrace {
 export const traceDecision = (call: DecisionCall): DecisionTrace => tracerOf(call.decision).trace(call);
 
 const tracerOf = memoizeWeak((decision: Decision) => new Tracer(decision));
+
+const readsSnapshots = memoizeWeak((fn: DecisionCode) => membersUsedByFunction(fn).has('getSnapshot'));
 
 const ignore = () => {};
 const NO_ENQUEUE = new Proxy(ignore, { get: () => ignore });
@@ -68,7 +71,7 @@ class Tracer {
   readonly #tap: ConditionTap = (condition, evaluate) => {
     const [fields, payload] = condition.usesEarlierReads ? [0, 0] : [this.#fields.length, this.#payload.length];
     const value = evaluate();
-    if (condition.text.includes('getSnapshot')) this.#fields.push(ANY_FIELD);
+    if (!condition.isSimple && readsSnapshots(condition.fn)) this.#fields.push(ANY_FIELD);
     this.#conditions.push({
       condition,
       outcome: Boolean(value),
