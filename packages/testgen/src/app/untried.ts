@@ -48,7 +48,8 @@ export function* tryOtherValues(
     const { coverage } = app.offRecord(() => searchOn(app, { ...last, state }, property, MAX_STUCK_STATES));
     const helpful = goalOf(app, state, property)?.helpful ?? [];
     const [untried] = yield* new UntriedOutcomes(app, coverage, mayAdd, helpful).settle();
-    const gap = untried ?? app.offRecord(() => gapOfErrorAfter(app, { input, steps }, suspects.values(), helpful)).result;
+    const gap =
+      untried ?? app.offRecord(() => gapOfErrorAfter(app, { input, steps }, suspects.values(), helpful)).result;
     if (!gap) continue;
     suspects.delete(key);
     app.undecided.set(

@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/protocol';
-import { type ActorTreeState, canonical } from '@synod/protocol/internal';
+import { type ActorTreeState, canonical, functionsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { onlyMutatesContext } from '../code/writes.ts';
 import type { ActorView, SubjectStep } from '../steps/subject.ts';
 import type { StateKeys } from './key.ts';
 import { PrivateFieldWatch } from './private-fields.ts';
@@ -37,6 +38,7 @@ export class DeterminismCheck {
   readonly privateFields = new PrivateFieldWatch();
   readonly #machine: AnyStateMachine;
   readonly #keys: StateKeys;
+  readonly #hasWritingGuard: boolean;
   readonly #tried = new Set<unknown>();
   readonly #refusals: Refusal[] = [];
   /** The transitions whose two runs gave different values, and so produced twin states. */
@@ -45,6 +47,9 @@ export class DeterminismCheck {
   constructor(machine: AnyStateMachine, keys: StateKeys) {
     this.#machine = machine;
     this.#keys = keys;
+    this.#hasWritingGuard = machineAndDescendants(machine)
+      .flatMap(functionsOf)
+      .some(({ role, fn }) => role === 'guard' && onlyMutatesContext(fn));
   }
 
   get hasTwins(): boolean {
@@ -53,6 +58,8 @@ export class DeterminismCheck {
 
   /** @throws SynodError `NOT_DETERMINISTIC` if a step has two results, and for each later step with its transitions; `CONTEXT_MUTATED`. */
   check(taken: LazySubjectStep, before: LazySubjectState | undefined, again: () => LazySubjectStep): void {
+    // A guard also runs in steps that take no new transition.
+    if (before && this.#hasWritingGuard) assertKept(this.#machine, before.open, this.#keys, taken);
     const isPlain = before && !before.twin && !this.hasTwins && this.#refusals.length === 0;
     if (isPlain && taken.transitions.every((each) => this.#tried.has(each))) return;
     const marks = marksOf(taken, before);
@@ -135,9 +142,10 @@ function assertKept(machine: AnyStateMachine, before: ActorTreeState, keys: Stat
     if (kind !== 'machine' || context === undefined || keys.values.isKept(context)) continue;
     const fields = Object.entries(context).filter(([, value]) => !keys.values.isKept(value));
     const name = fields[0] ? `"${fields[0][0]}" of the context` : 'the context';
+    const place = taken.transitions.length > 0 ? placeOf(taken) : 'in a guard';
     throw new SynodError(
       'CONTEXT_MUTATED',
-      `${machine.id}${path && ` (actor "${path}")`} mutates ${name} ${placeOf(taken)}; return a new value from assign() instead, so that earlier states do not change.`,
+      `${machine.id}${path && ` (actor "${path}")`} mutates ${name} ${place}; return a new value from assign() instead, so that earlier states do not change.`,
     );
   }
 }
