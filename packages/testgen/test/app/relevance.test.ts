@@ -1,3 +1,5 @@
+/** @module-tag exhaustive */
+
 // biome-ignore-all lint/suspicious/noExplicitAny: the machines are written as in JavaScript
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, enqueueActions, fromPromise, raise, sendParent, sendTo } from 'xstate';

@@ -1,3 +1,5 @@
+/** @module-tag exhaustive */
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { AnyEventObject } from 'xstate';
 import {
