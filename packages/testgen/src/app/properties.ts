@@ -1,11 +1,13 @@
+import { activeStates } from '@synod/statechart/internal';
 import type { RunEnd } from '../properties/explain.ts';
 import { type Judgement, judgeProperties } from '../properties/monitor.ts';
 import { MachineView } from '../properties/view.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
+import { hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import type { App } from './app.ts';
-import type { AppMember } from './member.ts';
+import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppSnapshot } from './options.ts';
 import type { AppState, AppTransition } from './state.ts';
 
@@ -46,6 +48,16 @@ export function runEndOf(app: App, { state, step }: Pick<AppTransition, 'state' 
   return { after: new AppView(app, state), step: stimulus && { before: new AppView(app, before), stimulus } };
 }
 
+/** Whether a step sends an event that its receiver ignores. Shrinking can leave such a step in a run. */
+function isIgnoredEvent(app: App, { worlds }: AppState, step: AppStep | undefined): boolean {
+  if (!step || !('send' in step)) return false;
+  const world = worlds.get(app.members.get(step.on ?? '') ?? app.main);
+  const actor = world && activeActorsOf(world).filter(({ path }) => path === (step.to ?? ''))[step.nth ?? 0];
+  if (actor?.kind !== 'machine' || actor.ref.options.syncSnapshot) return false;
+  const states = activeStates(actor.snapshot);
+  return !hasEventless(states) && typesUnhandled(states).includes(step.send.type);
+}
+
 /** Evaluates the properties after a step, or at the start. */
 export function judgeStep(app: App, before: AppState, after: AppState, step: AppStep | undefined): Judgement {
   if (app.properties.length === 0) return { awaited: before.awaited, violations: [] };
@@ -53,7 +65,7 @@ export function judgeStep(app: App, before: AppState, after: AppState, step: App
   const properties = overdue ? app.properties.filter(({ kind }) => kind !== 'step') : app.properties;
   return judgeProperties(properties, runEndOf(app, { state: after, step }, before), {
     awaited: before.awaited,
-    isDeadline: overdue !== undefined,
+    isIdle: overdue !== undefined || (before.awaited.size > 0 && isIgnoredEvent(app, before, step)),
     isOverdue: ({ name }) => name === overdue,
     onSatisfied: (property) => app.used.add(property),
   });

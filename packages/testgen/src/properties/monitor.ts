@@ -11,8 +11,8 @@ export type AwaitedProperties = ReadonlyMap<MachineProperty, number>;
 /** The data of a run, besides its last step, that the evaluation of properties needs. */
 interface JudgedRun {
   readonly awaited: AwaitedProperties;
-  /** Whether the last step only marks a deadline, and so does not count towards `withinSteps`. */
-  readonly isDeadline?: boolean;
+  /** Whether the last step only marks a deadline or is an ignored event, and so does not count towards `withinSteps`. */
+  readonly isIdle?: boolean;
   /** Whether the `withinMs` of an awaited property has passed. */
   isOverdue(property: LeadsToProperty): boolean;
   onSatisfied(property: MachineProperty): void;
@@ -51,7 +51,7 @@ export function judgeProperties(
     else if (property.kind === 'eventually') awaited.set(property, 0);
     else if (property.kind === 'leadsTo') {
       const { withinSteps } = property;
-      const count = steps === undefined || withinSteps === undefined ? 0 : steps + Number(!run.isDeadline);
+      const count = steps === undefined || withinSteps === undefined ? 0 : steps + Number(!run.isIdle);
       if (count >= (withinSteps ?? Infinity)) violate(`It did not hold within ${withinSteps} steps.`);
       else awaited.set(property, count);
     }

@@ -188,7 +188,8 @@ export function randomFlow(random: ReturnType<typeof streamOf>): Flow {
     `context: () => ({ x: toX(0), y: toY(0), z: 0, noise: 0, since: ${age && 'Date.now()'} }),`,
     `a: assign({ x: ({ context }) => toX(${SOURCES[source].replace('$', plainX).replace('<', random.pick(['<', '>=']))}),`,
     `${noise ? `noise: ({ context, event }) => ${NOISES[noise]}` : ''} }),`,
-    `b: ${b},`,
+    // XState would call a function that is given as a field's value.
+    `b: ${y[1] === '$()' ? b.replace('assign({ y: toY', 'assign({ y: () => toY') : b},`,
     `test: ({ context }) => ${read('y', y[1])} === 2,`,
     `describe: ({ context }) => [${plainX}, ${plainY}, ${age}],`,
     /"store"|"note"/.test(b) && 'actions: { store: assign({ y: (_, { n }) => toY(n) }), note: () => {} },',
