@@ -91,12 +91,7 @@ describe('the mutation score of a role at pair coverage', () => {
       expect(report.survivors.map(({ mutant }) => mutant.description)).toEqual(
         Object.keys(SURVIVORS[`${name} ${role}`] ?? {}),
       );
-      // The score leaves out equivalent mutants, but the search cannot prove these to be so.
-      const equivalent = Object.values(SURVIVORS[`${name} ${role}`] ?? {}).filter((why) =>
-        why.startsWith('equivalent'),
-      );
-      for (const { killed, total } of report.scores)
-        expect(killed / (total - equivalent.length)).toBeGreaterThanOrEqual(0.95);
+      for (const { score } of report.scores) expect(score).toBeGreaterThanOrEqual(0.95);
     },
   );
 
