@@ -15,7 +15,7 @@ type Done = (error?: Error | null) => void;
 /** The original `process.stdout.write`, while a module's output is captured. */
 let real: typeof process.stdout.write | undefined;
 
-/** What the user's modules have printed, and the command has not shown yet. */
+/** The output of the user's modules that the command has not shown yet. */
 let printed = new CapturedOutput();
 
 /** Whether the command called `process.exit`, as opposed to a user's module. */

@@ -1,10 +1,10 @@
 import { ExactKeys } from './exact-keys.ts';
 import { Interner } from './interner.ts';
 
-/** What distinguishes two states or events: their value, also their exact contents, or also their references. See `ExactKeys`. */
+/** The level at which states or events are compared: their value, also their exact contents, or also their references. See `ExactKeys`. */
 export type KeyPrecision = 'value' | 'contents' | 'references';
 
-/** What the interners of one model share. */
+/** The data that the interners of one model share. */
 export class VariantScope {
   readonly keys = new ExactKeys();
   readonly precision: KeyPrecision;
@@ -27,7 +27,7 @@ export interface VariantGroup<T> {
   readonly variants: T[];
   /** For each variant, the scope's `merged` when it was added; 0 for the first. */
   readonly addedAt: number[];
-  /** What the search did with the first variant, and the scope's `merged` when that was last repeated with the others. */
+  /** The search's work on the first variant, and the scope's `merged` when that was last repeated with the others. */
   readonly uses: Map<VariantUse<T>, number>;
 }
 

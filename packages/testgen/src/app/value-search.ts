@@ -23,7 +23,7 @@ interface Evaluation extends DecisionTrace {
   readonly call: DecisionCall;
 }
 
-/** What one value does to the decision. */
+/** The effect of one value on the decision. */
 interface Trial {
   /** Whether the step evaluates the condition, or changes a field that it reads. */
   readonly isRelevant: boolean;

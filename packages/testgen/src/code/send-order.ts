@@ -13,7 +13,7 @@ export interface SendOrder {
   isFree: boolean;
 }
 
-/** What may have happened before a place in the code. `pending` types may still come from code that runs later. */
+/** The sends that may precede a place in the code. `pending` types may still come from code that runs later. */
 interface Flow {
   readonly sent: readonly string[];
   readonly pending: readonly string[];
