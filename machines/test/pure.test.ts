@@ -33,12 +33,12 @@ const PURE = 'export const f = (x: number): number => Math.max(x, 1);';
 
 let folder: string;
 
-/** Lints `code` as a rule of a protocol, with the project's own configuration. */
-async function lint(code: string): Promise<{ failed: boolean; output: string }> {
-  const file = join(folder, 'machines/src/demo/rules.ts');
-  await writeFile(file, `${code}\n`);
+/** Lints each text as a file of a protocol, with the project's own configuration. */
+async function lint(codes: string[]): Promise<{ failed: boolean; output: string }> {
+  const files = codes.map((_, at) => join(folder, `machines/src/demo/rule-${at}.ts`));
+  await Promise.all(files.map((file, at) => writeFile(file, `${codes[at]}\n`)));
   return new Promise((resolve) => {
-    const args = [BIOME, 'lint', '--vcs-enabled=false', '--colors=off', file];
+    const args = [BIOME, 'lint', '--vcs-enabled=false', '--colors=off', '--max-diagnostics=none', ...files];
     execFile(process.execPath, args, { cwd: folder }, (error, stdout, stderr) =>
       resolve({ failed: error !== null, output: stdout + stderr }),
     );
@@ -56,14 +56,20 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 describe('a machine is pure: the linter refuses', () => {
-  it.each(Object.entries(FORBIDDEN))('%s', async (_, code) => {
-    const { failed, output } = await lint(code);
-    expect(output).toContain('A machine is pure');
-    expect(failed).toBe(true);
+  let result: Awaited<ReturnType<typeof lint>>;
+  beforeAll(async () => {
+    result = await lint(Object.values(FORBIDDEN));
+  });
+
+  it.each(Object.keys(FORBIDDEN).map((name, at) => [name, at]))('%s', (_, at) => {
+    const findings = result.output.split(/^(?=\S)/m).filter((each) => each.includes(`/rule-${at}.ts:`));
+    const errors = findings.filter((each) => each.includes('  × '));
+    expect(errors.join()).toContain('A machine is pure');
+    expect(result.failed).toBe(true);
   });
 
   it('only impure code: a pure rule passes', async () => {
-    const { failed, output } = await lint(PURE);
+    const { failed, output } = await lint([PURE]);
     expect(output).not.toContain('A machine is pure');
     expect(failed).toBe(false);
   });

@@ -23,6 +23,7 @@ class SimulatedStore {
   readonly #applied = new Map<string, number>();
   leaseEndsAt = 0;
   streams = 0;
+  #tick: Promise<void> | undefined;
 
   readonly fetch: typeof fetch = async (target, { headers, body, signal } = {}) => {
     const { port, pathname } = new URL(target as string);
@@ -33,7 +34,7 @@ class SimulatedStore {
     if (condition() === 'killed') throw new TypeError('fetch failed', { cause: { code: 'ECONNREFUSED' } });
     if (condition() === 'proxy') return new Response('<h1>Bad Gateway</h1>', { status: 502 });
     // A frozen node serves the request when it resumes, also if the client has given up.
-    while (condition() === 'frozen') await sleep(500);
+    while (condition() === 'frozen') await this.#nextTick();
     if (pathname.startsWith('/v1/watch'))
       return condition() === 'compacted'
         ? refusal('KV_COMPACTED', 410)
@@ -43,6 +44,14 @@ class SimulatedStore {
     if (condition() === 'answer lost') throw new TypeError('fetch failed', { cause: { code: 'ECONNRESET' } });
     return Response.json(answer);
   };
+
+  /** All frozen requests share one timer, because fake timers are slow in large numbers. */
+  #nextTick(): Promise<void> {
+    this.#tick ??= sleep(500).then(() => {
+      this.#tick = undefined;
+    });
+    return this.#tick;
+  }
 
   #apply(path: string, sequence: string, value: string) {
     if (path === '/v1/sessions') return { clientId: 1 };
