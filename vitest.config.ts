@@ -76,7 +76,8 @@ export default defineConfig({
       {
         name: 'exhaustive',
         description: 'Slow tests that `npm test` skips and `npm run test:all` runs',
-        timeout: 900_000,
+        // `npm run fuzz` has no time limit.
+        timeout: process.env.FUZZ ? 0 : 900_000,
       },
     ],
     include: ['{packages/*,machines,runtime,inspector}/{test,src/**/test}/**/*.test.ts'],

@@ -1,5 +1,6 @@
 import { streamOf } from '@synod/protocol';
 import { activeStates, mayNeedActor, VirtualTimers } from '@synod/protocol/internal';
+import { few } from '@synod/test-support/few';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyActorRef, type AnyMachineSnapshot, createActor } from 'xstate';
 import { type Actor, createMemoryStorage, createSystem, createVirtualClock, type System } from '../src/index.ts';
@@ -7,7 +8,7 @@ import { EVENTS, type Outside, randomMachine } from './random-machine.ts';
 
 // Random machines run under `createActor` and under `spawn`, and must agree after each step. SEEDS=5000 runs more of them.
 
-const SEEDS = Number(process.env.SEEDS ?? 120);
+const SEEDS = Number(process.env.SEEDS ?? few([40, 120]).at(-1));
 const input = { seed: 'own', colour: 'red' };
 
 type Step = { send: { type: string } } | { wait: number } | { settle: 'resolve' | 'reject' };

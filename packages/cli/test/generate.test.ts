@@ -58,7 +58,9 @@ describe('synod generate', () => {
     expect([code, await readFile(file, 'utf8')]).toEqual([1, '// mine\n']);
   });
 
-  it('with --adapter, imports the module without running it, and covers refusals by default', async () => {
+  it('with --adapter, imports the module without running it, and covers refusals by default', {
+    tags: 'exhaustive',
+  }, async () => {
     const folder = await emptyDirectory();
     const [adapter, file] = [join(folder, 'page.mjs'), join(folder, 'door.test.mjs')];
     await writeFile(adapter, "throw new Error('started');");

@@ -11,7 +11,7 @@ async function folderForProtocols(): Promise<string> {
   return folder;
 }
 
-it('synod new creates a protocol that passes check and sim', async () => {
+it('synod new creates a protocol that passes check and sim', { tags: 'exhaustive' }, async () => {
   const lease = join(await folderForProtocols(), 'lease');
   expect(await synodJson('new', lease)).toMatchObject({ folder: lease, install: [] });
   expect((await synod('check', lease)).out).toMatch(/✓ always +Mutual Exclusion: holds/);

@@ -32,7 +32,7 @@ it('the command reports an unsupported XState as JSON with --json', () => {
   expect(JSON.parse(stderr)).toMatchObject({ error: { code: 'XSTATE_UNSUPPORTED', definite: true } });
 });
 
-it('with XState 6, each import of the package works or fails with a coded error', () => {
+it('with XState 6, each import of the package works or fails with a coded error', { tags: 'exhaustive' }, () => {
   const { exports } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'));
   const files = Object.values<{ default?: string } | null>(exports)
     .flatMap((target) => target?.default?.replace('*', 'raft') ?? [])

@@ -25,7 +25,7 @@ it('under faults, steps, messages and timers take effect once, and a seed gives 
   expect(await run(plan)).toEqual(first);
 });
 
-it('entities on the replicated store go on after commits of unknown outcome', async () => {
+it('entities on the replicated store go on after commits of unknown outcome', { tags: 'exhaustive' }, async () => {
   const { counts } = await run({
     store: 'replicated',
     nodes,

@@ -105,7 +105,7 @@ it('a problem that outlasts its bound ends the run', async () => {
   expect(world.violation).toMatchObject({ property: 'there is a leader', message: 'after 2 s, there is none' });
 });
 
-it('a seed gives the same run each time', async () => {
+it('a seed gives the same run each time', { tags: 'exhaustive' }, async () => {
   const nodes = ['n1', 'n2', 'n3'];
   const layers = ['membership', 'replicate', 'coordinate', 'visitors'] as const;
   const small = { nodes, replicas: nodes, layers, addressing: 'list', pods: 0, rounds: 1, valueBytes: 20 } as const;

@@ -63,7 +63,7 @@ async function simulate(seed: number, fatal: readonly number[]) {
   return { points: history.length, killedAt };
 }
 
-it('no effect runs before its step is stored, wherever the power fails', async () => {
+it('no effect runs before its step is stored, wherever the power fails', { tags: 'exhaustive' }, async () => {
   const killedAt = new Set<string>();
   for (const seed of upTo(8)) {
     const random = streamOf(seed, 'second failure');

@@ -54,7 +54,7 @@ const verdictsOf = (tool: string) => [
   ...RULES.map((kind) => `${tool} ${kind} ${kind === 'sometimes' ? 'unknown' : 'violated'}`),
 ];
 
-it('check, sim and property agree with real runs of random machines', () =>
+it('check, sim and property agree with real runs of random machines', { tags: 'exhaustive' }, () =>
   runCampaign({
     seeds: [10, 24, 250, 252, 271, 280, 303, 304, 316, 327, 331, 334, 343, 363, 1221327725],
     runs: 24,
@@ -71,7 +71,8 @@ it('check, sim and property agree with real runs of random machines', () =>
     rare: [...Object.keys(DATA), 'counter', 'coin'],
     planOf: randomPlan,
     compare: compareTools,
-  }));
+  }),
+);
 
 const templateName = (index: number) => `template ${index}`;
 
