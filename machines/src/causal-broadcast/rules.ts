@@ -64,7 +64,7 @@ const missing = (context: CausalContext, member: Address) =>
     .map((entry) => ({ to: member, message: { type: 'Broadcast' as const, ...entry } }));
 
 export const guards = {
-  isPending: stabilityRules.guard(({ log }) => log.length > 0),
+  isPending: stabilityRules.guard(({ log }) => log.length !== 0),
   isStable: stabilityRules.guard(({ log }) => log.length === 0),
 };
 

@@ -216,7 +216,7 @@ const changing =
     rebuildMachine(machine, transform);
 
 /** Picks a wrong target: the next sibling, wrapping around, or the parent of a history state. */
-function wrongTarget(target: IndexedState | undefined): IndexedState | undefined {
+export function wrongTarget(target: IndexedState | undefined): IndexedState | undefined {
   if (!target?.parent) return undefined;
   if (target.state.kind === 'history') return target.parent;
   const siblings = target.parent.children.filter(({ state }) => state.kind !== 'history');

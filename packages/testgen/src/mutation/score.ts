@@ -12,6 +12,7 @@ import { COVERAGE_KINDS, type CoverageKind } from '../targets/target.ts';
 import { createSubject, toTestSubject } from '../world/subject.ts';
 import { fieldsAffectedBy } from './affected.ts';
 import { assertTestsPass } from './assert-pass.ts';
+import { isDetour } from './detour.ts';
 import { type DistinguishOptions, distinguishMutant } from './distinguish.ts';
 import { killedBy, recordTests, type TestRecording } from './killed.ts';
 import { type MachineMutant, type MutantOptions, mutantsOf } from './mutants.ts';
@@ -210,7 +211,8 @@ class Tally {
         ? 'all'
         : fieldsAffectedBy(this.#subject.machine, mutant.action);
     const { verdict, run, pairs } = distinguishMutant(this.#subject, mutated, { ...this.#options, differing });
-    if (verdict === 'equivalent') this.#equivalent.push(mutant);
+    if (verdict === 'equivalent' || (verdict === 'undecided' && isDetour(this.#subject.machine, mutant)))
+      this.#equivalent.push(mutant);
     else this.#survivors.push({ mutant, of, ...(run ? { seenBy: run } : { pairs }) });
   }
 

@@ -23,10 +23,7 @@ const SURVIVORS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'equivalent: idle goes on to decided, as after a restart',
     'undecided.counting → decided always when moreThanTPropose: leads to undecided': 'the same',
   },
-  'causal-broadcast member': {
-    'pending → pending after probeInterval: leads to stable':
-      'equivalent: stable goes on to pending, since a message is still pending',
-  },
+  'causal-broadcast member': {},
   'chandy-lamport process': {},
   'chandy-lamport recorder': {},
   'gossip rumor': {},
@@ -41,10 +38,7 @@ const SURVIVORS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'member.detector.probing.indirect → member.detector.probing.answered always when isAnswered: leads to member.detector.probing.direct':
       'equivalent: direct goes on to answered by the same guard',
   },
-  'causal-store replica': {
-    'spreading → spreading after probeInterval: leads to stable':
-      'equivalent: stable goes on to spreading, since the log is not empty',
-  },
+  'causal-store replica': {},
   'primary-backup server': {
     'primary.complete → primary.serving on View when isActivation: leads to primary.transferring':
       'equivalent: transferring goes on to serving once the view is active',
@@ -63,10 +57,7 @@ const SURVIVORS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'init → abort always when hasAborted: is gone':
       'one that aborted before its PreCommit aborts again, since it had started; it takes one that aborted after it',
   },
-  'gossip replica': {
-    'gossiping → gossiping after gossipInterval: leads to alone':
-      'equivalent: alone goes on to gossiping, since it has peers',
-  },
+  'gossip replica': {},
 };
 
 const CHOSEN = [...DEFAULT, ...(isRelease ? Object.keys(SURVIVORS) : [])];
