@@ -2,7 +2,7 @@ import type { AnyNode, CallExpression, Super } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withBindings } from './bind.ts';
 import { closureOf } from './closure.ts';
-import { astChildren, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
+import { type FunctionNode, isFunctionNode, nodesIn, parseFunction, propertyKeyName } from './source.ts';
 import { constantTerm, type SymbolicTerm, tryReadProperty, type VariableBindings } from './term.ts';
 
 type Callable = (...args: never[]) => unknown;
@@ -24,15 +24,10 @@ const MAX_CALLS = 200;
 export const closureBindings = memoizeWeak((fn: Callable): VariableBindings => {
   const syntax = parseFunction(fn);
   if (!syntax) return new Map();
-  const seen = closureOf(fn, [...identifiersOf(syntax)]);
+  const names = nodesIn(syntax).flatMap((node) => (node.type === 'Identifier' ? node.name : []));
+  const seen = closureOf(fn, [...new Set(names)]);
   return new Map([...seen].map(([name, value]) => [name, constantTerm(value)]));
 });
-
-function identifiersOf(node: AnyNode, found = new Set<string>()): ReadonlySet<string> {
-  if (node.type === 'Identifier') found.add(node.name);
-  for (const child of astChildren(node)) identifiersOf(child, found);
-  return found;
-}
 
 const active: FunctionNode[] = [];
 let followed = 0;

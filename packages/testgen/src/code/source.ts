@@ -36,12 +36,23 @@ function method(node: AnyNode | undefined): FunctionNode | undefined {
 }
 
 /** Returns the direct children of an AST node, in source order. */
-export function astChildren(node: AnyNode): readonly AnyNode[] {
+export const astChildren = memoizeWeak((node: AnyNode): readonly AnyNode[] =>
+  (Object.values(node) as unknown[])
+    .flat()
+    .filter(isNode)
+    .sort((a, b) => a.start - b.start),
+);
+
+/** Returns an AST node and all nodes within it, in source order. */
+export const nodesIn = memoizeWeak((root: AnyNode): readonly AnyNode[] => {
   const found: AnyNode[] = [];
-  for (const part of Object.values(node) as unknown[])
-    for (const each of Array.isArray(part) ? part : [part]) if (isNode(each)) found.push(each);
-  return found.sort((a, b) => a.start - b.start);
-}
+  const visit = (node: AnyNode): void => {
+    found.push(node);
+    astChildren(node).forEach(visit);
+  };
+  visit(root);
+  return found;
+});
 
 const isNode = (value: unknown): value is AnyNode =>
   typeof value === 'object' && value !== null && typeof (value as AnyNode).type === 'string' && 'start' in value;

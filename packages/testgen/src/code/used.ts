@@ -4,7 +4,7 @@ import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 import { closureBindings } from './called.ts';
 import { unbound } from './captured.ts';
-import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
+import { isFunctionNode, nodesIn, parseFunction, propertyKeyName } from './source.ts';
 import { tryReadProperty } from './term.ts';
 import { hasWrites, onlyMutatesContext } from './writes.ts';
 
@@ -19,15 +19,13 @@ function nodesOf(roots: readonly unknown[]): ReadonlyMap<AnyNode, Callable> {
   const functions = new Set(roots.filter(isCallable));
   const most = functions.size + MAX_HELPERS;
   for (const fn of functions) {
-    const visit = (node: AnyNode): void => {
+    const syntax = parseFunction(fn);
+    for (const node of syntax ? nodesIn(syntax) : []) {
       nodes.set(node, fn);
       if (node.type === 'CallExpression' && functions.size < most)
         for (const value of [node.callee, ...node.arguments].map((part) => valueAround(part, fn)))
           if (isCallable(value)) functions.add(value);
-      for (const child of astChildren(node)) visit(child);
-    };
-    const syntax = parseFunction(fn);
-    if (syntax) visit(syntax);
+    }
   }
   return nodes;
 }

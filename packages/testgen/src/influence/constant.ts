@@ -59,7 +59,8 @@ export class Constant extends Container {
 const isModule = (value: object): boolean =>
   Object(value)[Symbol.toStringTag] === 'Module' || Object.hasOwn(value, '__esModule');
 
-const isProxy = (value: object): boolean => process.getBuiltinModule?.('node:util').types.isProxy(value) === true;
+const isProxy: (value: object) => boolean =
+  globalThis.process?.getBuiltinModule?.('node:util').types.isProxy ?? (() => false);
 
 /** Whether reading or converting an object can call one of its own functions. */
 const hasHooks = (value: object): boolean =>
@@ -92,7 +93,7 @@ function opaqueValueOf(root: object): Value {
   return result;
 }
 
-const valueOfObject = memoizeWeak((value: object): Value => {
+function describeObject(value: object): Value {
   if (isProxy(value) && !isModule(value)) return FORMS.code;
   if (typeof value === 'function') return valueOfForm(new ConstantCode(value));
   if (isModule(value)) return valueOfForm(new Constant(value));
@@ -102,7 +103,9 @@ const valueOfObject = memoizeWeak((value: object): Value => {
   const isPlain = Array.isArray(value) ? isOfGlobalClass(value) : isPlainObject(value) && 'toString' in value;
   const isRead = isPlain && Object.keys(value).length <= MAX_PARTS && !hasHooks(value);
   return isRead ? valueOfForm(new Constant(value)) : opaqueValueOf(value);
-});
+}
+
+const valueOfObject = memoizeWeak(describeObject);
 
 /** Describes a real value. Each call gives a string a new form, so callers in a loop must keep the result. */
 export function valueOfConstant(value: unknown): Value {
@@ -116,6 +119,8 @@ export function valueOfConstant(value: unknown): Value {
 export function outlineOf(value: unknown, depth = 8): string {
   if (typeof value !== 'object' || value === null) return value === null ? 'null' : typeof value;
   if (depth > 0 && Array.isArray(value)) return `[${Array.from(value, (item) => outlineOf(item, depth - 1))}]`;
+  // Each step has its own copy of a date, so a cache would only grow.
+  if (value instanceof Date && describeObject(value) === FORMS.date) return 'date';
   if (depth === 0 || !isPlainObject(value) || isActorRef(value))
     return [...valueOfObject(value).forms].map(({ kind }) => kind).join('|');
   let text = '{';

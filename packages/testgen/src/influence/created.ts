@@ -33,7 +33,7 @@ export class Created extends Container {
   constructor(kind: Created['kind'], fields: Readonly<Record<string, Value>> = {}) {
     super();
     this.kind = kind;
-    for (const [index, [key, value]] of Object.entries(fields).entries()) this.define(index, key, value);
+    for (const key of Object.keys(fields)) this.define(this.#written.length, key, fields[key] as Value);
   }
 
   get isTuple(): boolean {

@@ -5,13 +5,23 @@ import { Interpreter } from './interpreter.ts';
 import { BuiltIn, Site } from './scope.ts';
 import { FORMS, type Value, valueOfForm } from './value.ts';
 
+/** The fields of a function's first argument that are the same in each call. */
+const TOOLS = {
+  self: FORMS.actor,
+  system: FORMS.actor,
+  enqueue: BuiltIn.named('enqueue'),
+  check: BuiltIn.named('check'),
+  spawn: BuiltIn.named('spawn'),
+};
+const TOOL_COUNT = Object.keys(TOOLS).length;
+
 /** The analysis of one function of a machine. It can be repeated when its context or events have gained forms. */
 export class FunctionFlow {
   readonly effects: Effects;
   readonly #fn: Value;
   readonly #params: Value;
   readonly #hasDynamicParams: boolean;
-  readonly #args = new Created('object');
+  readonly #args = new Created('object', TOOLS);
   readonly #site = new Site();
   readonly #interpreter: Interpreter;
 
@@ -26,9 +36,9 @@ export class FunctionFlow {
 
   /** Calls the function as XState does, with `{ context, event, self, … }`. */
   resultFor(fields: Readonly<Record<string, Value>>): Value {
-    const tools = ['enqueue', 'check', 'spawn'].map((name) => [name, BuiltIn.named(name)] as const);
-    const all = [...Object.entries({ ...fields, self: FORMS.actor, system: FORMS.actor }), ...tools];
-    for (const [index, [name, value]] of all.entries()) this.#args.define(index, name, value);
+    Object.keys(fields).forEach((name, at) => {
+      this.#args.define(TOOL_COUNT + at, name, fields[name] as Value);
+    });
     const { args } = this.effects;
     return this.call([args, this.#hasDynamicParams ? this.call([args], this.#params) : this.#params]);
   }

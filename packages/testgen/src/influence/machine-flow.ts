@@ -172,6 +172,7 @@ export class MachineFlow {
   }
 
   #addParts(parts: Parameters<typeof functionsIn>[1], descriptor: string): void {
+    if (parts.guard === undefined && parts.actions.length === 0) return;
     for (const part of [parts.guard, ...parts.actions]) this.#add('none', { fn: Object(part).params }, descriptor);
     for (const action of parts.actions) this.#addConstants(action);
     // `functionsIn` lists a function once, but two actions can use it differently.
@@ -207,7 +208,7 @@ export class MachineFlow {
     const { fn, params, field } = part;
     if (typeof fn !== 'function') return;
     const known = this.functions.find(
-      ({ given, ...each }) => each.use === use && given.fn === fn && given.params === params && given.field === field,
+      (each) => each.given.fn === fn && each.use === use && each.given.params === params && each.given.field === field,
     );
     if (known?.events.has(descriptor)) return;
     Cell.changes++;

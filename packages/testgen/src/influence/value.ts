@@ -69,42 +69,51 @@ export const FORMS: Readonly<Record<(typeof KINDS)[number], Value>> = Object(
   Object.fromEntries(KINDS.map((kind) => [kind, valueOfForm({ kind })])),
 );
 
-/** Makes at most one copy, and none if the first set with items has them all. */
-function union<T>(sets: readonly ReadonlySet<T>[]): ReadonlySet<T> {
-  let first: ReadonlySet<T> = NONE;
-  let copy: Set<T> | undefined;
-  for (const set of sets) {
+/** Adds one part of each value to a set. Makes at most one copy, and none if the first set with items has them all. */
+function union<K extends keyof Value>(start: Value[K], values: readonly Value[], part: K): Value[K] {
+  let first: ReadonlySet<unknown> = start;
+  let copy: Set<unknown> | undefined;
+  // An analysis usually ends before V8 has optimised it, and until then iterators are slow.
+  for (let at = 0; at < values.length; at++) {
+    const set = (values[at] as Value)[part];
+    if (set === NONE || set === first) continue;
     if (first.size === 0) first = set;
-    if (set === first) continue;
-    for (const item of set) if (copy || !first.has(item)) copy = (copy ?? new Set(first)).add(item);
+    else for (const item of set) if (copy || !first.has(item)) copy = (copy ?? new Set(first)).add(item);
   }
-  return copy ?? first;
+  return (copy ?? first) as Value[K];
 }
 
 export const either = (...values: readonly Value[]): Value => ({
-  forms: union(values.map(({ forms }) => forms)),
-  sources: union(values.map(({ sources }) => sources)),
+  forms: union(NONE, values, 'forms'),
+  sources: union(NONE, values, 'sources'),
 });
 
 /** Returns `value` with the sources of `others` added. */
 export const derived = (value: Value, ...others: readonly Value[]): Value => ({
   forms: value.forms,
-  sources: union([value, ...others].map(({ sources }) => sources)),
+  sources: union(value.sources, others, 'sources'),
 });
 
 /** Computes a result for each form of a value. */
-export const mapForms = (value: Value, resultOf: (form: Form) => Value): Value =>
-  derived(either(...[...value.forms].map(resultOf)), value);
+export function mapForms(value: Value, resultOf: (form: Form) => Value): Value {
+  const results = [...value.forms].map(resultOf);
+  return derived(results.length === 1 ? (results[0] as Value) : either(...results), value);
+}
 
-export const mayBe = ({ forms }: Value, ...kinds: readonly Kind[]): boolean =>
-  [...forms].some(({ kind }) => kinds.includes(kind));
+export function mayBe({ forms }: Value, ...kinds: readonly Kind[]): boolean {
+  for (const { kind } of forms) if (kinds.includes(kind)) return true;
+  return false;
+}
 
-export const without = ({ forms, sources }: Value, ...kinds: readonly Kind[]): Value => ({
-  forms: new Set([...forms].filter(({ kind }) => !kinds.includes(kind))),
-  sources,
-});
+export function without(value: Value, ...kinds: readonly Kind[]): Value {
+  const kept = [...value.forms].filter(({ kind }) => !kinds.includes(kind));
+  return { forms: kept.length === value.forms.size ? value.forms : new Set(kept), sources: value.sources };
+}
 
-export const isOnly = (value: Value, ...kinds: readonly Kind[]): boolean => without(value, ...kinds).forms.size === 0;
+export function isOnly({ forms }: Value, ...kinds: readonly Kind[]): boolean {
+  for (const { kind } of forms) if (!kinds.includes(kind)) return false;
+  return true;
+}
 
 export const NULLISH = ['undefined', 'null'] as const;
 export const PRIMITIVE = [...NULLISH, 'absent', 'boolean', 'number', 'string'] as const;
@@ -145,6 +154,7 @@ export class Cell {
 
   add(value: Value): void {
     const { forms, sources } = this.value;
+    if (value.forms === forms && value.sources === sources) return;
     this.value = either(this.value, value);
     if (this.value.forms.size > forms.size || this.value.sources.size > sources.size) Cell.changes++;
   }

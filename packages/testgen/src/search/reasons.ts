@@ -50,16 +50,19 @@ type Why = Omit<UncoveredTarget, 'target'>;
 class Explainer {
   readonly #coverage: CoverageTracker;
   readonly #searched: CoverageSearchResult;
-  readonly #within: string;
 
   constructor(coverage: CoverageTracker, searched: CoverageSearchResult) {
     this.#coverage = coverage;
     this.#searched = searched;
+  }
+
+  /** Computed on demand, because the first `toLocaleString` of a process loads locale data. */
+  get #within(): string {
+    const searched = this.#searched;
     const worlds = searched.worlds === 1 ? 'only world' : `${searched.worlds.toLocaleString('en-US')} worlds`;
-    this.#within =
-      searched.ended === 'exhausted'
-        ? `in the ${worlds} that these values lead to`
-        : `in the ${worlds} that were explored`;
+    return searched.ended === 'exhausted'
+      ? `in the ${worlds} that these values lead to`
+      : `in the ${worlds} that were explored`;
   }
 
   of(target: CoverageTarget): Why {

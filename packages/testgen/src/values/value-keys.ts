@@ -26,6 +26,7 @@ export class ValueKeys {
   readonly #values: ValueInterner;
   readonly #nodes = new WeakMap<object, ObjectNode>();
   readonly #hiddenPartsOf: HiddenParts;
+  readonly #usualPartsOf: HiddenParts;
   /** The first function with each source text. */
   readonly #firstFunctions = new Map<number, object>();
   readonly #functions = new WeakMap<object, number>();
@@ -37,7 +38,8 @@ export class ValueKeys {
 
   /** `constants` and their parts differ from their copies. */
   constructor(values: ValueInterner, constants: readonly object[] = [], hiddenPartsOf: HiddenParts = () => undefined) {
-    this.#hiddenPartsOf = memoizeWeak(hiddenPartsOf);
+    this.#hiddenPartsOf = hiddenPartsOf;
+    this.#usualPartsOf = memoizeWeak(hiddenPartsOf);
     this.#values = values;
     const nodes = new Set(constants.map((each) => this.#nodeOf(each)));
     for (const node of nodes) {
@@ -104,7 +106,7 @@ export class ValueKeys {
     this.#firstFunctions.set(source, first);
     this.#functions.set(fn, source);
     if (first === fn) return source;
-    const usual = this.#hiddenPartsOf(first) ?? [];
+    const usual = this.#usualPartsOf(first) ?? [];
     const differences = (this.#hiddenPartsOf(fn) ?? []).flatMap((part, at) =>
       Object.is(part, usual[at]) || this.#idOf(part) === this.#idOf(usual[at]) ? [] : `${at}=${this.#idOf(part)}`,
     );

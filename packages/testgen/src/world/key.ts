@@ -47,16 +47,18 @@ export class StateKeys {
   readonly #options: KeyOptions;
   readonly #ids: ValueKeys | ValueInterner;
 
-  constructor(options: KeyOptions = {}) {
+  /** Restricted keys share the ids of the `whole` ones, so that each object is read once. */
+  constructor(options: KeyOptions = {}, whole?: StateKeys) {
     this.#options = options;
-    this.byValue = options.byValue ? this : new StateKeys({ byValue: true });
+    this.byValue = options.byValue ? this : (whole?.byValue ?? new StateKeys({ byValue: true }));
     this.values = options.byValue ? new ValueInterner() : this.byValue.values;
-    this.#ids = options.byValue ? this.values : new ValueKeys(this.values, options.constants, hiddenPartsOf);
+    if (options.byValue) this.#ids = this.values;
+    else this.#ids = whole ? whole.#ids : new ValueKeys(this.values, options.constants, hiddenPartsOf);
   }
 
   /** Returns keys that ignore the rest of each context, and by default the inputs of actors that are not machines. */
   restrictedTo(partOf: ContextProjection, keepsInputs = false): StateKeys {
-    return new StateKeys({ ...this.#options, partOf, ignoresInputs: !keepsInputs });
+    return new StateKeys({ ...this.#options, partOf, ignoresInputs: !keepsInputs }, this);
   }
 
   of(state: ActorTreeState): string {
