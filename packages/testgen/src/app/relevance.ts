@@ -43,7 +43,7 @@ export class Relevance {
   readonly #children = new Set<AnyStateMachine>();
   readonly #kept = new Set<Place>();
   /** The events of the current step. */
-  readonly #received = new Set<ReceivedEvents>();
+  #received: ReceivedEvents[] = [];
   #projections = new Map<AnyStateMachine, Projection>();
   #keyOf = (world: LazySubjectState) => world.key;
   #analysed = { changes: -1, kept: -1 };
@@ -101,13 +101,14 @@ export class Relevance {
       this.#children.add(logic);
       Cell.changes++;
     }
-    this.#received.add(flow.receive(event));
+    const received = flow.receive(event);
+    if (!this.#received.includes(received)) this.#received.push(received);
   }
 
   noteStep(members: readonly MemberStep[], readsClock: boolean, draws: boolean): void {
     if (readsClock) for (const { ambient } of this.#received) ambient.add(dependingOn(CLOCK));
     if (draws) for (const { ambient } of this.#received) ambient.add(dependingOn(RANDOM));
-    this.#received.clear();
+    this.#received = [];
     // Reducers run, but are not analysed.
     for (const { result } of members)
       if (result?.born.some((ref) => result.world.actors.get(ref)?.kind === 'transition')) this.#kept.add(EVERYTHING);

@@ -31,7 +31,11 @@ const SET: ContainerOperations<Set<unknown>> = {
 };
 
 const MAP: ContainerOperations<Map<unknown, unknown>> = {
-  read: (map) => [...map].flat(),
+  read(map) {
+    const contents: unknown[] = [];
+    for (const [key, item] of map) contents.push(key, item);
+    return contents;
+  },
   write(map, contents) {
     map.clear();
     for (let at = 0; at < contents.length; at += 2) map.set(contents[at], contents[at + 1]);
@@ -78,7 +82,7 @@ export const containerAccessOf = (value: object): ContainerOperations | undefine
 
 const isRecord = memoizeWeak((value: object): boolean => {
   if (isActorRef(value) || value instanceof ActorStandIn) return false;
-  const fields = Object.values(Object.getOwnPropertyDescriptors(value));
+  const fields = Object.getOwnPropertyNames(value).map((name) => Object.getOwnPropertyDescriptor(value, name) ?? {});
   if (fields.some(({ get, enumerable }) => get || !enumerable)) return false;
   return (
     isPlainObject(value) || (isOpen(Object.getPrototypeOf(value)) && !fields.some((field) => isBound(field.value)))

@@ -171,11 +171,14 @@ export abstract class ExpressionInterpreter {
         continue;
       }
       const { keys, choice } = this.keysIn(property.key, property.computed, scope);
+      if (!property.computed) {
+        object.define(index, keys[0] as Key, value);
+        continue;
+      }
       const computed = scope.at(property).create('object');
       for (const key of keys) computed.assign(key, derived(value, choice));
       object.layout.add(choice);
-      if (property.computed) object.define(index, SPREAD, valueOfForm(computed));
-      else object.define(index, keys[0] as Key, value);
+      object.define(index, SPREAD, valueOfForm(computed));
     }
     return valueOfForm(object);
   }

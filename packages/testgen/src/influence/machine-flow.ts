@@ -98,7 +98,8 @@ export class MachineFlow {
     if (event && event === this.#lastEvent) return known;
     this.#lastEvent = event;
     const outline = outlineOf(event);
-    if (!known.outlines.has(outline)) known.shape.add(event ? valueOfConstant(event) : FORMS.code);
+    if (known.outlines.has(outline)) return known;
+    known.shape.add(event ? valueOfConstant(event) : FORMS.code);
     known.outlines.add(outline);
     return known;
   }
@@ -141,6 +142,7 @@ export class MachineFlow {
   }
 
   #grow(update: Value, ignored: readonly 'absent'[]): void {
+    if (update.forms.size === 0 && this.shape.fields.size > 0) return;
     const names = [...update.forms].flatMap((form) => (form instanceof Container ? form.names() : []));
     this.shape.addFields(names, (name) =>
       this.#ignoresShapes ? FORMS.data : without(ownOf(update, name), ...ignored),

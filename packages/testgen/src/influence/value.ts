@@ -136,6 +136,7 @@ export const itemsOf = (value: Value): Value => derived(without(ownOf(value, EAC
 /** Returns the forms and sources of some values and of all their parts. */
 export function deep(...values: readonly Value[]): Value {
   const all = either(...values);
+  if (![...all.forms].some((form) => form instanceof Container)) return all;
   const [forms, sources] = [new Set(all.forms), new Set(all.sources)];
   for (const form of forms) {
     if (!(form instanceof Container)) continue;
@@ -170,6 +171,9 @@ export function untilStable(work: () => void): void {
 
 /** Returns the entry of a map, after adding it if it is missing. */
 export function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
-  if (!map.has(key)) map.set(key, create());
-  return map.get(key) as V;
+  const known = map.get(key);
+  if (known !== undefined || map.has(key)) return known as V;
+  const created = create();
+  map.set(key, created);
+  return created;
 }

@@ -3,6 +3,11 @@ import { isPlainObject } from '@synod/protocol/internal';
 /** Maximum nesting depth to scan. */
 const MAX_DEPTH = 3;
 
+interface NamedNumber {
+  readonly name: string;
+  readonly value: number;
+}
+
 interface Range {
   low: number;
   high: number;
@@ -25,7 +30,7 @@ export class ContextExtremes {
    * within the current era.
    */
   set(world: object, before: object | undefined, states: string, context: unknown): 'ever' | 'since' | undefined {
-    const numbers = [...numbersIn(context, '', MAX_DEPTH)];
+    const numbers = numbersIn(context, '', MAX_DEPTH, []);
     const era = (before && this.#eras.get(before)) ?? 0;
     const isRecord = this.#widen(`${states}\n`, numbers);
     const isOwn = this.#widen(`${era}\n${states}\n`, numbers);
@@ -34,11 +39,11 @@ export class ContextExtremes {
     return isRecord ? 'ever' : isOwn ? 'since' : undefined;
   }
 
-  #widen(place: string, numbers: readonly (readonly [string, number])[]): boolean {
+  #widen(place: string, numbers: readonly NamedNumber[]): boolean {
     const ranges = this.#ranges.get(place) ?? new Map<string, Range>();
     this.#ranges.set(place, ranges);
     let isWider = false;
-    for (const [name, value] of numbers) {
+    for (const { name, value } of numbers) {
       const range = ranges.get(name);
       if (!range) ranges.set(name, { low: value, high: value });
       else if (value > range.high) range.high = value;
@@ -50,17 +55,18 @@ export class ContextExtremes {
   }
 }
 
-/** Yields the numbers in a value, and the sizes of its strings and collections. */
-function* numbersIn(value: unknown, name: string, depth: number): Generator<readonly [name: string, value: number]> {
-  if (typeof value === 'number') yield [name, value];
-  else if (typeof value === 'string') yield [name, value.length];
-  else if (Array.isArray(value)) yield [name, filled(value, depth)];
-  else if (value instanceof Map || value instanceof Set) yield [name, value.size];
+/** Adds to `found` the numbers in a value, and the sizes of its strings and collections. */
+function numbersIn(value: unknown, name: string, depth: number, found: NamedNumber[]): readonly NamedNumber[] {
+  if (typeof value === 'number') found.push({ name, value });
+  else if (typeof value === 'string') found.push({ name, value: value.length });
+  else if (Array.isArray(value)) found.push({ name, value: filled(value, depth) });
+  else if (value instanceof Map || value instanceof Set) found.push({ name, value: value.size });
   else if (isPlainObject(value) && depth > 0) {
-    const parts = Object.entries(value);
-    yield [`${name}.`, parts.length];
-    for (const [key, part] of parts) yield* numbersIn(part, `${name}.${key}`, depth - 1);
+    const keys = Object.keys(value);
+    found.push({ name: `${name}.`, value: keys.length });
+    for (const key of keys) numbersIn(value[key], `${name}.${key}`, depth - 1, found);
   }
+  return found;
 }
 
 /** Counts the non-empty elements of an array, including nested arrays. */

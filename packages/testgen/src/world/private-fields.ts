@@ -26,7 +26,8 @@ export class PrivateFieldWatch {
     const values = new Set(contexts);
     for (const value of values) {
       if (isPlain(value))
-        for (const field of Object.values(Object.getOwnPropertyDescriptors(value))) values.add(field.value);
+        for (const name of Object.getOwnPropertyNames(value))
+          values.add(Object.getOwnPropertyDescriptor(value, name)?.value);
       else if (value instanceof Map || value instanceof Set) for (const item of value.values()) values.add(item);
       else if (typeof value === 'object' && value !== null) this.#watch(value);
     }
