@@ -24,6 +24,14 @@ const flowOfUnknownData = memoizeWeak((machine: AnyStateMachine): MachineFlow =>
   return flow;
 });
 
+/** A cheaper analysis. If nothing changes in place, functions do not affect each other, and those whose results no machine gets do not matter. */
+const guessedFlowOf = memoizeWeak((machine: AnyStateMachine): MachineFlow => {
+  const flow = new MachineFlow(machine, true);
+  for (const each of flow.functions)
+    if (!['none', 'input', 'emit'].includes(each.use)) untilStable(() => flow.evaluate([each]));
+  return flow;
+});
+
 /** Returns the fields that some values depend on, directly or through assignments. */
 function fieldsBehind(flow: MachineFlow, values: readonly Value[]): ContextFieldSet {
   const places = new Set<Place>();
@@ -55,7 +63,8 @@ export function relevantContextFields(
           dependingOn(...[...given].map((name) => flow.root.at(name).at(WHOLE))),
           ...flow.functions.map(neededOf),
         ]);
-  return new Map(family.map((each) => [each, fieldsOf(flowOfUnknownData(each), each === machine ? also : new Set())]));
+  const flowOf = isGuess ? guessedFlowOf : flowOfUnknownData;
+  return new Map(family.map((each) => [each, fieldsOf(flowOf(each), each === machine ? also : new Set())]));
 }
 
 function fieldsWhere({ shape, root }: MachineFlow, isWanted: (place: Place) => boolean): ContextFieldSet {

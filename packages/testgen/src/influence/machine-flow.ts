@@ -105,8 +105,8 @@ export class MachineFlow {
   }
 
   /** Evaluates each function once, and adds what it assigns to the shape of the context. */
-  evaluate(): void {
-    for (const each of this.functions) {
+  evaluate(functions: readonly UsedFunction[] = this.functions): void {
+    for (const each of functions) {
       const { use, flow, events, given } = each;
       const fits = (type: string) =>
         type === ANY_EVENT
