@@ -1,8 +1,8 @@
 import type { AnyNode, CallExpression, Super } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withBindings } from './bind.ts';
-import { closureOf } from './closure.ts';
-import { type FunctionNode, isFunctionNode, nodesIn, parseFunction, propertyKeyName } from './source.ts';
+import { variablesOf } from './captured.ts';
+import { type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { constantTerm, type SymbolicTerm, tryReadProperty, type VariableBindings } from './term.ts';
 
 type Callable = (...args: never[]) => unknown;
@@ -21,13 +21,9 @@ const MAX_DEPTH = 6;
 const MAX_CALLS = 200;
 
 /** Returns the bindings that a function captures in its closure. */
-export const closureBindings = memoizeWeak((fn: Callable): VariableBindings => {
-  const syntax = parseFunction(fn);
-  if (!syntax) return new Map();
-  const names = nodesIn(syntax).flatMap((node) => (node.type === 'Identifier' ? node.name : []));
-  const seen = closureOf(fn, [...new Set(names)]);
-  return new Map([...seen].map(([name, value]) => [name, constantTerm(value)]));
-});
+export const closureBindings = memoizeWeak(
+  (fn: Callable): VariableBindings => new Map([...variablesOf(fn)].map(([name, value]) => [name, constantTerm(value)])),
+);
 
 const active: FunctionNode[] = [];
 let followed = 0;

@@ -75,7 +75,8 @@ const outerNamesOf = memoizeWeak((fn: Callable): readonly OuterName[] => {
   return syntax ? outerNamesIn(syntax, new Map(), 'read') : [];
 });
 
-const variablesOf = (fn: Callable) =>
+/** Returns the outer variables that a function uses, without those that its own variables shadow. */
+export const variablesOf = (fn: Callable): ReadonlyMap<string, unknown> =>
   closureOf(fn, [...new Set(outerNamesOf(internFunction(fn)).map(({ path }) => path[0] as string))]);
 const firstVariablesOf = memoizeWeak(variablesOf);
 

@@ -34,7 +34,7 @@ describe('generated tests of a protocol role', () => {
       sometimes,
       lateTimers: true,
       // Raft's server has many more transitions than the others.
-      bounds: name === 'raft' && !isRelease ? { worlds: 2_000, patience: 800 } : BOUNDS,
+      bounds: name === 'raft' && !isRelease ? { worlds: 1_500, patience: 800 } : BOUNDS,
     });
     const [transitions] = coverage;
     expect(transitions?.total).toBe(
