@@ -1,7 +1,7 @@
 import { isMachine, machineAndDescendants, type PureActorRef, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { unbound } from '../code/captured.ts';
-import { ANY_FIELD } from '../code/changed-fields.ts';
+import { ANY_FIELD } from '../code/source.ts';
 import { Created } from '../influence/created.ts';
 import { listOf } from '../influence/effects.ts';
 import { FunctionFlow } from '../influence/function-flow.ts';

@@ -3,9 +3,7 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { type Capture, capturesWithHelpers } from './captured.ts';
 import { canReachActor, canReachForeignMethod } from './reach.ts';
-import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
-
-type Callable = (...args: never[]) => unknown;
+import { type Callable, isFunctionNode, nodesIn, parseFunction, propertyKeyName } from './source.ts';
 
 const CALLING_METHODS = 'forEach map filter find some every'.split(' ');
 const HARMLESS_METHODS =
@@ -51,9 +49,10 @@ const logsOrThrows = memoizeWeak((action: Callable): boolean => {
   return (names.has('console') || nodes.some(isThrow)) && !nodes.some((node) => isFunctionNode(node) && node.async);
 });
 
-const nodesIn = (node: AnyNode | undefined): readonly AnyNode[] =>
-  node ? [node, ...astChildren(node).flatMap(nodesIn)] : [];
-const nodesOfSource = memoizeWeak((fn: Callable) => nodesIn(parseFunction(fn)));
+const nodesOfSource = memoizeWeak((fn: Callable) => {
+  const syntax = parseFunction(fn);
+  return syntax ? nodesIn(syntax) : [];
+});
 const nodesOf = (fn: Callable) => nodesOfSource(internFunction(fn));
 
 const namesUsedBy = memoizeWeak(

@@ -2,10 +2,9 @@ import type { AnyNode, CallExpression } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { capturesWithHelpers } from './captured.ts';
-import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
+import { ANY_FIELD, astChildren, type Callable, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { methodOf, writeTargetOf } from './writes.ts';
 
-type Callable = (...args: never[]) => unknown;
 /** A path from an action's first argument. Undefined for a value from elsewhere. */
 type Path = readonly string[] | undefined;
 type Variables = Map<string, Path>;
@@ -18,9 +17,6 @@ interface Write {
 
 /** Methods that change a date, a form or an `AbortController`. Other classes use these names too. */
 const MAYBE_CHANGING = /^(set[A-Z]\w+|append|abort)$/;
-
-/** Stands for a computed key. */
-export const ANY_FIELD = '*';
 
 const keyOf = (key: AnyNode, isComputed: boolean): string =>
   ((!isComputed || key.type === 'Literal') && propertyKeyName(key)) || ANY_FIELD;

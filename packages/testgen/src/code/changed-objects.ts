@@ -1,6 +1,7 @@
 import { isActorRef } from '../values/refs.ts';
-import { ANY_FIELD, writesOf } from './changed-fields.ts';
+import { writesOf } from './changed-fields.ts';
 import { partsOf } from './reach.ts';
+import { ANY_FIELD } from './source.ts';
 import { tryReadProperty } from './term.ts';
 
 /** An object that code would change, with the field that it writes or the method that it calls. */

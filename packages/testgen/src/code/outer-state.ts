@@ -2,9 +2,8 @@ import { contextFactoryOf, functionsOf, invocationsOf, machineAndDescendants } f
 import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 import { type Capture, capturesWithHelpers } from './captured.ts';
+import type { Callable } from './source.ts';
 import { CHANGING } from './writes.ts';
-
-type Callable = (...args: never[]) => unknown;
 
 const isCollection = (value: unknown) => Array.isArray(value) || value instanceof Map || value instanceof Set;
 const changesCollection = ({ use, owner, path }: Capture) =>

@@ -1,4 +1,4 @@
-import { isMachine, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
+import { isMachine, isObject, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
 import { parentOf } from '@synod/statechart/internal';
 import type { AnyActorRef, AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
@@ -6,16 +6,14 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
 import { type ArgumentPath, argumentUsesOf } from './argument-uses.ts';
 import { type Capture, capturesWithHelpers, hiddenPartsOf, isMock } from './captured.ts';
+import type { Callable } from './source.ts';
 import { tryReadProperty } from './term.ts';
-
-type Callable = (...args: never[]) => unknown;
 
 /** Methods and getters that neither send nor return an actor. */
 const READERS = new Set('matches can hasTag getPersistedSnapshot subscribe on size has includes'.split(' '));
 /** Getters can create objects without end. */
 const MAX_OBJECTS = 10_000;
 
-const isReference = (value: unknown): value is object => typeof value === 'object' && value !== null;
 const isSystem = (value: object): value is AnyActorRef['system'] =>
   'get' in value && 'inspect' in value && 'getSnapshot' in value;
 const isActorOrSystem = (value: object): boolean => isActorRef(value) || isSystem(value);
@@ -27,7 +25,7 @@ interface UsedValue {
 }
 
 function follow(value: unknown, path: ArgumentPath): readonly UsedValue[] {
-  if (!isReference(value) || path.length === 0) return [{ value }];
+  if (!isObject(value) || path.length === 0) return [{ value }];
   const [key, ...rest] = path;
   if (key === undefined)
     return isActorOrSystem(value) ? [{ value }] : partsOf(value).flatMap((part) => follow(part, rest));
@@ -152,11 +150,10 @@ const contentsOfObject = memoizeWeak((root: object) => {
   for (const value of found) {
     if (isActorOrSystem(value)) actors.push(value);
     else if (value !== globalThis)
-      for (const part of [...partsOf(value), ...(privateFieldsOf(value) ?? [])]) if (isReference(part)) found.add(part);
+      for (const part of [...partsOf(value), ...(privateFieldsOf(value) ?? [])]) if (isObject(part)) found.add(part);
   }
   return { actors, functions: isPlainObject(root) || Array.isArray(root) ? partsOf(root) : [] };
 });
 
 /** Returns the actors and systems anywhere within a value, and the parts that may be callbacks. */
-const contentsOf = (value: unknown) =>
-  isReference(value) ? contentsOfObject(value) : { actors: [], functions: [value] };
+const contentsOf = (value: unknown) => (isObject(value) ? contentsOfObject(value) : { actors: [], functions: [value] });

@@ -2,10 +2,16 @@ import type { AnyNode } from 'acorn';
 import { bindPattern } from './bind.ts';
 import { pathOf } from './captured.ts';
 import { closureOf } from './closure.ts';
-import { astChildren, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
+import {
+  astChildren,
+  type Callable,
+  type FunctionNode,
+  isFunctionNode,
+  nodesIn,
+  parseFunction,
+  propertyKeyName,
+} from './source.ts';
 import { tryReadProperty } from './term.ts';
-
-type Callable = (...args: never[]) => unknown;
 
 /** Thrown if a callback may send in a way that its code does not show. */
 export class UnreadableSends extends Error {}
@@ -103,8 +109,6 @@ export class SendScope {
     return !isRefreshed(node, parseFunction(this.#owner) as FunctionNode);
   }
 }
-
-const nodesIn = (node: AnyNode): readonly AnyNode[] => [node, ...astChildren(node).flatMap(nodesIn)];
 
 /** Whether a function stores the timer of a scheduler and uses its `refresh`, which in Node.js lets it fire again. */
 function isRefreshed(scheduler: AnyNode, code: FunctionNode): boolean {

@@ -1,6 +1,11 @@
 import { type AnyNode, parseExpressionAt } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 
+export type Callable = (...args: never[]) => unknown;
+
+/** Stands for a computed key, or for any field of an object. */
+export const ANY_FIELD = '*';
+
 export type FunctionNode = Extract<
   AnyNode,
   { type: 'ArrowFunctionExpression' } | { type: 'FunctionExpression' } | { type: 'FunctionDeclaration' }
@@ -15,7 +20,7 @@ export const isFunctionNode = (node: AnyNode | undefined): node is FunctionNode 
  * Parses a function's source code. Returns undefined for built-ins, bound functions and classes. A method is not a valid expression, so it
  * is parsed inside an object literal.
  */
-export const parseFunction = memoizeWeak((fn: (...args: never[]) => unknown): FunctionNode | undefined => {
+export const parseFunction = memoizeWeak((fn: Callable): FunctionNode | undefined => {
   const text = Function.prototype.toString.call(fn);
   return asFunction(parse(`(${text})`)) ?? method(parse(`({${text}})`));
 });

@@ -4,11 +4,9 @@ import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 import { closureBindings } from './called.ts';
 import { unbound } from './captured.ts';
-import { isFunctionNode, nodesIn, parseFunction, propertyKeyName } from './source.ts';
+import { type Callable, isFunctionNode, nodesIn, parseFunction, propertyKeyName } from './source.ts';
 import { tryReadProperty } from './term.ts';
 import { hasWrites, onlyMutatesContext } from './writes.ts';
-
-type Callable = (...args: never[]) => unknown;
 
 /** Maximum helper functions to analyse, breadth-first. */
 const MAX_HELPERS = 150;

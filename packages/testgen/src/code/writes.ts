@@ -2,9 +2,14 @@ import { isObject, isPlain } from '@synod/protocol/internal';
 import type { AnyNode, CallExpression } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 import { closureOf } from './closure.ts';
-import { astChildren, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
-
-type Callable = (...args: never[]) => unknown;
+import {
+  astChildren,
+  type Callable,
+  type FunctionNode,
+  isFunctionNode,
+  parseFunction,
+  propertyKeyName,
+} from './source.ts';
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 

@@ -1,10 +1,8 @@
 import { isObject } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import { closureOf } from '../code/closure.ts';
-import { astChildren, type FunctionNode, parseFunction } from '../code/source.ts';
+import { astChildren, type Callable, type FunctionNode, parseFunction } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-
-type Callable = (...args: never[]) => unknown;
 
 /** A comparison in the source code of a guard, or another operand of `&&` or `||`. */
 export interface SourceCondition {

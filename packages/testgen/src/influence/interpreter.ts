@@ -1,5 +1,5 @@
 import type { AnyNode } from 'acorn';
-import { type FunctionNode, isFunctionNode, nodesIn, parseFunction } from '../code/source.ts';
+import { type Callable, type FunctionNode, isFunctionNode, nodesIn, parseFunction } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { builtInNameOf, callBuiltIn } from './built-ins.ts';
 import { ConstantCode } from './constant.ts';
@@ -8,7 +8,7 @@ import { type Call, callUnseen, comparisonOf, listOf } from './effects.ts';
 import { ExpressionInterpreter, type NodeOf } from './expressions.ts';
 import { factsOf } from './facts.ts';
 import { CLOCK, EACH, RANDOM } from './place.ts';
-import { BuiltIn, type Callable, Closure, Scope } from './scope.ts';
+import { BuiltIn, Closure, Scope } from './scope.ts';
 import {
   Cell,
   deep,

@@ -9,7 +9,8 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { mayRun } from '../code/actions.ts';
-import { ANY_FIELD, fieldsChangedBy } from '../code/changed-fields.ts';
+import { fieldsChangedBy } from '../code/changed-fields.ts';
+import { ANY_FIELD } from '../code/source.ts';
 import { onlyMutatesContext } from '../code/writes.ts';
 import { outlineOf, valueOfConstant } from './constant.ts';
 import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';

@@ -1,5 +1,5 @@
 import type { AnyNode } from 'acorn';
-import { astChildren, parseFunction, propertyKeyName } from '../code/source.ts';
+import { nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
 import { membersUsedByFunction } from '../code/used.ts';
 import { defaultFieldValues } from '../payloads/defaults.ts';
 import { loadParameterTypes } from '../payloads/types/machine.ts';
@@ -17,7 +17,7 @@ export async function inferFactoryArguments(
 ): Promise<readonly (readonly unknown[])[]> {
   if (factory.length === 0) return [[]];
   const syntax = parseFunction(factory);
-  const nodes = syntax ? descendantsOf(syntax.body) : [];
+  const nodes = syntax ? nodesIn(syntax.body) : [];
   const used = syntax?.params.slice(0, factory.length).map((pattern) => valueFor(pattern, nodes)) ?? [];
   const types = await loadParameterTypes(file, name, membersUsedByFunction(factory));
   const typed = types?.slice(0, factory.length).map(([key, shape], at) => {
@@ -29,8 +29,6 @@ export async function inferFactoryArguments(
   });
   return [...(typed ? [typed] : []), used, []];
 }
-
-const descendantsOf = (node: AnyNode): readonly AnyNode[] => [node, ...astChildren(node).flatMap(descendantsOf)];
 
 const LIST_METHOD = /^(map|flatMap|forEach|filter|reduce|some|every|find|length)$/;
 const STRING_METHOD = /^(trim|toLowerCase|toUpperCase|startsWith|endsWith|split|replace|includes)$/;

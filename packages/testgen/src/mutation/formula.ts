@@ -1,10 +1,8 @@
 import type { AnyNode } from 'acorn';
 import { closureBindings } from '../code/called.ts';
 import { pathOf } from '../code/captured.ts';
-import { astChildren, parseFunction, propertyKeyName } from '../code/source.ts';
+import { astChildren, type Callable, parseFunction, propertyKeyName } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-
-type Callable = (...args: never[]) => unknown;
 
 /** What a function computes from its argument. Functions with the same `text` do the same operations, apart from a final `!`. */
 export interface Formula {

@@ -1,11 +1,9 @@
 import { fitsDescriptor, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
-import { astChildren, parseFunction, propertyKeyName } from '../code/source.ts';
+import { astChildren, type Callable, parseFunction, propertyKeyName } from '../code/source.ts';
 import type { ActorView } from '../steps/subject.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
-
-type Callable = (...args: never[]) => unknown;
 
 /**
  * Returns the event types that an actor may send to its parent: the types in its source code that the machine handles. If there are none,

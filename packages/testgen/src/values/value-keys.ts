@@ -1,4 +1,11 @@
-import { contentsOf, isIterator, isPlainObject, isReadable, withSymbolFields } from '@synod/protocol/internal';
+import {
+  contentsOf,
+  isIterator,
+  isObject,
+  isPlainObject,
+  isReadable,
+  withSymbolFields,
+} from '@synod/protocol/internal';
 import type { ValueInterner } from './interner.ts';
 import { memoizeWeak } from './memoize.ts';
 import { isActorRef } from './refs.ts';
@@ -53,7 +60,7 @@ export class ValueKeys {
    * @throws SynodError `STATE_CYCLIC` as `ValueInterner.of`.
    */
   of(value: unknown): number {
-    if (!isReference(value)) return this.#idOf(value);
+    if (!isObject(value)) return this.#idOf(value);
     const cycles = this.#cycles;
     const { id } = this.#nodeOf(value);
     // Only cycles that a comparison by value never enters are allowed, such as those within errors.
@@ -79,7 +86,7 @@ export class ValueKeys {
   referencesIn(values: readonly unknown[], actorKeyOf?: (ref: object) => string): string {
     const queue: ObjectNode[] = [];
     for (const value of values)
-      if (isReference(value)) queue.push(this.#recent?.value === value ? this.#recent.node : this.#nodeOf(value));
+      if (isObject(value)) queue.push(this.#recent?.value === value ? this.#recent.node : this.#nodeOf(value));
     let text = '';
     for (let at = 0; at < queue.length; at++) {
       const node = queue[at] as ObjectNode;
@@ -96,7 +103,7 @@ export class ValueKeys {
 
   #idOf(value: unknown): number {
     if (typeof value === 'function') return this.#functions.get(value) ?? this.#readFunction(value);
-    return isReference(value) ? this.#nodeOf(value).id : this.#values.of(value);
+    return isObject(value) ? this.#nodeOf(value).id : this.#values.of(value);
   }
 
   /** Identifies a function by how it differs from the first with its source. So the modules that both use are not read. */
@@ -156,12 +163,10 @@ export class ValueKeys {
   #listId(kind: string | number, contents: readonly unknown[], { parts }: ObjectNode): number {
     const ids = [typeof kind === 'string' ? this.#values.ofText(kind) : kind];
     for (const item of contents) {
-      const part = isReference(item) ? this.#nodeOf(item) : undefined;
+      const part = isObject(item) ? this.#nodeOf(item) : undefined;
       if (part) parts.push(part);
       ids.push(part ? part.id : this.#idOf(item));
     }
     return this.#values.ofList(ids);
   }
 }
-
-const isReference = (value: unknown): value is object => typeof value === 'object' && value !== null;

@@ -1,4 +1,4 @@
-import { type ActorTreeState, isPlain, type PureStepResult } from '@synod/protocol/internal';
+import { type ActorTreeState, isObject, isPlain, type PureStepResult } from '@synod/protocol/internal';
 import { memoizeWeak } from '../values/memoize.ts';
 
 /** The costs of the parts of a step, in units of work. One unit is about one step of a small machine. */
@@ -63,7 +63,7 @@ export function addWorkOfStep(
   for (const { ref, snapshot } of world.actors.values()) {
     const was = Object(before?.actors.get(ref)?.snapshot.context);
     for (const [field, value] of Object.entries(snapshot.context ?? {}))
-      if (isReference(value))
+      if (isObject(value))
         addWork(SAMPLING * sizeOf(value) * (value === was[field] ? WORK.keptValue : WORK.changedValue));
   }
 }
@@ -72,12 +72,10 @@ export function addWorkOfStep(
 export function addWorkOfValues(count: number, context: unknown): void {
   if (!current) return;
   const sizes = Object.values(context ?? {})
-    .filter(isReference)
+    .filter(isObject)
     .map(sizeOf);
   addWork(count * sizes.reduce((sum, size) => sum + size * WORK.keptValue, WORK.triedValue));
 }
-
-const isReference = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /** Counts the values within an object. It does not enter class instances, such as actors. */
 const sizeOf = memoizeWeak((value: object): number => {
@@ -87,7 +85,7 @@ const sizeOf = memoizeWeak((value: object): number => {
     const isCollection = each instanceof Map || each instanceof Set;
     for (const part of isCollection ? each.values() : isPlain(each) ? Object.values(each) : []) {
       size++;
-      if (isReference(part)) objects.add(part);
+      if (isObject(part)) objects.add(part);
     }
   }
   return size;

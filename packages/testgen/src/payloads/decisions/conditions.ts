@@ -1,8 +1,8 @@
 import type { AnyNode } from 'acorn';
 import { closureOf } from '../../code/closure.ts';
-import { astChildren, type FunctionNode, parseFunction } from '../../code/source.ts';
+import { astChildren, type FunctionNode, nodesIn, parseFunction } from '../../code/source.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
-import { calleeNameOf, descendantsOf, FunctionScope, ownNodesOf, variablesOf } from './scope.ts';
+import { calleeNameOf, FunctionScope, ownNodesOf, variablesOf } from './scope.ts';
 
 export type DecisionCode = (args: never, params?: unknown) => unknown;
 
@@ -75,7 +75,7 @@ function rewrite(source: string, syntax: FunctionNode, isGuard: boolean) {
       usesEarlierReads: switched !== undefined || scope.usesEarlierReads(node),
     });
   };
-  const nodes = isGuard ? ownNodesOf(syntax.body) : descendantsOf(syntax.body);
+  const nodes = isGuard ? ownNodesOf(syntax.body) : nodesIn(syntax.body);
   const tests = nodes.flatMap(isGuard ? testsOfGuard : testsOfAction);
   if (isGuard && syntax.body.type !== 'BlockStatement') tests.push(syntax.body);
   for (const node of new Set(tests.flatMap(conditionsIn))) tap(node);

@@ -2,12 +2,20 @@ import type { MachineFunction } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import { ARGUMENTS_TERM, withBindings } from '../../code/bind.ts';
 import { closureBindings, followCall } from '../../code/called.ts';
-import { type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from '../../code/source.ts';
+import {
+  ANY_FIELD,
+  type Callable,
+  type FunctionNode,
+  isFunctionNode,
+  nodesIn,
+  parseFunction,
+  propertyKeyName,
+} from '../../code/source.ts';
 import type { VariableBindings } from '../../code/term.ts';
 import { membersUsedByFunction, writesWithHelpers } from '../../code/used.ts';
 import { onlyMutatesContext } from '../../code/writes.ts';
 import { resolveTerm } from '../infer/resolve.ts';
-import { ANY_FIELD, calleeNameOf, descendantsOf, EVENT, FunctionScope, INPUT, ownNodesOf } from './scope.ts';
+import { calleeNameOf, EVENT, FunctionScope, INPUT, ownNodesOf } from './scope.ts';
 
 /** The destination of values that the app passes on in its own events, inputs and outputs. */
 export const PASSED_ON = '#passed';
@@ -19,8 +27,6 @@ export interface Flow {
   /** See `FunctionScope.isSimple`. */
   readonly isSimple: boolean;
 }
-
-type Callable = MachineFunction['fn'];
 
 export function readsOfFunction(fn: unknown): readonly string[] {
   if (typeof fn !== 'function') return [];
@@ -81,7 +87,7 @@ class Assignments {
   }
 
   ofEnqueued(syntax: FunctionNode): readonly Flow[] {
-    return descendantsOf(syntax).flatMap((node) =>
+    return nodesIn(syntax).flatMap((node) =>
       node.type === 'CallExpression' && calleeNameOf(node) === 'assign'
         ? node.arguments.flatMap((each) => this.#ofObject(each, []))
         : [],

@@ -1,9 +1,9 @@
 import type { DecisionCall } from '@synod/statechart/internal';
 import { hiddenPartsOf } from '../../code/captured.ts';
+import { ANY_FIELD } from '../../code/source.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import type { Condition } from './conditions.ts';
 import type { ConditionRecord } from './coverage.ts';
-import { ANY_FIELD } from './scope.ts';
 import { type TracedCondition, traceDecision } from './trace.ts';
 
 interface Reads {

@@ -1,15 +1,19 @@
 import type { AnyNode } from 'acorn';
-import { astChildren, type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import {
+  ANY_FIELD,
+  astChildren,
+  type FunctionNode,
+  isFunctionNode,
+  nodesIn,
+  propertyKeyName,
+} from '../../code/source.ts';
 import { hasWrites } from '../../code/writes.ts';
 
 /** What code can read besides the named fields of a context. */
-export const ANY_FIELD = '*';
 export const EVENT = '#event';
 export const INPUT = '#input';
 
 const COMPARISON = /^([!=]==?|[<>]=?|in|instanceof)$/;
-
-export const descendantsOf = (node: AnyNode): readonly AnyNode[] => [node, ...astChildren(node).flatMap(descendantsOf)];
 
 /** Resolves the variables of a function of `{ context, event }`. It ignores the order of statements. */
 export class FunctionScope {
@@ -20,7 +24,7 @@ export class FunctionScope {
 
   constructor(syntax: FunctionNode) {
     const isPure = !hasWrites(syntax);
-    for (const node of descendantsOf(syntax)) {
+    for (const node of nodesIn(syntax)) {
       if (isFunctionNode(node))
         for (const [at, pattern] of node.params.entries())
           this.#bind(pattern, at === 0 && (node === syntax || namesArguments(pattern)) ? [] : undefined);
@@ -74,7 +78,7 @@ export class FunctionScope {
 
   /** Whether an expression has an operator with fields on both sides. */
   isRelation(node: AnyNode): boolean {
-    return descendantsOf(node).some(
+    return nodesIn(node).some(
       (each) => each.type === 'BinaryExpression' && operandsOf(each).every((side) => this.readsOf(side).length > 0),
     );
   }

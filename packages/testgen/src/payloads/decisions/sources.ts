@@ -6,8 +6,9 @@ import {
   machineAndDescendants,
 } from '@synod/protocol/internal';
 import { type AnyStateMachine, type AnyStateNode, createMachine } from 'xstate';
+import { ANY_FIELD } from '../../code/source.ts';
 import { type Flow, flowsOf, PASSED_ON } from './flows.ts';
-import { ANY_FIELD, EVENT, INPUT } from './scope.ts';
+import { EVENT, INPUT } from './scope.ts';
 import type { UnlistedLogic } from './unlisted.ts';
 
 /** The type of the event that carries a machine's input. */

@@ -6,13 +6,13 @@ import {
   VirtualEnvironment,
   withVirtualEnvironment,
 } from '@synod/statechart/internal';
+import { ANY_FIELD } from '../../code/source.ts';
 import { membersUsedByFunction } from '../../code/used.ts';
 import { mayMutate } from '../../code/writes.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { type Condition, type ConditionTap, type DecisionCode, tapConditions } from './conditions.ts';
-import { ANY_FIELD } from './scope.ts';
 
 /** One evaluation of a condition, with the fields of the context and of the event that it may depend on. */
 export interface TracedCondition {

@@ -1,11 +1,9 @@
 import { functionsOn, isMachine, machineAndDescendants } from '@synod/protocol/internal';
 import type { PureActorState } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { parseFunction, propertyKeyName } from '../../code/source.ts';
+import { type Callable, nodesIn, parseFunction, propertyKeyName } from '../../code/source.ts';
 import { readsOfFunction } from './flows.ts';
-import { descendantsOf, EVENT, variablesOf } from './scope.ts';
-
-type Callable = (...args: never[]) => unknown;
+import { EVENT, variablesOf } from './scope.ts';
 
 /** The code that runs in a check although no samples are inferred from it: reducers, and spawned machines that no `actors` lists. */
 export class UnlistedLogic {
@@ -38,7 +36,7 @@ function readsPayload(reducer: Callable): boolean {
   if (event?.type === 'ObjectPattern')
     return event.properties.some((each) => each.type !== 'Property' || propertyKeyName(each.key) !== 'type');
   if (event?.type !== 'Identifier') return event !== undefined;
-  const ofType = descendantsOf(syntax.body).filter(
+  const ofType = nodesIn(syntax.body).filter(
     (node) =>
       node.type === 'MemberExpression' &&
       propertyKeyName(node.object) === event.name &&
