@@ -9,7 +9,7 @@ import { distinctByValue } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { createSubject } from '../world/subject.ts';
 import { type CandidateEvent, candidateEventsOf, eventsFromSimilarContexts, serialiseFields } from './pool.ts';
-import { type RoleRecording, recordRoleInputsAndEvents, valueStructure } from './record-role.ts';
+import { holdsAlone, type RoleRecording, recordRoleInputsAndEvents, valueStructure } from './record-role.ts';
 
 /** Maximum inputs for first starts (one per kind of member) and for restarts. */
 const MAX_INPUTS = 4;
@@ -172,7 +172,7 @@ function selfOf(world: SubjectState): Address | undefined {
 }
 
 const sometimesOf = ({ sometimes }: RoleRecording, role: string): readonly ReachabilityGoal[] =>
-  sometimes.map(({ name, holds }) => ({
-    name,
-    holds: (world) => holds([viewOf({ address: selfOf(world) ?? 'machine@n1', role }, world, true)]),
+  sometimes.map((property) => ({
+    name: property.name,
+    holds: (world) => holdsAlone(property, viewOf({ address: selfOf(world) ?? 'machine@n1', role }, world, true)),
   }));

@@ -89,6 +89,16 @@ function sometimesPropertiesOf({ roles, models }: Specification, role: string): 
   return [...new Map(all.map((property) => [property.name, property])).values()];
 }
 
+/** Whether one member satisfies a property without the other members and the network. */
+export function holdsAlone(property: StateProperty, member: NodeView): boolean {
+  try {
+    return evaluateWithoutNetwork(property.name, (network) => property.holds([member], network)) === true;
+  } catch {
+    // A property may rely on the presence of its model's other members.
+    return false;
+  }
+}
+
 class RoleRecorder {
   readonly #role: string;
   readonly #properties: readonly StateProperty[];
@@ -112,12 +122,7 @@ class RoleRecorder {
   /** Records the `sometimes` properties that a member's state satisfies. */
   reached(self: Address, state: Pick<NodeView, 'value' | 'context'>): void {
     for (const property of this.#properties)
-      if (
-        !this.#shown.has(property) &&
-        evaluateWithoutNetwork(property.name, (network) =>
-          property.holds([viewOf({ address: self, role: this.#role }, state, true)], network),
-        )
-      )
+      if (!this.#shown.has(property) && holdsAlone(property, viewOf({ address: self, role: this.#role }, state, true)))
         this.#shown.add(property);
   }
 

@@ -76,6 +76,11 @@ describe('generated tests of a protocol role', () => {
     await run.stop?.();
   });
 
+  it('have no goal for a property that reads a member of another role', () => {
+    const { sometimes } = casesOf(specificationOf('rpc'), 'caller');
+    expect(sometimes.map(({ name }) => name)).not.toContain('Runs Twice');
+  });
+
   it('list the valid roles when given an unknown one', async () => {
     const specification = specificationOf('paxos');
     expect(() => machineOf(specification, 'leader')).toThrow(
