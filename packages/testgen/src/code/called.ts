@@ -2,10 +2,9 @@ import type { AnyNode, CallExpression, Super } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withBindings } from './bind.ts';
 import { variablesOf } from './captured.ts';
-import { type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
+import { type Callable, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { constantTerm, type SymbolicTerm, tryReadProperty, type VariableBindings } from './term.ts';
 
-type Callable = (...args: never[]) => unknown;
 type Resolve = (node: AnyNode, names: VariableBindings) => SymbolicTerm;
 
 /** A called function with its variable bindings. */

@@ -3,10 +3,8 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { bindPattern } from './bind.ts';
 import { closureOf, internalsOf } from './closure.ts';
-import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
+import { astChildren, type Callable, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { tryReadProperty, type VariableBindings } from './term.ts';
-
-type Callable = (...args: never[]) => unknown;
 
 /** An expression such as `limits.retries`, whose variable is declared outside its function. */
 interface OuterName {
