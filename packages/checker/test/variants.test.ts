@@ -85,6 +85,25 @@ describe('the order of keys', () => {
     expect(new ModelBrowser(model, roles).counterexample()?.property).toBe('none');
   });
 
+  it('adds no states if a property clones the context', () => {
+    const properties = [property('always', 'clone', (nodes) => Boolean(structuredClone(nodes[1]?.context)))];
+    expect(check(queue('abc', 'joins', { properties }), roles).distinct).toBe(2 ** 3);
+  });
+
+  it.each([
+    ['state', { target: '.open' }],
+    ['context', { actions: assign({ result: 'open' }) }],
+  ])('counts if a property depends on it only after the %s of another actor has changed', (_, open) => {
+    const gate = role(createMachine({ initial: 'shut', states: { shut: {}, open: {} }, on: { open } }));
+    const isOpen = (nodes: readonly NodeView[]) => nodes[0]?.value === 'open' || contextOf(nodes).result === 'open';
+    const model: CheckConfiguration = {
+      members: [...queue('ab', 'joins', {}).members, { address: 'gate@g', role: 'gate' }],
+      requests: [{ to: 'gate@g', event: { type: 'open' } }],
+      properties: [property('sometimes', 'ba', (nodes) => orderOf(nodes) === 'ba' && isOpen(nodes.slice(3)))],
+    };
+    expect(verdicts(model, { ...roles, gate })).toEqual(['holds']);
+  });
+
   it('counts if only a restart depends on it', () => {
     const machine = createMachine({
       context: ({ input }) => ({ waiting: {}, result: Object.keys(Object(input).recovered?.waiting ?? {}).join('') }),

@@ -62,11 +62,11 @@ const properties: readonly Property[] = [
     kind: 'always',
     holds: (nodes) => {
       const members = contextsOf(nodes);
-      return members.every((sender) => {
-        const { self, log = [] } = sender;
-        const oldest = Math.min(...members.map((member) => deliveredBy(member)[self] ?? 0));
+      const clocks = members.map(deliveredBy);
+      return members.every(({ self, log = [] }, at) => {
+        const oldest = Math.min(...clocks.map((clock) => clock[self] ?? 0));
         const own = log.filter((entry) => entry.sender === self);
-        return own.length >= (deliveredBy(sender)[self] ?? 0) - oldest;
+        return own.length >= (clocks[at]?.[self] ?? 0) - oldest;
       });
     },
     evidence: (nodes) =>

@@ -27,19 +27,19 @@ function awaited(node: ChordContext, timer: string): Address | null | undefined 
  * Restricts timers to Zave's assumption that a live node is never considered dead. The ring must stay correct without
  * finger repair and merging.
  */
-const timerMayFire: NonNullable<CheckConfiguration['timerMayFire']> = ({ actor, id }, nodes, { inFlight }) => {
+const timerMayFire: NonNullable<CheckConfiguration['timerMayFire']> = ({ actor, id }, nodes, network) => {
   if (id.endsWith('.waiting')) return false;
   const node = nodes.find((each) => each.actor === actor)?.context as ChordContext;
   if (id.endsWith('.joining')) return node.lookups.length === 0;
-  const members = ringMembers(nodes);
+  const memberAt = (other: Address) => ringMembers(nodes.filter((each) => each.actor === other)).get(other);
   const isQuietWith = (other: Address) =>
-    !inFlight.some(({ from, to }) => (from === actor && to === other) || (from === other && to === actor));
+    !network.inFlight.some(({ from, to }) => (from === actor && to === other) || (from === other && to === actor));
   if (id.endsWith('.idle')) {
     const { address: successor } = successorOf(node);
-    return isQuietWith(successor) && isEffective(node, members.get(successor));
+    return isEffective(node, memberAt(successor)) && isQuietWith(successor);
   }
   const other = awaited(node, id) as Address;
-  return !members.has(other) && isQuietWith(other);
+  return !memberAt(other) && isQuietWith(other);
 };
 
 /** Nodes on the circle of 64 identifiers in the paper's figures: n8 has the identifier 8. The first ones are the founders. */

@@ -19,6 +19,7 @@ const properties: readonly Property[] = [
     source: 'condition II: requests are granted in the order in which they are made',
     kind: 'always',
     holds: (nodes) => {
+      if (!nodes.some(({ value }) => value === 'critical')) return true;
       const own = inRole<MutexContext>(nodes, 'process').flatMap(({ actor, context }) =>
         context.queue.filter(({ process }) => process === actor),
       );

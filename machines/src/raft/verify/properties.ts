@@ -33,7 +33,7 @@ const isPrefix = (a: Log, b: Log, length: number): boolean =>
 
 const electionSafety = (nodes: Nodes): boolean => {
   const terms = nodes.filter(isLeader).map(({ context }) => context.currentTerm);
-  return new Set(terms).size === terms.length;
+  return terms.length < 2 || new Set(terms).size === terms.length;
 };
 
 /** The last index at which two logs have the same term. */
@@ -54,11 +54,11 @@ const logMatching = (nodes: Nodes): boolean => {
  * in its current term or before, so every leader of that term or a later one must have it.
  */
 const leaderCompleteness = (nodes: Nodes): boolean => {
-  const leaders = [...nodes.keys()].filter((index) => isLeader(nodes[index] as Server));
-  if (leaders.length === 0) return true;
+  if (!nodes.some(isLeader)) return true;
   const all = nodes.map(({ context }) => context.log);
-  return leaders.every((leader) => {
-    const { currentTerm } = (nodes[leader] as Server).context;
+  return nodes.every((server, leader) => {
+    if (!isLeader(server)) return true;
+    const { currentTerm } = server.context;
     return nodes.every(
       ({ up, context }, index) =>
         !up || context.currentTerm > currentTerm || logs.agree(all, index, leader, context.commitIndex),

@@ -1,6 +1,7 @@
 import { type CheckConfiguration, SynodError } from '@synod/protocol';
 import type { ModelActor } from '../space/actor.ts';
 import type { Inboxes } from '../space/inbox.ts';
+import { PairMap } from '../space/pair-map.ts';
 import type { StateSpace, StateVector } from '../space/state-space.ts';
 
 /**
@@ -11,16 +12,19 @@ export class StaleReduction {
   readonly #space: StateSpace;
   readonly #claim: NonNullable<CheckConfiguration['stale']>;
   /** By actor, state and inbox: the inbox without its stale messages. */
-  readonly #pruned: Map<number, number>[][];
+  readonly #pruned: readonly PairMap[];
   /** By actor and state: the events removed in that state or an earlier one. */
   readonly #taken: Set<number>[][];
   /** By actor and state: the known successor states. */
-  readonly #next: Set<number>[][];
+  readonly #next: number[][][];
+  /** By actor: the pairs of states in `#next`. */
+  readonly #followed: readonly PairMap[];
 
   constructor(space: StateSpace, claim: NonNullable<CheckConfiguration['stale']>) {
     this.#space = space;
     this.#claim = claim;
-    this.#pruned = space.actors.map(() => []);
+    this.#pruned = space.actors.map(() => new PairMap());
+    this.#followed = space.actors.map(() => new PairMap());
     this.#taken = space.actors.map(() => []);
     this.#next = space.actors.map(() => []);
   }
@@ -35,26 +39,27 @@ export class StaleReduction {
       if (parent && parent[index] !== state) this.#follow(index, parent[index] as number, state);
       else if (parent?.[slot] === inbox) continue;
       if (inbox === (this.#space.inboxes[index] as Inboxes).empty) continue;
-      row[slot] = this.#pruned[index]?.[state]?.get(inbox) ?? this.#without(index, state, inbox);
+      const pruned = this.#pruned[index] as PairMap;
+      const known = pruned.get(state, inbox);
+      row[slot] = known >= 0 ? known : pruned.add(state, inbox, this.#without(index, state, inbox));
     }
   }
 
   /** Records a transition of an actor, and verifies that messages removed earlier are still stale. */
   #follow(index: number, before: number, after: number): void {
-    if (this.#next[index]?.[before]?.has(after)) return;
-    this.#at(this.#next, index, before, () => new Set()).add(after);
+    const followed = this.#followed[index] as PairMap;
+    if (followed.get(before, after) >= 0) return;
+    followed.add(before, after, 0);
+    this.#at(this.#next, index, before, (): number[] => []).push(after);
     for (const event of this.#taken[index]?.[before] ?? []) this.#take(index, after, event);
   }
 
   #without(index: number, state: number, inbox: number): number {
-    const known = this.#at(this.#pruned, index, state, () => new Map());
     const inboxes = this.#space.inboxes[index] as Inboxes;
     const all = inboxes.at(inbox).all;
     const live = all.filter((event) => !this.#isStale(index, state, event));
     for (const event of all) if (!live.includes(event)) this.#take(index, state, event);
-    const result = live.length === all.length ? inbox : inboxes.of(live);
-    known.set(inbox, result);
-    return result;
+    return live.length === all.length ? inbox : inboxes.of(live);
   }
 
   #isStale(index: number, state: number, event: number): boolean {

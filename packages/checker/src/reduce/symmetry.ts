@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { IntList } from '../search/int-list.ts';
 import { copyState, type StateSpace, type StateVector } from '../space/state-space.ts';
 import { combineHashes, UnorderedHasher } from './hash.ts';
 import { type RenamerGroup, StateRenamer } from './renamer.ts';
@@ -33,9 +34,11 @@ export class SymmetryReduction {
   /** For the current state: the hash of each node, and the nodes sorted by it. */
   readonly #marks: Int32Array;
   readonly #order: number[];
-  /** Cached hashes, by actor and then by state or inbox: one hash per node. */
-  readonly #ofStates: (Int32Array | undefined)[][];
-  readonly #ofInboxes: (Int32Array | undefined)[][];
+  /** For each known state and inbox: one hash per node. */
+  readonly #hashes = new IntList();
+  /** By actor and then by state or inbox: the index of its first hash. */
+  readonly #ofStates: number[][];
+  readonly #ofInboxes: number[][];
   readonly #best: StateVector;
   readonly #other: StateVector;
 
@@ -152,38 +155,38 @@ export class SymmetryReduction {
     for (let index = 0; index < actors.length; index++) {
       const state = row[index] as number;
       const inbox = row[firstInbox + index] as number;
-      const ofState = (this.#ofStates[index] as Int32Array[])[state] ?? this.#markState(index, state);
-      const ofInbox = (this.#ofInboxes[index] as Int32Array[])[inbox] ?? this.#markInbox(index, inbox);
+      const ofState = (this.#ofStates[index] as number[])[state] ?? this.#markState(index, state);
+      const ofInbox = (this.#ofInboxes[index] as number[])[inbox] ?? this.#markInbox(index, inbox);
       for (let node = 0; node < marks.length; node++)
-        marks[node] = ((marks[node] as number) + (ofState[node] as number) + (ofInbox[node] as number)) | 0;
+        marks[node] = ((marks[node] as number) + this.#hashes.at(ofState + node) + this.#hashes.at(ofInbox + node)) | 0;
     }
     return marks;
   }
 
-  #markState(index: number, id: number): Int32Array {
+  #markState(index: number, id: number): number {
     const actor = this.#space.actors[index] as StateSpace['actors'][number];
-    const marks = this.#mark(index, 1, [actor.content(id)]);
-    (this.#ofStates[index] as Int32Array[])[id] = marks;
-    return marks;
+    const start = this.#mark(index, 1, [actor.content(id)]);
+    (this.#ofStates[index] as number[])[id] = start;
+    return start;
   }
 
-  #markInbox(index: number, id: number): Int32Array {
+  #markInbox(index: number, id: number): number {
     const actor = this.#space.actors[index] as StateSpace['actors'][number];
     const all = (this.#space.inboxes[index] as StateSpace['inboxes'][number]).at(id).all;
-    const marks = this.#mark(
+    const start = this.#mark(
       index,
       2,
       all.map((event) => [actor.event(event).from, actor.event(event).message]),
     );
-    (this.#ofInboxes[index] as Int32Array[])[id] = marks;
-    return marks;
+    (this.#ofInboxes[index] as number[])[id] = start;
+    return start;
   }
 
-  #mark(index: number, kind: number, things: readonly unknown[]): Int32Array {
-    const hashers = this.#hashers[index] as readonly NodeHasher[];
-    return new Int32Array(
-      hashers.map((hash) => things.reduce<number>((sum, thing) => (sum + hash(kind, thing)) | 0, 0)),
-    );
+  #mark(index: number, kind: number, things: readonly unknown[]): number {
+    const start = this.#hashes.length;
+    for (const hash of this.#hashers[index] as readonly NodeHasher[])
+      this.#hashes.push(things.reduce<number>((sum, thing) => (sum + hash(kind, thing)) | 0, 0));
+    return start;
   }
 
   #hasherOf({ node: home, address }: StateSpace['actors'][number], self: string): NodeHasher {

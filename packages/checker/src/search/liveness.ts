@@ -120,6 +120,7 @@ class AvoidingSubgraph {
   fairCycle(component: readonly number[]): { readonly start: number; readonly steps: readonly number[] } | undefined {
     const start = component[0] as number;
     if (!component.every((at) => this.isExplored(at))) return undefined;
+    if (component.length === 1 && this.#mustLeave(start)) return undefined;
     const inside = new Set(component);
     const needs = this.#needs(component, inside);
     if (needs === undefined) return undefined;
@@ -145,6 +146,17 @@ class AvoidingSubgraph {
     }
     walk((number) => number === start);
     return { start, steps };
+  }
+
+  /** Whether a state has a fair action, and no step to itself. */
+  #mustLeave(number: number): boolean {
+    const { edgeTo, edgeFair } = this.#search;
+    let hasFair = false;
+    for (let edge = this.begin(number); edge < this.end(number); edge++) {
+      if (edgeTo.at(edge) === number) return false;
+      hasFair ||= edgeFair.at(edge) !== NO_FAIRNESS;
+    }
+    return hasFair;
   }
 
   #insideEdge(from: number, inside: ReadonlySet<number>): number {

@@ -56,7 +56,7 @@ export class VisitedStates {
     this.#high.push(high);
     this.rows?.pushAll(row);
     if (this.#low.length * 2 > this.#mask) this.#rehash();
-    else this.#enter(number, low, high);
+    this.#enter(number, low, high);
     return number;
   }
 
@@ -79,10 +79,12 @@ export class VisitedStates {
     this.#table[at * ENTRY + 2] = high;
   }
 
+  /** Entries in the order of the old table land next to each other in the new one, which avoids cache misses. */
   #rehash(): void {
-    this.#table = new Int32Array(this.#table.length * 2);
+    const old = this.#table;
+    this.#table = new Int32Array(old.length * 2);
     this.#mask = this.#mask * 2 + 1;
-    for (let number = 0; number < this.#low.length; number++)
-      this.#enter(number, this.#low.at(number), this.#high.at(number));
+    for (let at = 0; at < old.length; at += ENTRY)
+      if (old[at] !== 0) this.#enter((old[at] as number) - 1, old[at + 1] as number, old[at + 2] as number);
   }
 }

@@ -1,5 +1,6 @@
 import type { NetworkOrder } from '@synod/protocol/internal';
 import { Interner } from './interner.ts';
+import { PairMap } from './pair-map.ts';
 
 /** The messages in flight to one actor, as event numbers. */
 export interface Inbox {
@@ -20,8 +21,8 @@ export class Inboxes {
   /** Returns an event's sender. FIFO order holds per sender. */
   readonly #senderOf: (event: number) => string;
   readonly #inboxes = new Interner<Inbox>();
-  readonly #puts: Map<number, number>[] = [];
-  readonly #takes: Map<number, number>[] = [];
+  readonly #puts = new PairMap();
+  readonly #takes = new PairMap();
   /** The number of the empty inbox. */
   readonly empty: number;
 
@@ -42,19 +43,12 @@ export class Inboxes {
 
   /** The inbox with these events; for `fifo` in the order in which they were sent. */
   of(events: readonly number[]): number {
-    const all = this.#normal(events);
-    return this.#inboxes.id(all.join(), (id) => ({ id, all, next: this.#next(all) }));
+    return this.#intern(this.#normal(events));
   }
 
   put(id: number, event: number): number {
-    return (
-      this.#puts[id]?.get(event) ??
-      this.#remember(this.#puts, id, event, (all) =>
-        all.length >= this.#capacity || (this.#capacity < Number.POSITIVE_INFINITY && all.includes(event))
-          ? all
-          : [...all, event],
-      )
-    );
+    const known = this.#puts.get(id, event);
+    return known >= 0 ? known : this.#puts.add(id, event, this.#with(this.at(id), event));
   }
 
   /** Returns the inbox after `event` is delivered. The event must be in `next`. */
@@ -65,26 +59,22 @@ export class Inboxes {
 
   /** Returns the inbox without one copy of `event`, even in a duplicating network. */
   remove(id: number, event: number): number {
-    return (
-      this.#takes[id]?.get(event) ??
-      this.#remember(this.#takes, id, event, (all) => {
-        const at = all.indexOf(event);
-        return all.filter((_, index) => index !== at);
-      })
-    );
+    const known = this.#takes.get(id, event);
+    return known >= 0 ? known : this.#takes.add(id, event, this.#without(this.at(id), event));
   }
 
-  #remember(
-    memo: Map<number, number>[],
-    id: number,
-    event: number,
-    change: (all: readonly number[]) => readonly number[],
-  ): number {
-    const known = memo[id] ?? new Map<number, number>();
-    memo[id] = known;
-    const result = this.of(change(this.at(id).all));
-    known.set(event, result);
-    return result;
+  #with({ id, all }: Inbox, event: number): number {
+    const isSet = this.#capacity < Number.POSITIVE_INFINITY || this.#order === 'duplicating';
+    return all.length >= this.#capacity || (isSet && all.includes(event)) ? id : this.of([...all, event]);
+  }
+
+  #without({ all }: Inbox, event: number): number {
+    const at = all.indexOf(event);
+    return this.#intern(all.filter((_, index) => index !== at));
+  }
+
+  #intern(all: readonly number[]): number {
+    return this.#inboxes.id(all.join(), (id) => ({ id, all, next: this.#next(all) }));
   }
 
   #normal(events: readonly number[]): readonly number[] {

@@ -34,7 +34,7 @@ export class ConditionComparison {
   /** For the conditions that read the network. They are tested in more states, and usually read fewer fields. */
   readonly #contextsWithNetwork: ReadFields<ActorState>;
   readonly #messages: ReadFields<ActorEvent>;
-  /** The states of the actors that were tested together. */
+  /** The appearances of the actors that were tested together. */
   readonly #tested: VisitedStates;
   /** By the number in `#tested`: the conditions that read the network. The others need only one test. */
   readonly #ofNetwork: (readonly Condition[])[] = [];
@@ -48,8 +48,10 @@ export class ConditionComparison {
       .flatMap((each) => (each.kind === 'step' ? [] : [each.holds.bind(each), each.when?.bind(each)]))
       .concat(within)
       .filter((each) => each !== undefined);
-    this.#contexts = new ReadFields(space.scope.keys, ({ view }) => view.context as object);
-    this.#contextsWithNetwork = new ReadFields(space.scope.keys, ({ view }) => view.context as object);
+    const contextOf = ({ view }: ActorState) => view.context as object;
+    const labelOf = ({ view, timers }: ActorState) => [view.up, view.value, timers.map(({ id }) => id)];
+    this.#contexts = new ReadFields(space.scope.keys, contextOf, labelOf);
+    this.#contextsWithNetwork = new ReadFields(space.scope.keys, contextOf);
     this.#messages = new ReadFields(space.scope.keys, ({ message }) => message as Message);
   }
 
@@ -57,30 +59,35 @@ export class ConditionComparison {
   *compare(rows: IntList): Generator<boolean> {
     const { actors, firstInbox, width } = this.#space;
     const row = new Int32Array(width);
-    const ofActors = row.subarray(0, firstInbox);
+    const ids = new Int32Array(firstInbox);
     for (let start = 0; start < rows.length; start += width) {
       rows.copyTo(row, start);
-      const { wasInFlightRead, wasNetworkRead } = this.#space;
       const states = actors.map((actor, index) => actor.states.groups.at(row[index] as number).variants);
-      const events = wasInFlightRead ? this.#inFlight(row) : [];
+      const known = this.#tested.find(...this.#identify(states, ids), ids);
+      if (known >= 0 && this.#ofNetwork[known]?.length === 0) continue;
+      const events = this.#space.wasInFlightRead ? this.#inFlight(row) : [];
       if (!states.some(hasSeveral) && !events.some(hasSeveral)) continue;
-      const [low, high] = fingerprint(ofActors);
-      const known = this.#tested.find(low, high, ofActors);
       const conditions = known < 0 ? this.#conditionsOf(row) : (this.#ofNetwork[known] as readonly Condition[]);
       const contexts = known < 0 ? this.#contexts : this.#contextsWithNetwork;
       const test: StateTest = { conditions, row, results: [], readers: known < 0 ? new Set() : undefined };
       for (let version = -1; conditions.length > 0 && version < contexts.version + this.#messages.version; ) {
         version = contexts.version + this.#messages.version;
-        const choices = states.map((each) => contexts.distinct(each));
-        for (const each of events) choices.push(this.#messages.distinct(each));
+        const choices = states.map((each) => contexts.of(each).records);
+        for (const each of events) choices.push(this.#messages.of(each).records);
         const count = countOf(choices);
-        if (count > this.#maxCombinations) {
-          this.#space.scope.isSampled = true;
-          for (const records of oneAtATime(choices)) yield this.#agrees(test, records);
-        } else for (let number = 0; number < count; number++) yield this.#agrees(test, combination(choices, number));
+        const sample = count > this.#maxCombinations ? [...oneAtATime(choices)] : undefined;
+        if (sample) this.#space.scope.isSampled = true;
+        for (let at = 0; at < (sample?.length ?? count) && version === contexts.version + this.#messages.version; at++)
+          yield this.#agrees(test, sample?.[at] ?? combination(choices, at));
       }
-      if (wasNetworkRead && test.readers) this.#ofNetwork[this.#tested.add(low, high, ofActors)] = [...test.readers];
+      if (test.readers) this.#ofNetwork[this.#tested.add(...this.#identify(states, ids), ids)] = [...test.readers];
     }
+  }
+
+  /** Writes the id of each actor's appearance to `ids`, and returns their fingerprint. */
+  #identify(states: readonly (readonly ActorState[])[], ids: Int32Array): [low: number, high: number] {
+    for (let at = 0; at < ids.length; at++) ids[at] = this.#contexts.of(states[at] as readonly ActorState[]).id;
+    return fingerprint(ids);
   }
 
   /** Whether a combination has the results of the first one. `records` are the contexts, then the messages in flight. */
@@ -99,7 +106,8 @@ export class ConditionComparison {
         result = Boolean(condition(views, network));
       } catch {
         // A condition may throw for a proxy, or in a state in which the search never called it.
-        if (!this.#throwsInSearch(condition, row)) return false;
+        // After `stopSharingIds`, the test of this state starts again.
+        if (!this.#throwsInSearch(condition, row)) return readers !== undefined && this.#contexts.stopSharingIds();
       }
       if (network.reads > reads) readers?.add(condition);
       if (at === results.length) results.push(result);

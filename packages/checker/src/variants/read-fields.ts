@@ -1,4 +1,13 @@
+import { isPlainObject } from '@synod/protocol/internal';
 import type { ExactKeys } from '../space/exact-keys.ts';
+
+/** The variants of a state or message, as far as the conditions have read them. */
+export interface Appearance {
+  /** Equal for groups of variants that look the same. */
+  readonly id: number;
+  /** The records that differ in what was read so far. Further reads of them are noticed. */
+  readonly records: readonly object[];
+}
 
 /** Learns which fields of contexts or messages the conditions of a model read. Variants that agree in them look the same. */
 export class ReadFields<T> {
@@ -6,9 +15,12 @@ export class ReadFields<T> {
   version = 0;
   readonly #keyOfParts: (parts: readonly unknown[]) => string;
   readonly #recordOf: (variant: T) => object;
+  #labelOf: ((first: T) => object) | undefined;
   readonly #fields = new Set<string | symbol>();
   #areKeysRead = false;
-  readonly #distinct = new Map<readonly T[], readonly object[]>();
+  #lastId = 0;
+  readonly #ofGroups = new Map<readonly T[], Appearance>();
+  readonly #ofKeys = new Map<string, number>();
   readonly #handler: ProxyHandler<object> = {
     get: (record, field) => (record as Record<string | symbol, unknown>)[this.#read(field)],
     has: (record, field) => Reflect.has(record, this.#read(field)),
@@ -20,20 +32,41 @@ export class ReadFields<T> {
     },
   };
 
-  constructor(keys: ExactKeys, recordOf: (variant: T) => object) {
+  /** `labelOf` describes what conditions can see of a group besides its records. Without it, no two groups share an id. */
+  constructor(keys: ExactKeys, recordOf: (variant: T) => object, labelOf?: (first: T) => object) {
+    this.#labelOf = labelOf;
     this.#keyOfParts = keys.reader();
     this.#recordOf = recordOf;
   }
 
-  /** Returns the records of the variants that differ in what was read so far. Further reads of them are noticed. */
-  distinct(variants: readonly T[]): readonly object[] {
-    const known = this.#distinct.get(variants);
+  of(variants: readonly T[]): Appearance {
+    const known = this.#ofGroups.get(variants);
     if (known) return known;
+    const appearance = this.#appearanceOf(variants);
+    this.#ofGroups.set(variants, appearance);
+    return appearance;
+  }
+
+  /** Gives each group its own id from now on, which needs fewer proxies. Returns whether that is a change. */
+  stopSharingIds(): boolean {
+    if (!this.#labelOf) return false;
+    this.#labelOf = undefined;
+    this.#grow();
+    return true;
+  }
+
+  #appearanceOf(variants: readonly T[]): Appearance {
     const all = variants.map(this.#recordOf);
-    const different = all.length > 1 ? [...new Map(all.map((each) => [this.#keyOf(each), each])).values()] : all;
-    const records = different.length === all.length ? all : different.map((each) => new Proxy(each, this.#handler));
-    this.#distinct.set(variants, records);
-    return records;
+    const label = all.every(isPlainObject) ? this.#labelOf?.(variants[0] as T) : undefined;
+    const id = ++this.#lastId;
+    if (!label && all.length === 1) return { id, records: all };
+    const different = new Map(all.map((each) => [this.#keyOf(each), each]));
+    if (!label && different.size === all.length) return { id, records: all };
+    const records = Array.from(different.values(), (each) => new Proxy(each, this.#handler));
+    if (!label) return { id, records };
+    const key = JSON.stringify([label, ...[...different.keys()].sort()]);
+    if (!this.#ofKeys.has(key)) this.#ofKeys.set(key, id);
+    return { id: this.#ofKeys.get(key) as number, records };
   }
 
   #keyOf(record: object): string {
@@ -51,6 +84,7 @@ export class ReadFields<T> {
 
   #grow(): void {
     this.version++;
-    this.#distinct.clear();
+    this.#ofGroups.clear();
+    this.#ofKeys.clear();
   }
 }
