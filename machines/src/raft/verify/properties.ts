@@ -31,9 +31,16 @@ const logs = new SequenceComparer<Entry>(sameEntry);
 const isPrefix = (a: Log, b: Log, length: number): boolean =>
   length <= lastIndex(b) && new SequenceComparer<Entry>(sameEntry).agree([a, b], 0, 1, length);
 
+/** Avoids `map`: once V8 optimises it, it returns another kind of array, and the callers are compiled again. */
+function logsOf(nodes: Nodes): readonly Log[] {
+  const all: Log[] = [];
+  for (let at = 0; at < nodes.length; at++) all.push((nodes[at] as Server).context.log);
+  return all;
+}
+
 const electionSafety = (nodes: Nodes): boolean => {
-  const terms = nodes.filter(isLeader).map(({ context }) => context.currentTerm);
-  return terms.length < 2 || new Set(terms).size === terms.length;
+  const leaders = nodes.filter(isLeader);
+  return leaders.length < 2 || new Set(leaders.map(({ context }) => context.currentTerm)).size === leaders.length;
 };
 
 /** The last index at which two logs have the same term. */
@@ -45,7 +52,7 @@ function lastSharedTerm(a: Log, b: Log): number {
 
 /** If two logs hold an entry with the same index and term, they are identical in all entries up through it. */
 const logMatching = (nodes: Nodes): boolean => {
-  const all = nodes.map(({ context }) => context.log);
+  const all = logsOf(nodes);
   return logs.everyPair(all, (one, other) => lastSharedTerm(all[one] as Log, all[other] as Log));
 };
 
@@ -55,7 +62,7 @@ const logMatching = (nodes: Nodes): boolean => {
  */
 const leaderCompleteness = (nodes: Nodes): boolean => {
   if (!nodes.some(isLeader)) return true;
-  const all = nodes.map(({ context }) => context.log);
+  const all = logsOf(nodes);
   return nodes.every((server, leader) => {
     if (!isLeader(server)) return true;
     const { currentTerm } = server.context;
@@ -66,15 +73,15 @@ const leaderCompleteness = (nodes: Nodes): boolean => {
   });
 };
 
+/** A crashed server has lost its applied state. */
+const appliedBy = ({ up, context }: Server): number => (up ? context.lastApplied : 0);
+
 /** No two servers apply different entries at the same index. */
-const stateMachineSafety = (nodes: Nodes): boolean => {
-  // A crashed server has lost its applied state.
-  const applied = nodes.map(({ up, context }) => (up ? context.lastApplied : 0));
-  return logs.everyPair(
-    nodes.map(({ context }) => context.log),
-    (one, other) => Math.min(applied[one] as number, applied[other] as number),
+const stateMachineSafety = (nodes: Nodes): boolean =>
+  !nodes.some(appliedBy) ||
+  logs.everyPair(logsOf(nodes), (one, other) =>
+    Math.min(appliedBy(nodes[one] as Server), appliedBy(nodes[other] as Server)),
   );
-};
 
 /** As long as it leads a term, a leader never overwrites or deletes entries in its log; it only appends new entries. */
 const leaderAppendOnly = (before: Server, after: Server): boolean =>

@@ -67,8 +67,8 @@ export class PropertyEvaluator {
   }
 
   /** Evaluates the properties in a state. Returns a mark: an integer that `holds` and `isWithin` decode. */
-  of(row: StateVector): number {
-    let mark = this.#marks.at(this.combinationOf(row));
+  of(row: StateVector, combination = this.combinationOf(row)): number {
+    let mark = this.#marks.at(combination);
     if (this.#results.at(mark >> 1).open >= 0) mark = this.#complete(mark, row);
     return this.#exceedsMaxInFlight(row) ? mark & ~WITHIN : mark;
   }

@@ -76,6 +76,8 @@ export class StateSearch {
    * The depth of each frontier state, shifted left. The lowest bit is set if the state is within the model's bounds.
    */
   readonly #depths = new IntList();
+  /** With `timerMayFire`: the evaluator's combination of each frontier state. */
+  readonly #combinations: IntList | undefined;
   /** The start of the frontier in `#numbers`. Breadth-first search pops here; depth-first search pops from the end. */
   #head = 0;
   readonly #row: StateVector;
@@ -92,6 +94,7 @@ export class StateSearch {
     this.evaluator = new PropertyEvaluator(space);
     this.visited = new VisitedStates(space.width, options.exact);
     this.#expansion = new StateExpansion(space, options.losesLazily);
+    this.#combinations = space.configuration.timerMayFire && new IntList();
     this.#row = new Int32Array(space.width);
     this.first = options.first ?? space.initial();
     this.#child = this.first.slice();
@@ -118,8 +121,9 @@ export class StateSearch {
       this.#rows,
       this.#numbers,
       this.#depths,
+      this.#combinations,
     ];
-    return this.visited.bytes + lists.reduce((sum, list) => sum + list.bytes, 0);
+    return this.visited.bytes + lists.reduce((sum, list) => sum + (list?.bytes ?? 0), 0);
   }
 
   /** How many states wait to be expanded. */
@@ -135,6 +139,7 @@ export class StateSearch {
     this.#current = this.#numbers.at(at);
     const depth = this.#depths.at(at);
     this.#currentDepth = depth >> 1;
+    const combination = this.#combinations?.at(at) ?? -1;
     this.#rows.copyTo(this.#row, at * this.space.width);
     if (isBreadth) this.#compact();
     else this.#truncate(at);
@@ -145,7 +150,6 @@ export class StateSearch {
       this.#firstCut = Math.min(this.#firstCut, this.#current);
       return true;
     }
-    const combination = this.space.configuration.timerMayFire ? this.evaluator.combinationOf(this.#row) : -1;
     this.#expansion.each(this.#row, this.#visit, combination);
     return true;
   }
@@ -211,7 +215,9 @@ export class StateSearch {
     this.#numbers.push(number);
     this.depth = Math.max(this.depth, depth);
     const { combinations } = this.evaluator;
-    const mark = this.evaluator.of(this.#child);
+    const combination = this.evaluator.combinationOf(this.#child);
+    this.#combinations?.push(combination);
+    const mark = this.evaluator.of(this.#child, combination);
     this.#options.onState?.(this.#child, this.evaluator.combinations > combinations);
     const isWithin = PropertyEvaluator.isWithin(mark);
     if (!isWithin) this.outside++;
@@ -232,6 +238,7 @@ export class StateSearch {
     this.#rows.dropFirst(this.#head * this.space.width);
     this.#numbers.dropFirst(this.#head);
     this.#depths.dropFirst(this.#head);
+    this.#combinations?.dropFirst(this.#head);
     this.#head = 0;
   }
 
@@ -239,5 +246,6 @@ export class StateSearch {
     this.#rows.length = length * this.space.width;
     this.#numbers.length = length;
     this.#depths.length = length;
+    if (this.#combinations) this.#combinations.length = length;
   }
 }
