@@ -81,7 +81,7 @@ export function outcomeOf(next: number, outputs: readonly ActorOutput[], broken:
     next,
     sends: sends.length > 0 ? sends : NONE,
     operations,
-    deliveries: undefined,
+    deliveries: sends.length > 0 ? undefined : NONE,
     broken: broken.length > 0 ? broken : NONE,
     isIdle,
   };

@@ -182,8 +182,7 @@ export class StateExpansion {
   #send(index: number, outcome: StepOutcome, which: number): void {
     const { firstInbox, inboxes, history } = this.#space;
     if (outcome.operations) this.#set(history, this.#space.historyAfter(this.#get(history), index, outcome.operations));
-    if (outcome.sends.length === 0) return;
-    const deliveries = this.#space.deliveries(index, outcome);
+    const deliveries = outcome.deliveries ?? this.#space.deliveries(index, outcome);
     for (let at = 0; at < deliveries.length; at++) {
       if (((which >> at) & 1) === 0) continue;
       const { actor, event } = deliveries[at] as ModelDelivery;

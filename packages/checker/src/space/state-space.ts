@@ -22,6 +22,7 @@ import { ModelActor } from './actor.ts';
 import type { ModelDelivery, StepOutcome } from './actor-state.ts';
 import { HistorySummaries } from './histories.ts';
 import { Inboxes } from './inbox.ts';
+import { PairMap } from './pair-map.ts';
 import { type KeyPrecision, VariantScope } from './variants.ts';
 
 /**
@@ -86,6 +87,10 @@ export class StateSpace {
   wasNetworkRead = false;
   /** Whether a property or `within` has read the network. */
   isNetworkJudged = false;
+  /** Steps with the same messages share one list, which then stays in the processor's cache. */
+  readonly #deliveryLists: (readonly ModelDelivery[])[] = [[]];
+  /** By list and delivery: the list with that delivery appended. */
+  readonly #longerLists = new PairMap();
   readonly #indices = new Map<Address, number>();
 
   constructor(
@@ -175,14 +180,21 @@ export class StateSpace {
   deliveries(sender: number, outcome: StepOutcome): readonly ModelDelivery[] {
     if (outcome.deliveries) return outcome.deliveries;
     const from = (this.actors[sender] as ModelActor).address;
-    const deliveries: ModelDelivery[] = [];
+    let list = 0;
     for (const { to, message } of outcome.sends) {
       const actor = this.#indices.get(to);
-      if (actor !== undefined)
-        deliveries.push({ actor, event: (this.actors[actor] as ModelActor).message(from, message) });
+      if (actor === undefined) continue;
+      const event = (this.actors[actor] as ModelActor).message(from, message);
+      const longer = this.#longerLists.get(list, event * this.actors.length + actor);
+      list = longer >= 0 ? longer : this.#extend(list, { actor, event });
     }
-    outcome.deliveries = deliveries;
-    return deliveries;
+    outcome.deliveries = this.#deliveryLists[list] as readonly ModelDelivery[];
+    return outcome.deliveries;
+  }
+
+  #extend(list: number, delivery: ModelDelivery): number {
+    const longer = this.#deliveryLists.push([...(this.#deliveryLists[list] ?? []), delivery]) - 1;
+    return this.#longerLists.add(list, delivery.event * this.actors.length + delivery.actor, longer);
   }
 
   /** Returns the summary of the clients' history after an actor's events. */
