@@ -131,6 +131,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     state: v.unknown(),
     transitions: v.array(text),
     changed: v.record(text, v.unknown()),
+    inPlace: optional(v.array(text)),
     guards,
     actions: optional(v.array(text)),
     targets: optional(v.array(v.object({ action: text, name: text }))),

@@ -96,6 +96,8 @@ export type TraceEvent =
       readonly state: StateValue;
       readonly transitions: readonly TransitionRef[];
       readonly changed: Readonly<Record<string, unknown>>;
+      /** In an app: the fields of `changed` that were mutated since the actor's previous step, by this step or by other code. */
+      readonly inPlace?: readonly string[];
       readonly guards?: readonly TracedGuard[];
       readonly actions?: readonly string[];
       readonly targets?: readonly ActionTarget[];
