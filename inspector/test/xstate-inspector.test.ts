@@ -225,7 +225,7 @@ describe('createSynodInspector', () => {
         expect.arrayContaining(['transition m GO {} [m#GO[0]]', expect.stringMatching(/^note INSPECTION_FAILED/)]),
       );
     expect(inspector.world.app?.actors['m@app']?.context).toEqual({
-      hostile: { hostile: { x: '(unreadable: do not look)' } },
+      hostile: { hostile: { x: { $: 'more', id: expect.any(String), text: '(getter)' } } },
     });
     expect(actor.getSnapshot().status).toBe('active');
   });

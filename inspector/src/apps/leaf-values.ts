@@ -29,9 +29,10 @@ interface DomNode {
 
 /** Encodes an object that is shown without its fields. Undefined for any other. */
 export function encodeLeafObject(value: object): TaggedValue | undefined {
-  if (value instanceof Date) return { $: 'date', text: value.toJSON() ?? String(value) };
+  // Subclasses such as `SvelteDate` and `SvelteURL` track the use of their own methods.
+  if (value instanceof Date) return { $: 'date', text: new Date(value).toJSON() ?? 'Invalid Date' };
   if (value instanceof RegExp) return { $: 'regexp', text: String(value) };
-  if (value instanceof URL) return { $: 'url', text: value.href };
+  if (value instanceof URL) return { $: 'url', text: Reflect.get(URL.prototype, 'href', value) };
   if (value instanceof Blob)
     return { $: 'file', ...('name' in value && { name: String(value.name) }), size: value.size, type: value.type };
   if (value instanceof ArrayBuffer || value instanceof DataView)

@@ -4,21 +4,21 @@ import {
   ActorObserver,
   describeLogic,
   preferredActorName,
+  recordedContextOf,
   type TraceEvent,
   type XStateInspectionEvent,
 } from '@synod/protocol/internal';
 import { relayFunctionOf } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
+import { ContextChanges } from './context-changes.ts';
 import { explainGuard } from './guard-reads.ts';
+import { KeptValues } from './kept-values.ts';
 import { machineExportOf, namedActionsOf } from './machine-registry.ts';
-import type { RecordingOptions } from './options.ts';
+import { type RecordingOptions, untracked } from './options.ts';
 import { encodeAppValues } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
 import { AppRecorder } from './recorder.ts';
 import { callerOf } from './stack.ts';
-
-/** The number of omitted parts of values that the page can still load. */
-const MAX_OMITTED = 2_000;
 
 interface Settings {
   readonly options: RecordingOptions;
@@ -33,8 +33,8 @@ export class AppObserver {
   readonly #recorder: AppRecorder;
   readonly #bySystem = new WeakMap<object, Settings>();
   readonly #byAddress = new Map<string | undefined, Settings | undefined>();
-  readonly #omitted = new Map<string, () => unknown>();
-  #omissions = 0;
+  readonly #omitted = new KeptValues(this.run);
+  readonly #changes = new WeakMap<ActorLike, ContextChanges>();
   #listener: ((record: TraceRecord) => void) | undefined;
 
   constructor(node: string) {
@@ -49,9 +49,12 @@ export class AppObserver {
       app: {
         describeActor: (actor, address, isRunning) => {
           this.#byAddress.set(address, this.#bySystem.get(actor.system));
+          const context = recordedContextOf(describeLogic(actor), actor.getSnapshot());
+          this.#changes.set(actor, new ContextChanges(context, this.#bySystem.get(actor.system)?.options ?? {}));
           return describeActor(actor, isRunning);
         },
         describeSender,
+        contextChange: (actor, context) => this.#changes.get(actor)?.next(context),
         guardExplainer: ({ system }) => this.#bySystem.get(system)?.options.guards !== false && explainGuard,
       },
     });
@@ -92,23 +95,20 @@ export class AppObserver {
   /** Encodes a part of a value that a record omitted. Undefined if it is no longer kept or readable. */
   omitted(id: string): unknown {
     try {
-      return this.#omitted.get(id)?.();
+      return this.#omitted.load(id);
     } catch {
       return undefined;
     }
   }
 
-  readonly #keep = (load: () => unknown): string => {
-    const id = `${this.run}.${++this.#omissions}`;
-    this.#omitted.set(id, load).delete(`${this.run}.${this.#omissions - MAX_OMITTED}`);
-    return id;
-  };
-
   #record(event: TraceEvent): void {
     const settings = this.#byAddress.get('actor' in event ? event.actor : 'to' in event ? event.to : undefined);
     try {
-      for (const kept of settings?.filter?.apply(event) ?? [event])
-        this.#recorder.record(encodeAppValues(kept, settings?.options ?? {}, this.#keep));
+      const options = settings?.options ?? {};
+      untracked(options, () => {
+        for (const kept of settings?.filter?.apply(event) ?? [event])
+          this.#recorder.record(encodeAppValues(kept, options, this.#omitted.keep));
+      });
     } catch (error) {
       if (event.type !== 'note') this.#actors.fail(error);
     }

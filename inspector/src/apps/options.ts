@@ -27,6 +27,19 @@ export interface RecordingOptions {
   /** Returns what to record instead of a field or item, or the value itself. */
   readonly serialize?: (value: unknown, path: readonly string[]) => unknown;
   readonly limits?: ValueLimits;
+  /** Calls `read` outside a framework's dependency tracking, as Svelte's `untrack` does. Vue needs none. */
+  readonly untrack?: <T>(read: () => T) => T;
   /** Whether to call guards again, to find their results and the values that they read. Default: true. */
   readonly guards?: boolean;
+}
+
+/** A class instance counts as this many levels, because it often leads into a framework's internals. */
+export const INSTANCE_LEVELS = 3;
+
+export const untracked = <T>({ untrack }: RecordingOptions, read: () => T): T => (untrack ? untrack(read) : read());
+
+/** Returns the limits with their defaults. `scale` multiplies all but the depth. */
+export function limitsOf(options: RecordingOptions, scale = 1): Required<ValueLimits> {
+  const { depth = 10, items = 100, characters = 2_000, values = 2_000 } = options.limits ?? {};
+  return { depth, items: items * scale, characters: characters * scale, values: values * scale };
 }

@@ -61,7 +61,9 @@ export class RecordFilter {
     if (!actor.omitted) return [step];
     if (actor.state !== before) return this.#release(actor, step);
     if (Object.keys(step.changed).length === 0) return [];
-    actor.summary = [actor.omitted, { ...step, changed: { ...actor.summary?.[1].changed, ...step.changed } }];
+    const earlier = actor.summary?.[1];
+    const inPlace = earlier?.inPlace && { inPlace: [...new Set([...earlier.inPlace, ...(step.inPlace ?? [])])] };
+    actor.summary = [actor.omitted, { ...step, changed: { ...earlier?.changed, ...step.changed }, ...inPlace }];
     if (actor.isNoted) return [];
     actor.isNoted = true;
     const text = `the filter omits events that change the context of ${actorOf(step.actor)}`;

@@ -11,10 +11,11 @@ import {
 import { isCredentialField, withoutCredentials } from './credentials.ts';
 import type { RawRead } from './guard-reads.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
-import type { RecordingOptions, ValueLimits } from './options.ts';
+import { INSTANCE_LEVELS, limitsOf, type RecordingOptions, type ValueLimits } from './options.ts';
+import { GETTER, isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
 
-/** Keeps the function that encodes an omitted part, and returns its id. */
-export type KeepOmitted = (load: () => unknown) => string;
+/** Keeps the function that encodes an omitted part of `owner`, and returns its id. */
+export type KeepOmitted = (owner: object, load: () => unknown) => string;
 
 /** `credential`: texts and numbers are hidden, flags are not. `shown`: the default redaction is off. */
 type Secrecy = 'default' | 'credential' | 'shown';
@@ -25,55 +26,83 @@ export const LARGE_SCALE = 10;
 const CHARACTERS_PER_VALUE = 30;
 /** The longest string that is loaded on demand. It fits into a frame. */
 const MAX_TEXT = 500_000;
-/** A class instance counts as this many levels, because it often leads into a framework's internals. */
-const INSTANCE_LEVELS = 3;
+
+/** The fields that say what a field named `value` holds. */
+const labelsOf = (holder: object): object =>
+  Object.fromEntries(['type', 'name', 'field'].map((key) => [key, ownValue(holder, key)]));
+
+const unreadable = (error: unknown): string => `(unreadable: ${describeError(error)})`;
+
+const errorKeys = (error: object): string[] =>
+  Object.getOwnPropertyNames(error).filter((key) => !['name', 'message', 'stack'].includes(key));
+
+/** Returns the items of a list or collection. */
+const listOf = (owner: object): ArrayLike<unknown> =>
+  Array.isArray(owner) || ArrayBuffer.isView(owner) ? (owner as ArrayLike<unknown>) : Array.from(itemsOf(owner));
 
 /** Encodes one value of an app, within limits and without its secrets. */
 export class ValueEncoder {
   readonly #options: RecordingOptions;
   readonly #keep: KeepOmitted;
-  readonly #limits: Required<Omit<ValueLimits, 'values'>>;
+  readonly #limits: Required<ValueLimits>;
   readonly #path: string[];
   /** The objects that enclose the current one. */
   readonly #around: object[] = [];
   #secrecy: Secrecy = 'default';
   #left: number;
+  /** Whether no effect can track a read. */
+  #isUntracked: boolean;
+  /** Whether the current value is inside a reactive object of Vue, where a ref stands for its value. */
+  #unwrapsRefs = false;
 
   constructor(options: RecordingOptions, keep: KeepOmitted, path: string[], scale = 1) {
-    const { depth = 10, items = 100, characters = 2_000, values = 2_000 } = options.limits ?? {};
     this.#options = options;
     this.#keep = keep;
     this.#path = path;
-    this.#limits = { depth, items: items * scale, characters: characters * scale };
-    this.#left = values * scale;
+    this.#limits = limitsOf(options, scale);
+    this.#left = this.#limits.values;
+    this.#isUntracked = options.untrack !== undefined;
   }
 
   /** Encodes all fields of a context or an event. */
-  fields(holder: object, keys = Object.keys(holder), depth = 0): EncodedFields {
-    const fields: Record<string, EncodedValue> = Object.create(null);
-    for (const [at, key] of keys.entries()) {
-      if (depth > 0 && this.#isFull(at)) {
-        fields[OMITTED_FIELDS_KEY] = this.#omit({ count: keys.length - at }, (next) =>
-          next.fields(holder, keys.slice(at), 1),
-        );
+  fields(given: object): EncodedFields {
+    const holder = readable(given, this.#isUntracked);
+    this.#unwrapsRefs = holder !== given;
+    return holder ? this.#fields(holder, 0) : { [OMITTED_FIELDS_KEY]: this.#omitObject(given) };
+  }
+
+  #fields(holder: object, depth: number, keysOf: (holder: object) => string[] = Object.keys, start = 0): EncodedFields {
+    const keys = keysOf(holder);
+    const fields: Record<string, EncodedValue> = keys.includes('__proto__') ? Object.create(null) : {};
+    for (let at = start; at < keys.length; at++) {
+      if (depth > 0 && this.#isFull(at - start)) {
+        const count = keys.length - at;
+        fields[OMITTED_FIELDS_KEY] = this.#omit(holder, { count }, (next) => next.#fields(holder, 1, keysOf, at));
         break;
       }
-      fields[encodeFieldName(key)] = this.#field(holder, key, depth);
+      const key = keys[at] as string;
+      fields[encodeFieldName(key)] = this.#field(holder, key, ownValue(holder, key), depth);
     }
     return fields;
   }
 
   /** Encodes a value that a guard read. It is hidden if an object around it is hidden, or loses it in `serialize`. */
-  read({ path, holders }: RawRead): EncodedValue {
+  read({ path, holders, value }: RawRead): EncodedValue {
+    if (path.length === 1) return this.#value(value, 1);
     let holder = holders[1] as object;
-    for (const key of path.slice(1, -1)) {
+    for (let at = 1; ; at++) {
+      const [key = '', isLast] = [path[at], at >= path.length - 1];
+      const isOriginal = holder === holders[at];
+      const found = isOriginal ? (isLast ? value : holders[at + 1]) : Reflect.get(holder, key);
+      if (isLast) {
+        const isLost = !isOriginal && key in Object(holders[at]) && !(key in holder);
+        return isLost ? SECRET_PLACEHOLDER : this.#field(holder, key, found, 1);
+      }
       this.#path.push(key);
-      const inner = this.#prepare(holder, key, Reflect.get(holder, key));
+      const inner = this.#prepare(holder, key, found);
       if (typeof inner !== 'object' || inner === null) return SECRET_PLACEHOLDER;
       holder = inner;
     }
-    const key = path.at(-1) ?? '';
-    return key in Object(holders.at(-1)) && !(key in holder) ? SECRET_PLACEHOLDER : this.#field(holder, key, 1);
   }
 
   /** Applies `redact` and `serialize` to the field at the current path, and sets its secrecy. */
@@ -82,20 +111,24 @@ export class ValueEncoder {
     const isHidden = typeof redact === 'function' ? redact(value, [...this.#path]) : redact?.includes(key) || undefined;
     if (isHidden) return SECRET_PLACEHOLDER;
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
-    else if (this.#secrecy === 'default' && isCredentialField(holder, key, value)) this.#secrecy = 'credential';
+    else if (this.#secrecy === 'default' && isCredentialField(key === 'value' ? labelsOf(holder) : holder, key, value))
+      this.#secrecy = 'credential';
     return serialize ? serialize(value, [...this.#path]) : value;
   }
 
-  #field(holder: object, key: string, depth: number): EncodedValue {
+  #field(holder: object, key: string, value: unknown, depth: number): EncodedValue {
+    if (value === GETTER) return this.#omitGetter(holder, key);
     const secrecy = this.#secrecy;
+    const unwrapsRefs = this.#unwrapsRefs;
     this.#path.push(key);
     try {
-      return this.#value(this.#prepare(holder, key, (holder as Record<string, unknown>)[key]), depth + 1);
+      return this.#value(this.#prepare(holder, key, value), depth + 1);
     } catch (error) {
-      return `(unreadable: ${describeError(error)})`;
+      return unreadable(error);
     } finally {
       this.#path.pop();
       this.#secrecy = secrecy;
+      this.#unwrapsRefs = unwrapsRefs;
     }
   }
 
@@ -105,17 +138,23 @@ export class ValueEncoder {
     if (this.#secrecy === 'credential' && (typeof value === 'number' || typeof value === 'bigint'))
       return SECRET_PLACEHOLDER;
     if (typeof value !== 'object' || value === null) return encodePrimitive(value);
+    const raw = readable(value, this.#isUntracked);
+    if (!raw) return this.#omitObject(value);
+    this.#unwrapsRefs ||= raw !== value;
+    return this.#object(raw, depth);
+  }
+
+  #object(value: object, depth: number): EncodedValue {
     const isPlain = Array.isArray(value) || isPlainObject(value);
     const leaf = isPlain ? undefined : encodeLeafObject(value);
     if (leaf) return leaf.$ === 'url' ? { ...leaf, text: this.#redacted(leaf.text) } : leaf;
     if (this.#around.includes(value)) return { $: 'cycle' };
-    if (depth > this.#limits.depth || this.#left < 0)
-      return this.#omit({ text: classNameOf(value) }, (next) => next.#value(value, 1));
+    if (depth > this.#limits.depth || this.#left < 0) return this.#omitObject(value);
     this.#around.push(value);
     try {
       if (Array.isArray(value)) return this.#items(value, depth);
-      if (xstate.isMachineSnapshot(value)) return this.fields(value, SNAPSHOT_FIELDS, depth);
-      return isPlain ? this.fields(value, Object.keys(value), depth) : this.#instance(value, depth);
+      if (xstate.isMachineSnapshot(value)) return this.#fields(value, depth, () => SNAPSHOT_FIELDS);
+      return isPlain ? this.#fields(value, depth) : this.#instance(value, depth);
     } finally {
       this.#around.pop();
     }
@@ -133,58 +172,72 @@ export class ValueEncoder {
     // Redact beyond the cut, which may be in the middle of a credential.
     const text = `${this.#redacted(value.slice(0, characters + 2_000)).slice(0, characters)}…`;
     return this.#omit(
+      { value },
       { text },
       (next) => next.#redacted(value).slice(0, MAX_TEXT) + (value.length > MAX_TEXT ? '…' : ''),
     );
   }
 
   #instance(value: object, depth: number): EncodedValue {
+    if (isVueRef(value)) return this.#ref(value, depth);
     if (value instanceof Error) {
-      const keys = Object.getOwnPropertyNames(value).filter((key) => !['name', 'message', 'stack'].includes(key));
       const text = (part: unknown) => this.#redacted(String(part ?? '')).slice(0, this.#limits.characters);
-      const fields = this.fields(value, keys, depth);
+      const fields = this.#fields(value, depth, errorKeys);
       return { $: 'error', name: String(value.name), message: text(value.message), stack: text(value.stack), fields };
     }
     const name = classNameOf(value);
-    if (ArrayBuffer.isView(value)) return { $: 'list', name, items: this.#items(value as Uint8Array, depth) };
+    if (ArrayBuffer.isView(value)) return { $: 'list', name, items: this.#items(value, depth) };
     // Other iterables may be endless, or be consumed by reading.
     if (Symbol.iterator in value && ('has' in value || 'length' in value)) {
-      const items = Array.from(value as Iterable<unknown>);
       const custom = 'has' in value && value.constructor !== Map && value.constructor !== Set;
-      if ('get' in value && 'set' in value && !('push' in value) && items.every(Array.isArray))
-        return { $: 'map', entries: this.#entries(items, depth), ...(custom && { custom }) };
-      return { $: 'list', name, items: this.#items(items, depth), ...(custom && { custom }) };
+      if (
+        'get' in value &&
+        'set' in value &&
+        !('push' in value) &&
+        (value instanceof Map || Array.from(itemsOf(value)).every(Array.isArray))
+      )
+        return { $: 'map', entries: this.#entries(value, depth), ...(custom && { custom }) };
+      return { $: 'list', name, items: this.#items(value, depth), ...(custom && { custom }) };
     }
     // A class may define `toJSON` to keep fields private.
     const shown: unknown = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON() : value;
-    const holder = typeof shown === 'object' && shown !== null ? shown : { value: shown };
-    return { $: 'instance', name, fields: this.fields(holder, Object.keys(holder), depth + INSTANCE_LEVELS - 1) };
+    const holder = (typeof shown === 'object' && shown && readable(shown, this.#isUntracked)) || { value: shown };
+    return { $: 'instance', name, fields: this.#fields(holder, depth + INSTANCE_LEVELS - 1) };
   }
 
-  #items(list: ArrayLike<unknown>, depth: number): EncodedValue[] {
-    return this.#page(list.length, 0, depth, (encoder, at, level) => encoder.#field(list, String(at), level));
+  #ref(ref: object, depth: number): EncodedValue {
+    const [value, isUnwrapped] = [vueRefValue(ref), this.#unwrapsRefs];
+    const encoded = value === GETTER ? this.#omitGetter(ref, 'value') : this.#value(value, depth);
+    return isUnwrapped ? encoded : { $: 'instance', name: 'Ref', fields: { value: encoded } };
   }
 
-  #entries(entries: readonly unknown[][], depth: number) {
-    return this.#page(entries.length, 0, depth, (encoder, at, level) => {
-      const [key, value] = entries[at] ?? [];
+  #items(owner: object, depth: number): EncodedValue[] {
+    return this.#page(owner, 0, depth, (encoder, list, at, level) =>
+      encoder.#field(list, String(at), ownValue(list, at), level),
+    );
+  }
+
+  #entries(owner: object, depth: number) {
+    return this.#page(owner, 0, depth, (encoder, entries, at, level) => {
+      const [key, value] = entries[at] as unknown[];
       const name = typeof key === 'string' ? key : String(at);
-      return [encoder.#value(key, level + 1), encoder.#field({ [name]: value }, name, level)] as const;
+      return [encoder.#value(key, level + 1), encoder.#field({}, name, value, level)] as const;
     });
   }
 
   /** Encodes the elements from `start` that fit, followed by a marker for the rest. */
   #page<T>(
-    length: number,
+    owner: object,
     start: number,
     depth: number,
-    encode: (encoder: ValueEncoder, at: number, depth: number) => T,
+    encode: (encoder: ValueEncoder, list: ArrayLike<unknown>, at: number, depth: number) => T,
   ): (T | OmittedValue)[] {
+    const list = listOf(owner);
     const page: T[] = [];
-    for (let at = start; at < length; at++) {
+    for (let at = start; at < list.length; at++) {
       if (this.#isFull(page.length))
-        return [...page, this.#omit({ count: length - at }, (next) => next.#page(length, at, 1, encode))];
-      page.push(encode(this, at, depth));
+        return [...page, this.#omit(owner, { count: list.length - at }, (next) => next.#page(owner, at, 1, encode))];
+      page.push(encode(this, list, at, depth));
     }
     return page;
   }
@@ -193,11 +246,32 @@ export class ValueEncoder {
     return count >= this.#limits.items || this.#left <= 0;
   }
 
-  #omit(summary: Pick<OmittedValue, 'count' | 'text'>, load: (encoder: ValueEncoder) => unknown): OmittedValue {
-    const [path, secrecy] = [[...this.#path], this.#secrecy];
-    const id = this.#keep(() => {
+  #omitObject(value: object): OmittedValue {
+    return this.#omit(value, { text: classNameOf(value) }, (next) => next.#value(value, 1));
+  }
+
+  #omitGetter(holder: object, key: string): OmittedValue {
+    this.#left--;
+    return this.#omit(holder, { text: '(getter)' }, (next) => {
+      try {
+        return next.#field(holder, key, Reflect.get(holder, key), 0);
+      } catch (error) {
+        return unreadable(error);
+      }
+    });
+  }
+
+  #omit(
+    owner: object,
+    summary: Pick<OmittedValue, 'count' | 'text'>,
+    load: (encoder: ValueEncoder) => unknown,
+  ): OmittedValue {
+    const [path, secrecy, unwrapsRefs] = [[...this.#path], this.#secrecy, this.#unwrapsRefs];
+    const id = this.#keep(owner, () => {
       const encoder = new ValueEncoder(this.#options, this.#keep, [...path], LARGE_SCALE);
       encoder.#secrecy = secrecy;
+      encoder.#unwrapsRefs = unwrapsRefs;
+      encoder.#isUntracked = true;
       return load(encoder);
     });
     return { $: 'more', id, ...summary };

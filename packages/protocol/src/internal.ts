@@ -114,6 +114,7 @@ export {
 } from './network-faults.ts';
 export { ActorObserver } from './observer/actor-observer.ts';
 export { changedFields } from './observer/changed-fields.ts';
+export type { ContextChange } from './observer/host.ts';
 export {
   type ActorLike,
   asInspectionEvent,
@@ -127,6 +128,7 @@ export {
   type LogicDescription,
   preferredActorName,
   ReportedGuards,
+  recordedContextOf,
 } from './observer/observed.ts';
 export { isStatusChart, statusChart, statusTransitions } from './observer/status-chart.ts';
 export { isObject, isPlain, isPlainObject } from './plain.ts';

@@ -4,6 +4,8 @@ import type { TraceEvent } from '../trace.ts';
 import type { ActorLike } from './inspection.ts';
 import type { ObservedActor, PendingEvent } from './observed.ts';
 
+export type ContextChange = Pick<TraceEvent & { type: 'transition' }, 'changed' | 'inPlace'>;
+
 /** Receives the trace records of an `ActorObserver`. */
 export interface ObserverHost {
   /** Whether the trace has a listener. */
@@ -27,6 +29,8 @@ export interface ObserverHost {
   readonly app?: {
     /** Returns further fields of an actor's `spawn` record. `isRunning`: the actor has started earlier. */
     describeActor(actor: ActorLike, address: Address, isRunning: boolean): object;
+    /** Returns how an actor's context differs from that of its previous record. */
+    contextChange(actor: ActorLike, context: unknown): ContextChange | undefined;
     /** Called while an event is being sent, so the sender is on the stack. */
     describeSender(target: ActorLike, source: ActorLike | undefined): Pick<PendingEvent, 'sentFrom' | 'fromSelf'>;
     /** Returns false if the actor's guards must not be evaluated again. */

@@ -115,7 +115,10 @@ export class StepRecorder {
     guards: readonly GuardOutcome[] = [],
   ): void {
     const { address: actor, logic, recorded, actions, effects } = observed;
-    const changed = changedFields(recordedContextOf(logic, recorded), recordedContextOf(logic, snapshot), Object.is);
+    const context = recordedContextOf(logic, snapshot);
+    const change = this.#host.app?.contextChange(observed.actor, context) ?? {
+      changed: changedFields(recordedContextOf(logic, recorded), context, Object.is),
+    };
     const state = recordedStateOf(observed, snapshot);
     const targets = actions.flatMap(({ action, target }) => (target ? { action, name: target } : []));
     observed.recorded = snapshot;
@@ -127,7 +130,7 @@ export class StepRecorder {
       event: event.type,
       state,
       transitions,
-      changed,
+      ...change,
       ...(actions.length > 0 && { actions: actions.map(({ action }) => action) }),
       ...(targets.length > 0 && { targets }),
       ...(guards.length > 0 && { guards }),
