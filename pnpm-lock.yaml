@@ -114,6 +114,9 @@ catalogs:
     commander:
       specifier: ^14.0.3
       version: 14.0.3
+    diff:
+      specifier: ^8.0.4
+      version: 8.0.4
     echarts:
       specifier: ^6.1.0
       version: 6.1.0
@@ -268,6 +271,9 @@ importers:
       acorn:
         specifier: ^8.16.0
         version: 8.16.0
+      diff:
+        specifier: ^8.0.4
+        version: 8.0.4
       eventsource-parser:
         specifier: ^3.1.1
         version: 3.1.1
@@ -362,6 +368,9 @@ importers:
       '@synod/statechart':
         specifier: workspace:^
         version: link:../packages/statechart
+      diff:
+        specifier: 'catalog:'
+        version: 8.0.4
       fastest-levenshtein:
         specifier: 'catalog:'
         version: 1.0.16

@@ -59,6 +59,7 @@ catalog:
   comlink: ^4.4.2
   commander: ^14.0.3
   dependency-cruiser: ^17.4.3
+  diff: ^8.0.4
   echarts: ^6.1.0
   elkjs: 0.12.1
   # Version 4 needs Node 22.
