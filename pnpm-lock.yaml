@@ -135,6 +135,9 @@ catalogs:
     fflate:
       specifier: ^0.8.4
       version: 0.8.4
+    fossil-delta:
+      specifier: ^2.0.0
+      version: 2.0.0
     get-tsconfig:
       specifier: ^4.14.8
       version: 4.14.8
@@ -286,6 +289,9 @@ importers:
       fflate:
         specifier: ^0.8.4
         version: 0.8.4
+      fossil-delta:
+        specifier: ^2.0.0
+        version: 2.0.0
       get-tsconfig:
         specifier: ^4.14.8
         version: 4.14.8
@@ -374,6 +380,9 @@ importers:
       fastest-levenshtein:
         specifier: 'catalog:'
         version: 1.0.16
+      fossil-delta:
+        specifier: 'catalog:'
+        version: 2.0.0
       valibot:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
@@ -3201,6 +3210,9 @@ packages:
   focus-trap@7.8.0:
     resolution: {integrity: sha512-/yNdlIkpWbM0ptxno3ONTuf+2g318kh2ez3KSeZN5dZ8YC6AAmgeWz+GasYYiBJPFaYcSAPeu4GfhUaChzIJXA==}
 
+  fossil-delta@2.0.0:
+    resolution: {integrity: sha512-rcvnd0xjV7KNkEbXhTCsjHhONvdami+WWhTYGf4ORkPk9ixkQDmVeII96F6wBD/6qa9zBjH15bOzSARKsQ/rKg==}
+
   fs-extra@11.3.6:
     resolution: {integrity: sha512-w8ZNZr2mKIc7qeNaQ9AVPT1+iFaI+Avd4xudVOvdDJ8VytREi1Ft5Ih7hd9jjehod8vAM5GMsfQ/TpPf4EyoEA==}
     engines: {node: '>=14.14'}
@@ -5687,6 +5699,8 @@ snapshots:
   focus-trap@7.8.0:
     dependencies:
       tabbable: 6.5.3
+
+  fossil-delta@2.0.0: {}
 
   fs-extra@11.3.6:
     dependencies:

@@ -67,6 +67,7 @@ catalog:
   fast-check: ^4.10.2
   fastest-levenshtein: ^1.0.16
   fflate: ^0.8.4
+  fossil-delta: ^2.0.0
   get-tsconfig: ^4.14.8
   github-slugger: ^2.0.0
   hashring: ^3.2.0

@@ -8,6 +8,7 @@ import { type Publisher, publish } from '../publisher/connection.ts';
 import { ACCEPTS_EVENTS_FIELD } from '../pure/system/facts.ts';
 import { readEventFrame, valueRequestFrame } from './back-channel.ts';
 import { decodeValue } from './decode-value.ts';
+import { DELTAS_FIELD } from './deltas.ts';
 import { AppObserver } from './observer.ts';
 import type { RecordingOptions } from './options.ts';
 
@@ -93,7 +94,7 @@ function connect({ href, host }: URL, node: string, acceptEvents: boolean): Conn
   const about = { node, from: 'createSynodInspector', run: observer.run, host: pageHost() };
   const publisher = publish({
     connect: () => openSocket(href),
-    header: traceHeader({ ...about, [ACCEPTS_EVENTS_FIELD]: acceptEvents }),
+    header: traceHeader({ ...about, [ACCEPTS_EVENTS_FIELD]: acceptEvents, [DELTAS_FIELD]: true }),
     trace$: observer,
     early: EARLY_RECORDS,
     encode: JSON.stringify,

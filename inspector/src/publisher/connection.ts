@@ -1,7 +1,8 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import type { TraceHeader } from '@synod/protocol/internal';
 import { readWatchFrame } from '../apps/back-channel.ts';
-import { LineStream, type PublisherSocket } from './stream.ts';
+import { DELTAS_FRAME } from '../apps/deltas.ts';
+import { LineStream, MAX_WAITING_CHARACTERS, type PublisherSocket } from './stream.ts';
 
 /** The connection that `publishTrace` opens to an inspector. */
 export interface Publisher {
@@ -75,6 +76,7 @@ export function publish(options: ConnectionOptions): Publisher {
       else begin();
     };
     opening.onmessage = ({ data }) => {
+      if (String(data) === DELTAS_FRAME) return feed?.useDeltas();
       const isWatched = waits ? readWatchFrame(String(data)) : undefined;
       if (isWatched === undefined) heard?.(String(data), (text) => opening.send(text));
       else if (isWatched && !feed) begin();
@@ -130,7 +132,9 @@ class Feed {
     this.#stream = new LineStream(skipped, encode);
     this.#early = early;
     this.#subscription = trace$.subscribe((record) => {
-      if (!this.isOpen && this.#stream.waiting >= this.#early) this.#giveUp();
+      const { waiting, waitingCharacters } = this.#stream;
+      const isFull = waiting >= this.#early || (Number.isFinite(early) && waitingCharacters > MAX_WAITING_CHARACTERS);
+      if (!this.isOpen && isFull) this.#giveUp();
       else if (this.lost === 0) this.#stream.add(record);
     });
     // The buffer may have overflowed synchronously, during `subscribe`.
@@ -140,6 +144,10 @@ class Feed {
   open(socket: PublisherSocket, header: TraceHeader): void {
     this.isOpen = true;
     this.#stream.open(socket, header);
+  }
+
+  useDeltas(): void {
+    this.#stream.useDeltas();
   }
 
   end(): void {

@@ -1,5 +1,6 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import { type TraceHeader, VIEWER_LIMITS } from '@synod/protocol/internal';
+import { DeltaWriter } from '../apps/deltas.ts';
 
 /** The subset of the WebSocket API that a publisher needs, in browsers and Node. */
 export interface PublisherSocket {
@@ -21,6 +22,8 @@ const MAX_BACKLOG_BYTES = 2 * 1024 * 1024;
 const FRAME_MS = 20;
 /** Maximum characters per frame. At 3 bytes each, this stays under the server's limit of 4 MB. */
 const MAX_FRAME = 1_300_000;
+/** The most that waits for a connection, or for the end of a turn of the event loop. */
+export const MAX_WAITING_CHARACTERS = 16_000_000;
 const OPEN = 1;
 
 /** Batches records into frames, one record per line. After an idle period, the batch is sent right after the current event loop turn. */
@@ -28,6 +31,8 @@ export class LineStream {
   #socket: PublisherSocket | undefined;
   #lines: string[] = [];
   readonly #encode: (record: TraceRecord) => string;
+  #characters = 0;
+  #deltas: DeltaWriter | undefined;
   #skipped: number;
   #why = 'the inspector was not connected yet';
   #scheduled = false;
@@ -42,6 +47,16 @@ export class LineStream {
   /** The number of buffered lines. */
   get waiting(): number {
     return this.#lines.length;
+  }
+
+  /** The length of the buffered records. */
+  get waitingCharacters(): number {
+    return this.#characters;
+  }
+
+  /** Sends long lines as deltas from now on. */
+  useDeltas(): void {
+    this.#deltas ??= new DeltaWriter();
   }
 
   /** Sends the header and the buffered lines, and starts streaming. */
@@ -61,7 +76,11 @@ export class LineStream {
       this.#lines.push(skippedNote(record, this.#skipped, this.#why));
       this.#skipped = 0;
     }
-    this.#lines.push(fitted(record, this.#encode(record)));
+    const whole = fitted(record, this.#encode(record));
+    const line = this.#deltas?.write(record, whole) ?? whole;
+    this.#lines.push(line);
+    this.#characters += line.length;
+    if (this.#socket && this.#characters > MAX_WAITING_CHARACTERS) this.flush();
     if (this.#scheduled || !this.#socket) return;
     this.#scheduled = true;
     const waitMs = this.#sentAt + FRAME_MS - performance.now();
@@ -73,6 +92,7 @@ export class LineStream {
     this.#sentAt = performance.now();
     for (const frame of framesOf(this.#lines)) if (this.#socket?.readyState === OPEN) this.#socket.send(frame);
     this.#lines = [];
+    this.#characters = 0;
   }
 }
 

@@ -3,6 +3,7 @@ import { describeError, isName, type TraceHeader } from '@synod/protocol/interna
 import type { RawData, WebSocket } from 'ws';
 import type { EventObject } from 'xstate';
 import { encodeEventFrame, encodeWatchFrame, ON_DEMAND_FIELD } from '../apps/back-channel.ts';
+import { DELTAS_FIELD, DELTAS_FRAME, DeltaReader } from '../apps/deltas.ts';
 import { ACCEPTS_EVENTS_FIELD } from '../pure/system/facts.ts';
 import { skimLine, TraceLineError } from '../pure/system/read.ts';
 import { type AppSources, placeAppRecord } from './app-records.ts';
@@ -45,12 +46,14 @@ export class PublisherConnections {
     /** The node's name in its own records. It differs from `node` in an app's further tabs. */
     let ownName: unknown;
     let about: Readonly<Record<string, unknown>> = {};
+    const deltas = new DeltaReader();
     socket.on('message', (data: RawData, isBinary: boolean) => {
       try {
         if (isBinary) throw new SynodError('TRACE_INVALID', 'A trace must be sent in text frames.');
         const [records, lines]: [TraceRecord[], string[]] = [[], []];
         try {
-          for (const line of data.toString().split('\n')) {
+          for (const sent of data.toString().split('\n')) {
+            const line = deltas.read(sent);
             if (line === '' || this.entities.receive(socket, line) || this.values.receive(socket, line)) continue;
             const record = recordIn(line);
             if (!record) {
@@ -65,6 +68,8 @@ export class PublisherConnections {
             const placed = node !== ownName || this.#sources ? placeAppRecord(record, node, this.#sources) : record;
             records.push(placed);
             lines.push(placed === record ? line : JSON.stringify(placed));
+            // A small frame of deltas can stand for more lines than fit into memory.
+            if (line !== sent) this.#hub.records(records.splice(0), lines.splice(0));
           }
         } finally {
           this.#hub.records(records, lines);
@@ -124,6 +129,7 @@ export class PublisherConnections {
       .get(node)
       ?.socket.close(CLOSE.taken, 'PUBLISHER_REPLACED: another process publishes as this node.');
     this.#connections.set(node, connection);
+    if (about[DELTAS_FIELD] === true) connection.socket.send(DELTAS_FRAME);
     connection.waits = about[ON_DEMAND_FIELD] === true;
     if (connection.waits && this.#hub.isWatched) connection.socket.send(encodeWatchFrame(true));
     return node;

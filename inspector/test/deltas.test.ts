@@ -1,0 +1,71 @@
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import type { TraceRecord } from '@synod/protocol';
+import fc from 'fast-check';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { WebSocket, WebSocketServer } from 'ws';
+import { assign, createActor, createMachine } from 'xstate';
+import { DeltaReader, DeltaWriter } from '../src/apps/deltas.ts';
+import { createSynodInspector } from '../src/apps/inspector.ts';
+import { startInspector } from '../src/index.ts';
+
+const paragraphs = Array.from({ length: 90 }, (_, at) => ({ text: `Absatz ${at} über 🫖. `.repeat(25) }));
+const recordOf = (actor: number) => ({ type: 'stop', actor: `a${actor}@app` }) as unknown as TraceRecord;
+
+function startEditor(url: string) {
+  const inspect = createSynodInspector({ url });
+  onTestFinished(inspect.stop);
+  const machine = createMachine({ id: 'm', on: { KEY: { actions: assign({ doc: ({ event }) => event.doc }) } } });
+  const actor = createActor(machine, { inspect }).start();
+  return (text: string) => {
+    const doc = paragraphs.toSpliced(40, 0, { text });
+    actor.send({ type: 'KEY', doc });
+    return doc;
+  };
+}
+
+it('a keystroke sends little of a large document, and the server has all of it', async () => {
+  const server = await startInspector();
+  onTestFinished(() => server.stop());
+  const type = startEditor(server.appUrl);
+  const arrival = (doc: unknown) => expect.poll(() => server.world.app?.actors['m@app']?.context).toEqual({ doc });
+  for (const text of ['a', 'ab', 'abä']) await arrival(type(text));
+  const send = vi.spyOn(WebSocket.prototype, 'send');
+  await arrival(type('abö'));
+  const sent = send.mock.calls.map(([frame]) => frame).join('');
+  expect(sent.length).toBeGreaterThan(0);
+  expect(sent.length).toBeLessThan(500);
+});
+
+it('a server that does not accept deltas gets whole records', async () => {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  onTestFinished(() => server.close());
+  const lines: string[] = [];
+  server.on('connection', (socket) => socket.on('message', (data) => lines.push(...String(data).split('\n'))));
+  await once(server, 'listening');
+  const type = startEditor(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  for (const text of ['a', 'ab', 'abc']) {
+    const doc = type(text);
+    await expect.poll(() => JSON.parse(lines.at(-1) ?? '{}').changed).toEqual({ doc });
+  }
+});
+
+it('lines arrive unchanged, also with more actors than slots', () => {
+  const edit = fc.tuple(fc.nat(50), fc.nat(3_000), fc.nat(20), fc.string({ unit: 'binary' }));
+  const property = fc.property(fc.array(edit, { minLength: 100, maxLength: 100 }), (edits) => {
+    const [writer, reader] = [new DeltaWriter(), new DeltaReader()];
+    let text = Array.from({ length: 900 }, (_, at) => at).join('ü');
+    for (const [actor, at, removed, added] of edits) {
+      text = text.slice(0, at) + added + text.slice(at + removed);
+      const line = JSON.stringify({ text });
+      expect(reader.read(writer.write(recordOf(actor), line))).toBe(line);
+    }
+  });
+  fc.assert(property, { numRuns: 2 });
+});
+
+it.each(['~1 AAAA', '~0 !', `~0 ${btoa('2\n2@0,0;')}`, `~0 ${btoa('zzzz\n')}`])('the delta %s is refused', (line) => {
+  const reader = new DeltaReader();
+  reader.read('=0 {}');
+  expect(() => reader.read(line)).toThrow(expect.objectContaining({ code: 'TRACE_INVALID' }));
+});
