@@ -72,6 +72,7 @@ export class DiagramBinding implements DiagramHost {
 
   input(): DiagramInput {
     const isRecording = recording.peek() !== undefined;
+    const { deciding, facts, end = 0 } = shownExplanation.peek() ?? {};
     return {
       trace: trace.peek(),
       unit: recording.peek()?.unit ?? 'ms',
@@ -80,7 +81,9 @@ export class DiagramBinding implements DiagramHost {
       selected: selectedRecord.peek(),
       selectedLane: diagramSettings.peek().by === 'actor' ? selectedActor.peek() : selectedNode.peek(),
       highlighted: highlightedRecords.peek(),
-      deciding: shownExplanation.peek()?.deciding?.index,
+      deciding: deciding?.index,
+      // If the step that set a value is unknown, the value appears at the violation.
+      values: facts?.map((fact) => ({ ...fact, record: fact.record ?? end - 1 })),
       isPresented: isPresenting.peek(),
       closeUp: outageRecoveryRecords.peek() ?? decidingRecords.peek(),
       isRecording,

@@ -18,7 +18,7 @@ export interface DiagramTooltip {
 }
 
 /** The inputs of a diagram. */
-export interface DiagramInput extends Pick<DiagramSelection, 'highlighted' | 'deciding' | 'isPresented'> {
+export interface DiagramInput extends Pick<DiagramSelection, 'highlighted' | 'deciding' | 'values' | 'isPresented'> {
   readonly trace: TraceStore;
   readonly unit: 'ms' | 'step';
   readonly settings: DiagramSettings;
@@ -155,7 +155,7 @@ export class CanvasDiagram {
     const input = this.#host.input();
     if (this.spaceTime.trace !== input.trace) this.spaceTime = begin(input);
     const { spaceTime } = this;
-    const { settings, isOver, cursor, selected, selectedLane, highlighted, deciding, isPresented } = input;
+    const { settings, isOver, cursor, selected, selectedLane, highlighted, deciding, values, isPresented } = input;
     if (spaceTime.settings !== settings) spaceTime.set(settings);
     spaceTime.isOver = isOver;
     spaceTime.shown = {
@@ -165,6 +165,7 @@ export class CanvasDiagram {
       selectedLane,
       highlighted,
       deciding,
+      values,
       isPresented,
     };
     spaceTime.resize(this.size.width, this.size.height);

@@ -38,6 +38,23 @@ export function messageArrowOf({ trace }: EventIndex, index: number): MessageArr
   }
 }
 
+/** How many records before a step are searched for its message. */
+const MAX_LOOK_BACK = 200;
+
+/** Returns the delivery that caused a `receive` or `transition` record. Returns any other record unchanged. */
+export function deliveryOfStep({ trace }: EventIndex, index: number): number {
+  const { receive, transition, deliver, spawn } = RECORD_KIND_CODES;
+  const isKind = (at: number, ...kinds: number[]) => kinds.includes(trace.number('kind', at));
+  if (index < trace.first || index >= trace.length || !isKind(index, receive, transition)) return index;
+  let id: string | undefined;
+  for (let at = index; at >= Math.max(trace.first, index - MAX_LOOK_BACK); at--) {
+    if (trace.number('actor', at) !== trace.number('actor', index)) continue;
+    if (id === undefined && isKind(at, receive, spawn)) id = Object(trace.record(at)).id ?? '';
+    if (id && isKind(at, deliver) && Object(trace.record(at)).id === id) return at;
+  }
+  return index;
+}
+
 const known = (link: number, first: number): number => (link < first ? NO_RECORD : link);
 
 /**

@@ -1,3 +1,4 @@
+import type { DescribedFact } from '../system/verdicts.ts';
 import type { TimeUnit } from '../time-text.ts';
 import type { Causality } from './causality.ts';
 import type { DiagramLane, EventIndex } from './event-index.ts';
@@ -29,6 +30,8 @@ export interface DiagramSelection {
   readonly highlighted?: readonly number[] | undefined;
   /** The record of the step that decided a violation. */
   readonly deciding?: number | undefined;
+  /** The values of a violation. Each appears on the lane of its actor, at its record. */
+  readonly values?: readonly DescribedFact[] | undefined;
   /** Presentation mode: text is large, and events after the cursor are hidden. */
   readonly isPresented?: boolean | undefined;
 }

@@ -1,7 +1,12 @@
-import type { DrawingSurface, TextStyle } from './pen.ts';
+import type { ColourName, DrawingSurface, TextStyle } from './pen.ts';
 
 type Point = readonly [x: number, y: number];
 type Box = readonly [left: number, top: number, right: number, bottom: number];
+
+interface LabelStyle extends TextStyle {
+  /** The colour of a box behind a centred label. */
+  readonly background?: ColourName;
+}
 
 /** A line that labels avoid, except those of its own `type`. */
 interface Obstacle {
@@ -25,7 +30,7 @@ export const textWidth = (text: string, { size, bold }: TextStyle): number =>
 /** Places a diagram's labels without overlaps. They are drawn last, above the lines. */
 export class LabelPlacer {
   readonly #rows = new Map<number, Box[]>();
-  readonly #texts: Parameters<DrawingSurface['text']>[] = [];
+  readonly #texts: [text: string, x: number, y: number, style: LabelStyle][] = [];
   obstacles: readonly Obstacle[] = [];
 
   /** Keeps later labels out of a box. */
@@ -34,7 +39,7 @@ export class LabelPlacer {
   }
 
   /** Centres a label on the first point in `places` where it covers no label and no obstacle. Returns whether there is one. */
-  add(text: string, style: TextStyle, places: readonly Point[], type?: string): boolean {
+  add(text: string, style: LabelStyle, places: readonly Point[], type?: string): boolean {
     const isClear = (box: Box) =>
       this.#isFree(box) && !this.obstacles.some((line) => line.type !== type && crosses(line, box));
     const place = places.find((each) => boxesOf(text, style, each).every(isClear));
@@ -43,14 +48,14 @@ export class LabelPlacer {
   }
 
   /** Like `add`, for a label that must appear: it covers an obstacle if need be, or else another label. */
-  require(text: string, style: TextStyle, places: readonly Point[], type?: string): void {
+  require(text: string, style: LabelStyle, places: readonly Point[], type?: string): void {
     if (this.add(text, style, places, type)) return;
     const place = places.find((each) => boxesOf(text, style, each).every((box) => this.#isFree(box))) ?? places[0];
     if (place) this.put(text, style, place);
   }
 
   /** Places a label even if it overlaps another. */
-  put(text: string, style: TextStyle, place: Point): void {
+  put(text: string, style: LabelStyle, place: Point): void {
     for (const [left, top, right, bottom] of boxesOf(text, style, place))
       this.reserve([left - 6, top - 1, right + 6, bottom + 1]);
     const shift = style.align === 'center' ? 0 : (textWidth(text, style) / 2) * (style.align === 'right' ? 1 : -1);
@@ -67,7 +72,12 @@ export class LabelPlacer {
         to.line(x + dx, y + dy);
       });
     }
-    for (const text of this.#texts) pen.text(...text);
+    for (const [text, x, y, style] of this.#texts) {
+      if (style.background)
+        for (const [left, top, right, bottom] of boxesOf(text, style, [x, y]))
+          pen.fill(style.background, 1, (to) => to.rect(left, top, right - left, bottom - top));
+      pen.text(text, x, y, style);
+    }
   }
 
   #isFree(box: Box): boolean {
@@ -99,10 +109,12 @@ function alongLabel({ turn = 0 }: TextStyle, length: number): Point {
   return [length * Math.cos(angle), length * Math.sin(angle)];
 }
 
-function boxesOf(text: string, style: TextStyle, [x, y]: Point): Box[] {
+function boxesOf(text: string, style: LabelStyle, [x, y]: Point): Box[] {
   const count = style.turn ? PIECES : 1;
   const [dx, dy] = alongLabel(style, textWidth(text, style) / count);
-  const [wide, high] = [Math.max(Math.abs(dx), style.size) / 2 + 1, Math.max(Math.abs(dy), style.size) / 2];
+  const padding = style.background ? 3 : 0;
+  const wide = Math.max(Math.abs(dx), style.size) / 2 + 1 + padding;
+  const high = Math.max(Math.abs(dy), style.size) / 2 + padding;
   return Array.from({ length: count }, (_, at) => {
     const by = at - (count - 1) / 2;
     return [x + by * dx - wide, y + by * dy - high, x + by * dx + wide, y + by * dy + high];

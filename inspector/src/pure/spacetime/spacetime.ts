@@ -2,6 +2,7 @@ import type { TraceStore } from '../store/trace-store.ts';
 import { Causality } from './causality.ts';
 import { type DrawStats, drawLayers } from './draw/layers.ts';
 import { cursorY } from './draw/overlay.ts';
+import { VALUES_HEIGHT } from './draw/values.ts';
 import { type DiagramLane, EventIndex } from './event-index.ts';
 import { initialFaultHistory } from './fault-scan.ts';
 import { axisToY, createDrawContext, type DiagramSelection, type DrawContext, laneGeometry } from './frame.ts';
@@ -59,7 +60,7 @@ export class SpaceTime {
   #isUntouched = true;
   /** The scroll position to restore after reindexing. */
   #anchor: Anchor | undefined;
-  #size = { width: 600, height: 600 };
+  #size = { width: 600, height: 600, footer: 0 };
   #idle: IdleCompression | undefined;
   #scale: AxisScale;
   #hues: HueCache;
@@ -113,11 +114,11 @@ export class SpaceTime {
   }
 
   resize(width: number, height: number): void {
-    const refits = height !== this.#size.height && this.#view === this.#whole;
-    const keepsCloseUp = height !== this.#size.height && this.#closeUp?.view === this.#view;
-    this.#size = { width, height };
-    if (refits) this.#showAll();
-    else if (keepsCloseUp && this.#closeUp) this.zoomTo(...this.#closeUp.records);
+    const footer = this.shown.values?.length ? VALUES_HEIGHT : 0;
+    const hasChanged = height !== this.#size.height || footer !== this.#size.footer;
+    this.#size = { width, height, footer };
+    if (hasChanged && this.#view === this.#whole) this.#showAll();
+    else if (hasChanged && this.#closeUp?.view === this.#view) this.zoomTo(...this.#closeUp.records);
   }
 
   /** Processes new records until done or until `isLate` returns true. */
@@ -216,7 +217,7 @@ export class SpaceTime {
   }
 
   get #high(): number {
-    return Math.max(1, this.#size.height - this.head);
+    return Math.max(1, this.#size.height - this.#size.footer - this.head);
   }
 
   get #isTime(): boolean {

@@ -8,6 +8,7 @@ import { fateOf, labelMessages } from './message-labels.ts';
 import { drawMarkedMessages, drawMessages } from './messages.ts';
 import { drawCursor, drawOverlay } from './overlay.ts';
 import { drawFaultSpans } from './spans.ts';
+import { labelValues } from './values.ts';
 
 /** Statistics about a drawn diagram. */
 export interface DrawStats {
@@ -38,7 +39,8 @@ export function drawLayers(frame: DrawContext): DrawStats {
     else drawEvents(frame);
     drawSnapshotCuts(frame);
     drawCursor(frame);
-    // Place message labels first, since state labels can move down their lane.
+    // State labels come last, because they can move down their lane.
+    labelValues(frame, lines);
     labelMessages(frame, lines, drawMarkedMessages(frame));
     for (const name of names) name();
     frame.labels.draw(pen);

@@ -3,7 +3,7 @@ import { NO_RECORD } from '../../store/block.ts';
 import { shortEventName } from '../../store/record-text.ts';
 import type { DrawContext } from '../frame.ts';
 import { textWidth } from '../labels.ts';
-import { type ArrowLine, inkOfArrow, isSameLine } from './messages.ts';
+import { type ArrowLine, IN_FLIGHT_GAP, inkOfArrow, isSameLine } from './messages.ts';
 import { hiddenBelowY } from './overlay.ts';
 
 /** Message labels are omitted if there are more than `arrows` arrows per `each` pixels of height. */
@@ -79,5 +79,6 @@ function addLabel(frame: DrawContext, line: ArrowLine): boolean {
     return true;
   }
   if (!isLoop && arrow.end !== NO_RECORD) return frame.labels.add(text, turned, visible, kindOf(line));
-  return Math.abs(tip[0] - x1) + half < frame.spacing - END && frame.labels.add(text, level, [tip]);
+  const room = frame.spacing * (isLoop ? 1 : IN_FLIGHT_GAP);
+  return Math.abs(tip[0] - x2) + half < room - END && frame.labels.add(text, level, [tip]);
 }

@@ -1,5 +1,5 @@
 import { NO_RECORD } from '../../store/block.ts';
-import { type MessageArrow, messageArrowOf, messageArrowsInRange } from '../arrows.ts';
+import { deliveryOfStep, type MessageArrow, messageArrowOf, messageArrowsInRange } from '../arrows.ts';
 import type { CausalRelation } from '../causality.ts';
 import { type DrawContext, visibleAxisRange } from '../frame.ts';
 import type { ColourName, PathBuilder, StrokeStyle } from '../pen.ts';
@@ -10,12 +10,14 @@ const MAX_ARROWS = { each: 1_000, dense: 250 } as const;
 const DENSE = { width: 1, alpha: 0.4 } as const;
 /** The fraction of an arrow drawn when its send is unknown. */
 const STUB = 0.22;
-/** The length of a message in flight, in lanes. */
-const IN_FLIGHT = 0.45;
+/** The gap between a message in flight and its receiver, in lanes. It leaves room for a label. */
+export const IN_FLIGHT_GAP = 0.55;
 /** How far a message in flight may descend, in pixels, best first. */
 const FAN = [9, 21, 33, 45] as const;
-/** The fraction of an arrow drawn for a lost message. */
-const LOST = 0.72;
+/** The largest gap between a lost message and its receiver, in pixels. */
+const LOST_GAP = 14;
+/** The widths of marked arrows. A duplicate has two lines, each of 0.7 times the width. */
+const WIDTH = { selected: 3.5, highlighted: 2.25 } as const;
 
 /** An arrow with pixel coordinates. */
 export interface ArrowLine {
@@ -74,13 +76,15 @@ export function drawMessages(
 export function drawMarkedMessages(frame: DrawContext): readonly ArrowLine[] {
   const { shown, marks } = frame;
   const marked: ArrowLine[] = [];
-  for (const index of [...(shown.highlighted ?? []), shown.selected ?? NO_RECORD]) {
+  const selected = deliveryOfStep(marks, shown.selected ?? NO_RECORD);
+  for (const index of [selected, ...(shown.highlighted ?? [])]) {
     const arrow = index >= marks.trace.first ? messageArrowOf(marks, index) : undefined;
     const whole = arrow && lineOf(frame, arrow);
     const [line] = whole ? cut(frame, whole) : [];
     if (!line || isHiddenAfterCursor(frame, line.index) || marked.some((each) => isSameLine(each, line))) continue;
-    const look = { ...styleOf(frame, line.arrow), width: line.arrow.isDuplicate ? 2 : 2.75, alpha: 1 };
-    if (line.isHighlighted) frame.pen.stroke({ ink: 'bad', width: 10, alpha: 0.3 }, (to) => drawShaft(to, line));
+    const width = WIDTH[index === selected ? 'selected' : 'highlighted'] * (line.arrow.isDuplicate ? 0.7 : 1);
+    const look = { ...styleOf(frame, line.arrow), width, alpha: 1 };
+    if (line.isHighlighted) frame.pen.stroke({ ink: 'bad', width: 10, alpha: 0.18 }, (to) => drawShaft(to, line));
     drawGroup(frame, line.isHighlighted || line.arrow.isLost ? look : { ...look, ink: 'text' }, [line]);
     marked.push(line);
   }
@@ -139,9 +143,10 @@ function lineOf(frame: DrawContext, arrow: MessageArrow): ArrowLine | undefined 
   const line = { arrow, index, type: trace.label(index), isHighlighted, x1, y1, isLoop: x1 === x2 };
   // The send time is unknown, so draw only the end of the arrow.
   if (send === NO_RECORD) return { ...line, x1: x2 + (x1 - x2) * STUB, x2, y2: y1, isLoop: false };
-  if (end !== NO_RECORD) return { ...line, x2: arrow.isLost ? x1 + (x2 - x1) * LOST : x2, y2: yOf(end) };
-  const reach = isHighlighted ? (x2 - x1) * LOST : Math.sign(x2 - x1) * frame.spacing * IN_FLIGHT;
-  return { ...line, x2: x1 + reach, y2: y1 + FAN[0] };
+  const gap = arrow.isLost || isHighlighted ? Math.min(LOST_GAP, frame.spacing / 4) : frame.spacing * IN_FLIGHT_GAP;
+  const shortened = x2 - Math.sign(x2 - x1) * gap;
+  if (end === NO_RECORD) return { ...line, x2: shortened, y2: y1 + FAN[0] };
+  return { ...line, x2: arrow.isLost ? shortened : x2, y2: yOf(end) };
 }
 
 /** Turns each message in flight away from the other arrows of its step, which would hide it. */

@@ -3,7 +3,7 @@ import { AXIS_WIDTH, type DrawContext } from '../frame.ts';
 import { textWidth } from '../labels.ts';
 
 /** The radius of the ring around a record that explains a violation, in pixels. */
-const RING = 13;
+export const RING = 13;
 
 /** Whether presentation mode hides a record because it is after the cursor. */
 export const isHiddenAfterCursor = ({ shown: { isPresented, cursor = 0 } }: DrawContext, index: number): boolean =>
