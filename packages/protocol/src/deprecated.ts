@@ -85,6 +85,10 @@ export type {
 } from './cluster.ts';
 export {
   /** @deprecated Internal. */
+  SECRET_PLACEHOLDER,
+} from './credentials.ts';
+export {
+  /** @deprecated Internal. */
   type Difference,
   /** @deprecated Internal. */
   type Equality,
@@ -292,8 +296,6 @@ export {
 export {
   /** @deprecated Internal. */
   plainJson,
-  /** @deprecated Internal. */
-  SECRET_PLACEHOLDER,
   /** @deprecated Internal. */
   type TraceLimits,
 } from './plain-json.ts';

@@ -1,5 +1,5 @@
 import { AssertionError, SynodError } from '@synod/statechart/internal';
-import { SECRET_PLACEHOLDER } from './plain-json.ts';
+import { SECRET_PLACEHOLDER } from './credentials.ts';
 import { secretsOfEvent } from './secret-marks.ts';
 import type { TraceEvent } from './trace.ts';
 

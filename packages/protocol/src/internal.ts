@@ -76,6 +76,8 @@ export { describeEvent, describeState, formatCompact, truncateText } from './bri
 export { builtInStateOf } from './built-in-state.ts';
 export { canonical } from './canonical.ts';
 export type { ExternalRequest } from './cluster.ts';
+export { isCredentialField, SECRET_PLACEHOLDER } from './credentials.ts';
+export { withoutCredentials } from './credentials-in-text.ts';
 export { type Equality, firstDifference } from './difference.ts';
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
 export { toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
@@ -132,7 +134,7 @@ export {
 } from './observer/observed.ts';
 export { isStatusChart, statusChart, statusTransitions } from './observer/status-chart.ts';
 export { isObject, isPlain, isPlainObject } from './plain.ts';
-export { plainJson, SECRET_PLACEHOLDER, type TraceLimits } from './plain-json.ts';
+export { plainJson, type TraceLimits, unredactedJson } from './plain-json.ts';
 export {
   type EvidenceFact,
   type EvidenceWait,

@@ -1,4 +1,6 @@
 import { describeError } from '@synod/statechart/internal';
+import { isHiddenInTrace, SECRET_PLACEHOLDER } from './credentials.ts';
+import { withoutCredentials } from './credentials-in-text.ts';
 
 /** Limits for a value that is written as JSON. */
 export interface TraceLimits {
@@ -15,24 +17,17 @@ export interface TraceLimits {
   readonly values?: number;
 }
 
-/** The placeholder for a secret. */
-export const SECRET_PLACEHOLDER = '(secret)';
-
-/** Names of fields that hold secrets. Their values are never written. */
-const SECRET = /(token|secret|password|authorization|cookie)$/i;
-
-/** Whether a field holds a secret, so its value is never written. A token that is a number is a fencing token. */
-export const isSecret = (field: string, value: unknown): boolean =>
-  SECRET.test(field) && !(typeof value === 'number' && /token$/i.test(field));
-
 /**
  * Converts a value to plain JSON within limits. Maps become objects, sets and sequences become lists, and bytes become their length.
  * Placeholders replace cycles and secrets. `toJSON` is used where an object has it, as XState's actors do. A list that is too long keeps its
  * last items, because the newest entries of a log matter most.
  */
 export function plainJson(value: unknown, limits: TraceLimits): unknown {
-  return new PlainJson(limits).of(value, 0);
+  return new PlainJson(limits, true).of(value, 0);
 }
+
+/** Converts a whole value to plain JSON with its credentials. The result is for comparisons, not for output. */
+export const unredactedJson = (value: unknown): unknown => new PlainJson({}, false).of(value, 0);
 
 type MapLike = Iterable<[unknown, unknown]> & { readonly size: number };
 /** `start`: the index of the first item, where that is not 0. */
@@ -76,11 +71,13 @@ class PlainJson {
   readonly #depth: number;
   readonly #items: number;
   readonly #characters: number;
+  readonly #redacts: boolean;
   #left: number;
   /** The objects that enclose the current one, to detect cycles. */
   readonly #around = new Set<object>();
 
-  constructor({ depth, items, characters, values }: TraceLimits) {
+  constructor({ depth, items, characters, values }: TraceLimits, redacts: boolean) {
+    this.#redacts = redacts;
     this.#depth = depth ?? Number.POSITIVE_INFINITY;
     this.#items = items ?? Number.POSITIVE_INFINITY;
     this.#characters = characters ?? Number.POSITIVE_INFINITY;
@@ -90,7 +87,7 @@ class PlainJson {
   of(value: unknown, depth: number): unknown {
     this.#left--;
     if (typeof value === 'string')
-      return value.length > this.#characters ? `${value.slice(0, this.#characters)}…` : value;
+      return this.#text(value.length > this.#characters ? `${value.slice(0, this.#characters)}…` : value);
     if (typeof value === 'bigint') return `${value}n`;
     if (typeof value === 'number') return Number.isFinite(value) ? value : String(value);
     if (typeof value === 'function' || typeof value === 'symbol') return undefined;
@@ -103,9 +100,13 @@ class PlainJson {
     }
   }
 
+  #text(text: string): string {
+    return this.#redacts ? withoutCredentials(text) : text;
+  }
+
   #shown(value: object, depth: number): unknown {
     if (value instanceof Uint8Array) return `(${value.byteLength} bytes)`;
-    if (value instanceof Error) return describeError(value);
+    if (value instanceof Error) return this.#text(describeError(value));
     if (value instanceof Date) return Number.isNaN(value.getTime()) ? String(value) : value.toISOString();
     if (this.#around.has(value)) return '(cycle)';
     if (depth > this.#depth || this.#left <= 0) return '…';
@@ -116,19 +117,22 @@ class PlainJson {
   }
 
   #inside(value: object, depth: number): unknown {
-    if (isMapLike(value)) return this.#object(value, value.size, depth);
+    if (isMapLike(value)) return this.#object(value, value, value.size, depth);
     if (isIterable(value)) return isIterator(value) ? '(iterator)' : this.#list(value, depth);
     if ('toJSON' in value && typeof value.toJSON === 'function') return this.of(value.toJSON(), depth);
     const keys = Object.keys(value);
-    return this.#object(entriesOf(value, keys), keys.length, depth);
+    return this.#object(value, entriesOf(value, keys), keys.length, depth);
   }
 
-  #object(entries: Iterable<[unknown, unknown]>, size: number, depth: number): unknown {
+  #object(holder: object, entries: Iterable<[unknown, unknown]>, size: number, depth: number): unknown {
     const shown: [string, unknown][] = [];
     const most = depth === 1 ? 4 * this.#items : this.#items;
     for (const [name, value] of entries) {
       const key = String(name);
-      shown.push([key, isSecret(key, value) ? SECRET_PLACEHOLDER : this.of(value, depth)]);
+      shown.push([
+        key,
+        this.#redacts && isHiddenInTrace(holder, key, value) ? SECRET_PLACEHOLDER : this.of(value, depth),
+      ]);
       if (shown.length >= most && size > shown.length) {
         shown.push(['…', `${size - shown.length} more`]);
         break;

@@ -1,4 +1,5 @@
-import { isSecret } from './plain-json.ts';
+import { isHiddenInTrace } from './credentials.ts';
+import { withoutCredentials } from './credentials-in-text.ts';
 import { Sequence } from './sequence.ts';
 
 /**
@@ -48,6 +49,8 @@ class Noter {
 
   look(value: unknown, path: Path): void {
     switch (typeof value) {
+      case 'string':
+        return withoutCredentials(value) === value ? undefined : this.#note(path, 'opaque', 'a secret');
       case 'bigint':
         return this.#note(path, 'bigint');
       case 'number':
@@ -75,7 +78,7 @@ class Noter {
   #inside(value: Flagged, path: Path): void {
     if (Array.isArray(value)) return this.#items(value, path);
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === Object.prototype || prototype === null) return this.#fields(Object.entries(value), path);
+    if (prototype === Object.prototype || prototype === null) return this.#fields(value, Object.entries(value), path);
     if (value instanceof Map) return this.#map(value, 'Map', path);
     const list = listKind(value);
     if (list) {
@@ -97,9 +100,9 @@ class Noter {
     }
   }
 
-  #fields(entries: Iterable<readonly [string, unknown]>, path: Path): void {
+  #fields(holder: object, entries: Iterable<readonly [string, unknown]>, path: Path): void {
     for (const [key, value] of entries) {
-      if (isSecret(key, value)) this.#note([...path, key], 'opaque', 'a secret');
+      if (isHiddenInTrace(holder, key, value)) this.#note([...path, key], 'opaque', 'a secret');
       else this.look(value, [...path, key]);
     }
   }
@@ -117,6 +120,7 @@ class Noter {
       entries.map(([key]) => key),
     );
     this.#fields(
+      pairs,
       entries.map(([key, value]) => [String(key), value] as const),
       path,
     );

@@ -18,10 +18,10 @@ export const traceHeader = (about: Readonly<Record<string, unknown>> = {}): Trac
 });
 
 /** Fields that limits do not shorten, because readers need them complete. The engine bounds `guards`. */
-const WHOLE = new Set(['chart', 'clock', 'fault', 'guards', 'hidden']);
+const WHOLE = new Set(['chart', 'clock', 'fault', 'guards', 'hidden', 'state']);
 
 /**
- * Encodes a record as one line of JSON, without the line break. `limits` do not apply to charts, clocks, faults and guards. The machine's
+ * Encodes a record as one line of JSON, without the line break. `limits` do not apply to charts, clocks, faults, guards and states. The machine's
  * input is omitted, because only a recording needs it.
  */
 export function encodeTrace(record: TraceRecord | TraceHeader, limits: TraceLimits = {}): string {

@@ -1,5 +1,5 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { formatCompact, truncateText } from '@synod/protocol/internal';
+import { formatCompact, plainJson, SECRET_PLACEHOLDER, truncateText } from '@synod/protocol/internal';
 
 /** The first difference between two traces. */
 export interface TraceDifference {
@@ -33,7 +33,7 @@ export function firstDifference(
   for (let index = 0; index < Math.max(recorded.length, replayed.length); index++) {
     const [before, now] = [recorded[index], replayed[index]];
     const [old, fresh] = [before && encodeTrace(before), now && encodeTrace(now)];
-    if (old === fresh) continue;
+    if (old === fresh || (before && now && differsByHiddenState(before, now))) continue;
     return {
       index,
       ...(old !== undefined && { recorded: old }),
@@ -42,6 +42,15 @@ export function firstDifference(
     };
   }
   return undefined;
+}
+
+/** Traces of 0.3.0 and earlier hide the children of a state with a name such as `password`. */
+function differsByHiddenState(before: TraceRecord, now: TraceRecord): boolean {
+  if (!('state' in before && 'state' in now && JSON.stringify(before.state).includes(SECRET_PLACEHOLDER))) return false;
+  const [old, fresh] = [before, now].map((each) =>
+    encodeTrace({ ...each, state: plainJson(each.state, {}) as string }),
+  );
+  return old === fresh;
 }
 
 function describeDifference(index: number, before: TraceRecord | undefined, now: TraceRecord | undefined): string {

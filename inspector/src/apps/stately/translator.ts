@@ -10,6 +10,7 @@ import {
   type TraceEvent,
   type TransitionRef,
   VIEWER_LIMITS,
+  withoutCredentials,
 } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { AppRecorder } from '../recorder.ts';
@@ -293,6 +294,6 @@ function contextOf({ context, value, input, output, error }: StatelySnapshot = {
 const shown = (event: EventObject): EventObject => plainJson(event, VIEWER_LIMITS) as EventObject;
 
 function reasonOf(error: unknown): string {
-  const text = typeof error === 'string' ? error : JSON.stringify(plainJson(error, VIEWER_LIMITS));
+  const text = typeof error === 'string' ? withoutCredentials(error) : JSON.stringify(plainJson(error, VIEWER_LIMITS));
   return text === undefined || text === '{}' ? 'failed with an unknown error' : text;
 }

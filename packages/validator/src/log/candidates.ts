@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { plainJson } from '@synod/protocol/internal';
+import { plainJson, unredactedJson } from '@synod/protocol/internal';
 import {
   type AnyEvent,
   type Payloads,
@@ -244,14 +244,14 @@ export class CandidateStates {
 /** Returns which part of a machine's state differs from an observation, if any. */
 function differingPart({ value, context }: SubjectState, observed: Observation): 'state' | 'context' | undefined {
   if (observed.state !== undefined && !matchesState(observed.state as never, value)) return 'state';
-  const plain = plainJson(context, {}) as Readonly<Record<string, unknown>>;
-  for (const [field, logged] of Object.entries(observed.context ?? {}))
-    if (
-      !sameJson(
-        plain?.[field],
-        coerceUntypedStrings(logged, plain?.[field], `context.${field}`, observed.untyped ?? []),
-      )
-    )
-      return 'context';
+  const plain = unredactedJson(context);
+  for (const [field, logged] of Object.entries(observed.context ?? {})) {
+    const isLoggedIn = (fields: unknown): boolean => {
+      const own: unknown = Object(fields)[field];
+      return sameJson(own, coerceUntypedStrings(logged, own, `context.${field}`, observed.untyped ?? []));
+    };
+    // A log may have a credential or its placeholder.
+    if (!isLoggedIn(plain) && !isLoggedIn(plainJson(context, {}))) return 'context';
+  }
   return undefined;
 }

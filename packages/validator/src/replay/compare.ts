@@ -74,7 +74,10 @@ function differentField(changed: Fields, before: Fields, after: Fields, { limits
   const told = (isCut ? changed : plainJson(changed, limits)) as Fields;
   const own = plainJson(Object.fromEntries(fields.map((field) => [field, after[field]])), limits) as Fields;
   for (const field of fields) {
-    const where = jsonDifference(told[field], own[field], field);
+    // A recording of 0.3.0 or earlier hides fewer credentials.
+    const redacted = (all: Fields) => (plainJson(all, {}) as Fields)[field];
+    const where =
+      jsonDifference(told[field], own[field], field) && jsonDifference(redacted(told), redacted(own), field);
     if (where) return { path: where.path, told: shortValueText(where.a), machine: shortValueText(where.b) };
   }
   for (const field in after) {

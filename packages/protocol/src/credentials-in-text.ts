@@ -1,0 +1,122 @@
+import { isCredentialField, LABEL_FIELDS, SECRET_PLACEHOLDER } from './credentials.ts';
+
+// A text may be truncated, or quote a body within a sentence, so this module scans it instead of parsing it.
+// Every pattern takes linear time. A truncated text ends with `…`.
+
+const MAY_HOLD_CREDENTIAL = /["=]|:\/\/|eyJ|Bearer |-----/i;
+/** A bearer token, a private key, and a password in a URL. */
+const KNOWN_FORMAT =
+  /(\bBearer )(?:[\w.~+/=-]{12}[\w.~+/=-]*|[\w.~+/=-]+(?=…$))|-----BEGIN [A-Z ]*PRIVATE KEY[\s\S]*|(:\/\/[^\s/:@]*:)[^\s/@]+(?=@|…$)/gi;
+const WEB_TOKEN = /\beyJ[\w-]{8}[\w-]*(\.[\w-]+(?:\.[\w-]*|…$))?/g;
+const MULTIPART_FIELD = /(; name="([^"\r\n]*)"\r?\n\r?\n)([^\r\n]+)/g;
+const FORM_NAME = /(?<![\w.%[\]-])([\w.%[\]-]+)=/g;
+const FORM_VALUE = /"[^"]+"|[^\s&]+/y;
+/** A field's name, or a string that holds JSON. */
+const JSON_START = /"[\w$@][^"\\]*"\s*:|"\[?\{\\/g;
+const JSON_TOKEN = /\s+|[{}[\]:,]|-?\d[\d.eE+-]*|true|false|null/y;
+/** A text that is encoded more often than this is hidden whole. */
+const MAX_ENCODINGS = 6;
+/** Only the end of a longer name counts, because the name is tested for each item of a list. */
+const MAX_NAME = 64;
+
+/** Replaces the credentials within a text, including the fields of JSON and form bodies. The rest stays as it is. */
+export const withoutCredentials = (text: string): string => redact(text, 0);
+
+function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
+  pattern.lastIndex = at;
+  return pattern.exec(text);
+}
+
+function redact(text: string, level: number): string {
+  if (text.length < 5 || !MAY_HOLD_CREDENTIAL.test(text)) return text;
+  if (level > MAX_ENCODINGS) return SECRET_PLACEHOLDER;
+  let [shown, at] = ['', 0];
+  for (let start = matchAt(JSON_START, text, 0); start; start = matchAt(JSON_START, text, at)) {
+    const json = redactJson(text, start.index, level);
+    shown += redactPlainText(text.slice(at, start.index), level) + json.shown;
+    at = json.end;
+  }
+  return shown + redactPlainText(text.slice(at), level);
+}
+
+function redactPlainText(text: string, level: number): string {
+  const shown = text
+    .replace(KNOWN_FORMAT, `$1$2${SECRET_PLACEHOLDER}`)
+    .replace(WEB_TOKEN, (all, payload) => (payload ? SECRET_PLACEHOLDER : all))
+    .replace(MULTIPART_FIELD, (all, head, name, value) =>
+      isFormCredential(name, value) ? head + SECRET_PLACEHOLDER : all,
+    );
+  return redactForm(shown).replace(/(?<==)[^\s&=]+/g, (value) => {
+    if (!/%(22|3D)/i.test(value)) return value;
+    const decoded = new URLSearchParams(`v=${value}`).get('v') ?? '';
+    const redacted = redact(decoded, level + 1);
+    return redacted === decoded ? value : encodeURIComponent(redacted);
+  });
+}
+
+/** A name may be a path, such as `user[password]`. */
+const isFormCredential = (name: string, value: unknown): boolean =>
+  name.split(/[.[\]]|%5[BD]/i).some((part) => isCredentialField({}, part, value));
+
+function redactForm(text: string): string {
+  let [shown, copied, at] = ['', 0, 0];
+  for (let field = matchAt(FORM_NAME, text, 0); field; field = matchAt(FORM_NAME, text, at)) {
+    const [head, name = ''] = field;
+    at = field.index + head.length;
+    const value = isFormCredential(name, '') && matchAt(FORM_VALUE, text, at)?.[0];
+    if (!value || /^(true|false|"")$/.test(value)) continue;
+    // In a sentence, `token=7` is a fencing token.
+    if (text[field.index - 1] === ' ' && /^\d+\W?$/.test(value) && !isFormCredential(name, 0)) continue;
+    shown += text.slice(copied, at) + SECRET_PLACEHOLDER;
+    at += value.length;
+    copied = at;
+  }
+  return shown + text.slice(copied);
+}
+
+/** An open object or list, and its current field. */
+interface Container {
+  readonly isCredential: boolean;
+  readonly labels: Record<string, unknown>;
+  key: string;
+}
+
+const container = (isCredential: boolean, key = ''): Container => ({ isCredential, labels: {}, key });
+
+/** Redacts from `start` up to the first character that is not JSON. */
+function redactJson(text: string, start: number, level: number): { readonly shown: string; readonly end: number } {
+  const around: Container[] = [];
+  let [current, shown, end] = [container(false), '', start];
+  const hides = (value: unknown) => current.isCredential || isCredentialField(current.labels, current.key, value);
+  for (let token = jsonTokenAt(text, end); token; token = jsonTokenAt(text, end)) {
+    end += token.length;
+    if (token === '{' || token === '[') {
+      around.push(current);
+      // A list's items keep the name of its field, which hides texts but no fencing tokens.
+      current = token === '[' ? container(hides(0), current.key) : container(hides(''));
+    } else if (token === '}' || token === ']') current = around.pop() ?? container(false);
+    else if (token.startsWith('"')) {
+      const value = decodeString(token);
+      const isName = matchAt(/\s*:/y, text, end) !== null;
+      if (isName) current.key = value.slice(-MAX_NAME);
+      else if (LABEL_FIELDS.includes(current.key)) current.labels[current.key] = value.slice(-MAX_NAME);
+      const redacted = !isName && value !== '' && hides(value) ? SECRET_PLACEHOLDER : redact(value, level + 1);
+      if (redacted !== value) token = JSON.stringify(redacted);
+    } else if (/^[-\d]/.test(token) && hides(0)) token = `"${SECRET_PLACEHOLDER}"`;
+    shown += token;
+  }
+  return { shown, end };
+}
+
+function jsonTokenAt(text: string, start: number): string | undefined {
+  if (text[start] !== '"') return matchAt(JSON_TOKEN, text, start)?.[0];
+  let end = start + 1;
+  while (end < text.length && text[end] !== '"') end += text[end] === '\\' ? 2 : 1;
+  return text.slice(start, end + 1);
+}
+
+/** Decodes a JSON string, which may lack its end. */
+const decodeString = (token: string): string =>
+  token
+    .slice(1)
+    .replace(/\\(?:u[\da-fA-F]{4}|["\\/bfnrt])|"$/g, (part) => (part === '"' ? '' : JSON.parse(`"${part}"`)));

@@ -1,0 +1,46 @@
+// Recognises credentials by the names of their fields. Apps, entities and traces share these rules.
+
+/** The placeholder for a secret. */
+export const SECRET_PLACEHOLDER = '(secret)';
+
+const NAME =
+  /(token|secret|password([-_]?(confirm(ation)?|repeat|\d))?|passwd|passphrase|authorization|cookie|credential|(api|access|private|secret)[-_]?key|card[-_]?number|cv[vc]|^(pin|otp|jwt))s?$/i;
+
+/** The fields that say what the field `value` beside them holds. */
+export const LABEL_FIELDS = ['type', 'name', 'field'];
+
+/** A token that is a number is a fencing token or a count. */
+const isCredentialName = (name: string, value: unknown): boolean =>
+  NAME.test(name) && !(typeof value === 'number' && /tokens?$/i.test(name));
+
+/** Whether a field's name suggests a credential. So does `value` in `{ type: 'SET_PASSWORD', value }` and `{ name: 'password', value }`. */
+export function isCredentialField(holder: object, key: string, value: unknown): boolean {
+  if (key !== 'value') return isCredentialName(key, value);
+  return LABEL_FIELDS.some((field) => {
+    // Reading the descriptor runs no getter.
+    const label: unknown = Object.getOwnPropertyDescriptor(holder, field)?.value;
+    return typeof label === 'string' && (isCredentialName(label, value) || /password/i.test(label));
+  });
+}
+
+/** Stored traces have a placeholder for any value under these names, and a replay must give the same records. */
+const HIDDEN_EVEN_IF_EMPTY = /(token|secret|password|authorization|cookie)$/i;
+
+/** Whether a trace replaces the whole value of a field. Flags, empty values and collections of fencing tokens stay. */
+export function isHiddenInTrace(holder: object, key: string, value: unknown): boolean {
+  if (!isCredentialField(holder, key, value)) return false;
+  if (HIDDEN_EVEN_IF_EMPTY.test(key)) return true;
+  if (typeof value !== 'object' || value === null) return typeof value !== 'boolean' && (value ?? '') !== '';
+  return !/tokens$/i.test(key) || !holdsOnlyNumbers(value);
+}
+
+function holdsOnlyNumbers(value: object): boolean {
+  try {
+    const items: unknown[] =
+      'values' in value && typeof value.values === 'function' ? [...value.values()] : Object.values(value);
+    // A collection from a trace file may have a marker for its omitted items.
+    return items.every((item) => typeof item === 'number' || /^(… )?(\d+ )?more$/.test(String(item)));
+  } catch {
+    return false;
+  }
+}
