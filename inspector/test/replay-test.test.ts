@@ -81,8 +81,9 @@ it('a copied test compares sets, maps and sums of fractions', () => {
   const actions = assign({ all: () => [new Set([7]), new Map([['a', Date.now()]]), 0.1 + 0.2] });
   const { actor, records } = observeApp(createMachine({ context: {}, on: { GO: { actions } } }));
   actor.send({ type: 'GO' });
+  const time = actor.getSnapshot().context.all[1].get('a');
   expect(replayTest(records, 1).code).toContain(
-    "toEqual([new Set([7]), new Map([['a', expect.any(Number)]]), 0.30000000000000004])",
+    `toEqual([new Set([7]), new Map([['a', recorded(${time})]]), 0.30000000000000004])`,
   );
 });
 

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { type ActorLike, logicKindOf, preferredActorName, timersOf } from '@synod/protocol/internal';
+import { type ActorLike, describeLogic, logicKindOf, preferredActorName, timersOf } from '@synod/protocol/internal';
 import {
   type ActorStep,
   filterActorActions,
@@ -18,6 +18,8 @@ import type {
 } from 'xstate';
 import * as xstate from 'xstate';
 
+export { replayTwice } from './replay-twice.ts';
+
 /** The options of `replayMachine`. */
 export interface ReplayOptions {
   readonly input?: unknown;
@@ -27,7 +29,8 @@ export interface ReplayOptions {
 
 /**
  * A running machine whose surroundings a test controls. An actor's name refers to the latest actor that started under
- * it, and `name#2` to the second. Without a name, methods apply to the root.
+ * it, and `name#2` to the second. `task*#2` is the second child that was spawned with the logic `task`, whatever its id.
+ * Without a name, methods apply to the root.
  */
 export interface MachineReplay {
   /** @throws SynodError `REPLAY_DIVERGED` if no such actor has started. */
@@ -64,7 +67,7 @@ const divergedError = (what: string): SynodError =>
  * Promises, callbacks, observables, timers and custom actions do not run, so the test needs no network or DOM.
  */
 export function replayMachine(machine: AnyStateMachine, { input, snapshot }: ReplayOptions = {}): MachineReplay {
-  const names = new WeakMap<object, string>();
+  const names = new WeakMap<object, readonly string[]>();
   const started: AnyActor[] = [];
   let runsActions = false;
   const inspect = (inspection: InspectionEvent): void => {
@@ -72,7 +75,12 @@ export function replayMachine(machine: AnyStateMachine, { input, snapshot }: Rep
     if (inspection.type === '@xstate.event' && inspection.event.type === 'xstate.init') started.push(actor);
     if (inspection.type !== '@xstate.actor') return;
     // XState reports a new actor before it uses the logic. This also reaches inline logic, which `provide` cannot replace.
-    names.set(actor, actor.options.systemId ?? preferredActorName(actor as ActorLike));
+    const { systemId, parent, snapshot: restored } = actor.options;
+    const logic = typeof actor.src === 'string' ? actor.src : describeLogic(actor as ActorLike).protocol;
+    names.set(actor, [
+      systemId ?? preferredActorName(actor as ActorLike),
+      ...(parent && !restored ? [`${logic}*`] : []),
+    ]);
     actor.logic = inert(actor.logic);
     filterActorActions(actor, (type) => runsActions || /^xstate\.(?!log$)/.test(type));
   };
@@ -84,8 +92,8 @@ export function replayMachine(machine: AnyStateMachine, { input, snapshot }: Rep
 
   const actor = (name?: string): AnyActorRef => {
     if (name === undefined) return root;
-    const [, base, number = 0] = /^(.*?)(?:#(\d+))?$/s.exec(name) ?? [];
-    const found = started.filter((each) => names.get(each) === base).at(Number(number) - 1);
+    const [, base = '', number = 0] = /^(.*?)(?:#(\d+))?$/s.exec(name) ?? [];
+    const found = started.filter((each) => names.get(each)?.includes(base)).at(Number(number) - 1);
     if (!found) throw divergedError(`No actor "${name}" has started`);
     return found;
   };

@@ -1,6 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import type { AppEvent, LoggedRun } from '../../../src/pure/app/log.ts';
 import { replayTest } from '../../../src/pure/app/replay-test.ts';
+import { resendObstacleOf } from '../../../src/pure/app/resend.ts';
 import { ACCEPTS_EVENTS_FIELD } from '../../../src/pure/system/facts.ts';
 import { isRunConnected } from '../../state/app-runs.ts';
 import { sendEvent } from '../../state/connection.ts';
@@ -34,8 +35,14 @@ export function EventActions({ event, run, payload }: ActionProps) {
     !recording.value &&
     run.about[ACCEPTS_EVENTS_FIELD] === true &&
     !event.type.startsWith('xstate.');
-  const isRunning = isRunConnected.value && finalSystem.value[run.node]?.actors[event.actor]?.phase === 'running';
+  const actor = finalSystem.value[run.node]?.actors[event.actor];
+  const isRunning = isRunConnected.value && actor?.phase === 'running';
   const send = (): void => {
+    const obstacle = resendObstacleOf(payload, actor?.serialized === true);
+    if (obstacle) {
+      notice.value = { ok: false, text: `${event.type} cannot be sent again: ${obstacle}. Send it from the app.` };
+      return;
+    }
     follow(true);
     sendEvent(event.actor, payload);
   };
@@ -47,7 +54,12 @@ export function EventActions({ event, run, payload }: ActionProps) {
         text={() => testUpTo(event, run)}
       />
       {canSend && (
-        <button type="button" disabled={!isRunning} onClick={send}>
+        <button
+          type="button"
+          disabled={!isRunning}
+          title={isRunning ? undefined : 'The actor is no longer running'}
+          onClick={send}
+        >
           Send again
         </button>
       )}

@@ -1,7 +1,10 @@
 import type { TraceRecord } from '@synod/protocol';
 import { describeState, isIdentifier, SourceCode, sourceOf, stringLiteral } from '@synod/protocol/internal';
 import { type ActorStep, stepOfEvent, type TimerStep } from '@synod/statechart/internal';
+import { ExpectedValues } from './expected-values.ts';
+import { fieldCode } from './generated-values.ts';
 import { guardsInStep, guardsOnSecrets } from './replay-guards.ts';
+import { ReplayReferences } from './replay-references.ts';
 import { type ActorRecord, type ReplayedActor, recordsOfActorTree } from './replay-steps.ts';
 import { EVENTS_FILTERED } from './run.ts';
 import { TestValues } from './value-code.ts';
@@ -17,9 +20,21 @@ export interface ReplayTest {
 
 const GAPS = [EVENTS_FILTERED, 'TRACE_SKIPPED', 'RECORD_TOO_LARGE'];
 /** Names that the machine's import cannot have in the test. */
-const RESERVED = ['default', 'run', 'snapshot', 'test', 'expect', 'replayMachine', 'createEmptyActor'];
+const RESERVED = [
+  'default',
+  'run',
+  'snapshot',
+  'test',
+  'expect',
+  'recorded',
+  'replayMachine',
+  'replayTwice',
+  'createEmptyActor',
+];
 
 const call = (name: string, ...args: unknown[]): string => sourceOf(new SourceCode(name, args));
+
+const indent = (lines: readonly string[]): string => lines.join('\n').replace(/^(?=.)/gm, '  ');
 
 /** Writes a Vitest test that replays one run of an app up to the `receive` or `drop` record at `index`. */
 export function replayTest(records: readonly TraceRecord[], index: number): ReplayTest {
@@ -43,13 +58,16 @@ class TestWriter {
   /** The index of the first stimulus that is not replayed. */
   readonly #end: number;
   readonly #tree: readonly ActorRecord[];
+  readonly #references: ReplayReferences;
   #needsEmptyActor = false;
+  #needsSecondReplay = false;
 
   constructor(tree: readonly ActorRecord[], root: ReplayedActor, selected: ActorRecord) {
     this.#tree = tree;
     this.#root = root;
     this.#selected = selected;
     this.#actors = [...new Set(tree.map(({ actor }) => actor))];
+    this.#references = new ReplayReferences(tree, this.#actors, this.#values.given);
     this.#end =
       tree.find(({ index, isStimulus }) => isStimulus && index > selected.index)?.index ?? Number.POSITIVE_INFINITY;
   }
@@ -73,34 +91,34 @@ class TestWriter {
     const options = resumed || startedWith !== undefined ? [start] : [];
     const steps = this.#steps();
     const { title, checks } = this.#expectations();
-    const body = [`const run = ${call('replayMachine', new SourceCode(local), ...options)};`, ...steps, '', ...checks];
+    const replay = [`const run = ${call('replayMachine', new SourceCode(local), ...options)};`, ...steps];
+    const snapshot = `${this.#references.actorCode(this.#selected.actor, this.#end)}.getSnapshot();`;
+    const body = this.#needsSecondReplay
+      ? ['const { snapshot, recorded } = replayTwice(() => {', indent([...replay, `return ${snapshot}`]), '});', '']
+      : [...replay, '', `const snapshot = ${snapshot}`];
     const lines = [
       ...[...warnings].map((warning) => `// ${warning}`),
-      "import { replayMachine } from '@synod/inspector/replay';",
+      `import { replayMachine${this.#needsSecondReplay ? ', replayTwice' : ''} } from '@synod/inspector/replay';`,
       "import { expect, test } from 'vitest';",
       ...(this.#needsEmptyActor ? ["import { createEmptyActor } from 'xstate';"] : []),
       `import { ${name === local ? name : `${name} as ${local}`} } from ${stringLiteral(`./${module}`)};`,
       '',
       `test(${stringLiteral(title)}, () => {`,
-      body.join('\n').replace(/^(?=.)/gm, '  '),
+      indent([...body, ...checks]),
       '});\n',
     ];
     return { code: lines.join('\n'), file: `${module}.replay.test.ts`, warnings: [...warnings] };
   }
 
-  /** The name of an actor at the record `index`, as a list of arguments. Empty for the root. */
-  #name(actor: ReplayedActor, index: number): readonly string[] {
-    if (actor === this.#root) return [];
-    const namesakes = this.#actors.filter((each) => each.name === actor.name && each.index < index);
-    const isPlain = namesakes.at(-1) === actor && !actor.name.includes('#');
-    return [isPlain ? actor.name : `${actor.name}#${namesakes.indexOf(actor) + 1}`];
-  }
-
   #input(value: unknown, index: number): unknown {
-    return this.#values.input(value, (id) => {
-      const actor = this.#actors.findLast((each) => each.spawn.identity?.id === id && each.index < index);
-      return actor ? new SourceCode('run.actor', this.#name(actor, index)) : this.#emptyActor();
-    });
+    return this.#values.input(
+      value,
+      (id) => {
+        const actor = this.#actors.findLast((each) => each.spawn.identity?.id === id && each.index < index);
+        return actor ? new SourceCode('run.actor', this.#references.name(actor, index)) : this.#emptyActor();
+      },
+      (id) => this.#references.placeOf(id, index),
+    );
   }
 
   #emptyActor(): SourceCode {
@@ -155,7 +173,7 @@ class TestWriter {
           .filter(({ condition }) => fixed.includes(`guards.${condition}`))
           .map(({ condition, outcome }) => [condition, outcome]);
         if (results.length === 0) return [];
-        return `${call('run.setGuards', Object.fromEntries(results), ...this.#name(actor, stimulus.index))};`;
+        return `${call('run.setGuards', Object.fromEntries(results), ...this.#references.name(actor, stimulus.index))};`;
       });
       const code = stimulus.record.type === 'stop' ? 'run.actor().stop()' : call('run.take', this.#step(stimulus));
       const threw = effects.some(({ record, actor }) => record.type === 'crash' && actor.isMachine);
@@ -164,7 +182,7 @@ class TestWriter {
   }
 
   #step({ record, actor, index }: ActorRecord): ActorStep | TimerStep {
-    const [name] = this.#name(actor, index);
+    const [name] = this.#references.name(actor, index);
     if (record.type === 'timer.fired') return { fire: record.id.replace(/#\d+$/, ''), ...(name && { of: name }) };
     const send = this.#input(eventOf(record), index) as ReturnType<typeof eventOf>;
     return name === undefined ? { send } : stepOfEvent(send, name);
@@ -174,11 +192,10 @@ class TestWriter {
   #expectations(): { readonly title: string; readonly checks: readonly string[] } {
     const { actor, record: selected, index: start } = this.#selected;
     const { type } = eventOf(selected);
-    const checks = [`const snapshot = ${call('run.actor', ...this.#name(actor, this.#end))}.getSnapshot();`];
     if (selected.type === 'drop')
       return {
         title: `${actor.name} has stopped before ${type}`,
-        checks: [...checks, "expect(snapshot.status).not.toBe('active');"],
+        checks: ["expect(snapshot.status).not.toBe('active');"],
       };
     let { state } = actor.spawn;
     let context: Readonly<Record<string, unknown>> = Object(actor.spawn.context);
@@ -188,7 +205,7 @@ class TestWriter {
       if (record.type === 'crash')
         return {
           title: `${actor.name} fails at ${type}`,
-          checks: [...checks, "expect(snapshot.status).toBe('error');"],
+          checks: ["expect(snapshot.status).toBe('error');"],
         };
       if (record.type !== 'transition') continue;
       [state, context] = [record.state, { ...context, ...record.changed }];
@@ -197,21 +214,32 @@ class TestWriter {
       for (const { path } of record.guards?.flatMap(({ reads = [] }) => reads) ?? [])
         if (path[0] === 'context') fields.add(encodeFieldName(path[1] ?? ''));
     }
-    checks.push(`expect(snapshot.${actor.isMachine ? 'value' : 'status'}).toEqual(${sourceOf(state)});`);
+    const checks = [`expect(snapshot.${actor.isMachine ? 'value' : 'status'}).toEqual(${sourceOf(state)});`];
     checks.push(...this.#contextChecks(actor, context, fields));
     return { title: `after ${type}, ${actor.name} is in ${describeState(state)}`, checks };
   }
 
   #contextChecks({ isMachine, spawn }: ReplayedActor, context: object, fields: ReadonlySet<string>): readonly string[] {
-    const expected = (value: unknown) => sourceOf(this.#values.expected(value), 0, 30);
-    const checked = Object.entries(context).filter(([field]) => fields.has(field));
-    const subject = isMachine ? 'snapshot.context' : 'snapshot';
-    // `serialize` may have dropped fields.
-    if (spawn.serialized) return [`expect(${subject}).toMatchObject(${expected(Object.fromEntries(checked))});`];
-    const checks = checked.map(([field, value]) => {
-      const name = decodeFieldName(field);
-      return `expect(${subject}${isIdentifier(name) ? `.${name}` : `[${stringLiteral(name)}]`}).toEqual(${expected(value)});`;
+    const entries = Object.entries(context);
+    const values = new ExpectedValues({
+      given: this.#values.given,
+      initial: this.#actors.filter((each) => each.isMachine).map((each) => each.spawn.context),
+      unchecked: isMachine ? Object.fromEntries(entries.filter(([field]) => !fields.has(field))) : {},
     });
+    const subject = isMachine ? 'snapshot.context' : 'snapshot';
+    const expected = entries
+      .filter(([field]) => fields.has(field))
+      .map(([field, value]) => {
+        const name = decodeFieldName(field);
+        return [name, values.of(value, fieldCode(subject, name), name)] as const;
+      });
+    this.#needsSecondReplay = values.needsSecondReplay;
+    // `serialize` may have dropped fields.
+    if (spawn.serialized)
+      return [`expect(${subject}).toMatchObject(${sourceOf(Object.fromEntries(expected), 0, 30)});`];
+    const checks = expected.map(
+      ([name, value]) => `expect(${fieldCode(subject, name)}).toEqual(${sourceOf(value, 0, 30)});`,
+    );
     const names = sourceOf(Object.keys(context).map(decodeFieldName).sort());
     return isMachine ? [...checks, `expect(Object.keys(${subject}).sort()).toEqual(${names});`] : checks;
   }

@@ -1,24 +1,28 @@
 import { isObject, SECRET_PLACEHOLDER, SourceCode } from '@synod/protocol/internal';
-import { decodeWith, isOmittedRest, isTaggedValue, SNAPSHOT_FIELDS, type TaggedValue } from './values.ts';
+import { decodeWith, isTaggedValue, type TaggedValue } from './values.ts';
 
-const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;
-/** Detects values that differ in each run: timestamps, random fractions and generated ids. */
-const GENERATED = /\d{10}|^\d{4}-\d\d-\d\dT|^(?=.*\d)[\w-]{6,}$|^[\w-]{21}$/;
+export const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;
 
-const matcher = (name: string, ...args: unknown[]) => new SourceCode(`expect.${name}`, args);
-
-/** Converts recorded values to those of a test, which `sourceOf` can write. */
+/** Converts recorded values to the inputs of a test, which `sourceOf` can write. */
 export class TestValues {
   readonly warnings = new Set<string>();
   /** The strings and numbers that the test passes in. */
-  readonly #given = new Set<unknown>();
+  readonly given = new Set<unknown>();
 
-  /** Returns a value that the test passes to the machine. `actorOf` gives the reference to the actor with an id. */
-  input(value: unknown, actorOf: (id: string) => unknown): unknown {
-    const convert = (inner: unknown) => this.input(inner, actorOf);
+  /**
+   * Returns a value that the test passes to the machine. `actorOf` gives the reference to the actor with an id.
+   * `placeOf` gives the code that reads a value which the machine has generated.
+   */
+  input(value: unknown, actorOf: (id: string) => unknown, placeOf?: (value: unknown) => string | undefined): unknown {
+    const place = typeof value !== 'object' && !this.given.has(value) && placeOf?.(value);
+    if (place) return new SourceCode(place);
+    // Dates, URLs and errors are built from their recorded text.
+    const isBuilt = isTaggedValue(value) && ['date', 'url', 'error'].includes(value.$);
+    const convert = (inner: unknown) => this.input(inner, actorOf, isBuilt ? undefined : placeOf);
+    if (isObject(value)) for (const key of Object.keys(value)) if (!placeOf?.(key)) this.given.add(key);
     if (typeof value === 'string' && value.includes(SECRET_PLACEHOLDER))
       this.warnings.add(`Hidden values appear as ${SECRET_PLACEHOLDER}. Replace them if the machine depends on them.`);
-    if (typeof value !== 'object' || value === null) this.#given.add(value);
+    if (typeof value !== 'object' || value === null) this.given.add(value);
     else if (Object.values(value).some((part) => part?.$ === 'more'))
       this.warnings.add('A large value was recorded only in part. Raise "limits" if the machine depends on the rest.');
     return decodeWith(value, convert, (lost) =>
@@ -38,36 +42,5 @@ export class TestValues {
     }
     this.warnings.add('Class instances, functions and DOM nodes appear as plain stand-ins.');
     return value.$ === 'instance' ? convert(value.fields) : value.$ === 'function' ? new SourceCode('() => {}') : {};
-  }
-
-  /** Returns a value for `toEqual`, with matchers for what was not recorded or may differ in each run. */
-  readonly expected = (value: unknown): unknown => {
-    if (isTaggedValue(value) && value.$ === 'error') return matcher('objectContaining', { name: value.name });
-    if (!this.#isExact(value)) {
-      const type = Array.isArray(value) ? 'Array' : typeof value === 'number' && 'Number';
-      return type ? matcher('any', new SourceCode(type)) : matcher('anything');
-    }
-    const decoded = decodeWith(value, this.expected, () => matcher('anything'));
-    const isPartial =
-      isObject(value) &&
-      (Object.values(value).some(isOmittedRest) || Object.keys(value).join() === SNAPSHOT_FIELDS.join());
-    return isPartial ? matcher('objectContaining', decoded) : decoded;
-  };
-
-  /** Whether a replay can be expected to give this value again. Its parts are judged separately. */
-  #isExact(value: unknown): boolean {
-    const isGiven = this.#given.has(value);
-    if (typeof value === 'string') return !value.includes(SECRET_PLACEHOLDER) && (isGiven || !GENERATED.test(value));
-    // The digits of a rounding error, as in 0.1 + 0.2, are the same in each run.
-    if (typeof value === 'number') return isGiven || !/\d{10}/.test(String(Number(value.toPrecision(14))));
-    if (Array.isArray(value)) return !value.some(isOmittedRest);
-    if (!isTaggedValue(value)) return true;
-    if (value.$ === 'date' || value.$ === 'url') return this.#isExact(value.text);
-    return (
-      !('custom' in value) &&
-      Object.values(value)
-        .filter(Array.isArray)
-        .every((items) => this.#isExact(items))
-    );
   }
 }

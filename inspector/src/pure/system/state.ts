@@ -22,6 +22,8 @@ export interface TracedActor {
   /** The context fields that the trace contains. */
   readonly context: Readonly<Record<string, unknown>>;
   readonly phase: 'running' | 'crashed' | 'stopped';
+  /** The app's `serialize` option may have changed the recorded values. */
+  readonly serialized?: true;
   /** The parent actor, if known. */
   readonly parent?: string;
   /** The time of the actor's latest update, on its node's clock. */
@@ -153,6 +155,7 @@ function nextActors(actors: Actors, record: TraceRecord): Actors {
         timers: noTimers,
         members: initialSeenMembers(asObject(context)),
         ...(parent && { parent }),
+        ...(record.serialized && { serialized: true }),
       };
       return { ...actors, [address]: actor };
     }

@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { createActor, createMachine } from 'xstate';
+import { decodeValue } from '../src/apps/decode-value.ts';
+import { resendObstacleOf } from '../src/pure/app/resend.ts';
+import { observeApp } from './support/observed-app.ts';
+
+function recorded(data: unknown) {
+  const { actor, last } = observeApp(createMachine({}));
+  actor.send({ type: 'GO', data });
+  return last('receive').event;
+}
+
+it('an event that can be sent again equals the original', () => {
+  const data = [
+    new Map([[1n, new Set([-0])]]),
+    new Date(5),
+    new URL('http://a/'),
+    /a/g,
+    new RangeError('far'),
+    { $: 1 },
+  ];
+  expect(resendObstacleOf(recorded(data), false)).toBeUndefined();
+  expect(decodeValue(recorded(data))).toStrictEqual({ type: 'GO', data });
+});
+
+it.each<[string, unknown]>([
+  ['event.data.link has a hidden value', { link: '/a?token=made-up' }],
+  ['event.data[0] has a hidden value', [new URL('http://a/?token=made-up')]],
+  ['event.data.message has a hidden value', new Error('{"password":"a"}')],
+  ['event.data was not recorded in full', Array(2_000).fill(1)],
+  ['event.data is a function', () => {}],
+  ['event.data is a collection of a custom class', new URLSearchParams('a=1')],
+  ['event.data is an instance of HttpError', Object.assign(new Error('no'), { name: 'HttpError' })],
+  ['event.data is a snapshot', createActor(createMachine({})).getSnapshot()],
+])('the page and the app refuse an event if %s', (reason, data) => {
+  expect(resendObstacleOf(recorded(data), false)).toBe(reason);
+  expect(() => decodeValue(recorded(data))).toThrow(reason);
+});
+
+it('the page refuses an event that is too large, or whose fields passed through serialize', () => {
+  expect(resendObstacleOf(recorded('é'.repeat(9_000)), false)).toBe('it is larger than 15 kB');
+  expect(resendObstacleOf(recorded(1), true)).toContain('serialize');
+  expect(resendObstacleOf({ type: 'GO' }, true)).toBeUndefined();
+});
