@@ -81,3 +81,18 @@ describe('the first difference of two traces', () => {
     );
   });
 });
+
+it('a trace of 0.3.0, which hides other values, equals its replay', () => {
+  const step = (password: string, token: unknown, n = 1) => [
+    record(1, 5, {
+      type: 'transition',
+      actor: 'a@n1',
+      transitions: [],
+      state: { password },
+      changed: { token, pin: 1, body: 'cvc=1', n },
+    }),
+  ];
+  expect(firstDifference(step('(secret)', '(secret)'), step('empty', null))).toBeUndefined();
+  expect(firstDifference(step('(secret)', '(secret)'), step('empty', null, 2))).toBeDefined();
+  expect(firstDifference(step('valid', null), step('empty', null))).toBeDefined();
+});

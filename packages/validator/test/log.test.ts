@@ -168,3 +168,13 @@ describe('a declarative mapping', () => {
     );
   });
 });
+
+it('a logged credential is compared with that of the machine', () => {
+  const machine = setup({}).createMachine({ context: { pin: 12 }, on: { GO: { actions: () => {} } } });
+  const verdicts = [12, '(secret)', 13].map((pin) => {
+    const validator = new LogValidator(createSubject(machine), createPayloads(machine, {}), { infer: 0 });
+    validator.next({ event: { type: 'GO' }, context: { pin } });
+    return validator.verdict().valid;
+  });
+  expect(verdicts).toEqual([true, true, false]);
+});

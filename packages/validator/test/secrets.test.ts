@@ -16,7 +16,7 @@ import {
   specificationOf,
 } from '@synod/test-support/validator/simulated';
 import { expect, it } from 'vitest';
-import { setup } from 'xstate';
+import { assign, setup } from 'xstate';
 import { openTrace } from '../src/index.ts';
 import { judgeTraces } from '../src/trace/judge.ts';
 
@@ -80,5 +80,25 @@ it('judgeTraces fails with NOTHING_JUDGED if every actor has redacted secrets', 
   await expect(judgeTraces([await openTrace({ name: 'realm', lines })], specification)).rejects.toMatchObject({
     code: 'NOTHING_JUDGED',
     message: expect.stringContaining('The trace hides the secrets of its actors (as@kdc, client@c1, client@c2, …)'),
+  });
+});
+
+it('validates a recording of 0.3.0, whose steps show credentials that are now hidden', () => {
+  const form = setup({}).createMachine({
+    context: {},
+    after: { 100: { actions: assign({ pin: 12, body: 'cvc=1' }) } },
+  });
+  const specification = defineSpecification({
+    name: 'forms',
+    roles: { form: defineProtocol({ name: 'form', machine: form, messages: {} }) },
+    simulations: [{ name: 'one', configure: () => ({ members: [{ address: 'a@n1', role: 'form' }] }) }],
+  });
+  const lines = simulatedTrace(specification, 1, 1).map((record) =>
+    record.type === 'transition' ? record : asReadFromFile(record),
+  );
+  expect(JSON.stringify(lines)).toContain('cvc=1');
+  expect(judgeAsFile(lines, specification, { transport: SIMULATED_GUARANTEES })).toMatchObject({
+    valid: true,
+    summary: { steps: 1 },
   });
 });

@@ -1,5 +1,5 @@
 import { isObject, SECRET_PLACEHOLDER, SourceCode } from '@synod/protocol/internal';
-import { entryCode, idsIn, looksGenerated, mayVary, placesIn } from './generated-values.ts';
+import { entryCode, idsIn, looksGenerated, looksRandom, mayVary, placesIn } from './generated-values.ts';
 import { TYPED_ARRAY } from './value-code.ts';
 import {
   decodeFieldName,
@@ -87,9 +87,8 @@ export class ExpectedValues {
   #leaf(recorded: unknown, value: unknown, field: string): unknown {
     if (typeof recorded === 'string' && recorded.includes(SECRET_PLACEHOLDER)) return matcher('anything');
     if (this.#origins.given.has(recorded) || !mayVary(recorded, field)) return value;
-    // A copy of an id must be the same id. Equal timestamps may be a coincidence.
-    const isId = typeof value === 'string' && looksGenerated(value) && !/\d:\d|\d{13}/.test(value);
-    const place = isId && this.#ids.get(value);
+    // A copy of an id must be the same id.
+    const place = looksRandom(value) && this.#ids.get(value);
     if (place) return new SourceCode(place);
     if (this.#initial.has(recorded) && (looksGenerated(recorded) || /^0\.\d{10}/.test(String(recorded))))
       return matcher('any', new SourceCode(Object(value).constructor.name));

@@ -10,13 +10,16 @@ export function looksGenerated(value: unknown): boolean {
 
 const ID_FIELD = /^_?(id|uu?id|key)s?$|(Id|ID|_id|Key)s?$/;
 
-/** Whether a text may be an id, judging by itself and by the name of its field. */
+/** Whether a value looks like a random id. Unlike two timestamps, two such ids are not equal by coincidence. */
+export const looksRandom = (value: unknown): boolean =>
+  typeof value === 'string' && looksGenerated(value) && !/\d:\d|^\d+$/.test(value);
+
 const mayBeId = (value: unknown, field: string): boolean =>
-  looksGenerated(value) || (typeof value === 'string' && value.length >= 5 && ID_FIELD.test(field));
+  ID_FIELD.test(field) ? looksGenerated(value) || (typeof value === 'string' && value.length >= 5) : looksRandom(value);
 
 /** Whether the clock or random numbers may have produced a value. Only a second replay can tell. */
 export function mayVary(value: unknown, field: string): boolean {
-  if (mayBeId(value, field)) return true;
+  if (looksGenerated(value) || mayBeId(value, field)) return true;
   if (typeof value === 'string') return /^(?=.*\d)[\w-]{6,}$|^[\w-]{21}$|\d[:/]\d|^x:\d/.test(value);
   if (typeof value !== 'number') return false;
   // The digits of a rounding error, as in 0.1 + 0.2, are the same in each run.

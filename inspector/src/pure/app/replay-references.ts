@@ -40,11 +40,9 @@ export class ReplayReferences {
   #hasGeneratedName(actor: ReplayedActor): boolean {
     const { name, spawn } = actor;
     if (spawn.resumed || name === logicOf(actor) || this.#given.has(name)) return false;
-    // A short random id may look like a word. Unlike a word, it rarely occurs in the parent's chart.
-    return (
-      looksGenerated(name) ||
-      (/[a-z\d]{6}$/i.test(name) && /\d/.test(name) && !JSON.stringify(actor.parent?.spawn.chart ?? '').includes(name))
-    );
+    // A short random id may look like a word. Finding a child by its position is right for a fixed id too.
+    const mayBeRandom = looksGenerated(name) || /\d.{5}|.{5}\d|[^aeiouy\W_]{5}/i.test(name);
+    return mayBeRandom && !JSON.stringify(actor.parent?.spawn.chart ?? '').includes(name);
   }
 
   actorCode(actor: ReplayedActor, index: number): string {
