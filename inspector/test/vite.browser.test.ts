@@ -193,7 +193,7 @@ it('prints its address, refuses other origins and proxies, and survives a restar
   expect(info).toHaveBeenLastCalledWith(expect.stringContaining(`${origin}/__synod/`));
   expect((await httpGet(`${origin}/__synod/`)).status).toBe(200);
   for (const headers of [
-    { origin: 'http://localhost:1' },
+    { origin: 'http://example.test' },
     { host: 'example.test' },
     { 'x-forwarded-for': '192.0.2.1' },
   ]) {

@@ -1,16 +1,17 @@
-import { assert, SynodError } from '@synod/protocol';
-import { asInspectionEvent, describeError, isName, traceHeader } from '@synod/protocol/internal';
+import { SynodError } from '@synod/protocol';
+import { asInspectionEvent, describeError, traceHeader } from '@synod/protocol/internal';
 import * as v from 'valibot';
-import type { EventObject, InspectionEvent } from 'xstate';
+import type { AnyActorRef, EventObject, InspectionEvent } from 'xstate';
 import { openSocket } from '#socket';
 import { tryParseJson } from '../json.ts';
 import { type Publisher, publish } from '../publisher/connection.ts';
 import { ACCEPTS_EVENTS_FIELD } from '../pure/system/facts.ts';
+import { ATTACH, attachByDefault, claimSystem, type DefaultInspector } from './all-actors.ts';
 import { readEventFrame, valueRequestFrame } from './back-channel.ts';
 import { decodeValue } from './decode-value.ts';
 import { DELTAS_FIELD } from './deltas.ts';
 import { AppObserver } from './observer.ts';
-import type { RecordingOptions } from './options.ts';
+import { assertAppOptions, type RecordingOptions } from './options.ts';
 
 export type { RecordingOptions, ValueLimits } from './options.ts';
 
@@ -58,14 +59,32 @@ const pageHost = (): string | undefined => (globalThis as { location?: { host: s
  * the first 2,000 records. If the inspector is too slow, it skips records and reports how many.
  */
 export function createSynodInspector(options: SynodInspectorOptions = {}): SynodInspector {
-  const { url, token, name = 'app', acceptEvents = false, limits = {} } = options;
-  assert(isName(name), `"${name}" is not a valid app name; use letters, digits, ".", "-" and "_"`);
-  for (const [limit, value = 1] of Object.entries(limits)) assert(value >= 1, `limits.${limit} must be at least 1`);
+  const { next, stop } = openInspector(options);
+  return {
+    next: (event) => {
+      // `next` reports a malformed event.
+      if (event?.actorRef) claimSystem(event);
+      next(event);
+    },
+    stop,
+  };
+}
+
+// The Vite plugin's `inspectAll` must share this module's state, and a pre-bundled module offers only its public exports.
+Reflect.set(createSynodInspector, Symbol.for(ATTACH), (options: SynodInspectorOptions) => {
+  let inspector: DefaultInspector | undefined;
+  const open = () => (inspector ??= openInspector(options));
+  return (actor: AnyActorRef) => attachByDefault(actor, open);
+});
+
+function openInspector(options: SynodInspectorOptions): SynodInspector & DefaultInspector {
+  const { url, token, name = 'app', acceptEvents = false } = options;
+  assertAppOptions(options);
   if (url === undefined) {
     // Server-side rendering runs the same code without the plugin.
     if (pageHost())
       warnOnce('', 'createSynodInspector has no url. Pass one, or add the plugin of @synod/inspector/vite.');
-    return { next: () => {}, stop: async () => {} };
+    return { next: () => {}, release: () => {}, stop: async () => {} };
   }
   const target = new URL(url);
   if (token !== undefined) target.searchParams.set('token', token);
@@ -74,7 +93,7 @@ export function createSynodInspector(options: SynodInspectorOptions = {}): Synod
   connections.set(key, connection);
   connection.users++;
   let stopped: Promise<void> | undefined;
-  const release = async (): Promise<void> => {
+  const close = async (): Promise<void> => {
     if (--connection.users > 0) return;
     connections.delete(key);
     // The stops of actors are recorded after the current turn.
@@ -85,13 +104,17 @@ export function createSynodInspector(options: SynodInspectorOptions = {}): Synod
     next: (event) => {
       if (!stopped) connection.observer.next(asInspectionEvent(event), options);
     },
-    stop: () => (stopped ??= release()),
+    release: (system) => connection.observer.release(system),
+    stop: () => (stopped ??= close()),
   };
 }
 
-function connect({ href, host }: URL, node: string, acceptEvents: boolean): Connection {
+function connect({ href, host, pathname }: URL, node: string, acceptEvents: boolean): Connection {
   const observer = new AppObserver(node);
   const about = { node, from: 'createSynodInspector', run: observer.run, host: pageHost() };
+  const advice = pathname.startsWith('/__synod/')
+    ? 'If Vite refused this origin, host or proxy, its terminal says why. Otherwise, check that Vite listens at that address.'
+    : 'Check that it runs, and that the URL is the one it prints.';
   const publisher = publish({
     connect: () => openSocket(href),
     header: traceHeader({ ...about, [ACCEPTS_EVENTS_FIELD]: acceptEvents, [DELTAS_FIELD]: true }),
@@ -99,10 +122,7 @@ function connect({ href, host }: URL, node: string, acceptEvents: boolean): Conn
     early: EARLY_RECORDS,
     encode: JSON.stringify,
     failed: (reason) =>
-      warnOnce(
-        href,
-        `Cannot connect to Synod's inspector at ${host}; still trying. ${reason || 'Check that it runs, and that the URL is the one it prints.'}`,
-      ),
+      warnOnce(href, `Cannot connect to Synod's inspector at ${host}; still trying. ${reason || advice}`),
     heard: (text, reply) => {
       const request = tryParseJson(text);
       if (v.is(valueRequestFrame, request))

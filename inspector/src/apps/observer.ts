@@ -5,6 +5,7 @@ import {
   describeLogic,
   preferredActorName,
   recordedContextOf,
+  reportingSystemOf,
   type TraceEvent,
   type XStateInspectionEvent,
 } from '@synod/protocol/internal';
@@ -32,9 +33,12 @@ export class AppObserver {
   readonly #actors: ActorObserver;
   readonly #recorder: AppRecorder;
   readonly #bySystem = new WeakMap<object, Settings>();
-  readonly #byAddress = new Map<string | undefined, Settings | undefined>();
   readonly #omitted = new KeptValues(this.run);
   readonly #changes = new WeakMap<ActorLike, ContextChanges>();
+  /** Settings can refer to actors, so only their system keeps them alive. */
+  readonly #byAddress = new Map<string | undefined, WeakRef<Settings> | undefined>();
+  /** The latest event of each system. It arrives twice if the app subscribes twice, as after a hot update. */
+  readonly #latest = new WeakMap<object, XStateInspectionEvent>();
   #listener: ((record: TraceRecord) => void) | undefined;
 
   constructor(node: string) {
@@ -48,9 +52,10 @@ export class AppObserver {
       messageId: () => this.#recorder.messageId(),
       app: {
         describeActor: (actor, address, isRunning) => {
-          this.#byAddress.set(address, this.#bySystem.get(actor.system));
+          const settings = this.#bySystem.get(actor.system);
+          this.#byAddress.set(address, settings && new WeakRef(settings));
           const context = recordedContextOf(describeLogic(actor), actor.getSnapshot());
-          this.#changes.set(actor, new ContextChanges(context, this.#bySystem.get(actor.system)?.options ?? {}));
+          this.#changes.set(actor, new ContextChanges(context, settings?.options ?? {}));
           return describeActor(actor, isRunning);
         },
         describeSender,
@@ -74,13 +79,21 @@ export class AppObserver {
   /** Records an inspection event. A root actor and its descendants keep their first options. Never throws. */
   next(inspection: XStateInspectionEvent, options: RecordingOptions = {}): void {
     try {
-      const { system } = inspection.actorRef;
+      const system = reportingSystemOf(inspection);
+      if (this.#latest.get(system) === inspection) return;
+      this.#latest.set(system, inspection);
       if (!this.#bySystem.has(system))
         this.#bySystem.set(system, { options, filter: options.filter && new RecordFilter(options.filter) });
       this.#actors.next(inspection);
     } catch (error) {
       this.#actors.fail(error);
     }
+  }
+
+  /** Forgets a system and its options, because another inspector takes it over. */
+  release(system: object): void {
+    this.#actors.release(system, "the app's own inspector records this actor and its children from here on");
+    this.#bySystem.delete(system);
   }
 
   /** Sends an external event to a running actor. `read` returns the event; its error becomes a note. */
@@ -102,7 +115,9 @@ export class AppObserver {
   }
 
   #record(event: TraceEvent): void {
-    const settings = this.#byAddress.get('actor' in event ? event.actor : 'to' in event ? event.to : undefined);
+    const settings = this.#byAddress
+      .get('actor' in event ? event.actor : 'to' in event ? event.to : undefined)
+      ?.deref();
     try {
       const options = settings?.options ?? {};
       untracked(options, () => {

@@ -1,3 +1,5 @@
+import { assert } from '@synod/protocol';
+import { isName } from '@synod/protocol/internal';
 import type { AnyEventObject } from 'xstate';
 
 /** How much of a value a record holds. The page loads the rest on demand, while the app still has it. */
@@ -42,4 +44,10 @@ export const untracked = <T>({ untrack }: RecordingOptions, read: () => T): T =>
 export function limitsOf(options: RecordingOptions, scale = 1): Required<ValueLimits> {
   const { depth = 10, items = 100, characters = 2_000, values = 2_000 } = options.limits ?? {};
   return { depth, items: items * scale, characters: characters * scale, values: values * scale };
+}
+
+/** Throws if an app's name or limits are invalid. */
+export function assertAppOptions({ name = 'app', limits = {} }: RecordingOptions & { readonly name?: string }): void {
+  assert(isName(name), `"${name}" is not a valid app name; use letters, digits, ".", "-" and "_"`);
+  for (const [limit, value = 1] of Object.entries(limits)) assert(value >= 1, `limits.${limit} must be at least 1`);
 }

@@ -4,22 +4,22 @@ import type { Duplex } from 'node:stream';
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import type { ViteDevServer } from 'vite';
-import { AccessControl, hasOwnHostName, hostOf, isOurOrigin, type Session } from '../server/access.ts';
+import { AccessControl, hostOf, parseRequestUrl, type Session } from '../server/access.ts';
 import { sendText } from '../server/http.ts';
 import { readPageFiles } from '../server/page-files.ts';
 import { Inspector, refuseUpgrade } from '../server/server.ts';
+import { appRefusal, pageRefusal } from './refusal.ts';
 import { viteSources } from './sources.ts';
 
 export const INSPECTOR_PATH = '/__synod/';
 
-const NOT_LOCAL = describeError(
-  new SynodError(
-    'INSPECTOR_NOT_LOCAL',
-    'The inspector answers only on localhost, and only to pages of this dev server. Open the address that Vite prints.',
-  ),
-);
+/** Any website can cause refusals, so only this many different ones are logged. */
+const MAX_LOGGED = 20;
 
-/** Access without tokens, because only requests that pass `isLocal` reach the inspector. */
+const describeRefusal = (cause: string): string =>
+  describeError(new SynodError('INSPECTOR_NOT_LOCAL', `Synod's inspector refused a request. ${cause}`));
+
+/** Access without tokens, because only requests that `refusal.ts` admits reach the inspector. */
 class LocalAccess extends AccessControl {
   override session(request: IncomingMessage): Session {
     return { faults: true, host: hostOf(request) };
@@ -29,26 +29,6 @@ class LocalAccess extends AccessControl {
     return true;
   }
 }
-
-/** Whether a request comes from this machine, and neither through a proxy nor from a page of another origin. */
-function isLocal(request: IncomingMessage): boolean {
-  const { headers, socket } = request;
-  return (
-    /^(::1$|(::ffff:)?127\.)/.test(socket.remoteAddress ?? '') &&
-    hasOwnHostName(request, 'localhost') &&
-    !isProxied(request) &&
-    (headers.origin === undefined || isOurOrigin(request))
-  );
-}
-
-/**
- * Whether a proxy has left a mark on the request. By default, nginx adds no header, but speaks HTTP/1.0. Set up for
- * WebSockets, it often sends `Connection: upgrade` with every request.
- */
-const isProxied = ({ headers, httpVersion }: IncomingMessage): boolean =>
-  Object.keys(headers).some((name) => /^(x-forwarded-.*|forwarded|x-real-ip|via)$/.test(name)) ||
-  httpVersion === '1.0' ||
-  (headers.connection?.toLowerCase() === 'upgrade' && headers.upgrade === undefined);
 
 /** Removes the inspector's path from a request's URL. Returns false if the request is for something else. */
 function claim(request: IncomingMessage): boolean {
@@ -61,11 +41,18 @@ function claim(request: IncomingMessage): boolean {
 export async function mountInspector(server: ViteDevServer, options: { readonly maxRecords?: number }): Promise<void> {
   const embedding = { access: new LocalAccess(), sources: viteSources(server) };
   const inspector = new Inspector(await readPageFiles(), options, embedding);
-  const upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+  const logged = new Set<string>();
+  const upgrade = async (request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> => {
     if (!claim(request)) return;
-    if (isLocal(request)) return inspector.upgrade(request, socket, head);
     socket.on('error', () => socket.destroy());
+    const isApp = parseRequestUrl(request).pathname === '/publish';
+    const cause = isApp ? await appRefusal(request, server.config.server) : pageRefusal(request);
+    if (!cause) return inspector.upgrade(request, socket, head);
     refuseUpgrade(socket, '403 Forbidden');
+    // A browser does not show a page the response to a refused WebSocket.
+    if (logged.has(cause) || logged.size >= MAX_LOGGED) return;
+    logged.add(cause);
+    server.config.logger.warn(describeRefusal(cause));
   };
   let http: EventEmitter | undefined = server.httpServer?.on('upgrade', upgrade);
   server.middlewares.use((request, response, next) => {
@@ -73,8 +60,11 @@ export async function mountInspector(server: ViteDevServer, options: { readonly 
     http ??= (request.socket as { server?: EventEmitter }).server?.on('upgrade', upgrade);
     if (`${request.url}/` === INSPECTOR_PATH) response.writeHead(302, { location: INSPECTOR_PATH }).end();
     else if (!claim(request)) next();
-    else if (isLocal(request)) inspector.serve(request, response);
-    else sendText(response, 403, NOT_LOCAL);
+    else {
+      const cause = pageRefusal(request);
+      if (cause) sendText(response, 403, describeRefusal(cause));
+      else inspector.serve(request, response);
+    }
   });
   inspector.start();
 

@@ -1,4 +1,7 @@
+import { assert } from '@synod/protocol';
 import type { Plugin } from 'vite';
+import { assertAppOptions } from '../apps/options.ts';
+import { inspectAllPlugin } from './inspect-all.ts';
 import { INSPECTOR_PATH, mountInspector } from './mount.ts';
 import { registerMachines } from './register-machines.ts';
 
@@ -6,19 +9,25 @@ import { registerMachines } from './register-machines.ts';
 export interface SynodPluginOptions {
   /** The number of records kept for an inspector page that opens later. Default: 50,000. */
   readonly maxRecords?: number;
+  /**
+   * Shows every actor without a change to the app, including those that libraries create. An object sets these options
+   * of `createSynodInspector`. An actor to which the app passes its own inspector keeps that one. Default: false.
+   */
+  readonly inspectAll?:
+    | boolean
+    | { readonly name?: string; readonly redact?: readonly string[]; readonly url?: string };
 }
 
 const CLIENT = '@synod/inspector/xstate';
 const CONNECTED = '\0synod:connected';
 const DISABLED = '\0synod:disabled';
 
-const MODULES = new Map([
-  [
-    CONNECTED,
-    `import { createSynodInspector as create } from '${CLIENT}';
+const PRELUDE = `import { createSynodInspector as create } from '${CLIENT}';
 const url = new URL(import.meta.url).origin.replace('http', 'ws') + '${INSPECTOR_PATH}publish';
-export const createSynodInspector = (options) => create(options?.url ? options : { acceptEvents: true, ...options, url });`,
-  ],
+const connected = (options) => (options?.url ? options : { acceptEvents: true, ...options, url });`;
+
+const MODULES = new Map([
+  [CONNECTED, `${PRELUDE}\nexport const createSynodInspector = (options) => create(connected(options));`],
   [DISABLED, 'export const createSynodInspector = () => ({ next() {}, async stop() {} });'],
 ]);
 
@@ -40,7 +49,7 @@ export function synod(options: SynodPluginOptions = {}): { readonly name: string
       },
       resolveId(source, importer, how) {
         // Vite's scan must find the real module, or Vite would bundle it later and reload the page.
-        if (source !== CLIENT || importer === CONNECTED || ('scan' in how && how.scan)) return null;
+        if (source !== CLIENT || importer?.startsWith('\0synod:') || ('scan' in how && how.scan)) return null;
         return isEnabled && !how.ssr ? CONNECTED : DISABLED;
       },
       load: (id) => MODULES.get(id),
@@ -54,5 +63,21 @@ export function synod(options: SynodPluginOptions = {}): { readonly name: string
       },
     },
   ];
+  if (options.inspectAll) plugins.push(inspectAllPlugin(CLIENT, PRELUDE, checkInspectAll(options.inspectAll)));
   return plugins;
+}
+
+/** The options reach the browser as JSON, which would silently lose a function. */
+function checkInspectAll(inspectAll: SynodPluginOptions['inspectAll']): object {
+  const options = typeof inspectAll === 'object' ? inspectAll : {};
+  const { redact = [], url } = options;
+  for (const key of Object.keys(options))
+    assert(['name', 'redact', 'url'].includes(key), `inspectAll takes name, redact and url, but not "${key}"`);
+  assert(
+    Array.isArray(redact) && redact.every((field) => typeof field === 'string'),
+    'inspectAll.redact must be a list of field names',
+  );
+  assert(url === undefined || URL.canParse(url), 'inspectAll.url must be a URL');
+  assertAppOptions(options);
+  return options;
 }

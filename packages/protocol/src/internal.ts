@@ -120,6 +120,7 @@ export type { ContextChange } from './observer/host.ts';
 export {
   type ActorLike,
   asInspectionEvent,
+  reportingSystemOf,
   type SnapshotLike,
   type XStateInspectionEvent,
 } from './observer/inspection.ts';

@@ -65,6 +65,12 @@ export const parentOf = (ref: AnyActorRef): AnyActorRef | undefined =>
 /** Whether XState has started an actor and not stopped it. The snapshot of one that was stopped before its start stays active. */
 export const isProcessingEvents = (ref: AnyActorRef): boolean => Object(ref)._processingStatus === 1;
 
+/** Whether an actor has completed its start, and is not handling an event. */
+export function isIdle(ref: AnyActorRef): boolean {
+  const { _active, _current } = Object(ref).mailbox;
+  return _active && !_current;
+}
+
 /** Sets or removes a fake parent. XState's own `parent` option requires a real actor system. */
 export function setParentStandIn(ref: AnyActorRef, parent: ParentStandIn | undefined): void {
   Object.assign(ref, { _parent: parent });

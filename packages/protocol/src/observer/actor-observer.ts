@@ -1,10 +1,10 @@
-import { describeError, inputForTrace, timersOf } from '@synod/statechart/internal';
+import { type Address, describeError, inputForTrace, timersOf } from '@synod/statechart/internal';
 import type { AnyEventObject, EventObject } from 'xstate';
 import { actorOf } from '../address.ts';
 import type { TraceEvent } from '../trace.ts';
 import { EndRecorder } from './end-recorder.ts';
 import type { ObserverHost } from './host.ts';
-import { type ActorLike, timerRemainingMs, type XStateInspectionEvent } from './inspection.ts';
+import { type ActorLike, participantsOf, timerRemainingMs, type XStateInspectionEvent } from './inspection.ts';
 import { ActorAddresses, asName } from './names.ts';
 import {
   describeLogic,
@@ -16,6 +16,7 @@ import {
   recordedStateOf,
   trackTimer,
 } from './observed.ts';
+import { isRunning, RunningActors, unknownRelativesOf } from './running-actors.ts';
 import { STOP_EVENT, StepRecorder } from './step-recorder.ts';
 
 const INIT = 'xstate.init';
@@ -34,7 +35,7 @@ export class ActorObserver {
   readonly #host: ObserverHost;
   readonly #steps: StepRecorder;
   readonly #actors = new WeakMap<ActorLike, ObservedActor>();
-  readonly #running = new Set<ObservedActor>();
+  readonly #running: RunningActors;
   readonly #ends: EndRecorder;
   /** The events that an app sent to an actor before its start. */
   readonly #early = new WeakMap<ActorLike, PendingEvent[]>();
@@ -42,6 +43,7 @@ export class ActorObserver {
   constructor(node: string, host: ObserverHost) {
     this.#names = new ActorAddresses(node);
     this.#host = host;
+    this.#running = new RunningActors(host.app !== undefined);
     this.#steps = new StepRecorder(host);
     this.#ends = new EndRecorder(host, this.#steps, {
       forget: (observed) => this.#forget(observed),
@@ -84,7 +86,18 @@ export class ActorObserver {
     if (observed && this.#host.watched) this.#steps.fired(observed, event);
   }
 
+  /** Stops observing the actors of a system, which go on running. `text` says why. */
+  release(system: object, text: string): void {
+    for (const observed of this.#running) {
+      if (observed.actor.system !== system) continue;
+      if (!observed.parent) this.#record({ type: 'note', actor: observed.address, text });
+      this.#forget(observed);
+      this.#actors.delete(observed.actor);
+    }
+  }
+
   next(inspection: XStateInspectionEvent): void {
+    if (this.#host.app && !participantsOf(inspection).every(this.#catchUp)) return;
     const observed = this.#actors.get(inspection.actorRef);
     if (inspection.type === '@xstate.event') return this.#sent(inspection, observed);
     if (!observed) {
@@ -103,7 +116,9 @@ export class ActorObserver {
 
   /** Sends an external event to a running actor. */
   deliver(to: string, event: EventObject): void {
-    for (const { address, actor } of this.#running) if (address === to) return actor.send(event);
+    if (this.#running.wasCollected(to as Address))
+      this.fail(`${event.type} was not sent: the app dropped ${to}, and it was garbage-collected`);
+    this.#running.get(to as Address)?.actor.send(event);
   }
 
   /** Records a failure of the observer as a note, so that it does not affect the actors. */
@@ -113,6 +128,23 @@ export class ActorObserver {
 
   #record(event: TraceEvent): void {
     this.#host.record(event);
+  }
+
+  /** Observes an app's actor that started before the inspection. Returns false if that must wait for the end of a step. */
+  readonly #catchUp = (actor: ActorLike): boolean => {
+    if (this.#actors.has(actor)) return true;
+    const relatives = unknownRelativesOf(actor, this.#actors);
+    for (const [each, parent] of relatives ?? []) {
+      const observed = this.#observe(each, parent && this.#actors.get(parent));
+      if (this.#host.watched) for (const event of this.#present(observed)) this.#record(event);
+    }
+    if (!relatives) this.#retry(actor).catch((error) => this.fail(error));
+    return relatives !== undefined;
+  };
+
+  async #retry(actor: ActorLike): Promise<void> {
+    await Promise.resolve();
+    if (unknownRelativesOf(actor, this.#actors)) this.#catchUp(actor);
   }
 
   /** Handles a sent event: `xstate.init` starts observing the actor, and any other event is queued. */
@@ -131,7 +163,7 @@ export class ActorObserver {
     const sender = app?.describeSender(actorRef, sourceRef);
     if (!observed) {
       const early = { event, ...sender, ...(source && { from: source.address }) };
-      if (app) this.#early.set(actorRef, [...(this.#early.get(actorRef) ?? []), early]);
+      if (app && !isRunning(actorRef)) this.#early.set(actorRef, [...(this.#early.get(actorRef) ?? []), early]);
       return;
     }
     if (app) for (const each of [source, observed]) this.#ends.recordFailure(each);

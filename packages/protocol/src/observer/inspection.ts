@@ -53,6 +53,19 @@ export type XStateInspectionEvent =
 export const asInspectionEvent = (event: InspectionEvent): XStateInspectionEvent =>
   event as unknown as XStateInspectionEvent;
 
+/** Returns the system that reported an event. For a message between two systems, that is the sender's. */
+export const reportingSystemOf = (inspection: XStateInspectionEvent): ActorLike['system'] =>
+  ((inspection.type === '@xstate.event' && inspection.sourceRef) || inspection.actorRef).system;
+
+/** Returns the actors of the reporting system that an event concerns, except one that the event starts. */
+export function participantsOf(inspection: XStateInspectionEvent): readonly ActorLike[] {
+  if (inspection.type !== '@xstate.event') return [inspection.actorRef];
+  const { actorRef, sourceRef, event } = inspection;
+  const senders = sourceRef ? [sourceRef] : [];
+  const isApart = event.type === 'xstate.init' || actorRef.system !== reportingSystemOf(inspection);
+  return isApart ? senders : [...senders, actorRef];
+}
+
 /** Returns the milliseconds until a timer fires. */
 export const timerRemainingMs = ({ startedAt, delay }: RunningTimer): number =>
   Math.max(0, startedAt + delay - Date.now());

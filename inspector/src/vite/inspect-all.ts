@@ -1,0 +1,50 @@
+import type { Plugin } from 'vite';
+import { ATTACH } from '../apps/all-actors.ts';
+
+const MODULE = 'virtual:synod-inspect-all';
+const KEY = `Symbol.for('${ATTACH}')`;
+
+/** The place where XState's constructor announces an actor. Bundlers and minifiers keep these names. */
+const ANNOUNCEMENT = /(?<=\._sendInspectionEvent\(\{\s*type:\s*["'`]@xstate\.actor["'`],\s*actorRef:\s*)this\b/g;
+const XSTATE_IMPORT = /^import\b[^'"]*['"]@?xstate['"/]/m;
+
+/** The inspector imports XState, so XState cannot import it statically. */
+const HOOK = `
+function __synodAttach(actor) {
+  if (globalThis[${KEY}]) globalThis[${KEY}](actor);
+  else import('${MODULE}').then(() => globalThis[${KEY}](actor), console.warn);
+  return actor;
+}
+`;
+
+/**
+ * Makes each copy of XState that the dev server serves report its actors. `prelude` declares `create` and `connected`.
+ *
+ * The plugin has its own name because Vite hashes the names into the URLs of dependencies, which browsers cache.
+ */
+export function inspectAllPlugin(client: string, prelude: string, options: object): Plugin {
+  let base = '/';
+  return {
+    name: 'synod:inspect-all',
+    enforce: 'post',
+    apply: (_, { command, mode }) => command === 'serve' && mode !== 'test',
+    config: () => ({ optimizeDeps: { include: [client] } }),
+    configResolved(config) {
+      base = config.base;
+    },
+    resolveId: (source) => (source === MODULE ? '\0synod:all' : null),
+    load: (id) =>
+      id === '\0synod:all'
+        ? `${prelude}\nglobalThis[${KEY}] = create[${KEY}](connected(${JSON.stringify(options)}));`
+        : null,
+    transformIndexHtml: () => [{ tag: 'script', attrs: { type: 'module', src: `${base}@id/__x00__synod:all` } }],
+    transform(code, id, how) {
+      if (how?.ssr) return null;
+      const hooked = code.includes('@xstate.actor') ? code.replace(ANNOUNCEMENT, '__synodAttach(this)') : code;
+      if (hooked !== code) return { code: hooked + HOOK, map: null };
+      // Vite does not see the HTML of a back end or a framework, and a worker has none.
+      if (id.includes('/node_modules/') || !XSTATE_IMPORT.test(code)) return null;
+      return { code: `${code}\nimport '${MODULE}';\n`, map: null };
+    },
+  };
+}

@@ -1,0 +1,113 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import type { TraceRecord } from '@synod/protocol';
+import { asInspectionEvent } from '@synod/protocol/internal';
+import { describe, expect, it } from 'vitest';
+import { assign, createActor, createMachine, type InspectionEvent, sendTo, spawnChild } from 'xstate';
+import { AppObserver } from '../src/apps/observer.ts';
+import type { RecordingOptions } from '../src/apps/options.ts';
+
+function watch() {
+  const observer = new AppObserver('app');
+  const records: TraceRecord[] = [];
+  observer.subscribe((record) => records.push(JSON.parse(JSON.stringify(record))));
+  const inspect = (options?: RecordingOptions) => (event: InspectionEvent) =>
+    observer.next(asInspectionEvent(event), options);
+  const all = (type: TraceRecord['type']) => records.filter((record) => record.type === type);
+  return { observer, inspect, all };
+}
+
+const lamp = createMachine({
+  id: 'lamp',
+  initial: 'off',
+  states: { off: { on: { FLIP: { guard: () => true, target: 'on' } } }, on: { on: { FLIP: 'off' } } },
+});
+const room = createMachine({
+  id: 'room',
+  context: { email: 'ada@example.test' },
+  invoke: { id: 'lamp', src: lamp },
+  on: { PRESS: { actions: sendTo('lamp', { type: 'FLIP' }) } },
+});
+
+describe('system.inspect() on a running actor', () => {
+  it('shows the whole tree with its states and timers, from the first event of any actor', () => {
+    const { inspect, all } = watch();
+    const house = createActor(createMachine({ id: 'house', invoke: { id: 'room', src: room }, after: { 60000: {} } }));
+    const child = house.start().getSnapshot().children.room;
+    child?.send({ type: 'PRESS' });
+    house.system.inspect(inspect({ redact: ['email'] }));
+    child?.send({ type: 'PRESS' });
+    expect(all('spawn')).toMatchObject([
+      { actor: 'house@app', resumed: true },
+      { actor: 'room@app', parent: 'house@app', context: { email: '(secret)' } },
+      { actor: 'lamp@app', parent: 'room@app', state: 'on' },
+    ]);
+    expect(all('timer.set')).toMatchObject([{ actor: 'house@app' }]);
+    expect(all('transition')).toMatchObject([{ event: 'PRESS' }, { event: 'FLIP', state: 'off' }]);
+    house.stop();
+  });
+
+  it('begins after the step in which it is called', async () => {
+    const { inspect, all } = watch();
+    const machine = createMachine({
+      id: 'late',
+      initial: 'a',
+      states: {
+        a: { on: { GO: 'b' } },
+        b: { entry: [({ system }) => system.inspect(inspect()), spawnChild(lamp, { id: 'lamp' })] },
+      },
+    });
+    createActor(machine).start().send({ type: 'GO' });
+    await nextTurn();
+    expect(all('spawn')).toMatchObject([{ state: 'b' }, { actor: 'lamp@app', parent: 'late@app' }]);
+    expect([...all('transition'), ...all('note')]).toEqual([]);
+  });
+
+  it('records an event once, with its guard, if it is called twice', () => {
+    const { inspect, all } = watch();
+    const actor = createActor(lamp).start();
+    actor.system.inspect(inspect());
+    actor.system.inspect(inspect());
+    actor.send({ type: 'FLIP' });
+    expect(all('transition')).toMatchObject([{ state: 'on', guards: [{ outcome: true }] }]);
+  });
+
+  it('neither shows another system that is sent an event, nor decides its options', () => {
+    const { inspect, all } = watch();
+    const other = createActor(room).start();
+    createActor(createMachine({ entry: sendTo(other, { type: 'PRESS' }) }), { inspect: inspect() }).start();
+    expect(all('spawn')).toHaveLength(1);
+    other.system.inspect(inspect({ redact: ['email'] }));
+    other.send({ type: 'PRESS' });
+    expect(all('spawn')[1]).toMatchObject({ context: { email: '(secret)' } });
+  });
+});
+
+it('lets the garbage collector take an actor that the app drops without stopping it', async () => {
+  const { observer, inspect, all } = watch();
+  const owner = createMachine({
+    id: 'owner',
+    on: { '*': { guard: () => true, actions: assign({ child: ({ spawn }) => spawn(lamp) }) } },
+  });
+  const drop = () => {
+    const filter: RecordingOptions['filter'] = ({ event }) => event?.type !== actor.id;
+    const actor = createActor(owner, { inspect: inspect({ filter }) });
+    actor.start().send({ type: 'SHOWN' });
+    actor.send({ type: actor.id });
+    return new WeakRef(actor);
+  };
+  const kept = createActor(lamp, { id: 'kept', inspect: inspect() }).start();
+  const dropped = drop();
+  await nextTurn();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  expect(dropped.deref() === undefined).toBe(true);
+
+  for (const to of ['owner@app', 'kept@app']) observer.deliver(to, () => ({ type: 'FLIP' }));
+  expect(all('note').at(-1)).toMatchObject({ text: expect.stringContaining('the app dropped owner@app') });
+  expect(kept.getSnapshot().value).toBe('on');
+  const present: TraceRecord[] = [];
+  observer.subscribe((record) => present.push(record));
+  expect(present).toMatchObject([{ type: 'spawn', actor: 'kept@app' }]);
+});
