@@ -2,7 +2,7 @@
 
 import type { TraceRecord } from '@synod/protocol';
 import { expectAccessible } from '@synod/test-support/axe';
-import { untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { showView, untilRecordingLoaded, useBrowser, viewChoices } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished, type TestContext } from 'vitest';
@@ -54,8 +54,7 @@ async function opened(context: TestContext, theme: 'light' | 'dark' = 'dark', [w
   return page;
 }
 
-const middle = (page: Page) => page.getByRole('tablist', { name: 'Main views', exact: true });
-const show = (page: Page, title: string) => middle(page).getByRole('tab', { name: title, exact: true }).click();
+const show = (page: Page, title: string) => showView(page, title, 'middle');
 
 describe('accessibility', () => {
   it.for(few(['dark', 'light'] as const))(
@@ -64,7 +63,7 @@ describe('accessibility', () => {
     { timeout: 300_000 },
     async (theme, context) => {
       const page = await opened(context, theme);
-      for (const title of few(await middle(page).getByRole('tab').allTextContents(), 3)) {
+      for (const title of few(await viewChoices(page, 'middle').allTextContents(), 3)) {
         await show(page, title);
         await expectAccessible(page, title);
       }

@@ -1,5 +1,5 @@
 import { createWebSocketInspector } from '@statelyai/inspect';
-import { showView, useBrowser } from '@synod/test-support/browser';
+import { showView, useBrowser, viewChoices } from '@synod/test-support/browser';
 import type { Locator, Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
@@ -11,7 +11,7 @@ import { restaurantMachine } from './support/restaurant.ts';
 const open = useBrowser();
 const NODE = 'house';
 /** The views available before an app connects. */
-const VIEWS = ['Charts', 'Topology', 'Events', 'Space–time', 'State', 'Statistics'];
+const VIEWS = ['Charts', 'Space–time', 'Topology', 'Events', 'State', 'Statistics'];
 
 const APP_VIEWS = ['Chart', 'State', 'Sequence', 'Messages', 'Statistics'];
 
@@ -25,7 +25,7 @@ async function watched(context: TestContext) {
   context.onTestFinished(() => inspector.stop());
   const { page, complaints } = await open(context, inspector.newUrl());
   const middle = page.locator('.pane.middle');
-  const view = (name: string) => middle.getByRole('tab', { name, exact: true }).click();
+  const view = (name: string) => showView(page, name, 'middle');
   const place = page.locator('.place');
   return { inspector, page, complaints, middle, view, place };
 }
@@ -58,7 +58,7 @@ it('every view shows a plain app connected through the real @statelyai/inspect',
   const { inspector, page, complaints, middle, view, place } = await watched(context);
 
   // Before any record arrives, each view shows a placeholder.
-  await soon(middle.getByRole('tab'), texts).toEqual(VIEWS);
+  await soon(viewChoices(page, 'middle'), texts).toEqual(VIEWS);
   for (const name of VIEWS) {
     await view(name);
     await soon(middle.locator('.view'), text).toMatch(/yet/);
@@ -159,7 +159,7 @@ it('every view shows a plain app connected through the real @statelyai/inspect',
   // Such an app supports no actions, so none are offered.
   await soon(page.locator('.status-bar'), text).toContain('read-only');
   await soon(page.locator('.controls button'), count).toBe(0);
-  await soon(middle.getByRole('tab'), texts).toEqual(APP_VIEWS);
+  await soon(viewChoices(page, 'middle'), texts).toEqual(APP_VIEWS);
 
   // The same in the light theme.
   await page.getByRole('button', { name: 'Light theme' }).click();

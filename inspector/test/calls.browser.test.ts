@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import { connect, defineInterface, serve } from '@synod/rpc';
 import { createVirtualClock } from '@synod/runtime';
-import { untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
 
@@ -37,7 +37,7 @@ it('a call is drawn with its retry, its deadline and a breakdown of its time', {
   onTestFinished(() => inspector.stop());
   const { page, complaints } = await open(context, inspector.newUrl());
   await untilRecordingLoaded(page);
-  await page.getByRole('tab', { name: 'Calls' }).click();
+  await showView(page, 'Calls', 'middle');
   const texts = (selector: string) => expect.poll(() => page.locator(selector).allTextContents());
   await texts('.call figcaption').toEqual(['order DEADLINE_EXCEEDED after 50 ms, 0 retries, deadline 50 ms']);
   await page.getByRole('listbox', { name: 'Calls' }).press('ArrowUp');

@@ -1,7 +1,7 @@
 import { protocol as raft } from '@synod/machines/raft';
 import { chartOf, type TraceRecord } from '@synod/protocol';
 import type { ProtocolView } from '@synod/protocol/internal';
-import { useBrowser } from '@synod/test-support/browser';
+import { showView, useBrowser } from '@synod/test-support/browser';
 import { connectPublisher } from '@synod/test-support/inspector';
 import { expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
@@ -45,7 +45,7 @@ it('a partitioned leader and its quorum are marked differently from a working le
   const hue = (node: string) => page.locator(`.chip[data-node=${node}]`).getAttribute('class');
   await expect.poll(() => words('n1')).toBe('leader');
   const leading = await hue('n1');
-  await page.locator('.pane.middle').getByRole('tab', { name: 'Logs' }).click();
+  await showView(page, 'Logs', 'middle');
   const quorum = page.locator('.tallies tr', { hasText: 'raft@n1' });
   await expect.poll(() => quorum.textContent()).toMatch(/5 of 5, 3 needed: reached$/);
 
@@ -65,10 +65,10 @@ it('a partitioned leader and its quorum are marked differently from a working le
   await expect.poll(() => words('n1')).toBe('leader, outdated');
   expect(await words('n3')).toBe('leader');
   await expect.poll(() => quorum.textContent()).toContain('raft@n3 is leader in a later term (5)');
-  await page.locator('.pane.middle').getByRole('tab', { name: 'Charts' }).click();
+  await showView(page, 'Charts', 'middle');
   expect(await hue('n3')).toBe(leading);
   expect(await hue('n1')).not.toBe(leading);
-  await page.locator('.pane.middle').getByRole('tab', { name: 'Topology' }).click();
+  await showView(page, 'Topology', 'middle');
   const label = page.locator('.topology-node[data-node=n1] .state-label');
   await expect.poll(() => label.allTextContents()).toEqual(['leader', 'outdated']);
 

@@ -1,6 +1,6 @@
 import { protocol as raft } from '@synod/machines/raft';
 import { chartOf, type TraceRecord } from '@synod/protocol';
-import { useBrowser } from '@synod/test-support/browser';
+import { showView, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
 import { raftCluster } from './support/raft-cluster.ts';
@@ -28,7 +28,7 @@ it('the logs of a real cluster are shown side by side, with the commit index and
 }, async (context) => {
   const { inspector } = await raftCluster(['n1', 'n2', 'n3']);
   const { page, complaints } = await open(context, inspector.newUrl());
-  await page.getByRole('tab', { name: 'Logs' }).click();
+  await showView(page, 'Logs', 'middle');
   const all = { numbers: 1, areAllEntriesThere: true, isMarked: 3, isReached: true, answered: 3 };
   await expect.poll(() => page.evaluate(shown)).toEqual(all);
   const row = page.locator('.log-table tr[data-node=n2]');
@@ -47,7 +47,7 @@ it('scrolling a long log never shows a partial column', async (context) => {
   const inspector = await startInspector({ recording: { records, about: { file: 'run.json' } } });
   onTestFinished(() => inspector.stop());
   const { page } = await open(context, inspector.newUrl());
-  await page.locator('.pane.middle').getByRole('tab', { name: 'Logs' }).click();
+  await showView(page, 'Logs', 'middle');
   await page.locator('.log-table .entry').first().waitFor();
   const halves = () =>
     page.evaluate(() => {

@@ -3,7 +3,7 @@
 import { swim } from '@synod/machines/swim';
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import { createMemoryNetwork, createSystem, createVirtualClock } from '@synod/runtime';
-import { untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { connectPublisher, fakeMemberReport, fakeSpawn } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished, type TestContext } from 'vitest';
 import { type InspectorOptions, startInspector } from '../src/index.ts';
@@ -43,7 +43,7 @@ async function show(context: TestContext, options: InspectorOptions = {}) {
   const { page, complaints } = await open(context, inspector.newUrl());
   if (options.recording) await untilRecordingLoaded(page);
   const select = async (observer: string, member: string) => {
-    await page.getByRole('tab', { name: 'Members' }).click();
+    await showView(page, 'Members', 'middle');
     await page.locator(`td[data-observer=${observer}][data-member=${member}]`).click();
   };
   const states = page.locator('.member-chart .chart [data-state].active');

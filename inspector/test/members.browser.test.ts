@@ -1,6 +1,6 @@
 /** @module-tag exhaustive */
 
-import { useBrowser } from '@synod/test-support/browser';
+import { showView, useBrowser } from '@synod/test-support/browser';
 import { connectPublisher, fakeMemberReport, fakeSpawn } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type InspectorOptions, type InspectorServer, startInspector } from '../src/index.ts';
@@ -98,9 +98,9 @@ describe('the membership matrix', () => {
     expect(await page.locator('.pointed').textContent()).toBe('n2 sees 3 alive');
     await page.locator('thead [data-member=n3]').click();
     expect(await page.locator('nav [data-node=n3] .node-name').getAttribute('aria-pressed')).toBe('true');
-    await page.getByRole('tab', { name: 'Charts' }).click();
+    await showView(page, 'Charts', 'middle');
     await page.locator('.large[data-node=n3]').waitFor();
-    await page.getByRole('tab', { name: 'Members' }).click();
+    await showView(page, 'Members', 'middle');
     await page.locator('.matrix').waitFor();
   });
 

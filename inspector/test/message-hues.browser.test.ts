@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { savePicture, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { savePicture, showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished, type TestContext } from 'vitest';
 import { chartStyles } from '../src/chart/index.ts';
 import { svgSpacetime } from '../src/export/index.ts';
@@ -18,7 +18,7 @@ async function coloursOf(context: TestContext, picks: readonly number[]) {
   onTestFinished(() => inspector.stop());
   const { page } = await open(context, inspector.newUrl());
   await untilRecordingLoaded(page);
-  await page.locator('.pane.side').getByRole('tab', { name: 'Space–time' }).click();
+  await showView(page, 'Space–time');
   const keys = page.getByRole('list', { name: 'Message colours' }).getByRole('listitem');
   await expect.poll(() => keys.allTextContents()).toEqual(TYPES);
   const legend = await keys.evaluateAll((all) => all.map((each) => getComputedStyle(each).getPropertyValue('--hue')));

@@ -3,7 +3,7 @@
 import { protocol as raft } from '@synod/machines/raft';
 import type { TraceRecord } from '@synod/protocol';
 import { chartOf } from '@synod/protocol';
-import { recordElements, useBrowser } from '@synod/test-support/browser';
+import { recordElements, showView, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import { connectPublisher, fakeNote } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -127,7 +127,7 @@ describe('the page', () => {
     const { page } = await open(context, inspector.newUrl({ faults: true }));
     const restart = page.getByRole('button', { name: 'Restart n1', exact: true });
     await restart.waitFor();
-    await page.getByRole('tab', { name: 'Topology' }).click();
+    await showView(page, 'Topology', 'middle');
     const draw = page.getByRole('button', { name: 'Draw partition' });
     await draw.waitFor();
     await page.getByRole('button', { name: 'First record' }).click();

@@ -5,7 +5,7 @@ import { specification as chord } from '@synod/machines/chord';
 import { specification as rpc } from '@synod/machines/rpc';
 import { specification as commit } from '@synod/machines/two-phase-commit';
 import type { Specification, TraceRecord } from '@synod/protocol';
-import { savePicture, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { savePicture, showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import type { Locator, Page } from 'playwright-core';
 import { SaxesParser } from 'saxes';
@@ -173,10 +173,9 @@ for (const [name, recording, ofLab, titles] of runs) {
       await expect.poll(() => page.locator('.place').textContent()).toMatch(/ of [79]00\b/);
       // In the dark theme, every second view is enough.
       for (const title of titles.filter((_, at) => scheme === 'light' || at % 2 === 0)) {
-        const pane = page.locator(['Story', 'Why?'].includes(title) ? '.pane.side' : '.pane.middle');
-        const tab = pane.getByRole('tab', { name: title, exact: true });
-        await tab.click();
-        await expect.poll(() => tab.getAttribute('aria-selected')).toBe('true');
+        const side = ['Story', 'Why?'].includes(title) ? 'side' : 'middle';
+        const pane = page.locator(`.pane.${side}`);
+        await showView(page, title, side);
         if (title === 'Lab') await pane.getByRole('button', { name: 'Show state graph' }).click();
         await scroll(pane);
         // The Space–time view saves only its diagram.

@@ -1,6 +1,6 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import { VIEWER_LIMITS } from '@synod/protocol/internal';
-import { untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { ShardedTestCluster } from '@synod/test-support/kv/sharded-cluster';
 import { expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
@@ -33,7 +33,7 @@ it('the Requests view shows the replication stages of a request, and the shards 
   onTestFinished(() => inspector.stop());
   const { page, complaints } = await open(context, inspector.newUrl());
   await untilRecordingLoaded(page);
-  await page.getByRole('tab', { name: 'Requests' }).click();
+  await showView(page, 'Requests', 'middle');
   const texts = (selector: string) => expect.poll(() => page.locator(selector).allTextContents());
   await page.getByRole('option', { name: /^transaction/ }).click();
   await texts('.request-parts button').toEqual([

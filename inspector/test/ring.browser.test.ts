@@ -1,4 +1,4 @@
-import { untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
 import { figure4 } from './support/rings.ts';
@@ -11,7 +11,7 @@ it('the ring shows successors, fingers and the hops of each lookup', { tags: 'ex
   const { page, complaints } = await open(context, inspector.newUrl());
   const texts = (selector: string) => expect.poll(() => page.locator(selector).allTextContents());
   await untilRecordingLoaded(page);
-  await page.getByRole('tab', { name: 'Ring' }).click();
+  await showView(page, 'Ring', 'middle');
 
   await page.getByRole('button', { name: 'n8 → n42 → n51 → owner n56' }).click();
   await texts('.ring-hop title').toEqual(['n8 → n42', 'n42 → n51']);

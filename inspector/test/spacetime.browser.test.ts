@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import type { TraceRecord } from '@synod/protocol';
 import { faultBegins, faultEnds } from '@synod/protocol/internal';
-import { savePicture, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { savePicture, showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { connectPublisher, fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -39,7 +39,7 @@ async function opened(
   const all = records.length.toLocaleString('en');
   await untilRecordingLoaded(page);
   await expect.poll(place).toMatch(new RegExp(`^${all} of ${all}`));
-  await page.locator('.pane.side').getByRole('tab', { name: 'Space–time' }).click();
+  await showView(page, 'Space–time');
   const picture = page.getByRole('application');
   const drawn = messageCount(records);
   await expect.poll(() => picture.getAttribute('aria-label')).toContain(`${drawn.toLocaleString('en')} events`);
@@ -203,7 +203,7 @@ describe('the space–time view', () => {
     const notes = (count: number) => Array.from({ length: count }, () => fakeNote('n1', 'tick'));
     send(fakeSpawn('n1'), ...notes(400));
     const { page } = await open(context, inspector.newUrl());
-    const tab = (title: string) => page.locator('.pane.side').getByRole('tab', { name: title }).click();
+    const tab = (title: string) => showView(page, title);
     const follow = page.locator('.spacetime-tools').getByRole('button', { name: 'Follow' });
     const picture = page.getByRole('application');
     await expect.poll(() => page.locator('.place').textContent()).toMatch(/^402 of/);

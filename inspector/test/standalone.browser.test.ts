@@ -66,10 +66,10 @@ it('a saved file has the verdicts of its run, and so has a file saved from it', 
   await writeFile(path, await standalonePage({ records, about: {}, verdicts: { properties } }));
   const verdicts = (page: Page) => page.locator('.verdicts-view').textContent();
   const { page } = await opened(context, path);
-  await page.getByRole('tab', { name: 'Verdicts' }).first().click();
+  await showView(page, 'Verdicts', 'middle');
   await expect.poll(() => verdicts(page)).toContain('OneGreen');
   const again = (await opened(context, await saved(page, 'again.html'))).page;
-  await again.getByRole('tab', { name: 'Verdicts' }).first().click();
+  await showView(again, 'Verdicts', 'middle');
   await expect.poll(() => verdicts(again)).toContain('OneGreen');
 });
 

@@ -2,7 +2,7 @@
 
 import type { TraceRecord } from '@synod/protocol';
 import { traceHeader } from '@synod/protocol/internal';
-import { untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import { connectPublisher, fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -88,7 +88,7 @@ describe('the timeline', () => {
     await page.getByRole('combobox', { name: 'Speed' }).selectOption('0.01');
     await page.getByRole('button', { name: 'Play' }).click();
     await expect.poll(() => title.textContent()).toMatch(/#([4-9]|\d\d+) on n1/);
-    await page.locator('.pane.side').getByRole('tab', { name: 'State', exact: true }).click();
+    await showView(page, 'State');
     const step = page.locator('.state-view .step-line button');
     const shown = await step.textContent();
     await expect.poll(() => step.textContent()).not.toBe(shown);

@@ -1,6 +1,6 @@
 /** @module-tag exhaustive */
 
-import { untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import { fakeSpawn } from '@synod/test-support/inspector';
 import type { Page } from 'playwright-core';
@@ -15,7 +15,7 @@ const NODES = ['n1', 'n2', 'n3'];
 const AROUND_N1 = ['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1'];
 
 async function topology(page: Page) {
-  await page.getByRole('tab', { name: 'Topology' }).click();
+  await showView(page, 'Topology', 'middle');
   const node = (name: string) => page.locator(`.topology-node[data-node=${name}]`);
   for (const name of NODES) await node(name).waitFor();
   await page.locator('.links tbody tr').nth(3).waitFor();
@@ -79,7 +79,7 @@ describe('the topology of a real cluster', () => {
     await page.keyboard.press('Home');
     await expect.poll(() => page.locator('.place').textContent()).toMatch(/^0 of/);
     const side = page.locator('.pane.side');
-    await side.getByRole('tab', { name: 'Events' }).click();
+    await showView(page, 'Events');
     await side.getByRole('combobox', { name: 'Filter' }).fill('type:fault partition');
     await side.locator('.event.fault[aria-posinset="1"]').click();
     await expect.poll(cut).toEqual(AROUND_N1);
@@ -201,7 +201,7 @@ describe.for(few([5, 2, 3, 4]))('the link labels of %d nodes', (nodes) => {
     onTestFinished(() => inspector.stop());
     const { page } = await open(context, inspector.newUrl());
     await untilRecordingLoaded(page);
-    await page.getByRole('tab', { name: 'Topology' }).click();
+    await showView(page, 'Topology', 'middle');
     const labels = page.locator('.link-label');
     await labels.first().waitFor();
     for (const [width, height] of [

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import type { TraceRecord } from '@synod/protocol';
-import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { showView, untilRecordingLoaded, useBrowser, viewChoices } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import { fakeEmit, fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import type { Locator, Page } from 'playwright-core';
@@ -236,7 +236,7 @@ describe('the statistics', () => {
     'count messages and transitions, and link to the counted records (%s)',
     async (scheme, context) => {
       const { page, side, filter, types, complaints } = await opened(context, scheme);
-      await page.locator('.pane.middle').getByRole('tab', { name: 'Statistics' }).click();
+      await showView(page, 'Statistics', 'middle');
       const statistics = page.locator('.statistics');
       await expect
         .poll(() => statistics.locator('.message-types tbody tr').allTextContents())
@@ -276,12 +276,10 @@ describe('all views', () => {
     // At 400 % zoom, windows of 1,680 and 1,280 pixels are 420 and 320 CSS pixels wide.
     for (const width of [420, 320]) {
       await page.setViewportSize({ width, height: 800 });
-      for (const pane of ['middle', 'side']) {
-        const tabs = page.locator(`.pane.${pane}`).getByRole('tab');
-        for (const tab of await tabs.all()) {
-          await tab.click();
-          await expect.poll(() => tab.getAttribute('aria-selected')).toBe('true');
-          await expect.poll(() => cutOff(page), { message: `${await tab.textContent()} in ${width}` }).toEqual([]);
+      for (const pane of ['middle', 'side'] as const) {
+        for (const title of await viewChoices(page, pane).allTextContents()) {
+          await showView(page, title, pane);
+          await expect.poll(() => cutOff(page), { message: `${title} in ${width}` }).toEqual([]);
           await expect.poll(() => isCutOff(page)).toBe(false);
         }
       }
@@ -306,7 +304,7 @@ describe('all views', () => {
       await press('Tab');
     await press('Home', 'ArrowDown');
     await expect.poll(() => page.locator('.place').textContent()).toMatch(/^8 of/);
-    await press(']', 'ArrowRight', 'ArrowRight');
+    await press(']', 'ArrowRight');
     await expect.poll(focused).toBe('State');
     await expect.poll(() => side.locator('.state-words').textContent()).toBe('green');
     await side.getByRole('tree', { name: 'Context' }).waitFor();

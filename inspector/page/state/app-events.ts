@@ -4,6 +4,7 @@ import { type AppEvent, type AppLogEntry, isAppEvent, type LoggedRun } from '../
 import { actorName, eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../../src/pure/app/outcome.ts';
 import { narrateAppEntry } from '../../src/pure/app/story.ts';
 import { appRuns, isRunConnected, shownRun } from './app-runs.ts';
+import { hiddenEvents } from './filter.ts';
 import {
   cursor,
   follow,
@@ -66,11 +67,16 @@ function searchTextOf(event: AppEvent): string {
     .toLowerCase();
 }
 
-/** The events that pass the filter and have every searched word in their row or payload. */
+/** An event that threw stays in the list, even if its type is hidden. */
+export const isHideable = (event: AppEvent): boolean => outcomeOf(event).kind !== 'threw';
+const isHiddenEntry = (entry: AppLogEntry): boolean =>
+  isAppEvent(entry) && hiddenEvents.value.has(entry.type) && isHideable(entry);
+
+/** The events that are not hidden, pass the filter, and have every searched word in their row or payload. */
 export const listedEvents = computed(() => {
   const words = eventSearch.value.toLowerCase().split(/\s+/).filter(Boolean);
-  return EVENT_FILTERS[eventFilter.value].value.filter((event) =>
-    words.every((word) => searchTextOf(event).includes(word)),
+  return EVENT_FILTERS[eventFilter.value].value.filter(
+    (event) => !isHiddenEntry(event) && words.every((word) => searchTextOf(event).includes(word)),
   );
 });
 
@@ -84,6 +90,13 @@ export const currentEntryPosition = computed((): number => {
   const event = all.findLastIndex((entry) => entry.index < at && isAppEvent(entry));
   return event >= 0 ? event : all.findLastIndex(({ index }) => index < at);
 });
+
+/** The position of the next or previous entry that is not hidden, or -1. */
+export function adjacentEntryPosition(by: 1 | -1): number {
+  const here = currentEntryPosition.value;
+  const fits = (entry: AppLogEntry, at: number) => (at - here) * by > 0 && !isHiddenEntry(entry);
+  return by > 0 ? entries.value.findIndex(fits) : entries.value.findLastIndex(fits);
+}
 
 export const currentEvent = computed((): AppEvent | undefined => {
   const entry = entries.value[currentEntryPosition.value];

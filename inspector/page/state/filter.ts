@@ -20,6 +20,12 @@ export const searchQuery = signal('');
 /** Names of messages, events and timers that the user has hidden. */
 export const hiddenEvents = signal<ReadonlySet<string>>(new Set());
 
+export function toggleHiddenEvent(name: string): void {
+  const next = new Set(hiddenEvents.value);
+  if (!next.delete(name)) next.add(name);
+  hiddenEvents.value = next;
+}
+
 /** What is wrong with a query, and where in its text. */
 export interface QueryProblem {
   readonly text: string;
@@ -63,14 +69,14 @@ const wanted = computed((): RecordPredicate => {
   return (from, index) => {
     const weight = from.weight(index);
     if (shown !== 'everything' && weight !== 'rare' && !(shown === 'messages' && weight === 'message')) return false;
-    if (unwanted.size > 0 && isHidden(from, index, unwanted)) return false;
+    if (unwanted.size > 0 && unwanted.has(hideableName(from, index))) return false;
     return !matches || matches(from, index);
   };
 });
 
-/** Whether the user has hidden this record's event name. State changes are never hidden. */
-const isHidden = (from: TraceStore, index: number, unwanted: ReadonlySet<string>): boolean =>
-  unwanted.has(from.label(index)) && !(from.kind(index) === 'transition' && from.weight(index) === 'rare');
+/** The event name under which a record can be hidden, or an empty string. State changes are never hidden. */
+export const hideableName = (from: TraceStore, index: number): string =>
+  from.kind(index) === 'transition' && from.weight(index) === 'rare' ? '' : from.label(index);
 
 /** The records found so far for the event list. */
 export const filteredEvents = computed(() => new FilteredRecords(trace.value, wanted.value));

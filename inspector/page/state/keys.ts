@@ -63,6 +63,8 @@ export function listenForKeys(): void {
     const { key, target, defaultPrevented, ctrlKey, metaKey, altKey } = event;
     const act = actions.get(key);
     if (!act || defaultPrevented || ctrlKey || metaKey || altKey || document.querySelector('dialog[open]')) return;
+    // Escape closes an open menu, and does nothing else.
+    if (key === 'Escape' && document.querySelector(':popover-open')) return;
     if (target instanceof Element) {
       const isWayOut = key === '[' || key === ']';
       if (target.closest(isWayOut ? TEXTS : FIELDS) && key !== 'Escape') return;

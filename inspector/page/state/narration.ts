@@ -5,7 +5,7 @@ import type { NarratedLine } from '../../src/pure/narrator/lines.ts';
 import { Narrator } from '../../src/pure/narrator/narrator.ts';
 import { linesWithMutations, reportViolation } from '../../src/pure/narrator/report.ts';
 import { partitionPoint } from '../../src/pure/partition-point.ts';
-import { appStoryLines, currentEntryPosition, selectAppEntry } from './app-events.ts';
+import { adjacentEntryPosition, appStoryLines, currentEntryPosition, selectAppEntry } from './app-events.ts';
 import { showsApp } from './app-runs.ts';
 import { runInSlices } from './slices.ts';
 import {
@@ -152,7 +152,7 @@ export function goToOutage({ began, index }: HealthOutage): void {
 export function adjacentStoryLine(by: 1 | -1): NarratedLine | undefined {
   const isNews = ({ tone }: NarratedLine) => tone !== 'routine';
   const [all, here] = [storyLines.value, currentStoryLineIndex.value];
-  if (showsApp.value) return all[here + by];
+  if (showsApp.value) return all[adjacentEntryPosition(by)];
   if (by > 0) return all.find((line, at) => at > here && isNews(line) && line.index >= cursor.value);
   const isSameStep = (line: NarratedLine) => timeUnit.value === 'step' && line.at === all[here]?.at;
   return all.findLast((line, at) => at < here && isNews(line) && !isSameStep(line));

@@ -1,8 +1,8 @@
 import { effect, signal } from '@preact/signals';
 import type { Theme } from '../../src/pure/theme.ts';
+import { readPreference, storePreference } from './preferences.ts';
 
-const KEY = 'synod-theme';
-const stored = remembered();
+const stored = readPreference('theme');
 const system: Theme = matchMedia('(prefers-color-scheme: light)').matches ? 'light' : 'dark';
 
 /** The user's chosen theme, or else the operating system's. */
@@ -14,22 +14,5 @@ effect(() => {
 
 export function toggleTheme(): void {
   theme.value = theme.value === 'dark' ? 'light' : 'dark';
-  remember(theme.value);
-}
-
-/** `localStorage` may be unavailable, for example in a sandboxed file. */
-function remembered(): string | null {
-  try {
-    return localStorage.getItem(KEY);
-  } catch {
-    return null;
-  }
-}
-
-function remember(value: Theme): void {
-  try {
-    localStorage.setItem(KEY, value);
-  } catch {
-    // Without storage, the choice lasts until the page closes.
-  }
+  storePreference('theme', theme.value);
 }

@@ -4,6 +4,7 @@ import { formatDuration, formatExactTime, formatTime } from '../../src/pure/time
 import { showsApp, timeOrigin } from '../state/app-runs.ts';
 import { cursor, cursorTime, recording, seek, storedRecordRange } from '../state/store.ts';
 import { useElementSize } from '../ui/element-size.ts';
+import { Name } from '../ui/name.tsx';
 import { TimelineEventMarks } from './event-marks.tsx';
 import { LABELLED_LANE, MAX_NAMED_LANES, TimelineLanes, timelineLanes } from './lanes.tsx';
 import { TimelineAxis, TimelineFlags } from './markers.tsx';
@@ -48,7 +49,7 @@ export function TimelineTrack() {
     <div class="track" onPointerEnter={() => freezeTimeline(true)} onPointerLeave={() => freezeTimeline(false)}>
       <div class="lane-names" style={{ height }} aria-hidden="true">
         {names.map((lane) => (
-          <span key={lane?.name}>{lane?.name}</span>
+          <span key={lane?.name}>{lane && <Name text={lane.name} among={all.map(({ name }) => name)} />}</span>
         ))}
       </div>
       <div class="lanes" ref={host} style={{ height }} {...gestures(pointer)}>

@@ -4,6 +4,7 @@ import { openedFile } from '../open/open-file.ts';
 import { showsApp } from '../state/app-runs.ts';
 import { COMPACT_NODE_LIST_THRESHOLD } from '../state/membership.ts';
 import { isPresenting } from '../state/panes.ts';
+import { eventListHeight, PANE_WIDTHS } from '../state/sizes.ts';
 import { nodeNames } from '../state/store.ts';
 import { tourId, tours } from '../state/tours.ts';
 import { Timeline } from '../timeline/timeline.tsx';
@@ -17,11 +18,13 @@ import { FaultToolbar } from './fault-toolbar.tsx';
 import { KeysDialog } from './keys-dialog.tsx';
 import { NodeList } from './node-list.tsx';
 import { Pane } from './pane.tsx';
+import { Resizer } from './resizer.tsx';
 import { StatusBar } from './status-bar.tsx';
 import { TopBar } from './top-bar.tsx';
 import { showsWhy } from './views.ts';
 
 const isMany = computed(() => nodeNames.value.length > COMPACT_NODE_LIST_THRESHOLD);
+const widths = computed(() => PANE_WIDTHS[showsApp.value ? 'app' : showsWhy.value ? 'why' : 'cluster']);
 
 export function App() {
   const mode = showsStartPage.value ? 'starting' : isPresenting.value && 'presenting';
@@ -30,6 +33,11 @@ export function App() {
       class={['page', showsApp.value ? 'app' : isMany.value && 'many', showsWhy.value && 'explaining', mode]
         .filter(Boolean)
         .join(' ')}
+      style={{
+        '--left-width': widths.value.left.css(),
+        '--side-width': widths.value.side.css(),
+        '--list-height': eventListHeight.css(),
+      }}
     >
       <TopBar />
       {showsStartPage.value ? <StartPage /> : <RunLayout />}
@@ -52,6 +60,18 @@ function RunLayout() {
       {!isPresenting.value && <Pane name="side" />}
       {!isPresenting.value && showsApp.value && <EventDetails />}
       <Timeline />
+      {!isPresenting.value && <PaneResizers />}
     </>
+  );
+}
+
+function PaneResizers() {
+  const sideArea = `side / side / ${showsApp.value || showsWhy.value ? 'timeline' : 'side'}`;
+  return (
+    <section class="pane-resizers" aria-label="Pane sizes">
+      <Resizer label="Width of the left pane" size={widths.value.left} area="nodes" />
+      <Resizer label="Width of the right pane" size={widths.value.side} area={sideArea} />
+      {showsApp.value && <Resizer label="Height of the right pane" size={eventListHeight} area="side" />}
+    </section>
   );
 }

@@ -14,6 +14,7 @@ import {
 import { selectedNode, selectNode } from '../state/store.ts';
 import { moveGridFocus } from './grid-focus.ts';
 import { STATUS_SYMBOLS } from './legend.tsx';
+import { Name } from './name.tsx';
 
 /** Maximum number of rows and columns drawn. */
 const MAX_SHOWN = 120;
@@ -46,7 +47,9 @@ export function MatrixTable({ matrix }: { matrix: MembershipMatrix }) {
             <th class="corner" tabIndex={0} scope="col" aria-label="Rows: observers. Columns: members" />
             {columns.map((node) => (
               <th key={node} scope="col" tabIndex={-1} data-member={node} class={nameClass(node, disputed.has(node))}>
-                <span>{node}</span>
+                <span>
+                  <Name text={node} among={columns} />
+                </span>
               </th>
             ))}
           </tr>
@@ -82,7 +85,7 @@ interface RowProps {
 const Row = memo(({ row, columns, shown, className, headClass, selected }: RowProps) => (
   <tr class={className} data-observer={row.node}>
     <th scope="row" tabIndex={-1} data-observer={row.node} class={headClass}>
-      {row.node}
+      <Name text={row.node} among={columns} />
     </th>
     {columns.slice(0, shown).map((node) => (
       <Cell key={node} row={row} node={node} isSelected={node === selected} />

@@ -17,6 +17,7 @@ import {
 import { singleNode } from '../state/single-node.ts';
 import { controls, mainActorOf, nodeNames, recording, selectedNode, selectNode, system } from '../state/store.ts';
 import { ActorList } from './actor-list.tsx';
+import { Name } from './name.tsx';
 import { Notice } from './notice.tsx';
 
 /** Maximum length of the state text on a node's card. */
@@ -140,7 +141,9 @@ function Facts({ facts }: { facts: ReturnType<typeof nodeCardFacts> }) {
     <dl class="facts">
       {facts.map(([name, value]) => (
         <div key={name} title={`${name}: ${value}`}>
-          <dt>{name}</dt>
+          <dt>
+            <Name text={name} among={facts.map(([other]) => other)} />
+          </dt>
           <dd>{value}</dd>
         </div>
       ))}

@@ -2,7 +2,9 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { captureElement, type SavableImage } from '../pictures/picture.ts';
 import { chosenViews, type PaneName } from '../state/panes.ts';
+import { Menu } from './menu.tsx';
 import { SavePicture } from './save-picture.tsx';
+import { tabsOf } from './tabs.ts';
 import { availableViews, viewInPane } from './views.ts';
 
 const LABELS: Readonly<Record<PaneName, string>> = { middle: 'Main views', side: 'Side views' };
@@ -12,7 +14,6 @@ export function Pane({ name, children }: { name: PaneName; children?: ComponentC
   const host = useRef<HTMLDivElement>(null);
   const view = viewInPane(name);
   if (!view) return null;
-  const hasTabs = availableViews(name).length > 1;
   const { id, title, component: Component } = view;
   const shown = (): SavableImage | undefined =>
     view.picture?.() ?? (host.current ? captureElement(host.current, id) : undefined);
@@ -20,7 +21,10 @@ export function Pane({ name, children }: { name: PaneName; children?: ComponentC
   return (
     <Part class={`pane ${name}`} aria-label={name === 'middle' ? 'Main' : 'Side'}>
       <div class="pane-head">
-        {hasTabs && <Tabs name={name} current={id} />}
+        <div class="view-choice">
+          <Tabs name={name} current={id} />
+          <MoreViews name={name} />
+        </div>
         {children}
         <SavePicture title={title} picture={shown} />
       </div>
@@ -28,11 +32,25 @@ export function Pane({ name, children }: { name: PaneName; children?: ComponentC
         ref={host}
         class={`view view-${id}`}
         id={`view-${name}`}
-        {...(hasTabs && { role: 'tabpanel', 'aria-labelledby': `tab-${name}-${id}` })}
+        role="tabpanel"
+        aria-labelledby={`tab-${name}-${id}`}
       >
         <Component />
       </div>
     </Part>
+  );
+}
+
+/** The menu of the views that have no tab. */
+function MoreViews({ name }: { name: PaneName }) {
+  const tabs = tabsOf(name);
+  const items = availableViews(name)
+    .filter((view) => !tabs.includes(view))
+    .map(({ id, title }) => ({ text: title, act: () => (chosenViews[name].value = id) }));
+  return (
+    <Menu label={`More ${LABELS[name].toLowerCase()}`} items={items}>
+      More ▾
+    </Menu>
   );
 }
 
@@ -44,7 +62,7 @@ function Tabs({ name, current }: { name: PaneName; current: string }) {
   }, [current]);
   return (
     <div class="tabs" role="tablist" aria-label={LABELS[name]} onKeyDown={walkTabs} ref={host}>
-      {availableViews(name).map(({ id, title }) => (
+      {tabsOf(name).map(({ id, title }) => (
         <button
           type="button"
           role="tab"

@@ -29,7 +29,7 @@ import { WhyView } from '../views/why/why-view.tsx';
 import { ChartsView } from './charts.tsx';
 import { MembersView } from './members.tsx';
 
-/** A tab of a pane, such as Charts or Events. All views share the selection and the cursor. */
+/** A view of a pane, such as Charts or Events. All views share the selection and the cursor. */
 export interface PaneView {
   readonly id: string;
   readonly title: string;

@@ -1,4 +1,4 @@
-import { PAGE_TIMEOUT_MS, useBrowser } from '@synod/test-support/browser';
+import { PAGE_TIMEOUT_MS, showView, useBrowser, viewChoices } from '@synod/test-support/browser';
 import { emptyDirectory, runCluster } from '@synod/test-support/command/synod';
 import { expect, it, vi } from 'vitest';
 
@@ -32,18 +32,18 @@ it('a user kills the leader with its button, sees a new leader, and restarts the
   // Rewind to when the node was down. No view may show later events.
   await page.keyboard.press('Home');
   const side = page.locator('.pane.side');
-  await side.getByRole('tab', { name: 'Events' }).click();
+  await showView(page, 'Events');
   await side.getByRole('combobox', { name: 'Filter' }).fill(`node:${first} type:note NODE_DOWN`);
   await side.locator('.event', { hasText: 'NODE_DOWN' }).first().click();
   await expect.poll(() => page.locator(`nav [data-node=${first}]`).getAttribute('data-up')).toBe('false');
   const middle = page.locator('.pane.middle');
-  const tabs = await middle.getByRole('tab').allTextContents();
-  expect(tabs).toEqual(['Charts', 'Topology', 'Logs', 'Requests', 'Events', 'Space–time', 'State', 'Statistics']);
+  const tabs = await viewChoices(page, 'middle').allTextContents();
+  expect(tabs).toEqual(['Charts', 'Space–time', 'Logs', 'Topology', 'Requests', 'Events', 'State', 'Statistics']);
   for (const name of tabs) {
-    await middle.getByRole('tab', { name, exact: true }).click();
+    await showView(page, name, 'middle');
     await expect.poll(() => middle.locator('.view').textContent()).not.toBe('');
   }
-  await middle.getByRole('tab', { name: 'Charts', exact: true }).click();
+  await showView(page, 'Charts', 'middle');
   await page.locator('.overview .gone').waitFor();
   expect(await page.locator('.overview .gone').getAttribute('data-node')).toBe(first);
   await page.getByRole('button', { name: 'Go live' }).click();

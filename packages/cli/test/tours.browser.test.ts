@@ -99,6 +99,7 @@ describe('the tours', { tags: 'exhaustive', timeout: 300_000 }, () => {
       await press(page, button);
       await reads(page, '.headline').toContain(line);
     }
+    await page.getByRole('button', { name: 'More actions' }).click();
     await page.getByRole('button', { name: 'Present' }).click();
     await page.locator('.pane.side').waitFor({ state: 'detached' });
     // Each line is shown for only 2.5 s, and the presentation cannot be paused after the last.

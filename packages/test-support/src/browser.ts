@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { type Browser, type ConsoleMessage, chromium, type Locator, type Page } from 'playwright-core';
-import { beforeAll, expect, type TestContext } from 'vitest';
+import { beforeAll, expect, type TestContext, vi } from 'vitest';
 
 /** The headless shell is Chromium without its own user interface, and needs less CPU time. */
 const CANDIDATES = [
@@ -140,9 +140,23 @@ export async function stopClock(page: Page): Promise<void> {
 export const untilRecordingLoaded = (page: Page): Promise<void> =>
   page.locator('.timeline[aria-label=Recording][aria-busy=false]').waitFor();
 
-/** Chooses a view of the side pane, or of the middle one. */
-export const showView = (page: Page, title: string, pane: 'side' | 'middle' = 'side'): Promise<void> =>
-  page.locator(`.pane.${pane}`).getByRole('tab', { name: title, exact: true }).click();
+type PaneName = 'side' | 'middle';
+
+/** The tabs of a pane, followed by the items of its menu. */
+export const viewChoices = (page: Page, pane: PaneName): Locator =>
+  page.locator(`.pane.${pane} .view-choice button:not(.menu-button)`);
+
+/** Chooses a view of a pane, by its tab or from the menu. */
+export async function showView(page: Page, title: string, pane: PaneName = 'side'): Promise<void> {
+  const choice = viewChoices(page, pane).and(page.getByText(title, { exact: true }));
+  await choice.waitFor({ state: 'attached' });
+  // While a run loads, a view can move from a tab into the menu.
+  await vi.waitFor(async () => {
+    if (!(await choice.isVisible())) await page.locator(`.pane.${pane} .view-choice .menu-button`).click();
+    await choice.click({ timeout: PAGE_TIMEOUT_MS / 4 });
+  }, PAGE_TIMEOUT_MS);
+  await choice.and(page.locator('[aria-selected=true]')).waitFor();
+}
 
 /** Saves the picture of a view, through the user interface. */
 export async function savePicture(page: Page, title: string, type: 'svg' | 'png'): Promise<void> {

@@ -8,27 +8,50 @@ import {
   EVENT_FILTERS,
   eventFilter,
   eventSearch,
+  isHideable,
   listedEvents,
   selectAppEntry,
 } from '../../state/app-events.ts';
+import { toggleHiddenEvent } from '../../state/filter.ts';
 import { timeUnit } from '../../state/narration.ts';
+import { actorColumnWidth, eventColumnWidth } from '../../state/sizes.ts';
 import { follow, following } from '../../state/store.ts';
+import { HiddenEvents, HideEvent, isHideKey } from '../../ui/hidden-events.tsx';
+import { Name } from '../../ui/name.tsx';
+import { Resizer } from '../../ui/resizer.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { type RowProps, VirtualList } from '../../ui/virtual-list.tsx';
 import { OutcomeIcon } from './outcome-icon.tsx';
 
-/** The number of latest events that set the widths of the columns. */
-const MEASURED = 200;
+/** One event for each value of a field. */
+function distinct(events: readonly AppEvent[], field: 'type' | 'actor'): readonly AppEvent[] {
+  const found = new Map<string, AppEvent>();
+  for (const event of events) found.set(event[field], event);
+  return [...found.values()];
+}
+
+const longest = (texts: readonly string[]): number => texts.reduce((most, { length }) => Math.max(most, length), 0);
+
+function hiddenLabel(type: string): string {
+  const hidden = appEvents.value.filter((event) => event.type === type && isHideable(event));
+  return `${hidden[0] ? eventLabel(hidden[0]) : type} (${hidden.length.toLocaleString('en')})`;
+}
 
 /** An app's events, each with its outcome. */
 export function AppEventList() {
   const events = listedEvents.value;
   const current = currentEvent.value ? events.indexOf(currentEvent.value) : -1;
-  const widest = (text: (event: AppEvent) => string) =>
-    Math.max(0, ...events.slice(-MEASURED).map((event) => text(event).length));
+  const selected = events[current];
+  const names = {
+    events: distinct(events, 'type').map(eventLabel),
+    actors: distinct(events, 'actor').map(({ actor }) => actorName(actor)),
+  };
   const columns = {
-    '--type-length': widest(eventLabel),
-    '--actor-length': widest(({ actor }) => actorName(actor)),
+    '--time-length': formatTime(events.at(-1)?.at ?? 0, timeUnit.value).length,
+    '--type-length': longest(names.events),
+    '--actor-length': longest(names.actors),
+    '--name-width': eventColumnWidth.css(),
+    '--actor-width': actorColumnWidth.css(),
   };
   return (
     <section class="log app-events" aria-label="Events" style={columns}>
@@ -48,6 +71,8 @@ export function AppEventList() {
           Clear
         </button>
       </div>
+      <HiddenEvents labelOf={hiddenLabel} />
+      <ColumnHeads />
       <VirtualList
         label="Events and their outcomes"
         role="listbox"
@@ -57,8 +82,17 @@ export function AppEventList() {
         atEnd={following.value}
         onLeaveEnd={() => follow(false)}
         onMove={(row) => selectAppEntry(events[row] as AppEvent)}
+        onKey={(key) => {
+          if (isHideKey(key) && selected && isHideable(selected)) toggleHiddenEvent(selected.type);
+        }}
         row={(at, props) => (
-          <Row key={events[at]?.index} event={events[at] as AppEvent} isCurrent={at === current} props={props} />
+          <Row
+            key={events[at]?.index}
+            event={events[at] as AppEvent}
+            isCurrent={at === current}
+            names={names}
+            props={props}
+          />
         )}
         empty={appEvents.value.length === 0 ? 'No events yet. Use your app, and they appear here.' : 'No events match.'}
       />
@@ -66,7 +100,30 @@ export function AppEventList() {
   );
 }
 
-function Row({ event, isCurrent, props }: { event: AppEvent; isCurrent: boolean; props: RowProps }) {
+const ColumnHeads = () => (
+  <div class="event-columns">
+    <div class="time-column">Time</div>
+    <div class="name-column">
+      Event
+      <Resizer label="Width of the event column" size={eventColumnWidth} />
+    </div>
+    <div class="actor-column">
+      To
+      <Resizer label="Width of the actor column" size={actorColumnWidth} />
+    </div>
+    <div>Outcome</div>
+  </div>
+);
+
+interface EventRowProps {
+  readonly event: AppEvent;
+  readonly isCurrent: boolean;
+  /** All names in the two columns. */
+  readonly names: Readonly<Record<'events' | 'actors', readonly string[]>>;
+  readonly props: RowProps;
+}
+
+function Row({ event, isCurrent, names, props }: EventRowProps) {
   const { kind, summary, who, text, detail = '' } = outcomeOf(event);
   return (
     // biome-ignore lint/a11y/useKeyWithClickEvents: the list has the focus, and its keys.
@@ -80,12 +137,17 @@ function Row({ event, isCurrent, props }: { event: AppEvent; isCurrent: boolean;
       onClick={() => selectAppEntry(event)}
     >
       <span class="event-time">{formatTime(event.at, timeUnit.value)}</span>
-      <strong class="event-name">{eventLabel(event)}</strong>
-      <span class="event-actor">{actorName(event.actor)}</span>
+      <strong class="event-name">
+        <Name text={eventLabel(event)} among={names.events} />
+      </strong>
+      <span class="event-actor">
+        <Name text={actorName(event.actor)} among={names.actors} />
+      </span>
       <OutcomeIcon kind={kind} />
       <span class="event-text">
         <span class="outcome-label">{OUTCOME_LABELS[kind]}:</span> {summary}
       </span>
+      {isHideable(event) && <HideEvent type={event.type} label={eventLabel(event)} />}
     </div>
   );
 }

@@ -4,6 +4,7 @@ import { actorTree } from '../../state/actor-tree.ts';
 import { appActors, currentEvent, shownAppActor } from '../../state/app-events.ts';
 import { shownRun } from '../../state/app-runs.ts';
 import { ActorTree } from '../../ui/actor-list.tsx';
+import { Name } from '../../ui/name.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
 
@@ -32,7 +33,10 @@ function Context({ actor }: { actor: TracedActor }) {
   const marked = reads.filter(({ path }) => path[0] === 'context').map(({ path }) => path.slice(1));
   return (
     <>
-      <h2>Context of {actorName(actor.address)}</h2>
+      <h2>
+        Context of{' '}
+        <Name text={actorName(actor.address)} among={appActors.value.map(({ address }) => actorName(address))} />
+      </h2>
       <ContextTree label="Current context" node={shownRun.value?.node} value={actor.context} marked={marked} />
       {marked.length > 0 && <p class="hint">The guard read the shaded values.</p>}
     </>

@@ -1,4 +1,5 @@
 import { useEntityQuery } from '../../state/entities.ts';
+import { Name } from '../../ui/name.tsx';
 import { changeEntitySelection, type EntitiesProps, entitySelection } from './selection.ts';
 
 const PAGE_ROWS = 50;
@@ -31,7 +32,10 @@ export function EntityList({ name, overview: { owners } }: EntitiesProps) {
               title={`${id}\n${leavesOf(states)} (${status})\nshard ${shard}: ${owners[shard] ?? 'no owner'}`}
               onClick={() => changeEntitySelection({ name, id })}
             >
-              <bdi>{id}</bdi> <span data-status={status}>{status === 'parked' ? status : leavesOf(states)}</span>
+              <bdi>
+                <Name text={id} among={rows.map((row) => row.id)} />
+              </bdi>{' '}
+              <span data-status={status}>{status === 'parked' ? status : leavesOf(states)}</span>
             </button>
           </li>
         ))}

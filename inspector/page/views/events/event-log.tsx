@@ -8,7 +8,7 @@ import { RECORD_KINDS } from '../../../src/pure/system/read.ts';
 import { NODE_DOWN, NODE_UP } from '../../../src/pure/system/state.ts';
 import { formatDuration, formatExactTime } from '../../../src/pure/time-text.ts';
 import { recordTime, showsApp } from '../../state/app-runs.ts';
-import { filteredEvents, filterProgress } from '../../state/filter.ts';
+import { filteredEvents, filterProgress, hideableName, toggleHiddenEvent } from '../../state/filter.ts';
 import { narrator } from '../../state/narration.ts';
 import { shortAddress, singleNode } from '../../state/single-node.ts';
 import {
@@ -22,6 +22,7 @@ import {
   storedRecordRange,
   trace,
 } from '../../state/store.ts';
+import { HideEvent, isHideKey } from '../../ui/hidden-events.tsx';
 import { RecordIcon } from '../../ui/record-icon.tsx';
 import { type RowProps, VirtualList } from '../../ui/virtual-list.tsx';
 import { EventLogToolbar, timeColumnMode } from './log-tools.tsx';
@@ -89,6 +90,8 @@ function Rows({ paused }: { paused: Signal<boolean> }) {
       }}
       onMove={move}
       onKey={(event) => {
+        const name = isHideKey(event) && current >= 0 && hideableName(found.trace, found.at(current));
+        if (name) return toggleHiddenEvent(name);
         const prefix = typed.current.add(event);
         if (prefix === undefined) return;
         event.stopPropagation();
@@ -148,6 +151,7 @@ function EventRow({ found, at, props }: { found: FilteredRecords; at: number; pr
   const last = cursor.value - 1;
   const when = following.value && !recording.value ? '' : index > last ? ' ahead' : index === last ? ' present' : '';
   const text = rowText(record);
+  const name = hideableName(trace.value, index);
   const isSelected = selectedRecord.value === index;
   return (
     // biome-ignore lint/a11y/useKeyWithClickEvents: the list has the focus, and its keys.
@@ -174,6 +178,7 @@ function EventRow({ found, at, props }: { found: FilteredRecords; at: number; pr
           inferred
         </span>
       )}
+      {name && <HideEvent type={name} label={shortEventName(name)} />}
     </div>
   );
 }

@@ -1,4 +1,5 @@
 import type { GuardOutcome } from '@synod/protocol/internal';
+import { Wrapped } from '../../ui/name.tsx';
 
 /** A table of guard results, in order of evaluation. */
 export function GuardTable({ guards }: { guards: readonly GuardOutcome[] }) {
@@ -15,9 +16,13 @@ export function GuardTable({ guards }: { guards: readonly GuardOutcome[] }) {
       <tbody>
         {guards.map(({ transition, condition, outcome }, at) => (
           <tr key={at} class={outcome ? 'held' : 'failed'}>
-            <td>{condition}</td>
+            <td>
+              <Wrapped text={condition} />
+            </td>
             <td>{outcome ? '✓ true' : '✗ false'}</td>
-            <td>{transition}</td>
+            <td>
+              <Wrapped text={transition} />
+            </td>
           </tr>
         ))}
       </tbody>

@@ -7,9 +7,11 @@ import {
   filteredEvents,
   filterProgress,
   hiddenEvents,
+  toggleHiddenEvent,
 } from '../../state/filter.ts';
 import { runStatistics, statisticsProgress, subscribeToStatistics } from '../../state/statistics.ts';
 import { recording, storedRecordRange, trace } from '../../state/store.ts';
+import { HiddenEvents } from '../../ui/hidden-events.tsx';
 import { QueryField } from './query-field.tsx';
 
 /** The content of the time column: the timestamp, the time since the previous row, or nothing. */
@@ -64,6 +66,7 @@ export function EventLogToolbar({ paused }: { paused: Signal<boolean> }) {
         )}
         <Found />
       </div>
+      <HiddenEvents labelOf={shortEventName} />
       <HideMenu id={id} />
     </div>
   );
@@ -112,7 +115,7 @@ function Names() {
         const name = trace.value.names.text(number);
         return (
           <label key={name}>
-            <input type="checkbox" checked={hiddenEvents.value.has(name)} onChange={() => toggle(name)} />
+            <input type="checkbox" checked={hiddenEvents.value.has(name)} onChange={() => toggleHiddenEvent(name)} />
             <span class="name">{shortEventName(name)}</span>
             <span class="count">{count.toLocaleString('en')}</span>
           </label>
@@ -129,10 +132,4 @@ function Names() {
       </button>
     </>
   );
-}
-
-function toggle(name: string): void {
-  const next = new Set(hiddenEvents.value);
-  if (!next.delete(name)) next.add(name);
-  hiddenEvents.value = next;
 }

@@ -21,6 +21,7 @@ import { runKind } from '../../state/run-kind.ts';
 import { controls, cursor, loading, trace } from '../../state/store.ts';
 import { isPlayingStory, toggleStoryPlayback } from '../../state/story-playback.ts';
 import { currentTourStep, tourId } from '../../state/tours.ts';
+import { Menu, type MenuItem } from '../../ui/menu.tsx';
 import { showsWhy } from '../../ui/views.ts';
 import { Citations, StorySentence } from './sentence.tsx';
 
@@ -49,20 +50,40 @@ export function NarratorBar() {
         <button type="button" disabled={!hasNext.value} title="Next line (j)" onClick={() => stepStoryLine(1)}>
           Next ›
         </button>
-        <button type="button" title="Play the story line by line" onClick={toggleStoryPlayback}>
-          {isPlayingStory.value ? 'Stop narration' : 'Narrate'}
-        </button>
-        <button
-          type="button"
-          title="Show one view and the narrator in large type (p)"
-          onClick={() => {
-            isPresenting.value = !isPresenting.value;
-          }}
-        >
-          {isPresenting.value ? 'End presentation' : 'Present'}
-        </button>
+        <Modes />
       </div>
     </section>
+  );
+}
+
+/** Narration and presentation start from a menu. While either is on, both have a button. */
+function Modes() {
+  const items: readonly MenuItem[] = [
+    {
+      text: isPlayingStory.value ? 'Stop narration' : 'Narrate',
+      title: 'Play the story line by line',
+      act: toggleStoryPlayback,
+    },
+    {
+      text: isPresenting.value ? 'End presentation' : 'Present',
+      title: 'Show one view and the narrator in large type (p)',
+      act: () => (isPresenting.value = !isPresenting.value),
+    },
+  ];
+  if (!isPlayingStory.value && !isPresenting.value)
+    return (
+      <Menu label="More actions" items={items}>
+        ⋯
+      </Menu>
+    );
+  return (
+    <>
+      {items.map(({ text, title, act }) => (
+        <button key={title} type="button" title={title} onClick={act}>
+          {text}
+        </button>
+      ))}
+    </>
   );
 }
 

@@ -1,4 +1,5 @@
 import { goToStoryLine, shownExplanation } from '../../state/narration.ts';
+import { Wrapped } from '../../ui/name.tsx';
 
 /** Shows the values that violate a property, and who waits for whom. */
 export function EvidencePanel() {
@@ -12,7 +13,7 @@ export function EvidencePanel() {
         {facts.map(({ who, label, value, isWrong, when, record = 0 }, at) => (
           <li key={at} class={isWrong ? 'why-fact culprit' : 'why-fact'}>
             <span>
-              <strong>{who}</strong> {label}{' '}
+              <strong>{who}</strong> <Wrapped text={label} />{' '}
               {when && (
                 <button
                   type="button"
@@ -24,7 +25,9 @@ export function EvidencePanel() {
                 </button>
               )}
             </span>
-            <span class="why-value">{value}</span>
+            <span class="why-value">
+              <Wrapped text={value} />
+            </span>
           </li>
         ))}
       </ul>

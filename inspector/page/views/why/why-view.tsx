@@ -4,6 +4,7 @@ import { lab, sendLabRequest, shownBranchId } from '../../state/lab.ts';
 import { goToStoryLine, shownExplanation } from '../../state/narration.ts';
 import { chosenViews } from '../../state/panes.ts';
 import { verdicts } from '../../state/verdicts.ts';
+import { Wrapped } from '../../ui/name.tsx';
 
 const NO_PASSING_RUN = 'No passing run was found near this one.';
 const NOT_REPEATED =
@@ -67,15 +68,14 @@ function Decision({ deciding }: { deciding: ReportedDecision }) {
           {rows.map(({ label, actual, expected }, at) => (
             <tr key={at}>
               <th scope="row">
-                {label.split(/(?=[.[])/).map((part, place) => (
-                  <span key={place}>
-                    <wbr />
-                    {part}
-                  </span>
-                ))}
+                <Wrapped text={label} />
               </th>
-              <td>{actual}</td>
-              <td>{expected}</td>
+              <td>
+                <Wrapped text={actual} />
+              </td>
+              <td>
+                <Wrapped text={expected} />
+              </td>
             </tr>
           ))}
         </tbody>
