@@ -155,6 +155,15 @@ describe('the detailed chart of a node', () => {
     const line = (ref: string) => page.locator('.large .edge').and(page.locator(`[data-refs*="${ref}"]`));
     await expect.poll(() => line(often).getAttribute('class')).toMatch(/\bheat-4\b/);
     expect(await line(once).getAttribute('class')).toMatch(/\bheat-1\b/);
+    const widthOf = (ref: string, isTaken: boolean) =>
+      line(ref).evaluate((edge, force) => {
+        edge.classList.toggle('taken', force);
+        for (const animation of edge.getAnimations({ subtree: true })) animation.finish();
+        return Number.parseFloat(getComputedStyle(edge.children[0] as Element).strokeWidth);
+      }, isTaken);
+    expect(await widthOf(once, true), 'the current step is boldest').toBeGreaterThan(
+      1.5 * (await widthOf(often, false)),
+    );
     await page.getByLabel('heat', { exact: true }).uncheck();
     await expect.poll(() => line(often).getAttribute('class')).not.toMatch(/heat/);
   });

@@ -34,7 +34,11 @@ const labelOf =
 const asIs = (name: string): readonly string[] => [name];
 /** `raft@n1` also matches `raft` and `n1`. */
 const ofAddress = (address: string): readonly string[] => [address, ...address.split(/@(?!.*@)/)];
-const ofEvent = (name: string): readonly string[] => [name, shortEventName(name)];
+const ofEvent = (name: string): readonly string[] => [
+  name,
+  shortEventName(name),
+  ...(name.match(/(?<=^xstate\.after\.)\d+(?=\.)/) ?? []),
+];
 
 const FROM: Partial<Record<RecordKind, RecordColumn>> = {
   send: 'actor',

@@ -1,5 +1,6 @@
 import type { TraceRecord } from '@synod/protocol';
 import { type ChartTransition, describeEvent, describeFault, describeState } from '@synod/protocol/internal';
+import { delayLabel } from '../pure/time-text.ts';
 
 // Text formatting shared by all export formats.
 
@@ -22,7 +23,7 @@ export const eventWithFields = (event: { readonly type: string }): string =>
 /** Formats a transition's trigger and guard: `after electionTimeout [isAlone]`. */
 export function triggerText({ kind, event, guard }: ChartTransition): string {
   const named = event === '*' ? 'any message' : eventName(event);
-  const text = { after: `after ${event}`, always: 'always', event: named }[kind];
+  const text = { after: `after ${delayLabel(event)}`, always: 'always', event: named }[kind];
   return guard === undefined ? text : `${text} [${guard}]`;
 }
 

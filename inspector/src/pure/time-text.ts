@@ -36,4 +36,22 @@ export function formatDuration(ms: number, unit: TimeUnit = 'ms'): string {
   return seconds % 60 === 0 ? `${minutes} min` : `${minutes} min ${seconds % 60} s`;
 }
 
+/** A timer's delay, to the millisecond: `750 ms`, `1.25 s`, `10 min`, `1 h 30 min`. */
+export function formatDelay(ms: number): string {
+  if (ms < SECOND || !Number.isFinite(ms)) return `${Number(ms.toFixed(3))} ms`;
+  const minutes = Math.floor(ms / MINUTE);
+  const parts = {
+    d: Math.floor(minutes / 1_440),
+    h: Math.floor(minutes / 60) % 24,
+    min: minutes % 60,
+    s: Math.round(ms % MINUTE) / SECOND,
+  };
+  return Object.entries(parts)
+    .flatMap(([unit, count]) => (count > 0 ? `${count} ${unit}` : []))
+    .join(' ');
+}
+
+/** A key of `after`: a number as a length of time, and a name as it is. */
+export const delayLabel = (key: string): string => (/^\d+(\.\d+)?$/.test(key) ? formatDelay(Number(key)) : key);
+
 const padded = (value: number, digits: number): string => String(value).padStart(digits, '0');

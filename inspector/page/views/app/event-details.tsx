@@ -5,7 +5,14 @@ import { actionsOf } from '../../../src/pure/app/actions.ts';
 import { valuePathText } from '../../../src/pure/app/changes.ts';
 import { guardsOf } from '../../../src/pure/app/guard-results.ts';
 import type { AppEvent, LoggedRun } from '../../../src/pure/app/log.ts';
-import { actorName, eventLabel, guardLabel, OUTCOME_LABELS, outcomeOf } from '../../../src/pure/app/outcome.ts';
+import {
+  actorName,
+  assignmentsOf,
+  eventLabel,
+  guardLabel,
+  OUTCOME_LABELS,
+  outcomeOf,
+} from '../../../src/pure/app/outcome.ts';
 import { decodeFieldName } from '../../../src/pure/app/values.ts';
 import { handlersByRole, nearestActiveState, stateLabel, transitionsByRef } from '../../../src/pure/chart/lookup.ts';
 import { isInferred } from '../../../src/pure/store/record-text.ts';
@@ -54,7 +61,7 @@ function readStep({ index, end, steps, actor, changes }: AppEvent, node: string)
 function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; stepCount: number }) {
   const { node } = run;
   const { sent, records, contexts } = useMemo(() => readStep(event, node), [event, stepCount]);
-  const { kind, summary } = outcomeOf(event);
+  const { kind, summary, warning } = outcomeOf(event);
   const { type } = event;
   const crash = records.find((record) => record.type === 'crash');
   const payload = sent?.event ?? { type };
@@ -77,6 +84,14 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
         </p>
         <AskedGuards guards={records.flatMap(guardsOf)} />
       </div>
+      {warning && (
+        <div class="outcome-card outcome-ignored" role="note">
+          <p>
+            Warning: {warning} Code that compares by identity, such as a selector, misses the change. Assign a copy
+            instead.
+          </p>
+        </div>
+      )}
       <dl>
         <Place name="Thrown at" position={crash?.thrownAt} />
         {crash?.error !== undefined && (
@@ -134,14 +149,21 @@ function NoChange({ event }: { event: AppEvent }) {
       ? undefined
       : appEvents.value.findLast((each) => each.index < event.index && each.actor === event.actor && changeIn(each));
   const change = earlier && changeIn(earlier);
-  if (!earlier || !change) return <>No change.</>;
+  if (!earlier || !change || !assignmentsOf(earlier).includes(change)) return <>No change.</>;
   return (
     <>
       No change. Earlier,{' '}
       <button type="button" class="text-link" onClick={() => selectAppEntry(earlier)}>
         {eventLabel(earlier)} at {formatTime(earlier.at, timeUnit.value)}
       </button>{' '}
-      set <code>{valuePathText(change.path)}</code> to <code>{change.after || 'undefined'}</code>.
+      {change.after ? 'set' : 'removed'} <code>{valuePathText(change.path)}</code>
+      {change.after && (
+        <>
+          {' '}
+          to <code>{change.after}</code>
+        </>
+      )}
+      .
     </>
   );
 }

@@ -2,7 +2,7 @@ import type { ChartTransition, GuardOutcome, TransitionRef } from '@synod/protoc
 import { transitionsByRef } from '../../../src/pure/chart/lookup.ts';
 import { transitionCount } from '../../../src/pure/system/activity.ts';
 import type { TracedActor } from '../../../src/pure/system/state.ts';
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import { delayLabel, formatDelay } from '../../../src/pure/time-text.ts';
 
 /** Details of the hovered transition: its target, how often it was taken, and its guard's result. */
 export function TransitionNote({
@@ -76,5 +76,5 @@ export const triggerLabel = ({ kind, event, delayMs }: ChartTransition): string 
   kind === 'always'
     ? 'always'
     : kind === 'after'
-      ? `after ${event}${delayMs === undefined ? '' : ` (${formatDuration(delayMs)})`}`
+      ? `after ${delayLabel(event)}${delayMs === undefined || String(delayMs) === event ? '' : ` (${formatDelay(delayMs)})`}`
       : event;

@@ -3,7 +3,6 @@ import type { ChartState, ChartTransition } from '@synod/protocol/internal';
 import { eventLabel } from '../../../src/pure/chart/rows.ts';
 import { statesIn } from '../../../src/pure/chart/states.ts';
 import { truncateName } from '../../../src/pure/chart/text.ts';
-import { formatDuration } from '../../../src/pure/time-text.ts';
 
 // A chart's outline: its top-level states, with one edge for all transitions from one to another.
 
@@ -71,7 +70,7 @@ export function mainTransition({ transitions, common }: OutlineEdge, taken: read
 /** A short label for a transition's trigger: `election timeout`, `AppendEntries`, `has majority`. */
 export function shortTriggerLabel(transition: ChartTransition): string {
   const { kind, event, guard } = transition;
-  if (kind === 'after' && /^\d+$/.test(event)) return `after ${formatDuration(Number(event))}`;
+  if (kind === 'after' && /^\d+$/.test(event)) return `after ${eventLabel(transition)}`;
   if (kind === 'after') return /timeout$/i.test(event) ? spaced(event) : `after ${spaced(event)}`;
   if (kind === 'always' || event === '*')
     return guard !== undefined ? spaced(guard) : event === '*' ? 'any event' : 'then';

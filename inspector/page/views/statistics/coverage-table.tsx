@@ -1,4 +1,5 @@
 import { shortEventName } from '../../../src/pure/store/record-text.ts';
+import { delayLabel } from '../../../src/pure/time-text.ts';
 import { quoteQueryValue } from '../../query/complete.ts';
 import type { MachineCoverage } from './coverage.ts';
 import { QueryLink } from './query-link.tsx';
@@ -22,7 +23,7 @@ export function CoverageTable({ coverage: { machine, transitions, taken } }: { c
               )}
             </th>
             <td class="what">
-              {kind === 'always' ? 'always' : shortEventName(event)}
+              {kind === 'always' ? 'always' : kind === 'after' ? delayLabel(event) : shortEventName(event)}
               {guard !== undefined && <span class="guard-name"> [{guard}]</span>}
               {targets.length > 0 && <span class="hint"> → {targets.join(', ')}</span>}
             </td>

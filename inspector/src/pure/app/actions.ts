@@ -1,21 +1,30 @@
+import type { Chart } from '@synod/protocol';
 import type { ActionTarget } from '@synod/protocol/internal';
 import { activeStates } from '../chart/active.ts';
-import { pathToState, transitionsByRef } from '../chart/lookup.ts';
+import { transitionsByRef } from '../chart/lookup.ts';
+import { statesIn } from '../chart/states.ts';
 import type { AppEvent } from './log.ts';
+import { exitedBy, type Microstep } from './microsteps.ts';
+
+/** A microstep's exit, transition and entry actions, in the order in which they run. */
+function declaredActions(chart: Chart, { from, to, taken }: Microstep): readonly string[] {
+  const [before, after] = [activeStates(chart, from), activeStates(chart, to)];
+  const transitions = taken.flatMap((ref) => transitionsByRef(chart).get(ref) ?? []);
+  const exited = transitions.flatMap((placed) => exitedBy(chart, from, placed));
+  const moved = statesIn(chart.root).filter(
+    ({ id }) => exited.includes(id) || before.includes(id) !== after.includes(id),
+  );
+  return [
+    ...moved.toReversed().flatMap(({ id, exit }) => (before.includes(id) ? exit : [])),
+    ...transitions.flatMap(({ transition }) => transition.actions),
+    ...moved.flatMap(({ id, entry }) => (after.includes(id) ? entry : [])),
+  ];
+}
 
 /** The names of a step's actions. XState does not report those made with `assign`, so the chart supplies them. */
-function actionNames({ chart, from, to, taken, actions, error }: AppEvent): readonly string[] {
+function actionNames({ chart, microsteps, actions, error }: AppEvent): readonly string[] {
   if (!chart || error !== undefined) return actions;
-  const [before, after] = [activeStates(chart, from), activeStates(chart, to)];
-  const only = (ids: readonly string[], others: readonly string[]) =>
-    ids.filter((id) => !others.includes(id)).flatMap((id) => pathToState(chart, id).slice(-1));
-  const declared = [
-    ...only(before, after)
-      .reverse()
-      .flatMap(({ exit }) => exit),
-    ...taken.flatMap((ref) => transitionsByRef(chart).get(ref)?.transition.actions ?? []),
-    ...only(after, before).flatMap(({ entry }) => entry),
-  ];
+  const declared = microsteps.flatMap((microstep) => declaredActions(chart, microstep));
   return [...declared, ...actions.filter((name) => !declared.includes(name) && name !== '(anonymous)')];
 }
 

@@ -1,5 +1,5 @@
 import { isOmitted, previewOf, shapeOf } from '../values/shape.ts';
-import { childValuesOf, isJsonEqual } from '../values/tree.ts';
+import { childPairs, isJsonEqual } from '../values/tree.ts';
 import { decodeFieldName } from './values.ts';
 
 /** The change of a context field. If only one value within the field changed, the path leads to it. */
@@ -14,9 +14,8 @@ const MAX_PATH = 5;
 const MAX_PREVIEW = 40;
 
 function differences(before: unknown, after: unknown) {
-  const [old, now] = [childValuesOf(before), childValuesOf(after)];
-  return [...new Set([...now.keys(), ...old.keys()])]
-    .map((name) => ({ name: decodeFieldName(name), before: old.get(name), after: now.get(name) }))
+  return childPairs(after, before)
+    .map(({ name, value, other }) => ({ name: decodeFieldName(name), before: other, after: value }))
     .filter((each) => !isJsonEqual(each.before, each.after));
 }
 
@@ -35,3 +34,18 @@ export const contextChanges = (before: unknown, after: unknown): readonly Contex
 /** A path as in JavaScript: `items[0].price`. */
 export const valuePathText = (path: readonly string[]): string =>
   path.map((name, at) => (at === 0 ? name : /^\d+$/.test(name) ? `[${name}]` : `.${name}`)).join('');
+
+export function changeText({ path, before, after }: ContextChange): string {
+  const name = valuePathText(path);
+  return after === ''
+    ? `removes ${name} (${before})`
+    : after === before
+      ? `changes ${name}`
+      : `sets ${name} to ${after}`;
+}
+
+export function changeSummary({ path, before, after }: ContextChange): string {
+  const name = valuePathText(path);
+  if (before === after) return name;
+  return before === '' ? `${name} added` : after === '' ? `${name} removed` : `${name} ${before} → ${after}`;
+}

@@ -6,6 +6,7 @@ import { NODE_DOWN, NODE_UP, type SystemState, type TracedActor, type TracedNode
 import { formatTime, type TimeUnit } from '../time-text.ts';
 import { type ContextChange, contextChanges } from './changes.ts';
 import { guardsOf } from './guard-results.ts';
+import { type Microstep, withoutPreempted } from './microsteps.ts';
 
 /** A line of an app's log. It covers the records from `index` up to `end`. */
 interface LogEntry {
@@ -25,6 +26,7 @@ export interface AppEvent extends LogEntry {
   to: unknown;
   /** The indexes of the step's `transition` and `crash` records. */
   readonly steps: number[];
+  readonly microsteps: Microstep[];
   readonly taken: string[];
   readonly actions: string[];
   readonly targets: ActionTarget[];
@@ -34,6 +36,8 @@ export interface AppEvent extends LogEntry {
   /** Whether the step wrote a field or changed a timer, or may have. `changes` misses a write to a hidden value. */
   hasWritten?: true;
   changes: readonly ContextChange[];
+  /** The context fields that hold the same object as before, with other content. */
+  inPlace?: readonly string[];
   /** The guards that were evaluated, if no transition was taken. */
   refusals: readonly TracedGuard[];
   /** The message of the error that the step threw. */
@@ -172,12 +176,16 @@ export class AppLog extends TraceScan {
     if (!actor.step) return;
     const { event, context } = actor.step;
     event.end = index + 1;
+    // An inferred record lists the transitions of all microsteps.
+    const taken = record.inferred ? record.transitions : withoutPreempted(actor.chart, event.to, record.transitions);
+    event.microsteps.push({ from: event.to, to: record.state, taken });
     event.to = record.state;
     event.steps.push(index);
-    event.taken.push(...record.transitions);
+    event.taken.push(...taken);
+    if (Array.isArray(record.inPlace)) event.inPlace = [...new Set([...(event.inPlace ?? []), ...record.inPlace])];
     if (Array.isArray(record.actions)) event.actions.push(...record.actions);
     if (Array.isArray(record.targets)) event.targets.push(...record.targets);
-    if (record.inferred || Object.keys(record.changed).length > 0) event.hasWritten = true;
+    if (record.inferred || event.inPlace?.length || Object.keys(record.changed).length > 0) event.hasWritten = true;
     event.changes = contextChanges(context, actor.context);
     event.refusals =
       event.taken.length > 0 ? [] : guardsOf(record).filter(({ transition }) => !transition.includes('#always['));
@@ -241,7 +249,7 @@ export class AppLog extends TraceScan {
     const event: AppEvent = {
       ...this.#entry(index),
       ...{ type, chart: actor?.chart, from: actor?.state, to: actor?.state },
-      ...{ steps: [], taken: [], actions: [], targets: [], changes: [], refusals: [] },
+      ...{ steps: [], microsteps: [], taken: [], actions: [], targets: [], changes: [], refusals: [] },
       ...{ namedActions: actor?.namedActions, delayMs: actor?.delays?.[type] },
       ...(undelivered && { undelivered }),
     };

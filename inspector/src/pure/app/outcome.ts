@@ -3,24 +3,25 @@ import { type GuardRead, isStatusChart } from '@synod/protocol/internal';
 import { distance } from 'fastest-levenshtein';
 import { activeStates } from '../chart/active.ts';
 import {
-  activeLeaves,
   eventTypesOf,
   handlersByRole,
   handlersOf,
   nearestActiveState,
   type PlacedTransition,
   pathToState,
+  shortStateName,
   stateLabel,
   transitionsByRef,
 } from '../chart/lookup.ts';
 import type { Narration } from '../narrator/lines.ts';
 import { joinWithAnd, withFullStop } from '../narrator/phrases.ts';
 import { shortEventName } from '../store/record-text.ts';
-import { formatDuration } from '../time-text.ts';
+import { delayLabel, formatDelay } from '../time-text.ts';
 import { previewOf } from '../values/shape.ts';
 import { actionsOf } from './actions.ts';
-import { type ContextChange, valuePathText } from './changes.ts';
+import { changeSummary, changeText, valuePathText } from './changes.ts';
 import type { AppEvent } from './log.ts';
+import { routeOf, type StepRoute } from './microsteps.ts';
 
 /** What can come of an event, with the words for it in the list. */
 export const OUTCOME_LABELS = {
@@ -40,6 +41,8 @@ export type OutcomeKind = keyof typeof OUTCOME_LABELS;
 export interface EventOutcome extends Narration {
   readonly kind: OutcomeKind;
   readonly summary: string;
+  /** Says which fields were changed in place. */
+  readonly warning?: string;
   /** The id of the state that the outcome concerns. */
   readonly state?: string | undefined;
   /** The transitions whose guards refused the event. */
@@ -58,8 +61,9 @@ export function eventLabel({ type, chart, delayMs }: AppEvent): string {
   const logic = chart && state && pathToState(chart, state).at(-1)?.invoke?.[Number(position)]?.src;
   const short = shortEventName(logic && logic !== '(inline)' ? `${prefix}${logic}` : type);
   if (!type.startsWith('xstate.after.')) return short.replace(/^xstate\./, '');
-  if (/^\d+$/.test(short)) return `after ${formatDuration(Number(short))}`;
-  return delayMs === undefined ? `after ${short}` : `after ${formatDuration(delayMs)} (${short})`;
+  return delayMs === undefined || /^\d/.test(short)
+    ? `after ${delayLabel(short)}`
+    : `after ${formatDelay(delayMs)} (${short})`;
 }
 
 /** A guard's name. JavaScript names an inline function after its property. */
@@ -71,9 +75,21 @@ export function outcomeOf(event: AppEvent): EventOutcome {
   const known = outcomes.get(event);
   const progress = event.end + event.steps.length;
   if (known?.progress === progress) return known.outcome;
-  const outcome = describe(event);
+  const outcome = withWarning(describe(event), event);
   outcomes.set(event, { progress, outcome });
   return outcome;
+}
+
+/** The changes that the event certainly made. Other code may have made a change in place. */
+export const assignmentsOf = ({ changes, inPlace }: AppEvent): AppEvent['changes'] =>
+  changes.filter(({ path: [field = ''] }) => !inPlace?.includes(field));
+
+function withWarning(outcome: EventOutcome, { inPlace = [] }: AppEvent): EventOutcome {
+  if (inPlace.length === 0) return outcome;
+  const fields = fewOf(inPlace.map((name) => `context.${name}`));
+  const warning = `${fields} ${inPlace.length > 1 ? 'were' : 'was'} changed in place, in this step or before it.`;
+  const detail = [outcome.detail, warning].filter(Boolean).join(' ');
+  return { ...outcome, summary: `${outcome.summary} (${inPlace.join(', ')} changed in place)`, detail, warning };
 }
 
 const EFFECTIVE: ReadonlySet<OutcomeKind> = new Set(['moved', 'changed', 'handled', 'threw']);
@@ -106,16 +122,9 @@ function describe(event: AppEvent): EventOutcome {
       state: handlersOf(chart, type)[0]?.state.id,
     };
   }
-  const [before, after] = [activeLeaves(chart, event.from), activeLeaves(chart, event.to)];
-  const entered = after.filter((id) => !before.includes(id));
-  if (entered.length > 0)
-    return move(
-      event,
-      chart,
-      before.filter((id) => !after.includes(id)),
-      entered,
-    );
-  const isHandled = event.taken.length > 0 || event.changes.length > 0 || isStatusChart(chart);
+  const route = routeOf(chart, event.from, event.microsteps);
+  if (route.entered.length > 0) return move(event, chart, route);
+  const isHandled = event.taken.length > 0 || assignmentsOf(event).length > 0 || isStatusChart(chart);
   return isHandled ? stay(event, chart) : noEffect(event, chart);
 }
 
@@ -129,47 +138,46 @@ const MAX_NAMED = 3;
 const fewOf = (all: readonly string[]): string =>
   joinWithAnd(all.length > MAX_NAMED + 1 ? [...all.slice(0, MAX_NAMED), `${all.length - MAX_NAMED} more`] : all);
 
-/** The last parts of states' paths. */
-const keys = (labels: readonly string[]): string => labels.map((label) => label.split('.').at(-1)).join(', ');
+/** Names states in the list. */
+const shortNames = (chart: Chart, ids: readonly string[]): string =>
+  ids.map((id) => shortStateName(chart, id)).join(', ');
 
-function changeText({ path, before, after }: ContextChange): string {
-  const name = valuePathText(path);
-  return after === '' ? `removes ${name}` : after === before ? `changes ${name}` : `sets ${name} to ${after}`;
-}
-
-function changeSummary({ path, before, after }: ContextChange): string {
-  const name = valuePathText(path);
-  if (before === after) return name;
-  return before === '' ? `${name} added` : after === '' ? `${name} removed` : `${name} ${before} → ${after}`;
-}
+/** Names states in a sentence. */
+const fullNames = (chart: Chart, ids: readonly string[]): string => fewOf(ids.map((id) => stateLabel(chart, id)));
 
 const descriptionsOf = ({ taken }: AppEvent, chart: Chart): string[] =>
   taken
     .flatMap((ref) => transitionsByRef(chart).get(ref)?.transition.description ?? [])
     .map((text) => withFullStop(text));
 
-function move(event: AppEvent, chart: Chart, left: readonly string[], entered: readonly string[]): EventOutcome {
-  const [from, to] = [left.map((id) => stateLabel(chart, id)), entered.map((id) => stateLabel(chart, id))];
-  const changes = event.changes.length > 0 ? [`It ${fewOf(event.changes.map(changeText))}.`] : [];
+function move(event: AppEvent, chart: Chart, { left, passed, entered }: StepRoute): EventOutcome {
+  const via = passed.length > 0 ? ` via ${shortNames(chart, passed)}` : '';
+  const through = passed.length > 0 ? ` through ${fullNames(chart, passed)}` : '';
+  const back = entered.every((id) => left.includes(id)) ? ' back' : '';
+  const assigned = assignmentsOf(event).map(changeText);
+  const changes = assigned.length > 0 ? [`It ${fewOf(assigned)}.`] : [];
   return {
     kind: 'moved',
-    summary: keys(from) === keys(to) ? `${from.join(', ')} → ${to.join(', ')}` : `${keys(from)} → ${keys(to)}`,
+    summary: `${shortNames(chart, left)} → ${shortNames(chart, entered)}${via}`,
     who: actorName(event.actor),
-    text: `goes from ${fewOf(from)} to ${fewOf(to)} ${triggerText(event)}.`,
+    text: `goes from ${fullNames(chart, left)}${through}${back} to ${fullNames(chart, entered)} ${triggerText(event)}.`,
     detail: [...descriptionsOf(event, chart), ...changes].join(' '),
     state: entered[0],
   };
 }
 
-const stateLabels = (chart: Chart, handlers: readonly PlacedTransition[]): readonly string[] => [
-  ...new Set(handlers.map(({ state }) => stateLabel(chart, state.id))),
+const statesOf = (handlers: readonly PlacedTransition[]): readonly string[] => [
+  ...new Set(handlers.map(({ state }) => state.id)),
 ];
 
 function stay(event: AppEvent, chart: Chart): EventOutcome {
   const { changes, taken } = event;
   const handlers = handlersByRole(chart, event.type, taken);
-  const [own, outer] = [stateLabels(chart, handlers.taken), stateLabels(chart, handlers.overridden)];
-  const overrides = outer.length > 0 ? [`The handler in ${fewOf(own)} overrides the one in ${fewOf(outer)}.`] : [];
+  const [own, outer] = [statesOf(handlers.taken), statesOf(handlers.overridden)];
+  const overrides =
+    outer.length > 0
+      ? [`The handler in ${fullNames(chart, own)} overrides the one in ${fullNames(chart, outer)}.`]
+      : [];
   const common = {
     who: actorName(event.actor),
     detail: [...descriptionsOf(event, chart), ...overrides].join(' '),
@@ -181,16 +189,16 @@ function stay(event: AppEvent, chart: Chart): EventOutcome {
       ...common,
       kind: 'changed',
       summary: changes.map((change) => (changes.length > 1 ? change.path[0] : changeSummary(change))).join(', '),
-      text: `${fewOf([receives, ...changes.map(changeText)])}.`,
+      text: `${fewOf([receives, ...assignmentsOf(event).map(changeText)])}.`,
     };
   if (isStatusChart(chart)) return { ...common, kind: 'handled', summary: `by the ${chart.id}`, text: `${receives}.` };
   if (own.length > 0 && event.actions.length === 0 && !event.hasWritten)
     return {
       ...common,
       kind: 'ignored',
-      summary: `by ${keys(own)}${outer.length > 0 ? `, which overrides ${keys(outer)}` : ''}`,
+      summary: `by ${shortNames(chart, own)}${outer.length > 0 ? `, which overrides ${shortNames(chart, outer)}` : ''}`,
       who: didNothing(event),
-      text: `${common.who} handles it in ${fewOf(own)} without a change.`,
+      text: `${common.who} handles it in ${fullNames(chart, own)} without a change.`,
     };
   const actions = actionsOf(event);
   const runs = actions.length > 0 ? ` and runs ${fewOf(actions)}` : '';
@@ -219,12 +227,13 @@ function noEffect(event: AppEvent, chart: Chart): EventOutcome {
   const guarded = candidates.filter(({ transition }) => transition.guard !== undefined);
   if (guarded.length > 0) return { ...refusal(event, guarded), who, text: `${actor} stays in ${label}.`, state };
   if (candidates.length > 0) return stay(event, chart);
-  const others = stateLabels(chart, handlers);
+  const others = statesOf(handlers);
   return {
     ...{ kind: 'unhandled', who, state },
-    summary: handlers.length > 0 ? `in ${keys([label])}, only in ${keys(others)}` : 'in any state',
+    summary:
+      handlers.length > 0 ? `in ${shortStateName(chart, state)}, only in ${shortNames(chart, others)}` : 'in any state',
     text: `${actor} does not handle it in ${label}.`,
-    detail: handlers.length > 0 ? `It is handled in ${fewOf(others)}.` : 'No other state handles it.',
+    detail: handlers.length > 0 ? `It is handled in ${fullNames(chart, others)}.` : 'No other state handles it.',
   };
 }
 

@@ -11,15 +11,14 @@ import {
   stackRows,
   stateActionRows,
 } from './rows.ts';
-import { type MeasureText, truncateName } from './text.ts';
+import type { ChartLettering } from './text.ts';
 
 // Computes the sizes of state boxes and labels, before layout.
 
 /** The inputs that determine a box's size. */
-export interface SizingContext {
+export interface SizingContext extends ChartLettering {
   readonly routes: ChartRoutes;
   readonly detail: ChartDetail;
-  readonly measure: MeasureText;
   readonly folded?: ReadonlyMap<string, FoldedContents> | undefined;
 }
 
@@ -33,11 +32,11 @@ const HISTORY = 28;
 function badgesOf(
   { kind, tags, output }: ChartState,
   folded: number | undefined,
-  { detail, measure }: SizingContext,
+  { detail, measure, shorten }: SizingContext,
 ): StateBadge[] {
   // A final state has a double border instead of a badge.
   const kinds = kind === 'parallel' ? [kind] : [];
-  const facts = [...kinds, ...(output ? ['output'] : []), ...tags.map((tag) => truncateName(tag, 16))];
+  const facts = [...kinds, ...(output ? ['output'] : []), ...tags.map((tag) => shorten(tag, 16))];
   const count = folded === undefined ? [] : [folded === 1 ? '1 state' : `${folded} states`];
   const texts = [...new Set([...count, ...(detail !== 'full' ? [] : facts)])];
   return texts.map((text) => ({ text, width: Math.ceil(measure(text, 'plain') + 12) }));
@@ -45,11 +44,11 @@ function badgesOf(
 
 /** The box of `state` without its children, at the origin. For a compound state, this is the header. */
 export function stateBox(state: ChartState, depth: number, region: boolean, sizing: SizingContext): StateBox {
-  const { routes, detail, measure } = sizing;
+  const { routes, detail, measure, shorten } = sizing;
   const folded = sizing.folded?.get(state.id);
   const common = {
     id: state.id,
-    key: truncateName(state.key),
+    key: shorten(state.key),
     kind: state.kind,
     ...(state.history ? { history: state.history } : {}),
     ...(state.source ? { source: state.source } : {}),
@@ -70,7 +69,7 @@ export function stateBox(state: ChartState, depth: number, region: boolean, sizi
   const { rows, width, height } = (isWide ? stackInColumns : stackRows)(rowsOf(state, sizing), SIDE, TITLE + 5);
   const badges = badgesOf(state, folded?.states, sizing);
   const badgesWidth = badges.reduce((sum, { width }) => sum + width + BADGE_GAP, 0);
-  const title = measure(truncateName(state.key), 'title') + badgesWidth;
+  const title = measure(shorten(state.key), 'title') + badgesWidth;
   const header = rows.length > 0 ? TITLE + 5 + height + 6 : TITLE;
   const hidden = [...(folded?.refs ?? []), ...(detail !== 'full' ? hiddenRefs(state, routes, detail) : [])];
   return {
@@ -85,12 +84,12 @@ export function stateBox(state: ChartState, depth: number, region: boolean, sizi
   };
 }
 
-function rowsOf(state: ChartState, { routes, detail, measure }: SizingContext): TextRow[] {
+function rowsOf(state: ChartState, { routes, detail, ...lettering }: SizingContext): TextRow[] {
   if (detail !== 'full') return [];
   const staying = routes.staying.get(state.id) ?? [];
   return [
-    ...stateActionRows(state, measure),
-    ...staying.map(({ transition, target }) => inlineTransitionRow(transition, target, measure)),
+    ...stateActionRows(state, lettering),
+    ...staying.map(({ transition, target }) => inlineTransitionRow(transition, target, lettering)),
   ];
 }
 
@@ -108,18 +107,18 @@ const LABEL_TOP = 3;
 const MAX_EVENTS = 3;
 
 /** An edge's label, positioned at the origin. */
-export function edgeLabel(line: EdgeRoute, { detail, measure }: SizingContext): EdgeLabel | undefined {
+export function edgeLabel(line: EdgeRoute, { detail, ...lettering }: SizingContext): EdgeLabel | undefined {
   if (detail === 'outline' || detail === 'names') return undefined;
-  const unstacked = detail === 'compact' ? compactRows(line, measure) : fullRows(line, measure);
+  const unstacked = detail === 'compact' ? compactRows(line, lettering) : fullRows(line, lettering);
   if (unstacked.length === 0) return undefined;
   const { rows, width, height } = stackRows(unstacked, LABEL_SIDE, LABEL_TOP);
   return { x: 0, y: 0, width: Math.ceil(width + 2 * LABEL_SIDE), height: height + 2 * LABEL_TOP, rows };
 }
 
-const fullRows = (line: EdgeRoute, measure: MeasureText): TextRow[] =>
-  line.members.map(({ transition, target }) => edgeLabelRow(transition, target, measure));
+const fullRows = (line: EdgeRoute, lettering: ChartLettering): TextRow[] =>
+  line.members.map(({ transition, target }) => edgeLabelRow(transition, target, lettering));
 
-function compactRows(line: EdgeRoute, measure: MeasureText): TextRow[] {
+function compactRows(line: EdgeRoute, lettering: ChartLettering): TextRow[] {
   const transitions = line.members.map(({ transition }) => transition);
   const byEvent = new Map(transitions.map((transition) => [transition.kind + transition.event, transition]));
   const rows = [...byEvent].map(([key, transition]) => {
@@ -128,7 +127,7 @@ function compactRows(line: EdgeRoute, measure: MeasureText): TextRow[] {
     return compactEdgeLabelRow(
       transition,
       guards.every((guard) => guard !== undefined) ? [...new Set(guards)] : [],
-      measure,
+      lettering,
     );
   });
   if (rows.length <= MAX_EVENTS) return rows;
@@ -137,7 +136,7 @@ function compactRows(line: EdgeRoute, measure: MeasureText): TextRow[] {
     kind: 'event',
     x: 0,
     y: 0,
-    width: measure(text, 'plain'),
+    width: lettering.measure(text, 'plain'),
     height: LINE_HEIGHT,
     spans: [{ text, role: 'action', x: 0, y: 12.5 }],
   };

@@ -16,7 +16,9 @@ import {
 } from './graph.ts';
 import { placeSubgraph } from './place.ts';
 import { edgeRoutesOf } from './routes.ts';
-import type { MeasureText } from './text.ts';
+import { namesIn } from './rows.ts';
+import { statesIn } from './states.ts';
+import { type MeasureText, truncateName } from './text.ts';
 
 export interface ChartLayoutOptions {
   readonly elk: Elk;
@@ -35,9 +37,20 @@ export async function layoutChart(
 ): Promise<Drawing> {
   const { chart, folded } = foldStates(withActorNames(whole), ids);
   const asRows = detail === 'names' ? everyParent(chart.root) : new Set<string>();
+  const names = [...new Set(statesIn(chart.root).flatMap(namesIn))];
+  const shorten = (name: string, length?: number) => truncateName(name, length, names);
   for (;;) {
     const refused = asRows.size;
-    const work: LayoutContext = { routes: edgeRoutesOf(chart, asRows), detail, measure, elk, ratio, asRows, folded };
+    const work: LayoutContext = {
+      routes: edgeRoutesOf(chart, asRows),
+      detail,
+      measure,
+      shorten,
+      elk,
+      ratio,
+      asRows,
+      folded,
+    };
     const { width, height, boxes, edges, dots } = await layoutState(chart.root, 0, work);
     // Some edges could not be routed and became text rows. That enlarges their boxes, so repeat the layout.
     if (asRows.size > refused) continue;

@@ -11,17 +11,27 @@ export interface PlacedTransition {
 interface ChartIndex {
   readonly transitions: Map<TransitionRef, PlacedTransition>;
   readonly paths: Map<string, readonly ChartState[]>;
+  /** How many states' dotted paths have each ending. */
+  readonly endings: Map<string, number>;
 }
 
 const indexes = new WeakMap<Chart, ChartIndex>();
 
+/** The endings of a dotted path without the root, shortest first: `review`, `checkout.review`. */
+function endingsOf(path: readonly ChartState[]): readonly string[] {
+  const endings: string[] = [];
+  for (const { key } of path.slice(1).reverse()) endings.push(endings.length > 0 ? `${key}.${endings.at(-1)}` : key);
+  return endings;
+}
+
 function indexOf(chart: Chart): ChartIndex {
   const known = indexes.get(chart);
   if (known) return known;
-  const index: ChartIndex = { transitions: new Map(), paths: new Map() };
+  const index: ChartIndex = { transitions: new Map(), paths: new Map(), endings: new Map() };
   const visit = (state: ChartState, ancestors: readonly ChartState[]): void => {
     const path = [...ancestors, state];
     index.paths.set(state.id, path);
+    for (const ending of endingsOf(path)) index.endings.set(ending, (index.endings.get(ending) ?? 0) + 1);
     for (const transition of state.transitions) index.transitions.set(transition.ref, { state, transition });
     for (const child of state.states) visit(child, path);
   };
@@ -36,11 +46,17 @@ export const transitionsByRef = (chart: Chart): ReadonlyMap<TransitionRef, Place
 /** The states from the root down to the state `id`. */
 export const pathToState = (chart: Chart, id: string): readonly ChartState[] => indexOf(chart).paths.get(id) ?? [];
 
-/** A state's dotted path, without the root and its parallel regions: `checkout.review`. */
-export function stateLabel(chart: Chart, id: string): string {
-  const keys = pathToState(chart, id).map(({ key }) => key);
-  return keys.slice(chart.root.kind === 'parallel' ? 2 : 1).join('.') || (keys.at(-1) ?? id);
+/** The shortest ending of a state's path that no other state has, with at least `least` keys: `review`, `guest.idle`. */
+export function shortStateName(chart: Chart, id: string, least = 1): string {
+  const { endings } = indexOf(chart);
+  if (id === chart.root.id) return endings.has(chart.root.key) ? 'the root state' : chart.root.key;
+  const own = endingsOf(pathToState(chart, id));
+  return own.find((ending, at) => at + 1 >= least && endings.get(ending) === 1) ?? own.at(-1) ?? id;
 }
+
+/** A state's dotted path without the root: `checkout.review`. It names a region of the root only to tell states apart. */
+export const stateLabel = (chart: Chart, id: string): string =>
+  shortStateName(chart, id, pathToState(chart, id).length - (chart.root.kind === 'parallel' ? 2 : 1));
 
 /** The ids of the innermost states of a state value. */
 export const activeLeaves = (chart: Chart, value: unknown): readonly string[] =>

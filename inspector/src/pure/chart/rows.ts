@@ -1,6 +1,7 @@
 import type { ChartState, ChartTransition } from '@synod/protocol/internal';
+import { delayLabel } from '../time-text.ts';
 import type { IconName, Rect, TextRow, TextSpan } from './drawing.ts';
-import { type ChartFont, type MeasureText, truncateName } from './text.ts';
+import type { ChartFont, ChartLettering } from './text.ts';
 
 // Lays out rows of text: entry and exit actions, transitions inside a state, and edge labels.
 
@@ -23,7 +24,7 @@ function wrapWords(
   words: readonly Word[],
   width: number,
   left: number,
-  measure: MeasureText,
+  lettering: ChartLettering,
 ): Rect & { spans: TextSpan[] } {
   const space = 4;
   const spans: TextSpan[] = [];
@@ -31,7 +32,7 @@ function wrapWords(
   let line = 0;
   let right = left;
   for (const { text, role, fresh } of words) {
-    const wide = measure(text, fontOf(role));
+    const wide = lettering.measure(text, fontOf(role));
     if (spans.length > 0 && (fresh || x + wide > width)) {
       line += 1;
       x = left + 8;
@@ -41,7 +42,7 @@ function wrapWords(
     const joined = last?.role === role && last.y === line * LINE_HEIGHT + BASELINE ? `${last.text} ${text}` : undefined;
     if (last && joined !== undefined) {
       spans[spans.length - 1] = { ...last, text: joined };
-      x = last.x + measure(joined, fontOf(role));
+      x = last.x + lettering.measure(joined, fontOf(role));
     } else {
       spans.push({ text, role, x, y: line * LINE_HEIGHT + BASELINE });
       x += wide;
@@ -52,30 +53,30 @@ function wrapWords(
   return { x: 0, y: 0, width: right, height: (line + 1) * LINE_HEIGHT, spans };
 }
 
-function actionWords(actions: readonly string[], fresh: boolean): Word[] {
+function actionWords(actions: readonly string[], fresh: boolean, lettering: ChartLettering): Word[] {
   return actions.map((action, index) => ({
-    text: `${index === 0 ? '/ ' : ''}${truncateName(action)}${index < actions.length - 1 ? ',' : ''}`,
+    text: `${index === 0 ? '/ ' : ''}${lettering.shorten(action)}${index < actions.length - 1 ? ',' : ''}`,
     role: 'action' as const,
     fresh: fresh && index === 0,
   }));
 }
 
 /** Entry or exit actions of a state; nothing when there are none. */
-function actionRows(kind: 'entry' | 'exit', actions: readonly string[], measure: MeasureText): TextRow[] {
+function actionRows(kind: 'entry' | 'exit', actions: readonly string[], lettering: ChartLettering): TextRow[] {
   if (actions.length === 0) return [];
   const words = actions.map((action, index) => ({
-    text: `${truncateName(action)}${index < actions.length - 1 ? ',' : ''}`,
+    text: `${lettering.shorten(action)}${index < actions.length - 1 ? ',' : ''}`,
     role: 'action' as const,
   }));
-  return [{ kind, icon: kind, ...wrapWords(words, 300, ICON, measure) }];
+  return [{ kind, icon: kind, ...wrapWords(words, 300, ICON, lettering) }];
 }
 
 /** A row for each invoked actor: its logic, and its id if that differs. */
-const invokeRows = (state: ChartState, measure: MeasureText): TextRow[] =>
+const invokeRows = (state: ChartState, lettering: ChartLettering): TextRow[] =>
   (state.invoke ?? []).map(({ id, src }) => {
-    const words: Word[] = [{ text: truncateName(src), role: 'event' }];
-    if (id !== src && !id.endsWith(state.id)) words.push({ text: `as ${truncateName(id)}`, role: 'action' });
-    return { kind: 'invoke', icon: 'invoke', ...wrapWords(words, 300, ICON, measure) };
+    const words: Word[] = [{ text: lettering.shorten(src), role: 'event' }];
+    if (id !== src && !id.endsWith(state.id)) words.push({ text: `as ${lettering.shorten(id)}`, role: 'action' });
+    return { kind: 'invoke', icon: 'invoke', ...wrapWords(words, 300, ICON, lettering) };
   });
 
 const DONE = /^xstate\.done\.(state|actor)\.(.+)$/;
@@ -88,10 +89,11 @@ const rowKind = ({ kind, event }: ChartTransition): TextRow['kind'] =>
 /** The label for a transition's event. Eventless transitions are labelled `always`. */
 export function eventLabel({ kind, event }: ChartTransition): string {
   if (kind === 'always') return 'always';
+  if (kind === 'after') return delayLabel(event);
   const [, whose, name = ''] = DONE.exec(event) ?? [];
-  if (whose !== undefined) return whose === 'state' ? 'done' : truncateName(`${name} done`);
+  if (whose !== undefined) return whose === 'state' ? 'done' : `${name} done`;
   const failed = FAILED.exec(event)?.[1];
-  return truncateName(failed === undefined ? event : `${failed} failed`);
+  return failed === undefined ? event : `${failed} failed`;
 }
 
 const ICON_OF: Partial<Record<TextRow['kind'], IconName>> = {
@@ -107,10 +109,10 @@ function transitionRow(
   words: readonly Word[],
   icon: IconName | undefined,
   width: number,
-  measure: MeasureText,
+  lettering: ChartLettering,
 ): TextRow {
   const { ref, description, source } = transition;
-  const placed = wrapWords(words, width, icon ? ICON : 0, measure);
+  const placed = wrapWords(words, width, icon ? ICON : 0, lettering);
   return {
     kind: rowKind(transition),
     ref,
@@ -121,45 +123,51 @@ function transitionRow(
   };
 }
 
-const head = (transition: ChartTransition): Word[] => [
-  { text: eventLabel(transition), role: 'event' },
-  ...(transition.guard === undefined ? [] : [{ text: `[${truncateName(transition.guard)}]`, role: 'guard' as const }]),
+const head = (transition: ChartTransition, lettering: ChartLettering): Word[] => [
+  { text: lettering.shorten(eventLabel(transition)), role: 'event' },
+  ...(transition.guard === undefined
+    ? []
+    : [{ text: `[${lettering.shorten(transition.guard)}]`, role: 'guard' as const }]),
 ];
 
 /** The row for a transition inside its state. `target` is given if it leaves the state without an edge. */
 export function inlineTransitionRow(
   transition: ChartTransition,
   target: string | undefined,
-  measure: MeasureText,
+  lettering: ChartLettering,
 ): TextRow {
   const icon = target !== undefined ? 'out' : (kindIcon(transition) ?? (transition.reenter ? 'again' : 'stay'));
-  const words = [...head(transition), ...actionWords(transition.actions, false)];
-  if (target !== undefined) words.push({ text: `→ ${truncateName(target)}`, role: 'target' });
-  return transitionRow(transition, words, icon, 370, measure);
+  const words = [...head(transition, lettering), ...actionWords(transition.actions, false, lettering)];
+  if (target !== undefined) words.push({ text: `→ ${lettering.shorten(target)}`, role: 'target' });
+  return transitionRow(transition, words, icon, 370, lettering);
 }
 
 /** The row for a transition in an edge label. `target` is given if the edge ends at an ancestor of the real target. */
-export function edgeLabelRow(transition: ChartTransition, target: string | undefined, measure: MeasureText): TextRow {
-  const words = [...head(transition), ...actionWords(transition.actions, true)];
-  if (target !== undefined) words.push({ text: `→ ${truncateName(target)}`, role: 'target' });
-  return transitionRow(transition, words, kindIcon(transition), 230, measure);
+export function edgeLabelRow(
+  transition: ChartTransition,
+  target: string | undefined,
+  lettering: ChartLettering,
+): TextRow {
+  const words = [...head(transition, lettering), ...actionWords(transition.actions, true, lettering)];
+  if (target !== undefined) words.push({ text: `→ ${lettering.shorten(target)}`, role: 'target' });
+  return transitionRow(transition, words, kindIcon(transition), 230, lettering);
 }
 
 /** The row for one event in a compact label, with each alternative guard on its own line. */
 export function compactEdgeLabelRow(
   transition: ChartTransition,
   guards: readonly string[],
-  measure: MeasureText,
+  lettering: ChartLettering,
 ): TextRow {
-  const word = { text: truncateName(eventLabel(transition), 24), role: 'event' } as const;
+  const word = { text: lettering.shorten(eventLabel(transition), 24), role: 'event' } as const;
   const conditions = guards.map(
     (guard, index): Word => ({
-      text: `${index > 0 ? 'or ' : ''}[${truncateName(guard, 32)}]`,
+      text: `${index > 0 ? 'or ' : ''}[${lettering.shorten(guard, 32)}]`,
       role: 'guard',
       fresh: true,
     }),
   );
-  return transitionRow(transition, [word, ...conditions], kindIcon(transition), 400, measure);
+  return transitionRow(transition, [word, ...conditions], kindIcon(transition), 400, lettering);
 }
 
 /** Stacks rows vertically from (`left`, `top`). Returns them with their total size. */
@@ -205,8 +213,15 @@ export function stackInColumns(rows: readonly TextRow[], left: number, top: numb
 }
 
 /** The rows for a state's entry actions, invocations and exit actions. */
-export const stateActionRows = (state: ChartState, measure: MeasureText): TextRow[] => [
-  ...actionRows('entry', state.entry, measure),
-  ...invokeRows(state, measure),
-  ...actionRows('exit', state.exit, measure),
+export const stateActionRows = (state: ChartState, lettering: ChartLettering): TextRow[] => [
+  ...actionRows('entry', state.entry, lettering),
+  ...invokeRows(state, lettering),
+  ...actionRows('exit', state.exit, lettering),
+];
+
+/** The names that a state's box and transitions show. */
+export const namesIn = ({ key, tags, entry, exit, invoke = [], transitions }: ChartState): string[] => [
+  ...[key, ...tags, ...entry, ...exit],
+  ...invoke.flatMap(({ id, src }) => [id, src]),
+  ...transitions.flatMap((transition) => [eventLabel(transition), transition.guard ?? '', ...transition.actions]),
 ];

@@ -1,5 +1,3 @@
-import { truncateText } from '@synod/protocol/internal';
-
 // Text widths for the layout: measured on a canvas in the browser, estimated elsewhere.
 
 /** The fonts of a chart. */
@@ -33,5 +31,45 @@ export const estimateTextWidth: MeasureText = (text, font) => {
   return (hundredths / 100) * CHART_FONTS[font].size * (CHART_FONTS[font].weight > 500 ? 1.06 : 1);
 };
 
-/** Truncates a name, so that a long one cannot distort the chart. */
-export const truncateName = (text: string, length = 48): string => truncateText(text, length);
+/** Splits a name after punctuation and spaces, and before the capitals of camel case. */
+const wordsOf = (name: string): readonly string[] =>
+  name.split(/(?<=[\s._:/-])(?![\s._:/-])|(?<=[\p{Ll}\d])(?=\p{Lu})/u);
+
+const cutMiddle = (text: string, length: number): string =>
+  text.length <= length
+    ? text
+    : `${text.slice(0, Math.max(0, Math.floor(length / 2)))}…${text.slice(text.length - Math.floor((length - 1) / 2))}`;
+
+/** A longer name is not split into words. */
+const MAX_NAME = 300;
+
+/**
+ * Shortens a name by whole words, so that a long one cannot distort the chart. The words that tell it from `others` stay,
+ * even beyond `length`. Its first and last words fill the remaining room.
+ */
+export function truncateName(text: string, length = 48, others: readonly string[] = []): string {
+  if (text.length <= length || text.length > MAX_NAME) return cutMiddle(text, length);
+  const words = wordsOf(text);
+  const rivals = others.filter((other) => other.length > length && other !== text).map(wordsOf);
+  const kept = new Set(rivals.map((rival) => words.findIndex((word, at) => word !== rival[at])));
+  const written = () =>
+    words
+      .map((word, at) => (kept.has(at) ? cutMiddle(word, length) : at === 0 || kept.has(at - 1) ? '…' : ''))
+      .join('');
+  const tryToKeep = (at: number): boolean => {
+    if (!kept.has(at) && kept.add(at) && written().length > length) kept.delete(at);
+    return kept.has(at);
+  };
+  for (let [head, tail, round] = [0, words.length - 1, 0]; head <= tail && round < words.length; round++) {
+    if (tryToKeep(tail)) tail--;
+    if (tryToKeep(head)) head++;
+  }
+  // A very long word, such as a hash, leaves too little.
+  return rivals.length === 0 && written().length < length / 2 ? cutMiddle(text, length) : written();
+}
+
+/** Measures and shortens the names of one chart. */
+export interface ChartLettering {
+  readonly measure: MeasureText;
+  readonly shorten: (name: string, length?: number) => string;
+}

@@ -1,4 +1,5 @@
 import { decodeFieldName, encodeFieldName } from '../app/values.ts';
+import { alignItems } from './align.ts';
 import { isOmitted, MAX_VALUE_DEPTH, shapeOf } from './shape.ts';
 
 // Flattens a context into tree rows. The input is size-limited JSON from a trace.
@@ -79,6 +80,45 @@ function comparable(now: unknown, before: unknown): ReadonlyMap<string, unknown>
   return earlier;
 }
 
+/** A child and its earlier value. A missing side is undefined. */
+interface ChildPair {
+  readonly name: string;
+  readonly value: unknown;
+  readonly other: unknown;
+}
+
+type Children = ReadonlyMap<string, unknown>;
+
+const pairsByName = (present: Children, earlier: Children | undefined): readonly ChildPair[] =>
+  [...new Set([...present.keys(), ...(earlier?.keys() ?? [])])].map((name) => ({
+    name,
+    value: present.get(name),
+    other: earlier?.get(name),
+  }));
+
+/** Whether a value is a list, set or map whose first items are known. */
+function isAlignable(value: unknown): boolean {
+  const { content } = shapeOf(value);
+  return Array.isArray(content) && leftOut(content) === 0;
+}
+
+/** Pairs fields by name and items by content. A removed item is named by its old index. */
+export function childPairs(now: unknown, before: unknown, present = childValuesOf(now)): readonly ChildPair[] {
+  if (!isAlignable(now) || !isAlignable(before)) return pairsByName(present, comparable(now, before));
+  const earlier = childValuesOf(before);
+  const itemsOf = (children: Children) => [...children].filter(([name]) => name !== '…');
+  const aligned = alignItems(itemsOf(earlier), itemsOf(present));
+  const lastPaired = aligned.findLastIndex(([old, item]) => old && item);
+  const rest = { name: '…', value: present.get('…'), other: earlier.get('…') };
+  const pairs = aligned.flatMap(([old, item], at) => {
+    const [name = '', value] = item ?? old ?? [];
+    // The last items may only have moved into or out of the omitted rest.
+    if (at > lastPaired && (item ? rest.other : rest.value)) return item ? { name, value, other: value } : [];
+    return { name, value: item?.[1], other: old?.[1] };
+  });
+  return rest.value || rest.other ? [...pairs, rest] : pairs;
+}
+
 /** Whether a trace wrote only a part of a value. */
 const isCutValue = (name: string, value: unknown): boolean =>
   name === '…' ||
@@ -94,6 +134,8 @@ export interface TreeExpansion {
 /** The options that filter or mark the rows of a tree. */
 export interface TreeFocus {
   readonly onlyChanges?: boolean;
+  /** Compares the items at the same index, as for the logs of two nodes. */
+  readonly byIndex?: boolean;
   /** Keeps the rows whose name or value contains this lower-case text, with their ancestors and children. */
   readonly search?: string;
   /** The paths of rows that are always shown, as `undefined` if the value lacks them. */
@@ -135,22 +177,27 @@ export function treeRows(value: unknown, other: Compared, opened: TreeExpansion,
   const { onlyChanges = false, marked = [], most = MAX_CHILDREN } = focus;
   const rows: TreeRow[] = [];
   const visit = (now: unknown, before: Compared, path: string, depth: number, search: string): void => {
-    const [present, earlier] = [withMarked(now, path, marked), before && comparable(now, before.value)];
-    const childOf = (name: string) => (present.has(name) ? present.get(name) : earlier?.get(name));
-    const leadsToMatch = (name: string) => search !== '' && hasMatchWithin(childOf(name), search);
-    const isMatch = (name: string) => search === '' || matches(name, childOf(name), search);
-    const names = [...new Set([...present.keys(), ...(earlier?.keys() ?? [])])]
-      .filter((name) => !(onlyChanges && earlier && isJsonEqual(present.get(name), earlier.get(name))))
-      .filter((name) => isMatch(name) || leadsToMatch(name));
-    for (const name of names.slice(0, most)) {
-      const inner = childPath(path, name);
-      const isSought = leadsToMatch(name) || marked.some((each) => each.startsWith(`${inner}/`));
-      const row = rowOf(inner, depth, name, present, earlier, opened, isSought);
+    const present = withMarked(now, path, marked);
+    const all =
+      before && !focus.byIndex
+        ? childPairs(now, before.value, present)
+        : pairsByName(present, before && comparable(now, before.value));
+    const childOf = ({ value, other }: ChildPair) => (value === undefined ? other : value);
+    const leadsToMatch = (pair: ChildPair) => search !== '' && hasMatchWithin(childOf(pair), search);
+    const isMatch = (pair: ChildPair) => search === '' || matches(pair.name, childOf(pair), search);
+    const pairs = all
+      .filter((pair) => !(onlyChanges && before && isJsonEqual(pair.value, pair.other)))
+      .filter((pair) => isMatch(pair) || leadsToMatch(pair));
+    for (const pair of pairs.slice(0, most)) {
+      // Another item may now have the index of a removed one.
+      const inner = childPath(path, Object.is(pair.value, present.get(pair.name)) ? pair.name : `-${pair.name}`);
+      const isSought = leadsToMatch(pair) || marked.some((each) => each.startsWith(`${inner}/`));
+      const row = rowOf(inner, depth, pair, before && changeOf(pair), opened, isSought);
       rows.push(row);
       if (row.isOpen)
-        visit(row.value ?? row.other, compared(row, earlier), inner, depth + 1, isMatch(name) ? '' : search);
+        visit(row.value ?? row.other, compared(row, before), inner, depth + 1, isMatch(pair) ? '' : search);
     }
-    if (names.length > most) rows.push(moreRow(`${path}/…`, depth, names.length - most));
+    if (pairs.length > most) rows.push(moreRow(`${path}/…`, depth, pairs.length - most));
   };
   visit(value, other, '', 0, focus.search ?? '');
   return rows;
@@ -163,14 +210,11 @@ const compared = (row: TreeRow, earlier: unknown): Compared =>
 function rowOf(
   path: string,
   depth: number,
-  name: string,
-  present: ReadonlyMap<string, unknown>,
-  earlier: ReadonlyMap<string, unknown> | undefined,
+  { name, value, other }: ChildPair,
+  change: ValueChange | undefined,
   { open, closed }: TreeExpansion,
   isSought: boolean,
 ): TreeRow {
-  const [value, other] = [present.get(name), earlier?.get(name)];
-  const change = earlier && changeOf(present.has(name), earlier.has(name), value, other);
   const hasInner = hasChildren(value ?? other);
   const opensItself =
     isSought || (change === 'changed' && !!shapeOf(value).kind && !!shapeOf(other).kind && depth < OPENED_DEPTH);
@@ -187,10 +231,9 @@ function rowOf(
   };
 }
 
-function changeOf(isThere: boolean, wasThere: boolean, value: unknown, other: unknown): ValueChange | undefined {
-  if (!wasThere) return 'added';
-  if (!isThere) return 'removed';
-  return isJsonEqual(value, other) ? undefined : 'changed';
+function changeOf({ value, other }: ChildPair): ValueChange | undefined {
+  if (isJsonEqual(value, other)) return undefined;
+  return other === undefined ? 'added' : value === undefined ? 'removed' : 'changed';
 }
 
 const moreRow = (path: string, depth: number, count: number): TreeRow => ({

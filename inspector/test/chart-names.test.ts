@@ -1,0 +1,25 @@
+import { chartOf } from '@synod/protocol';
+import { expect, it } from 'vitest';
+import { createMachine } from 'xstate';
+import { drawChart, svgOf } from '../src/chart/index.ts';
+import { truncateName } from '../src/pure/chart/text.ts';
+
+it.for([
+  ['short', 'short'],
+  ['notification.settings.panel.opened', 'notification.…opened'],
+  ['isTheShippingAddressCompleteAndValid', 'isThe…CompleteAndValid'],
+  ['0123456789abcdef0123456789abcdef', '0123456789ab…56789abcdef'],
+] as const)('%s is shortened to %s', ([name, short]) => {
+  expect(truncateName(name, 24)).toBe(short);
+});
+
+it('a chart shows delays as lengths of time, and the words that tell long names apart', async () => {
+  const on = { CHECKOUT_FORM_BILLING_ADDRESS_FIELD_CHANGED: 'b', CHECKOUT_FORM_SHIPPING_ADDRESS_FIELD_CHANGED: 'b' };
+  const machine = createMachine({ initial: 'a', states: { a: { on }, b: { after: { 600000: 'a' } } } });
+  const svg = svgOf(await drawChart(chartOf(machine), { detail: 'compact' }), { theme: 'light', css: '' });
+  expect(svg.match(/(?<=<text class="event"[^>]*>)[^<]+/g)).toEqual([
+    '…BILLING_…FIELD_CHANGED',
+    '…SHIPPING_…FIELD_CHANGED',
+    '10 min',
+  ]);
+});

@@ -1,0 +1,112 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { type AnyMachineSnapshot, assign, createActor, createMachine, type MachineContext, raise } from 'xstate';
+import { actionsOf } from '../src/pure/app/actions.ts';
+import { outcomeOf } from '../src/pure/app/outcome.ts';
+import { listedEvents } from './support/app-log.ts';
+import { observeApp } from './support/observed-app.ts';
+
+const EVENTS = ['A', 'B', 'C', 'D'];
+
+/** A nested machine whose states share three keys. Its `assign` actions, which XState does not report, write to `seen`. */
+function randomMachine(seed: number) {
+  const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 1_000 });
+  const below = (count: number) => (numbers.pop() ?? 0) % count;
+  const grow = (path: string, depth: number): string[] => {
+    const keys = depth === 0 || (depth < 3 && below(3) === 0) ? ['a', 'b', 'c'].slice(below(2)) : [];
+    return [path, ...keys.flatMap((key) => grow(`${path}.${key}`, depth + 1))];
+  };
+  const ids = grow('m', 0);
+  const seen = { actions: [] as string[], hasRefused: false };
+  const actions: Record<string, unknown> = { again: raise({ type: 'B' }) };
+  const action = (name: string, step = 0) => {
+    actions[name] = assign(({ context }) => {
+      seen.actions.push(name);
+      return step ? { count: context.count + (name.startsWith('always') && !isDue({ context }) ? 0 : step) } : {};
+    });
+    return name;
+  };
+  const refuse = () => {
+    seen.hasRefused = true;
+    return false;
+  };
+  // An eventless transition raises the count, so that a chain of them ends.
+  const isDue = ({ context }: { context: MachineContext }) => context.count % 3 > 0;
+  const target = () => `#${ids[1 + below(ids.length - 1)]}`;
+  const transition = (id: string, type: string) => ({
+    ...(below(4) > 0 && { target: target(), reenter: below(4) === 0 }),
+    ...(below(5) === 0 && { guard: refuse }),
+    actions: [action(`${type} in ${id}`, below(2)), ...(type === 'A' ? ['again'] : [])],
+  });
+  const state = (id: string): object => {
+    const children = ids.filter((each) => each.slice(0, -2) === id);
+    return {
+      ...{ id, entry: action(`enter ${id}`), exit: action(`exit ${id}`) },
+      ...(children.length > 0 && (below(4) === 0 ? { type: 'parallel' } : { initial: 'b' })),
+      ...(below(5) === 0 && { always: { guard: isDue, target: target(), actions: action(`always in ${id}`, 1) } }),
+      on: Object.fromEntries(EVENTS.filter(() => below(3) === 0).map((type) => [type, transition(id, type)])),
+      states: Object.fromEntries(children.map((child) => [child.at(-1), state(child)])),
+    };
+  };
+  const machine = createMachine({ ...state('m'), context: { count: 0 } }, { actions: actions as never });
+  return { machine, ids, seen, types: Array.from({ length: 12 }, () => EVENTS[below(4)] as string) };
+}
+
+const leavesOf = ({ _nodes }: AnyMachineSnapshot) => _nodes.filter(({ type }) => type === 'atomic').map(({ id }) => id);
+
+/** What XState does with each event, without the inspector. */
+function realSteps({ machine, seen, types }: ReturnType<typeof randomMachine>) {
+  const actor = createActor(machine).start();
+  return types.map((type) => {
+    Object.assign(seen, { actions: [], hasRefused: false });
+    const before = actor.getSnapshot();
+    const [exited, entered] = [new Set<string>(), new Set<string>()];
+    let [leaves, isTaken] = [leavesOf(before), false];
+    const subscription = actor.system.inspect((event) => {
+      if (event.type !== '@xstate.microstep') return;
+      const next = leavesOf(event.snapshot as AnyMachineSnapshot);
+      for (const id of leaves) if (!next.includes(id)) exited.add(id);
+      for (const id of next) if (!leaves.includes(id)) entered.add(id);
+      leaves = next;
+      isTaken ||= event._transitions.length > 0;
+    });
+    actor.send({ type });
+    subscription.unsubscribe();
+    const [from, to] = [leavesOf(before).filter((id) => exited.has(id)), leaves.filter((id) => entered.has(id))];
+    const via = [...entered].filter((id) => !from.includes(id) && !to.includes(id));
+    const kinds = {
+      moved: entered.size > 0,
+      changed: before.context.count !== actor.getSnapshot().context.count,
+      taken: isTaken,
+      refused: seen.hasRefused,
+      unhandled: (machine.events as string[]).includes(type),
+    };
+    const kind = Object.entries(kinds).find(([, holds]) => holds)?.[0] ?? 'unknown';
+    return { kind, route: [from.sort(), to.sort(), via.sort()], actions: [...seen.actions] };
+  });
+}
+
+it("outcomes agree with XState's microsteps on random machines", () => {
+  const covered = new Set<string>();
+  for (let seed = 0; seed < 100; seed++) {
+    const subject = randomMachine(seed);
+    const real = realSteps(subject);
+    const { actor, records } = observeApp(subject.machine);
+    for (const type of subject.types) actor.send({ type });
+    // A name is a whole path, or else stands for every state whose path ends with it.
+    const statesNamed = (name: string) =>
+      subject.ids.includes(`m.${name}`) ? `m.${name}` : subject.ids.filter((id) => id.endsWith(`.${name}`));
+    const shown = listedEvents(records).map((event) => {
+      const { kind, summary } = outcomeOf(event);
+      const [from, to, via] = kind === 'moved' ? summary.split(/ → | via /) : [];
+      covered.add(via && from === to ? 'round trip' : kind);
+      return {
+        kind: kind === 'handled' || kind === 'ignored' ? 'taken' : kind,
+        route: [from, to, via].map((names) => names?.split(', ').flatMap(statesNamed).sort() ?? []),
+        actions: actionsOf(event).filter((name) => name.includes(' ')),
+      };
+    });
+    expect(shown, `seed ${seed}`).toEqual(real);
+  }
+  expect([...covered].sort().join()).toBe('changed,handled,ignored,moved,refused,round trip,unhandled,unknown');
+});
