@@ -15,6 +15,10 @@ export function firstAppPosition(stack: string): SourcePosition | undefined {
   return undefined;
 }
 
+const MAX_CALLERS = 1_000;
+/** The positions in the stacks that were parsed. */
+const callers = new Map<string, SourcePosition | undefined>();
+
 /** Returns the position in the app from which a running function was called, at most `frames` calls away. */
 export function callerOf(callee: (...args: never[]) => unknown, frames: number): SourcePosition | undefined {
   const holder: { stack?: unknown } = {};
@@ -23,5 +27,8 @@ export function callerOf(callee: (...args: never[]) => unknown, frames: number):
   Reflect.set(Error, 'stackTraceLimit', frames);
   Error.captureStackTrace?.(holder, callee);
   Reflect.set(Error, 'stackTraceLimit', limit);
-  return firstAppPosition(String(holder.stack));
+  const stack = String(holder.stack);
+  if (callers.size > MAX_CALLERS) callers.clear();
+  if (!callers.has(stack)) callers.set(stack, firstAppPosition(stack));
+  return callers.get(stack);
 }
