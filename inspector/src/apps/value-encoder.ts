@@ -26,6 +26,7 @@ export const LARGE_SCALE = 10;
 const CHARACTERS_PER_VALUE = 30;
 /** The longest string that is loaded on demand. It fits into a frame. */
 const MAX_TEXT = 500_000;
+const BUILT_IN_TO_JSON = /^function toJSON\(\) \{\s*\[native code\]/;
 
 /** The fields that say what a field named `value` holds. */
 const labelsOf = (holder: object): object =>
@@ -50,8 +51,8 @@ export class ValueEncoder {
   readonly #around: object[] = [];
   #secrecy: Secrecy = 'default';
   #left: number;
-  /** Whether no effect can track a read. */
-  #isUntracked: boolean;
+  /** Whether the page has asked for the value. */
+  #isOnDemand = false;
   /** Whether the current value is inside a reactive object of Vue, where a ref stands for its value. */
   #unwrapsRefs = false;
 
@@ -61,7 +62,11 @@ export class ValueEncoder {
     this.#path = path;
     this.#limits = limitsOf(options, scale);
     this.#left = this.#limits.values;
-    this.#isUntracked = options.untrack !== undefined;
+  }
+
+  /** Whether no effect can track a read. */
+  get #isUntracked(): boolean {
+    return this.#isOnDemand || this.#options.untrack !== undefined;
   }
 
   /** Encodes all fields of a context or an event. */
@@ -200,7 +205,9 @@ export class ValueEncoder {
       return { $: 'list', name, items: this.#items(value, depth), ...(custom && { custom }) };
     }
     // A class may define `toJSON` to keep fields private.
-    const shown: unknown = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON() : value;
+    const toJSON = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON : undefined;
+    if (toJSON && !this.#isOnDemand && !BUILT_IN_TO_JSON.test(String(toJSON))) return this.#omitObject(value);
+    const shown: unknown = toJSON ? toJSON.call(value) : value;
     const holder = (typeof shown === 'object' && shown && readable(shown, this.#isUntracked)) || { value: shown };
     return { $: 'instance', name, fields: this.#fields(holder, depth + INSTANCE_LEVELS - 1) };
   }
@@ -271,7 +278,7 @@ export class ValueEncoder {
       const encoder = new ValueEncoder(this.#options, this.#keep, [...path], LARGE_SCALE);
       encoder.#secrecy = secrecy;
       encoder.#unwrapsRefs = unwrapsRefs;
-      encoder.#isUntracked = true;
+      encoder.#isOnDemand = true;
       return load(encoder);
     });
     return { $: 'more', id, ...summary };

@@ -21,10 +21,12 @@ export interface SynodPluginOptions {
 const CLIENT = '@synod/inspector/xstate';
 const CONNECTED = '\0synod:connected';
 const DISABLED = '\0synod:disabled';
+const FRAMEWORK = 'virtual:synod-framework';
 
 const PRELUDE = `import { createSynodInspector as create } from '${CLIENT}';
+import { untrack } from '${FRAMEWORK}';
 const url = new URL(import.meta.url).origin.replace('http', 'ws') + '${INSPECTOR_PATH}publish';
-const connected = (options) => (options?.url ? options : { acceptEvents: true, ...options, url });`;
+const connected = (options) => ({ untrack, ...(options?.url ? options : { acceptEvents: true, ...options, url }) });`;
 
 const MODULES = new Map([
   [CONNECTED, `${PRELUDE}\nexport const createSynodInspector = (options) => create(connected(options));`],
@@ -62,9 +64,24 @@ export function synod(options: SynodPluginOptions = {}): { readonly name: string
         return { code: registerMachines(code, id.replace(/\?.*/, ''), this.parse(code)), map: null };
       },
     },
+    frameworkPlugin(),
   ];
   if (options.inspectAll) plugins.push(inspectAllPlugin(CLIENT, PRELUDE, checkInspectAll(options.inspectAll)));
   return plugins;
+}
+
+/** Supplies Svelte's `untrack` to an app that uses Svelte. Svelte 4 has none, and needs none. */
+function frameworkPlugin(): Plugin {
+  let code = 'export const untrack = undefined;';
+  return {
+    name: 'synod:framework',
+    configResolved({ plugins }) {
+      if (plugins.some(({ name }) => name.startsWith('vite-plugin-svelte')))
+        code = "import * as svelte from 'svelte';\nexport const { untrack } = svelte;";
+    },
+    resolveId: (source) => (source === FRAMEWORK ? `\0${FRAMEWORK}` : null),
+    load: (id) => (id === `\0${FRAMEWORK}` ? code : null),
+  };
 }
 
 /** The options reach the browser as JSON, which would silently lose a function. */
