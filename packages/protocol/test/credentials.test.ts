@@ -60,7 +60,7 @@ it.each(['eyJ-', '"a', '"a":[', 'a', 'a=', '=%3D', '://a:', '\\"', ' ', '1,'])(
 );
 
 describe('a trace', () => {
-  const record = (fields: object) => ({ seq: 1, at: 0, node: 'a', clock: {}, actor: 'x@a', ...fields }) as TraceRecord;
+  const record = (fields: object) => ({ seq: 1, at: 0, node: 'a', clock: {}, ...fields }) as TraceRecord;
 
   it('hides the same credentials as an app', () => {
     const value = { cardNumber: 'Z', cvc: 'Z', tokens: ['Z'], error: new Error('/a?token=Z'), name: 'pin', value: 'Z' };

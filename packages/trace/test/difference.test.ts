@@ -87,6 +87,7 @@ it('a trace of 0.3.0, which hides other values, equals its replay', () => {
     record(1, 5, {
       type: 'transition',
       actor: 'a@n1',
+      event: 'GO',
       transitions: [],
       state: { password },
       changed: { token, pin: 1, body: 'cvc=1', n },
