@@ -36,6 +36,7 @@ const PARTS = {
     include: [
       'machines/{test,src/**/test}/**/*.test.ts',
       'packages/{checker,clocks,experiments,quorum,statechart,test-support}/test/**/*.test.ts',
+      'packages/cli/test/protocol-mutants.test.ts',
       'packages/examples/test/examples.test.ts',
       'packages/kv/test/{commit/serializable,schedule/schedule,shards/faults}.test.ts',
       'packages/replicated/test/coordination/simulation.test.ts',

@@ -21,7 +21,7 @@ const builtModules: Plugin = {
 const LONGEST = [
   // proofs
   'test-support/test/mutants',
-  'machines/test/mutants',
+  'cli/test/protocol-mutants',
   'machines/test/models',
   'raft/test/swarm',
   'examples/test/examples',

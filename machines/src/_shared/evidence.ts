@@ -31,16 +31,19 @@ export const describeFirstPair = <T, R>(
 export const describeHolders = (holders: readonly { readonly actor: Address }[]): string =>
   `${namesOf(holders)} are in the critical section at the same time.`;
 
-/** Describes a transaction in which some actors have committed and others have aborted. */
+/** Describes a transaction in which some actors have committed and others have aborted, or would after a restart. */
 export function describeSplitDecision(
-  all: readonly { readonly actor: Address; readonly decision: string | null }[],
+  all: readonly { readonly actor: Address; readonly up: boolean; readonly decision: string | null }[],
 ): Evidence | undefined {
   const [committed = [], aborted = []] = ['commit', 'abort'].map((each) =>
     all.filter(({ decision }) => decision === each),
   );
   if (committed.length === 0 || aborted.length === 0) return undefined;
+  const running = aborted.filter(({ up }) => up);
+  const abort =
+    running.length > 0 ? `${namesOf(running)} aborted it` : `${namesOf(aborted)} would restart with it aborted`;
   return {
-    summary: `${namesOf(committed)} committed the transaction, but ${namesOf(aborted)} aborted it.`,
+    summary: `${namesOf(committed)} committed the transaction, but ${abort}.`,
     facts: all.map(({ actor, decision }) => ({
       actor,
       label: 'decision',

@@ -4,7 +4,7 @@ import type { StoryView } from '@synod/protocol';
 
 export const story: StoryView = {
   steps: {
-    '> critical': 'has a reply from all and enters the critical section',
+    '> critical': 'has every reply that it needs and enters the critical section',
     '> requesting': 'wants to enter and asks all others',
     'critical > idle': 'leaves the critical section and replies to those who wait',
     defer: 'lets {from} wait, as its own request comes first',

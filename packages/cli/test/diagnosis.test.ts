@@ -9,8 +9,10 @@ import { withDefaultEvidence } from '../src/diagnosis/app-evidence.ts';
 import { narrateCounterexample, narrateSimulation } from '../src/diagnosis/explain.ts';
 import { evidenceOfHistory } from '../src/diagnosis/history.ts';
 import { describeDifferences } from '../src/diagnosis/values.ts';
+import { labOfCounterexample } from '../src/inspect/labs.ts';
 import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
 import { findModel, loadNamedSpecification, specificationNames } from '../src/specifications.ts';
+import { falseClaims, reportOf } from './support/why.ts';
 
 /** Finds a counterexample for a mutant or a model, and returns its story and its explanation. */
 async function explain(protocol: string, name: string, properties?: readonly Property[]) {
@@ -33,8 +35,12 @@ async function explain(protocol: string, name: string, properties?: readonly Pro
       all,
     );
   const story = file && narrateCounterexample(specification, file);
-  assert(story?.explanation, 'the counterexample repeats, and is explained');
-  return { story: story.lines.map(({ text }) => text).join('\n'), why: story.explanation.join('\n') };
+  assert(file && story?.explanation, 'the counterexample repeats, and is explained');
+  return {
+    story: story.lines.map(({ text }) => text).join('\n'),
+    why: story.explanation.join('\n'),
+    run: () => labOfCounterexample(specification, file).first,
+  };
 }
 
 it.for(specificationNames())('each property and oracle of %s says in one sentence what it means', async (name) => {
@@ -92,9 +98,21 @@ describe('the deciding step', () => {
       'cancels-once',
       /sends on its next timeout: nothing \| correct protocol: Cancel/,
     ],
+    [
+      'changes a durable field when it restarts',
+      'two-phase-commit',
+      'aborts-after-voting-yes',
+      /record: abort \| correct protocol: prepared/,
+    ],
     ['gets forged messages that look alike', 'kerberos', 'believes-authenticator', /The bug: /],
   ] as const)('is found for a mutant that %s', { tags: ['exhaustive'] }, async ([, protocol, mutant, expected]) => {
     expect((await explain(protocol, mutant)).why).toMatch(expected);
+  });
+
+  it('of a stuck run is the timeout whose message would change its receiver', { tags: ['exhaustive'] }, async () => {
+    expect((await explain('heartbeat-detector', 'says-it-once')).why).toMatch(
+      /q2 stays in suspected.*It goes wrong after step \d+: q1 .*correct protocol: Suspicion to q2/s,
+    );
   });
 
   it('without a mutant is where the nearest passing run differs', async () => {
@@ -145,16 +163,16 @@ describe('the explanation', () => {
     );
   });
 
-  it('of a deadlock says where the run halts', async () => {
+  it('of a deadlock says where the run halts, and guesses no waits', async () => {
     const ends: Property = {
       name: 'Ends',
       source: '',
       kind: 'deadlock',
       holds: ([first]) => first?.value === 'terminated',
     };
-    expect((await explain('ewd998', 'keeps-token', [ends])).why).toMatch(
-      /comes to a halt after step 6.*n1 waits for n2/s,
-    );
+    const { why } = await explain('ewd998', 'keeps-token', [ends]);
+    expect(why).toContain('comes to a halt after step 6');
+    expect(why).not.toContain('waits for');
   });
 
   it('of a simulation lists the messages in flight', async () => {
@@ -187,7 +205,16 @@ describe('the evidence', () => {
 
   it('of a property that declares none is what it read', async () => {
     const { why } = await explain('lamport-mutex', 'enters-unheard', [own]);
-    expect(why).toContain('What is wrong:\n  ! n1 state: critical (step 1)\n  ! n2 state: critical (step 2)\nIt goes');
+    expect(why).toContain(
+      'What is wrong:\n  ! n1 state: critical (step 1)\n  ! n2 state: critical (step 2)\nThe mutant first differs at step 1',
+    );
+  });
+
+  it('tells what a crashed actor has done from what it would restart with', async () => {
+    const holds: StateProperty['holds'] = (nodes) =>
+      nodes.every(({ up, context }) => up || Object(context).decision !== 'abort');
+    const { why } = await explain('three-phase-commit', 'commits-though-uncertain', [{ ...own, holds }]);
+    expect(why).toMatch(/would restart with decision abort.*decision after a restart: abort/s);
   });
 
   it('survives an evidence function that throws', async () => {
@@ -223,6 +250,19 @@ describe('the evidence', () => {
       summary: 'c1 got null for read, which fits no order of the operations.',
       facts: [{ value: '1' }, { value: 'null', isWrong: true }],
     });
+  });
+
+  it('is refuted by the oracle if it cites an abort that is not in the trace', async () => {
+    const { records, verdicts } = (await explain('three-phase-commit', 'forgets-that-it-was-committable')).run();
+    const report = reportOf(records, 'step', verdicts);
+    const facts = report.facts.map((fact) =>
+      fact.isAfterRestart ? { ...fact, label: 'decision', isAfterRestart: false } : fact,
+    );
+    expect(falseClaims(report, records)).toEqual([]);
+    expect(falseClaims({ ...report, facts, summary: 'c aborted it.' }, records)).toEqual([
+      'fact: c decision: abort',
+      'summary: c aborted',
+    ]);
   });
 
   it('hides secrets', async () => {

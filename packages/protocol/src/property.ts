@@ -53,7 +53,7 @@ export interface Evidence {
   readonly summary: string;
   /** Default: the states and context fields that the property read. */
   readonly facts?: readonly EvidenceFact[];
-  /** For `eventually`, `leadsTo` and `deadlock`. Default: derived from the messages that got no answer. */
+  /** For `eventually`, `leadsTo` and `deadlock`. Default: none. */
   readonly waits?: readonly EvidenceWait[];
 }
 

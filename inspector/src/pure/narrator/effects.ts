@@ -1,6 +1,7 @@
 import { isObject, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 import { shortenStateText } from '../chart/active.ts';
 import { shortEventName } from '../store/record-text.ts';
+import type { TraceStore } from '../store/trace-store.ts';
 import { stateKeys } from './phrasebook.ts';
 import { fieldsText, fillStoryTemplate, joinWithAnd, splitCamelCase, valueText } from './phrases.ts';
 
@@ -39,6 +40,17 @@ function carriedValue(fields: unknown): unknown {
     .find((value) => value !== undefined);
 }
 
+/** The records that can stand between a step and its messages. */
+const BETWEEN = ['timer.set', 'timer.cancelled', 'emit', 'drop'];
+
+/** The `send` records of a step. Messages that waited for the disk are left out, because they may be an earlier step's. */
+export function* sendsOfStep(trace: TraceStore, step: number): Generator<number> {
+  for (let at = step + 1; at < trace.length && trace.at(at) === trace.at(step); at++) {
+    if (trace.kind(at) === 'send' && trace.actor(at) === trace.actor(step)) yield at;
+    else if (!BETWEEN.includes(trace.kind(at))) return;
+  }
+}
+
 /** Describes a step without a template. It mentions the context only where it is mutated, or if the step did nothing else. */
 export function describeEffects(
   { event, from, isCopy, payload, emitted, mutatedFields, state, changed, receivers }: StepEffects,
@@ -65,7 +77,7 @@ export function describeEffects(
   }
   const name = shortEventName(event.type);
   if (event.type.startsWith('xstate.after.'))
-    return `${joinWithAnd(effects) || 'changes nothing'} after ${/^\d+$/.test(name) ? `${name} ms` : `its ${splitCamelCase(name)}`}`;
+    return `${joinWithAnd(effects) || 'keeps its state'} after ${/^\d+$/.test(name) ? `${name} ms` : `its ${splitCamelCase(name)}`}`;
   const value = 'value' in event ? undefined : carriedValue(event);
   const declared = fillStoryTemplate(payload, { context: event, named });
   const fields =

@@ -1,23 +1,23 @@
-import { formatStateValue } from '../chart/active.ts';
 import type { TraceStore } from '../store/trace-store.ts';
 import { RECORD_KIND_CODES } from '../system/read.ts';
 import { type Diagnosis, type JudgedProperty, mainViolation, type Verdicts } from '../system/verdicts.ts';
 import { formatTime, type TimeUnit } from '../time-text.ts';
+import { type Claim, commonStates, describeClaim } from './claims.ts';
 import { stateDifference } from './effects.ts';
 import { blocksLink } from './faults.ts';
 import { isInState, phrasebookOf, stateKeys } from './phrasebook.ts';
-import { joinWithAnd, withFullStop } from './phrases.ts';
+import { withFullStop } from './phrases.ts';
 import { RecordDescriber } from './wording.ts';
 
-/** One part of an explanation, and the record that shows it. */
-export interface ViolationReason {
+/** A claim, and its part in an explanation. */
+type Reason = Claim & {
   readonly role: 'earlier' | 'later' | 'fault' | 'message' | 'end';
-  readonly index: number;
   /** Whether it only names the message of the last step, which need not be a cause. */
   readonly isTrigger?: boolean;
-  /** A clause, without a full stop. */
-  readonly text: string;
-}
+};
+
+/** One part of an explanation. `text` is its claim as a clause, without a full stop. */
+export type ViolationReason = Reason & { readonly text: string };
 
 /** Why a run violates a property. */
 export interface ViolationExplanation {
@@ -83,7 +83,14 @@ class Explainer {
     this.#near = Array.from({ length: end - first }, (_, at) => first + at);
   }
 
-  reasons(property: JudgedProperty, from: number, { history, circleFrom }: Verdicts): readonly ViolationReason[] {
+  reasons(property: JudgedProperty, from: number, verdicts: Verdicts): readonly ViolationReason[] {
+    return this.#claims(property, from, verdicts).map((reason) => ({ ...reason, text: this.#describe(reason) }));
+  }
+
+  #describe = (claim: Claim): string =>
+    describeClaim(claim, { wording: this.#wording, when: this.#when, step: (index) => this.#describeStep(index) });
+
+  #claims(property: JudgedProperty, from: number, { history, circleFrom }: Verdicts): readonly Reason[] {
     const last = this.#near.at(-1) ?? from;
     if (property.kind === 'eventually' || property.kind === 'progress') return this.#ofLiveness(last, circleFrom);
     if (property.kind === 'leadsTo') return [...this.#awaitedSince(property), ...this.#ofLiveness(last, circleFrom)];
@@ -95,12 +102,16 @@ class Explainer {
       // One operation alone shows no conflict.
       const latest = (begun.length > 1 ? begun : offending).slice(-3);
       const reasons = latest.map(
-        ({ client, input, output, stuck, records: [invoked, index = invoked] }): ViolationReason => {
-          const what = `${this.#wording.named(client)} asked ${input}${output === undefined ? '' : ` and got ${output}`}`;
-          return { role: stuck ? 'later' : 'earlier', index, text: `${what} at ${this.#when(index)}` };
-        },
+        ({ client, input, output, stuck, records: [invoked, index = invoked] }): Reason => ({
+          role: stuck ? 'later' : 'earlier',
+          kind: 'operation',
+          index,
+          client,
+          input,
+          output,
+        }),
       );
-      return [...reasons, { role: 'fault', index: last, text: 'no order of the operations explains these answers' }];
+      return [...reasons, { role: 'fault', kind: 'unordered', index: last }];
     }
     // A replay file gives only the violation's last record, so also accept a step with the same timestamp.
     const isOfMoment = (index: number) => property.kind === 'always' && this.#trace.at(index) === this.#trace.at(last);
@@ -108,74 +119,74 @@ class Explainer {
       (index >= from || isOfMoment(index)) && this.#is(index, RECORD_KIND_CODES.transition);
     const later = this.#near.findLast(isStep);
     if (later !== undefined) return this.#ofStep(property, later);
-    const text = `It was violated at ${this.#when(last)}${property.message ? `: ${property.message}` : ''}`;
-    return [{ role: 'later', index: last, text }, ...this.#faults(last + 1, () => true)];
+    return [
+      { role: 'later', kind: 'violated', index: last, message: property.message },
+      ...this.#faults(last + 1, () => true),
+    ];
   }
 
   /** Says since when the goal of a `leadsTo` property is awaited. */
-  #awaitedSince({ changes }: JudgedProperty): readonly ViolationReason[] {
+  #awaitedSince({ changes }: JudgedProperty): readonly Reason[] {
     const [records] = changes?.at(-1) ?? [];
     if (records === undefined) return [];
     const index = Math.max(0, records - 1);
-    return [{ role: 'earlier', index, text: `The goal is awaited since ${this.#when(index)}` }];
+    return [{ role: 'earlier', kind: 'awaited', index }];
   }
 
-  #ofLiveness(last: number, circleFrom: number | undefined): readonly ViolationReason[] {
+  #ofLiveness(last: number, circleFrom: number | undefined): readonly Reason[] {
     const index = Math.min(circleFrom ?? last, last);
-    const text =
-      circleFrom === undefined
-        ? `It has not become true by ${this.#when(last)}`
-        : circleFrom > last
-          ? `The run comes to a halt after ${this.#when(last)}`
-          : `The run repeats forever from ${this.#when(index)} to ${this.#when(last)}`;
+    const end: Claim =
+      circleFrom !== undefined && circleFrom <= last
+        ? { kind: 'repeats', index, until: last }
+        : { kind: circleFrom === undefined ? 'unreached' : 'halts', index };
     const stays = circleFrom === undefined ? [] : this.#stays(circleFrom, last);
-    return [{ role: 'end', index, text }, ...stays, ...this.#faults(last, () => true)];
+    return [{ role: 'end', ...end }, ...stays, ...this.#faults(last, () => true)];
   }
 
   /** Reports the states that running actors never leave after record `from`: `n1 and n2 stay in prepared`. */
-  #stays(from: number, last: number): readonly ViolationReason[] {
+  #stays(from: number, last: number): readonly Reason[] {
     const trace = this.#trace;
-    const steps = this.#near.filter((at) => at >= from && this.#is(at, RECORD_KIND_CODES.transition));
-    const byState = new Map<string, string[]>();
-    const actors = Object.values(trace.systemAt(last + 1)).flatMap((node) => Object.values(node.actors));
-    for (const { address, state, phase } of actors) {
+    const steps = this.#near
+      .filter((at) => at >= from)
+      .map((at) => trace.peekRecord(at))
+      .filter((record) => record.type === 'transition');
+    const byState = new Map<string, { states: string[]; actors: string[] }>();
+    const all = Object.values(trace.systemAt(last + 1)).flatMap((node) => Object.values(node.actors));
+    for (const { address, state, phase } of all) {
       const name = this.#wording.named(address);
       // Skip auxiliary actors, which would crowd out each node's main actor.
       if (phase !== 'running' || name === address) continue;
-      const passed = steps.filter((at) => trace.actor(at) === address).map((at) => stateKeys(trace.state(at)));
-      const regions = formatStateValue(state).split(', ').map(stateKeys);
-      const kept = regions.flatMap((keys) => keys.findLast((key) => passed.every((each) => each.includes(key))) ?? []);
-      if (kept.length > 0) byState.set(joinWithAnd(kept), [...(byState.get(joinWithAnd(kept)) ?? []), name]);
+      const passed = steps.flatMap((step) => (step.actor === address ? [step.state] : []));
+      const states = commonStates([state, ...passed]);
+      const actors = [...(byState.get(`${states}`)?.actors ?? []), address];
+      if (states.length > 0) byState.set(`${states}`, { states, actors });
     }
-    return [...byState].slice(0, MAX_STAYS).map(([words, names]) => {
-      const text = `${joinWithAnd(names)} ${names.length > 1 ? 'stay' : 'stays'} in ${words}`;
-      return { role: 'fault', index: last, text };
-    });
+    return [...byState.values()]
+      .slice(0, MAX_STAYS)
+      .map((each) => ({ role: 'fault', kind: 'stays', index: last, ...each }));
   }
 
   /** Explains a failed assertion. A step that throws has no transition record, only the triggering message and the crash. */
-  #ofFailure({ message = '' }: JudgedProperty, last: number): readonly ViolationReason[] {
+  #ofFailure({ message = '' }: JudgedProperty, last: number): readonly Reason[] {
     const index = this.#near.findLast(
       (at) => this.#is(at, RECORD_KIND_CODES.crash) && this.#trace.at(at) === this.#trace.at(last),
     );
     const record = index === undefined ? undefined : this.#trace.peekRecord(index);
     if (index === undefined || record?.type !== 'crash' || record.actor === undefined)
-      return [{ role: 'later', index: last, text: `It was violated at ${this.#when(last)}: ${message}` }];
-    const text = `${this.#who(index)} failed at ${this.#when(index)} with "${record.reason}"`;
+      return [{ role: 'later', kind: 'violated', index: last, message }];
+    const { actor, reason } = record;
     const delivery = this.#wording.before(index, RECORD_KIND_CODES.deliver);
     const trigger = delivery > this.#wording.before(index, RECORD_KIND_CODES.transition) ? this.#trigger(delivery) : [];
-    return [{ role: 'later', index, text }, ...this.#faults(index, () => true), ...trigger];
+    return [{ role: 'later', kind: 'failed', index, actor, reason }, ...this.#faults(index, () => true), ...trigger];
   }
 
-  #ofStep({ against, kind }: JudgedProperty, later: number): readonly ViolationReason[] {
+  #ofStep({ against, kind }: JudgedProperty, later: number): readonly Reason[] {
     const trace = this.#trace;
     const isKept = against !== undefined && against >= trace.first && against < later;
     const earlier = isKept ? against : kind === 'step' ? this.#lastChange(later) : undefined;
-    const steps: ViolationReason[] = [
-      ...(earlier === undefined
-        ? []
-        : [{ role: 'earlier', index: earlier, text: this.#describeStep(earlier) } as const]),
-      { role: 'later', index: later, text: this.#describeStep(later) },
+    const steps: Reason[] = [
+      ...(earlier === undefined ? [] : [{ role: 'earlier', kind: 'step', index: earlier } as const]),
+      { role: 'later', kind: 'step', index: later },
     ];
     // A mutant's cause is known, so the faults and messages around the last step would only mislead.
     if (this.#diagnosis?.deciding?.comparedWith === 'original') return steps;
@@ -229,35 +240,38 @@ class Explainer {
   }
 
   /** The partition that separates two nodes at a step. */
-  #partition(step: number, a: string, b: string): readonly ViolationReason[] | undefined {
+  #partition(step: number, a: string, b: string): readonly Reason[] | undefined {
     const isPartition = (at: number) =>
       at < step && this.#is(at, RECORD_KIND_CODES.fault) && this.#trace.label(at) === 'partition';
     const index = this.#near.findLast(isPartition);
     const record = index === undefined ? undefined : this.#trace.peekRecord(index);
     if (index === undefined || record?.type !== 'fault' || record.phase !== 'begin' || a === b) return undefined;
-    if (!blocksLink(record.fault, a, b) && !blocksLink(record.fault, b, a)) return undefined;
-    const text = `the partition at ${this.#when(index)} prevented ${a} and ${b} from communicating`;
-    return [{ role: 'fault', index, text }];
+    const [isCut, isCutBack] = [blocksLink(record.fault, a, b), blocksLink(record.fault, b, a)];
+    if (!isCut && !isCutBack) return undefined;
+    const [from, to] = isCut ? [a, b] : [b, a];
+    return [{ role: 'fault', kind: 'separated', index, from, to, isMutual: isCut && isCutBack }];
   }
 
   /** The last crashes and faults before a record. */
-  #faults(before: number, counts: (index: number) => boolean): readonly ViolationReason[] {
-    const found = new Map<string, number>();
+  #faults(before: number, counts: (index: number) => boolean): readonly Reason[] {
+    const found = new Map<string, Claim>();
     for (const index of this.#near) {
       const isFault = this.#is(index, RECORD_KIND_CODES.fault) && this.#trace.label(index) === 'partition';
       if (index >= before || !(isFault || this.#is(index, RECORD_KIND_CODES.crash)) || !counts(index)) continue;
       const record = this.#trace.peekRecord(index);
-      const what = record.type === 'crash' ? `${record.node} had crashed` : 'the network had split';
-      if (record.type !== 'fault' || record.phase === 'begin') found.set(`${what} at ${this.#when(index)}`, index);
+      const claim: Claim =
+        record.type === 'crash' ? { kind: 'crashed', index, node: record.node } : { kind: 'split', index };
+      // Each node has a record of the same partition.
+      if (record.type !== 'fault' || record.phase === 'begin') found.set(this.#describe(claim), claim);
     }
-    return [...found].slice(-2).map(([text, index]) => ({ role: 'fault', index, text }));
+    return [...found.values()].slice(-2).map((claim) => ({ role: 'fault', ...claim }));
   }
 
   /**
    * Reports the messages from the actor of step `earlier` that had not reached the actor of step `later` by that
    * step.
    */
-  #unheard(earlier: number, later: number): readonly ViolationReason[] {
+  #unheard(earlier: number, later: number): readonly Reason[] {
     const trace = this.#trace;
     const sends = this.#near.filter(
       (at) =>
@@ -271,22 +285,14 @@ class Explainer {
     const missed = sends.slice(sends.findLastIndex((send) => hasArrived(send)) + 1);
     const [index] = missed;
     if (index === undefined) return [];
-    const more = [...new Set(missed.map(trace.label))].filter((type) => type !== trace.label(index));
-    const text = `${this.#wording.message(index)}, sent at ${this.#when(index)}, did not arrive`;
-    return [{ role: 'message', index, text: more.length > 0 ? `${text}, nor did ${joinWithAnd(more)}` : text }];
+    const others = [...new Set(missed.map(trace.label))].filter((type) => type !== trace.label(index));
+    return [{ role: 'message', kind: 'unheard', index, until: later, others }];
   }
 
   /** Reports the message that triggered a step, given its arrival record. */
-  #trigger(arrival: number): readonly ViolationReason[] {
+  #trigger(arrival: number): readonly Reason[] {
     const index = arrival < 0 ? -1 : this.#trace.link(arrival);
     if (index < this.#trace.first) return [];
-    return [
-      {
-        role: 'message',
-        index,
-        isTrigger: true,
-        text: `The last step was triggered by ${this.#wording.message(index)}`,
-      },
-    ];
+    return [{ role: 'message', kind: 'trigger', index, isTrigger: true }];
   }
 }

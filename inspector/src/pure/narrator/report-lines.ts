@@ -30,7 +30,7 @@ export function reportLines({
       waits.map(({ who, on, reason }) => `${who} waits for ${on}: ${reason}.`),
     ),
     ...(deciding
-      ? section(`It goes wrong at ${deciding.when}: ${deciding.text}`, [
+      ? section(`${deciding.heading}: ${deciding.text}`, [
           ...(deciding.instead ? [`${deciding.other}: ${deciding.instead}`] : []),
           ...deciding.rows.map(
             ({ label, actual, expected }) => `${label}: ${actual} | ${deciding.other.toLowerCase()}: ${expected}`,

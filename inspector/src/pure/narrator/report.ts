@@ -16,6 +16,10 @@ export interface ReportedStep {
 
 /** The deciding step, beside what a correct run does. */
 export interface ReportedDecision extends ReportedStep {
+  /** Calls the step the cause only if that is known: `It goes wrong at step 3`, or `The mutant first differs at step 3`. */
+  readonly heading: string;
+  /** What the step is marked with on a diagram. */
+  readonly mark: 'goes wrong' | 'first differs' | 'stops here';
   /** The heading for the correct run. */
   readonly other: string;
   /** What the original protocol does, as a sentence. */
@@ -40,6 +44,12 @@ export interface ViolationReport extends ViolationExplanation {
   /** The steps that matter, in order. */
   readonly steps: readonly ReportedStep[];
 }
+
+const HEADINGS = {
+  'goes wrong': 'It goes wrong at',
+  'first differs': 'The mutant first differs at',
+  'stops here': 'It goes wrong after',
+};
 
 const MIN_STEPS = 6;
 const MAX_STEPS = 12;
@@ -126,7 +136,7 @@ class Reporter {
       facts: facts.map((fact) => ({
         ...fact,
         who: this.#short(fact.actor ?? ''),
-        label: this.#short(fact.label),
+        label: this.#short(fact.label) + (fact.isAfterRestart ? ' after a restart' : ''),
         value: this.#short(fact.value),
         when: this.#isKept(fact.record) ? this.#when(fact.record) : undefined,
       })),
@@ -254,8 +264,12 @@ class Reporter {
     const again = last
       ? ` The mutant differs ${later.length > 1 ? `${later.length} more times, last` : 'again'} at ${this.#when(last.record)}.`
       : '';
+    // Any of several differences may be harmless. Without one, the run lacks a step that the original would take.
+    const mark = comparedWith === 'passing' || (first && !last) ? 'goes wrong' : first ? 'first differs' : 'stops here';
     return {
       ...this.#step(record),
+      mark,
+      heading: `${HEADINGS[mark]} ${this.#when(record)}`,
       other: comparedWith === 'original' ? 'Correct protocol' : 'Passing run',
       instead: step?.instead && `${step.who} ${step.instead}`,
       rows: rows.map(({ label, actual, expected }) => ({

@@ -8,7 +8,7 @@ import type { TracedActor } from '../system/state.ts';
 import type { MutatedStep } from '../system/verdicts.ts';
 import { formatDuration, type TimeUnit } from '../time-text.ts';
 import { ContextFieldReader } from './context-fields.ts';
-import { describeEffects, stateDifference } from './effects.ts';
+import { describeEffects, sendsOfStep, stateDifference } from './effects.ts';
 import type { Narration } from './lines.ts';
 import { type Phrasebook, phrasebookOf, type StepPhrase } from './phrasebook.ts';
 import {
@@ -110,7 +110,7 @@ export class RecordDescriber {
     if (`${original.transitions}` !== `${taken}` && !isEffect) return { ...plain, instead };
     if (instead !== own.text) return { ...plain, text: own.text, instead };
     const isVouchedFor = phrase.changes !== undefined || !original.replaced.includes(phrase.occasion ?? '');
-    const isUntouched = original.hasSameMessages && isVouchedFor;
+    const isUntouched = original.hasSameMessages && isVouchedFor && !mutated.emitted?.length;
     return isUntouched ? { ...plain, text: own.text } : { ...plain, instead };
   }
 
@@ -119,7 +119,7 @@ export class RecordDescriber {
     const trace = this.#trace;
     const [{ event, from }, after] = [this.#trigger(index), trace.state(index)];
     const receivers = new Map<string, string[]>();
-    for (let at = index + 1; at < trace.length && trace.kind(at) === 'send' && trace.at(at) === trace.at(index); at++)
+    for (const at of sendsOfStep(trace, index))
       receivers.set(trace.label(at), [...(receivers.get(trace.label(at)) ?? []), this.named(trace.other(at))]);
     const changed = this.#changed(index).filter(([field]) => this.#hasChanged(index, field));
     const state = before === after ? undefined : stateDifference(after, before);
@@ -136,7 +136,7 @@ export class RecordDescriber {
   /** Whether a step received a message that the network has delivered before. */
   isOnDuplicate = (index: number): boolean => {
     const receive = this.before(index, RECORD_KIND_CODES.receive);
-    if (receive < 0 || this.#trace.link(receive) < 0) return false;
+    if (receive < 0 || this.#trace.link(receive) < 0 || this.#trace.kind(index) !== 'transition') return false;
     const earlier = this.before(receive, RECORD_KIND_CODES.receive, this.#trace.label(receive));
     return earlier >= 0 && this.#trace.link(earlier) === this.#trace.link(receive);
   };

@@ -82,6 +82,8 @@ export interface DescribedFact extends EvidenceFact {
   readonly value: string;
   /** The index of the record that set the value. */
   readonly record?: number | undefined;
+  /** Whether the actor is down, and would have this value only after a restart. */
+  readonly isAfterRestart?: boolean;
 }
 
 /** One row of a comparison between a failing run and a correct one. */

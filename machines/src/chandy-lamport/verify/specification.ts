@@ -257,8 +257,9 @@ export const specification = defineSpecification({
           const others = members.filter((member) => member !== self);
           const recording = { state, open: others.filter((other) => other !== event.from), messages: [] };
           const change = { recordings: { ...recordings, [snapshot]: recording } };
-          if (event.type === 'Marker') return { change };
-          return { change, send: { to: others, message: { type: 'Marker', snapshot, members: [...members] } } };
+          const emit = { type: 'recording', snapshot, members } as const;
+          if (event.type === 'Marker') return { change, emit };
+          return { change, emit, send: { to: others, message: { type: 'Marker', snapshot, members: [...members] } } };
         }),
       }),
       violates: ['Termination', 'every snapshot is complete'],

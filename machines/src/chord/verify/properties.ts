@@ -67,7 +67,7 @@ const always = (
     const summary = describeFirst(members.values(), (member) => blame(member, members));
     const facts = nodes.map(({ actor, up }) => {
       const member = members.get(actor);
-      if (!member) return { actor, label: 'state', value: up ? 'not a member' : 'down' };
+      if (!member) return up ? { actor, label: 'in the ring', value: 'no' } : { actor, label: 'state', value: 'down' };
       return { actor, label: 'successors', value: successorsOf(member), isWrong: blame(member, members) !== false };
     });
     return { summary: summary ?? `The ring has ${members.size} members.`, facts };

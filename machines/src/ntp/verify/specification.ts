@@ -101,7 +101,7 @@ const noStepOnASpike: Property = {
     return {
       summary: `The clock of ${actor} jumps by ${jump.toFixed(0)} ms before the offset has lasted ${was.stepoutMs} ms.`,
       facts: [
-        { actor, label: 'state', value: before.value },
+        { actor, label: 'state before the jump', value: before.value },
         { actor, label: 'jump (ms)', value: jump, isWrong: true },
       ],
     };

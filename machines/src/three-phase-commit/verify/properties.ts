@@ -48,7 +48,7 @@ export const atomicCommitment: readonly Property[] = [
     holds: inEach((processes) => !(someDecided(processes, 'commit') && someDecided(processes, 'abort'))),
     evidence: (nodes) =>
       describeFirst(processesByTransaction(nodes), (all) =>
-        describeSplitDecision(all.map((each) => ({ actor: each.actor, decision: decisionOf(each) }))),
+        describeSplitDecision(all.map((each) => ({ actor: each.actor, up: each.up, decision: decisionOf(each) }))),
       ),
   },
   {
@@ -85,12 +85,25 @@ export const atomicCommitment: readonly Property[] = [
 ];
 
 /** No operational process is in `state` while another has decided `decision`. */
-const never = (state: readonly string[], decision: 'commit' | 'abort') =>
-  inEach(
-    (processes) =>
-      !someDecided(processes, decision) ||
-      !processes.some((each) => isOperational(each) && state.includes(stateName(each))),
-  );
+function never(states: readonly string[], decision: 'commit' | 'abort'): Pick<StateProperty, 'holds' | 'evidence'> {
+  const isInState = (process: Process) => isOperational(process) && states.includes(stateName(process));
+  const describe = (processes: readonly Process[]) => {
+    const all = processes.filter((each) => decisionOf(each) === decision);
+    const [one, decided] = [processes.find(isInState), all.find(({ up }) => up) ?? all[0]];
+    if (!one || !decided) return undefined;
+    return {
+      summary: `${one.actor} is in ${stateName(one)}, but ${decided.actor} ${decided.up ? 'has decided' : 'would restart with the decision'} to ${decision}.`,
+      facts: [
+        { actor: one.actor, label: 'state', value: stateName(one), isWrong: true },
+        { actor: decided.actor, label: 'decision', value: decision, isWrong: true },
+      ],
+    };
+  };
+  return {
+    holds: inEach((processes) => !someDecided(processes, decision) || !processes.some(isInState)),
+    evidence: (nodes) => describeFirst(processesByTransaction(nodes), describe),
+  };
+}
 
 /**
  * The conditions of the fundamental nonblocking theorem (Skeen 1981), as far as one state of the whole system shows
@@ -103,14 +116,14 @@ export const nonblocking: readonly Property[] = [
     about: 'No running process is prepared to commit while another has aborted.',
     source: 'Skeen 1981: no concurrency set contains both an abort and a commit state',
     kind: 'always',
-    holds: never(['preCommit'], 'abort'),
+    ...never(['preCommit'], 'abort'),
   },
   {
     name: 'Nonblocking 2',
     about: 'No running process is still uncertain while another has committed.',
     source: 'Skeen 1981: no noncommittable state is concurrent with a commit state',
     kind: 'always',
-    holds: never(['init', 'wait'], 'commit'),
+    ...never(['init', 'wait'], 'commit'),
   },
 ];
 

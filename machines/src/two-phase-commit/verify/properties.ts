@@ -60,12 +60,12 @@ export const commitProperties: readonly Property[] = [
       return true;
     },
     evidence: (nodes) =>
-      describeFirst(coordinators(nodes), ({ actor, value, context }) =>
+      describeFirst(coordinators(nodes), ({ actor, up, value, context }) =>
         describeSplitDecision([
-          { actor, decision: context.committed ? 'commit' : value === 'aborted' ? 'abort' : null },
+          { actor, up, decision: context.committed ? 'commit' : value === 'aborted' ? 'abort' : null },
           ...participants(nodes)
             .filter((each) => each.context.coordinator === actor)
-            .map((each) => ({ actor: each.actor, decision: decisionOf(each.context) })),
+            .map((each) => ({ actor: each.actor, up: each.up, decision: decisionOf(each.context) })),
         ]),
       ),
   },
@@ -189,8 +189,15 @@ export const termination: StateProperty = {
   source: 'AC5: BHG §7.3',
   kind: 'eventually',
   holds: (nodes) => participants(nodes).every(({ up, context }) => !up || decisionOf(context) !== null),
-  evidence: (nodes) =>
-    `No decision ever reaches ${namesOf(participants(nodes).filter(({ up, context }) => up && decisionOf(context) === null))}.`,
+  evidence: (nodes) => {
+    const undecided = participants(nodes).filter(({ up, context }) => up && decisionOf(context) === null);
+    return {
+      summary: `No decision ever reaches ${namesOf(undecided)}.`,
+      waits: undecided
+        .filter((each) => isInDoubt(each) && nodes.some(({ actor, up }) => actor === each.context.coordinator && !up))
+        .map(({ actor, context: { coordinator: on } }) => ({ actor, on, reason: `${on} is down` })),
+    };
+  },
 };
 
 /** Once all failures are repaired, all processes decide and release their locks. */

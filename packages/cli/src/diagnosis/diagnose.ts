@@ -1,5 +1,11 @@
 import { type DecidingStep, type JudgedProperty, mainViolation, type Verdicts } from '@synod/inspector/internal';
-import type { ClusterConfiguration, SimulationConfiguration, Specification, TraceRecord } from '@synod/protocol';
+import {
+  type ClusterConfiguration,
+  nodeOf,
+  type SimulationConfiguration,
+  type Specification,
+  type TraceRecord,
+} from '@synod/protocol';
 import type { NetworkView, Roles, StateProperty } from '@synod/protocol/internal';
 import type { ActorChange } from '@synod/trace/internal';
 import { type DescribedEvidence, evidenceOfState, evidenceOfStep } from './evidence.ts';
@@ -7,7 +13,6 @@ import { evidenceOfHistory } from './history.ts';
 import { compareWithOriginal, type Mutation } from './mutant.ts';
 import { evidenceWithNetwork } from './network.ts';
 import { RunStates, unlessThrown } from './run-states.ts';
-import { inferWaits } from './waits.ts';
 
 /** A run of the checker or the simulator. */
 interface JudgedRun {
@@ -58,7 +63,10 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
     at: [, end],
   } = violated;
   const states = new RunStates(
-    run.changes().filter(({ record }) => record < end),
+    run
+      .changes()
+      .filter(({ record }) => record < end)
+      .map((change) => atCrashRecord(change, run.records)),
     configuration,
     run.roles,
   );
@@ -66,8 +74,8 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
     kind === 'linearizable' && verdicts.history
       ? evidenceOfHistory(verdicts.history, end)
       : evidenceOf(violated, states, run);
-  const isLiveness = ['eventually', 'leadsTo', 'deadlock', 'progress'].includes(kind);
-  const compared = mutation && compareWithOriginal(mutation, states, configuration, isLiveness && kind !== 'progress');
+  const isStuck = ['eventually', 'leadsTo', 'deadlock'].includes(kind);
+  const compared = mutation && compareWithOriginal(mutation, states, configuration, isStuck);
   const property = configuration.properties.find((each) => each.name === name);
   const against = property?.kind === 'always' ? conflictingStep(property, states) : undefined;
   return {
@@ -79,11 +87,19 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
       summary,
       facts,
       contributingSteps,
-      waits: waits ?? (isLiveness ? inferWaits(run.records, states.views) : []),
+      waits: waits ?? [],
       deciding: compared?.deciding ?? run.nearestPassing(name),
       mutatedSteps: compared?.mutatedSteps ?? [],
     },
   };
+}
+
+/** A crash is reported with the latest record, which may be another node's. Moves it to the record of the crash. */
+function atCrashRecord(change: ActorChange, records: readonly TraceRecord[]): ActorChange {
+  if (change.up) return change;
+  const [time, node] = [records[change.record]?.at, nodeOf(change.actor)];
+  const record = records.findIndex((each) => each.type === 'crash' && each.at === time && each.node === node);
+  return record < 0 ? change : { ...change, record };
 }
 
 function evidenceOf(

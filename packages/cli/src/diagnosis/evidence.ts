@@ -9,7 +9,7 @@ import {
   type StepProperty,
 } from '@synod/protocol/internal';
 import { type RunStates, unlessThrown, type ViewChange } from './run-states.ts';
-import { describeDifferences, describeValue, isSameValue } from './values.ts';
+import { describeDifferences, describeValue, isSameValue, partOf } from './values.ts';
 
 /** Evidence whose values are text. */
 export interface DescribedEvidence extends Partial<Evidence> {
@@ -28,9 +28,7 @@ const MAX_IN_SUMMARY = 3;
 const MAX_UNDONE = 8;
 
 const read = (view: NodeView, field: Field): unknown =>
-  field === STATE
-    ? `${describeState(view.value)}${view.up ? '' : ' (down)'}`
-    : Reflect.get(Object(view.context), field);
+  field === STATE ? (view.up ? describeState(view.value) : 'down') : Reflect.get(Object(view.context), field);
 const labelOf = (field: Field): string => (field === STATE ? 'state' : field);
 
 /** Evaluates a predicate, and returns the fields that it read of each view. */
@@ -68,8 +66,34 @@ export function evidenceOfState(
       isSafety && Boolean(unlessThrown(() => property.holds(views.with(at, other))));
     return [...fields].flatMap((field) => factsOfField(view, field, run, holdsWith));
   });
-  const evidence = withDeclared(facts, () => property.evidence?.(views), run);
+  const evidence = withDeclared(facts, () => withRestarts(property, run), run);
   return isSafety ? { ...evidence, contributingSteps: contributingSteps(property, run) } : evidence;
+}
+
+/** A property's own evidence. Marks what is true only of the state in which a crashed actor would restart. */
+function withRestarts(property: Pick<StateProperty, 'evidence'>, run: RunStates): Evidence | undefined {
+  const declare = (views: readonly NodeView[]): Evidence | undefined => {
+    const declared = property.evidence?.(views) || undefined;
+    return typeof declared === 'string' ? { summary: declared } : declared;
+  };
+  let evidence = declare(run.views);
+  const summary = evidence?.summary;
+  for (const [at, view] of run.views.entries()) {
+    if (view.up || !evidence) continue;
+    const { actor } = view;
+    const past = unlessThrown(() => declare(run.views.with(at, { ...view, ...run.lastRunning(actor), up: false })));
+    const facts = evidence.facts?.map((fact) =>
+      fact.actor !== actor || past?.facts?.some((each) => isSameValue(each, fact))
+        ? fact
+        : { ...fact, isAfterRestart: true },
+    );
+    const caveat =
+      past?.summary !== summary && summary?.includes(actor) && !summary.includes('restart')
+        ? ` ${actor} is down; this is its state after a restart.`
+        : '';
+    evidence = { ...evidence, summary: evidence.summary + caveat, ...(facts && { facts }) };
+  }
+  return evidence;
 }
 
 /** Finds each actor's last step without which the property would hold, or would give other evidence. */
@@ -90,10 +114,14 @@ function factsOfField(
   holdsWith: (view: NodeView) => boolean,
 ): DescribedFact[] {
   const [{ actor }, label, now] = [view, labelOf(field), read(view, field)];
-  const writes: { readonly record: number; readonly old: NodeView }[] = [];
+  const writes: { readonly record: number; readonly old: NodeView; readonly after: NodeView }[] = [];
+  let restart: number | undefined;
   for (const { previous, record, view: after } of run.historyOf(actor)) {
     if (!previous || writes.length === MAX_UNDONE) break;
-    if (!isSameValue(read(previous.view, field), read(after, field))) writes.push({ record, old: previous.view });
+    if (after.up && !previous.up) restart = record;
+    // A value that a crash leads to appears in the trace only when the actor restarts.
+    if (!isSameValue(read(previous.view, field), read(after, field)))
+      writes.push({ record: after.up ? record : (restart ?? record), old: previous.view, after });
   }
   const culprit = writes.find(({ old }) =>
     holdsWith(
@@ -103,12 +131,30 @@ function factsOfField(
     ),
   );
   const shown = run.redact(now, label);
-  const fact = { actor, label, value: describeValue(shown), record: writes[0]?.record };
+  const isAfterRestart = field !== STATE && !isSameValue(now, read(run.lastRunning(actor) ?? view, field));
+  const fact = {
+    actor,
+    label,
+    value: describeValue(shown),
+    record: writes[0]?.record,
+    ...(isAfterRestart && { isAfterRestart }),
+  };
   // An address that never changed says nothing.
   if (!culprit) return (writes.length === 0 && isAddress(now)) || now === view.node ? [] : [fact];
   const parts = describeDifferences(label, shown, run.redact(read(culprit.old, field), label));
   if (parts.length === 0 || parts.length > MAX_IN_SUMMARY) return [{ ...fact, isWrong: true }];
-  return parts.map(({ label, one }) => ({ ...fact, label, value: one, isWrong: true }));
+  // The last write of a field need not have touched the part that is wrong.
+  const writerOf = (part: string) =>
+    writes.find(
+      ({ old, after }) => !isSameValue(partOf(read(old, field), label, part), partOf(read(after, field), label, part)),
+    );
+  return parts.map(({ label, one }) => ({
+    ...fact,
+    label,
+    value: one,
+    record: writerOf(label)?.record,
+    isWrong: true,
+  }));
 }
 
 /** The evidence for a step that violates a property. An oracle cannot be asked again, so its evidence is all that the step changed. */
@@ -164,10 +210,10 @@ function withDeclared(
     wrong.length === 0 && facts.length <= MAX_IN_SUMMARY && facts.every(isShort) ? facts : wrong.filter(isShort);
   const clauses = named
     .slice(0, MAX_IN_SUMMARY)
-    .map(({ actor, label, value }) =>
+    .map(({ actor, label, value, isAfterRestart }) =>
       value.includes(' → ')
         ? `${actor} changes ${label} from ${value.replace(' → ', ' to ')}`
-        : `${actor} has ${label} ${value}`,
+        : `${actor} ${isAfterRestart ? 'would restart with' : 'has'} ${label} ${value}`,
     );
   const derived = { facts, ...(clauses.length > 0 && { summary: `${clauses.join('; ')}.` }) };
   try {

@@ -12,7 +12,7 @@ import {
   toTimedEvent,
   VIEWER_LIMITS,
 } from '@synod/protocol/internal';
-import type { AnyMachineSnapshot } from 'xstate';
+import { type Fields, missedEffect, type RepeatedStep, repeat, withDiskOfCrash } from './repeat.ts';
 import { type RunStates, unlessThrown, type ViewChange } from './run-states.ts';
 import { describeDifferences, describeValue, isSameValue } from './values.ts';
 
@@ -65,14 +65,16 @@ export function compareWithOriginal(
       }),
     });
   }
-  for (const { actor, timer } of isStuck ? timers.values() : []) {
+  let strongest = 0;
+  for (const { actor, timer } of isStuck && !deciding ? timers.values() : []) {
     const [last] = run.historyOf(actor);
-    if (deciding || !last?.up || timer.kind !== 'setTimer') continue;
-    const rows = compare({ ...last, previous: last, event: toTimedEvent(timer.event, 0) }).rows.map((row) => ({
-      ...row,
-      label: `${row.label} on its next timeout`,
-    }));
-    if (rows.length > 0) deciding = { record: last.record, comparedWith: 'original', rows, note };
+    if (!last?.up || timer.kind !== 'setTimer') continue;
+    const { rows, ours, theirs } = compare({ ...last, previous: last, event: toTimedEvent(timer.event, 0) });
+    const effect = ours && theirs && rows.length > 0 ? missedEffect(actor, ours, theirs, run) : 0;
+    if (effect <= strongest) continue;
+    strongest = effect;
+    const pending = rows.map((row) => ({ ...row, label: `${row.label} on its next timeout` }));
+    deciding = { record: last.record, comparedWith: 'original', rows: pending, note };
   }
   return { deciding, mutatedSteps };
 }
@@ -84,11 +86,12 @@ function compareChange(
   input: object | undefined,
   run: RunStates,
 ): { readonly rows: readonly ComparedValue[]; readonly ours?: RepeatedStep; readonly theirs?: RepeatedStep } {
-  const theirs = unlessThrown(() => repeat(original, change, input));
+  const repeated = withDiskOfCrash(mutated, change, input);
+  const theirs = unlessThrown(() => repeat(original, repeated, input));
   if (!theirs) return { rows: [] };
   let ours: RepeatedStep;
   try {
-    ours = repeat(mutated, change, input);
+    ours = repeat(mutated, repeated, input);
   } catch (error) {
     return { rows: [{ label: 'error', actual: describeError(error), expected: 'none' }] };
   }
@@ -99,35 +102,6 @@ function compareChange(
   const lost = compareFields(kept(change), kept(change.previous ?? change), run).slice(0, MAX_ROWS);
   return { rows: lost.length > 0 ? lost : compareSteps(ours, theirs, change, run), ours, theirs };
 }
-
-type RepeatedStep = HostStep & { readonly transitions: readonly string[] };
-
-function repeat(
-  stepper: Stepper,
-  { actor, event, previous, view }: ViewChange,
-  input: object | undefined,
-): RepeatedStep {
-  const { machine, durable } = stepper.protocol;
-  const transitions: string[] = [];
-  const before = previous?.snapshot as AnyMachineSnapshot | undefined;
-  if (!event || !before) {
-    const recovered = before && durableState(durable, (view.up ? before.context : view.context) as Fields);
-    return { ...stepper.start(Stepper.input(actor, 1, recovered, input)), transitions };
-  }
-  // A snapshot refers to the state nodes of its own machine.
-  const history = Object.entries(before.historyValue ?? {}).map(([key, nodes]) => [
-    key,
-    nodes.map(({ id }) => machine.getStateNodeById(id)),
-  ]);
-  const snapshot = machine.resolveState({
-    value: before.value,
-    context: before.context,
-    historyValue: Object.fromEntries(history),
-  });
-  return { ...stepper.take(snapshot, event, (_, refs) => transitions.push(...refs)), transitions };
-}
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The fields of `context` that have another value in `other`. */
 const differing = (context: Fields, other: Fields): Fields =>

@@ -13,10 +13,12 @@ export class RunStates {
   readonly changes: ViewChange[] = [];
   /** The members at the end, in the order of the configuration. */
   readonly views: readonly NodeView[];
+  readonly roles: Roles;
   readonly #latest = new Map<Address, ViewChange>();
   readonly #secrets: readonly string[];
 
   constructor(changes: readonly ActorChange[], { members }: ClusterConfiguration, roles: Roles) {
+    this.roles = roles;
     const roleOf = new Map(members.map(({ address, role }) => [address, role]));
     for (const change of changes) {
       const { actor: address, snapshot, up } = change;
@@ -32,6 +34,12 @@ export class RunStates {
   /** The changes of an actor, the latest first. */
   *historyOf(actor: Address): Generator<ViewChange> {
     for (let change = this.#latest.get(actor); change; change = change.previous) yield change;
+  }
+
+  /** An actor as it last ran. Properties see a crashed actor in the state in which it would restart. */
+  lastRunning(actor: Address): NodeView | undefined {
+    for (const { up, view } of this.historyOf(actor)) if (up) return view;
+    return undefined;
   }
 
   /** Hides the secrets in a value, or all of it if `field` is secret. */

@@ -54,6 +54,18 @@ export interface DescribedDifference {
   readonly other: string;
 }
 
+const labelOfPart = (label: string, whole: object, key: string): string =>
+  isList(whole) ? `${label}[${key}]` : `${label}${label && '.'}${key}`;
+
+/** The part of a value that `describeDifferences` gives the label `part`. */
+export function partOf(value: unknown, label: string, part: string): unknown {
+  if (label === part) return value;
+  if (!isObject(value) || !part.startsWith(label)) return undefined;
+  return entriesOf(value)
+    .map(([key, item]) => partOf(item, labelOfPart(label, value, key), part))
+    .find((found) => found !== undefined);
+}
+
 /** Values up to this length are shown whole. */
 const SHORT = 44;
 
@@ -65,10 +77,6 @@ export function describeDifferences(label: string, a: unknown, b: unknown): Desc
   if (isShort || !isObject(a) || !isObject(b)) return [whole];
   const [ours, theirs] = [new Map(entriesOf(a)), new Map(entriesOf(b))];
   return [...new Set([...ours.keys(), ...theirs.keys()])].flatMap((key) =>
-    describeDifferences(
-      isList(a) ? `${label}[${key}]` : `${label}${label && '.'}${key}`,
-      ours.get(key),
-      theirs.get(key),
-    ),
+    describeDifferences(labelOfPart(label, a, key), ours.get(key), theirs.get(key)),
   );
 }

@@ -1,0 +1,28 @@
+import type { Verdicts } from '@synod/inspector/internal';
+import { assert, encodeTrace, type TraceRecord } from '@synod/protocol';
+import { VIEWER_LIMITS } from '@synod/protocol/internal';
+import { Narrator } from '../../../../inspector/src/pure/narrator/narrator.ts';
+import { reportViolation, type ViolationReport } from '../../../../inspector/src/pure/narrator/report.ts';
+import { TraceStore } from '../../../../inspector/src/pure/store/trace-store.ts';
+import { TracedRun } from './traced-run.ts';
+import { judgeReport } from './why-oracle.ts';
+
+/** The report that the Why? view shows for a run. */
+export function reportOf(records: readonly TraceRecord[], unit: 'ms' | 'step', verdicts?: Verdicts): ViolationReport {
+  const narrator = new Narrator(new TraceStore(), unit);
+  narrator.trace.append(records.map((record) => encodeTrace(record, VIEWER_LIMITS)));
+  narrator.go();
+  const report = reportViolation(narrator, verdicts);
+  assert(report, 'the violation is explained');
+  return report;
+}
+
+/** The claims of a report that the records contradict. */
+export function falseClaims(report: ViolationReport, records: readonly TraceRecord[]): string[] {
+  const findings = [...judgeReport(report, new TracedRun(records))];
+  assert(
+    findings.some(([, isTrue]) => isTrue !== undefined),
+    'the records decide at least one claim',
+  );
+  return findings.flatMap(([claim, isTrue]) => (isTrue === false ? claim : []));
+}
