@@ -3,6 +3,7 @@ import { useEffect, useMemo } from 'preact/hooks';
 import { fullTextOf, isOmitted, previewOf } from '../../../src/pure/values/shape.ts';
 import { type TreeExpansion, type TreeRow, treePathOf, treeRows } from '../../../src/pure/values/tree.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
+import { Name } from '../../ui/name.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { ROW_HEIGHT, type RowProps, VirtualList } from '../../ui/virtual-list.tsx';
 import { withLoadedParts } from '../../values/omitted.ts';
@@ -56,7 +57,13 @@ export function ContextTree(props: TreeProps) {
   }, [search !== '' || loadsAll, value]);
   const rows = useMemo(() => {
     const whole = (part: unknown) => (loaded.size > 0 ? withLoadedParts(part, loaded) : part);
-    const focus = { onlyChanges, search, marked, ...(showsAll.value && { most: Number.POSITIVE_INFINITY }) };
+    const focus = {
+      onlyChanges,
+      byIndex: beside,
+      search,
+      marked,
+      ...(showsAll.value && { most: Number.POSITIVE_INFINITY }),
+    };
     return treeRows(whole(value), other && { value: whole(other.value) }, opened.value, focus);
   }, [value, other?.value, other === undefined, opened.value, loaded, search, marked.join(), showsAll.value]);
   const selected = rows.find(({ path }) => path === current.value);
@@ -105,6 +112,7 @@ interface RowsProps {
 }
 
 function Rows({ label, empty, rows, beside, marked, opened, current, activate }: RowsProps) {
+  const names = useMemo(() => [...new Set(rows.map(({ name }) => name))], [rows]);
   const at = rows.findIndex(({ path }) => path === current.value);
   const open = (row: TreeRow, isOpen: boolean): void => {
     const { open, closed } = { open: new Set(opened.value.open), closed: new Set(opened.value.closed) };
@@ -145,6 +153,7 @@ function Rows({ label, empty, rows, beside, marked, opened, current, activate }:
             <Row
               key={row.path}
               row={row}
+              names={names}
               props={props}
               beside={beside}
               isCurrent={place === at}
@@ -164,6 +173,8 @@ const SIGNS = { added: '+', removed: '−', changed: '→' } as const;
 
 interface RowOf {
   readonly row: TreeRow;
+  /** The names of all rows. */
+  readonly names: readonly string[];
   readonly props: RowProps;
   readonly beside: boolean;
   readonly isCurrent: boolean;
@@ -171,7 +182,7 @@ interface RowOf {
   readonly onEnter: () => void;
 }
 
-function Row({ row, props, beside, isCurrent, isMarked, onEnter }: RowOf) {
+function Row({ row, names, props, beside, isCurrent, isMarked, onEnter }: RowOf) {
   const { name, depth, value, other, change, isOpen, isCut } = row;
   const inside = isOpen === true && change === 'changed';
   return (
@@ -190,7 +201,9 @@ function Row({ row, props, beside, isCurrent, isMarked, onEnter }: RowOf) {
       <span class="twist" style={{ marginLeft: `${Math.min(depth, 12) * 14}px` }} aria-hidden="true">
         {isOpen === undefined ? '' : isOpen ? '▾' : '▸'}
       </span>
-      <span class="field-name">{name}</span>
+      <span class="field-name">
+        <Name text={name} among={names} />
+      </span>
       {beside ? (
         <>
           <span class="field-value">{previewOf(value)}</span>
