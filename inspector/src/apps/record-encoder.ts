@@ -1,6 +1,6 @@
 import type { TracedGuard, TraceEvent } from '@synod/protocol/internal';
+import { withoutCredentials } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
-import { withoutCredentials } from './credentials.ts';
 import type { RawRead } from './guard-reads.ts';
 import type { RecordingOptions } from './options.ts';
 import { firstAppPosition } from './stack.ts';

@@ -1,4 +1,10 @@
-import { describeError, isPlainObject, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import {
+  describeError,
+  isCredentialField,
+  isPlainObject,
+  SECRET_PLACEHOLDER,
+  withoutCredentials,
+} from '@synod/protocol/internal';
 import * as xstate from 'xstate';
 import {
   type EncodedFields,
@@ -8,7 +14,6 @@ import {
   type OmittedValue,
   SNAPSHOT_FIELDS,
 } from '../pure/app/values.ts';
-import { isCredentialField, withoutCredentials } from './credentials.ts';
 import type { RawRead } from './guard-reads.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
 import { INSTANCE_LEVELS, limitsOf, type RecordingOptions, type ValueLimits } from './options.ts';

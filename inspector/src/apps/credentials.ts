@@ -1,1 +1,0 @@
-export { isCredentialField, withoutCredentials } from '@synod/protocol/internal';
