@@ -38,6 +38,7 @@ catalog:
   "@playwright/test": 1.65.1
   "@preact/signals": ^2.11.4
   "@seriousme/openapi-schema-validator": ^2.11.0
+  "@sveltejs/vite-plugin-svelte": ^7.4.0
   "@swc/core": ^1.16.22
   "@trpc/client": ^11.8.0
   "@trpc/server": ^11.8.0
@@ -50,9 +51,12 @@ catalog:
   "@types/ws": ^8.18.2
   "@valibot/to-json-schema": ^1.8.0
   "@vitejs/plugin-react": ^6.0.0
+  "@vitejs/plugin-vue": ^6.1.2
   "@xstate/graph": 3.0.4
   "@xstate/inspect": 0.8.0
   "@xstate/react": ^6.1.0
+  "@xstate/svelte": ^5.0.0
+  "@xstate/vue": ^5.0.1
   acorn: ^8.16.0
   axe-core: ^4.11.0
   cli-progress: ^3.12.0
@@ -89,6 +93,7 @@ catalog:
   rxjs: ^7.8.2
   saxes: ^6.0.0
   simple-statistics: ^7.12.1
+  svelte: ^5.63.0
   tinypool: ^2.2.0
   tinyqueue: ^3.0.0
   typedoc: ^0.28.20
