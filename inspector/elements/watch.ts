@@ -4,10 +4,9 @@ import {
   asInspectionEvent,
   describeLogic,
   type LogicDescription,
-  ReportedGuards,
   type SnapshotLike,
 } from '@synod/protocol/internal';
-import { timersOf, transitionsOf } from '@synod/statechart/internal';
+import { GuardRecorder, timersOf, transitionsOf } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import type { ChartTimers } from './types.ts';
 
@@ -34,7 +33,7 @@ export const actorLogic = (actor: AnyActorRef): LogicDescription => describeLogi
 export function watchActor(actor: AnyActorRef, ending: AbortSignal, onUpdate: (seen: ActorUpdate) => void): void {
   const logic = actorLogic(actor);
   const { refs } = logic;
-  const guardTracker = new ReportedGuards(logic);
+  const guardTracker = new GuardRecorder(logic.machine, actor, { fail: (error) => reportError(error) });
   const stateOf = ({ value, status }: SnapshotLike): unknown => (refs ? value : status);
   const timers = (): ChartTimers =>
     Object.fromEntries(
@@ -47,7 +46,7 @@ export function watchActor(actor: AnyActorRef, ending: AbortSignal, onUpdate: (s
     if (seen.actorRef !== actorLike(actor)) return;
     if (seen.type === '@xstate.microstep' && refs) {
       taken.push(...transitionsOf(seen).map(refs));
-      guards.push(...guardTracker.microstep(seen));
+      guardTracker.microstep(seen.snapshot, transitionsOf(seen), (outcomes) => guards.push(...outcomes));
     }
     if (seen.type !== '@xstate.snapshot') return;
     onUpdate({ value: stateOf(seen.snapshot), taken, guards, timers: timers() });
@@ -56,5 +55,6 @@ export function watchActor(actor: AnyActorRef, ending: AbortSignal, onUpdate: (s
     guards = [];
   });
   ending.addEventListener('abort', () => subscription.unsubscribe());
+  ending.addEventListener('abort', guardTracker.stop);
   onUpdate({ value: stateOf(actorLike(actor).getSnapshot()), guards, timers: timers() });
 }

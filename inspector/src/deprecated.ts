@@ -3,7 +3,7 @@
 export {
   /** @deprecated Internal. */
   valuesReadBy,
-} from './apps/guard-reads.ts';
+} from './apps/predicate-reads.ts';
 export {
   /** @deprecated Internal. */
   recordApp,

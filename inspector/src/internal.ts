@@ -1,6 +1,6 @@
 // For Synod's other packages. This entry is not published.
 
-export { valuesReadBy } from './apps/guard-reads.ts';
+export { valuesReadBy } from './apps/predicate-reads.ts';
 export { recordApp } from './apps/offline.ts';
 export type { NarratedStory, StoryLine } from './pure/narrator/text.ts';
 export { skewSchema } from './pure/system/control-frame.ts';

@@ -1,10 +1,5 @@
-import {
-  type GuardExplainer,
-  type GuardRead,
-  isPlainObject,
-  type SourcePosition,
-  type TracedGuard,
-} from '@synod/protocol/internal';
+import type { GuardExplainer, GuardRead, SourcePosition, TracedGuard } from '@synod/protocol/internal';
+import { type Escapes, escapesOfField, escapesWhole, parameterEscapes } from './parameter-uses.ts';
 import { callerOf } from './stack.ts';
 
 /** A read whose value is not yet encoded. `holders` has the object that holds each key of the path. */
@@ -14,129 +9,71 @@ export interface RawRead extends GuardRead {
 
 const MAX_READS = 20;
 const MAX_CODE = 1_000;
+const MAX_ANALYSES = 2_000;
 
-const positions = new WeakMap<object, SourcePosition | undefined>();
+/** The analyses by source text, because a component creates its guards again at each render. */
+const analyses = new Map<string, readonly [Escapes, Escapes]>();
 
-/** The built-in methods that compare identities, and those that change their object. */
-const LOOKUP = /^(includes|indexOf|lastIndexOf|has|get)$/;
-const MUTATOR = /^(push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|add|delete|clear|set\w*)$/;
-const BUILT_INS: readonly unknown[] = [Array.prototype, Map.prototype, Set.prototype, Date.prototype];
-
-const isBuiltIn = (value: unknown): value is object => BUILT_INS.includes(value && Object.getPrototypeOf(value));
-
-function shallowCopy(value: object, wrap: (item: unknown) => unknown): object {
-  if (Array.isArray(value)) return value.map(wrap);
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [wrap(key), wrap(item)]));
-  if (value instanceof Set) return new Set([...value].map(wrap));
-  return value instanceof Date ? new Date(value) : { ...value };
+interface GuardSource {
+  readonly code: string;
+  readonly escapes: readonly [Escapes, Escapes];
+  definedAt?: SourcePosition | undefined;
 }
 
-type Place = Pick<RawRead, 'path' | 'holders'>;
+const sources = new WeakMap<object, GuardSource>();
 
-/** Notes the values that are read through its views. A write to a view goes to a copy. */
-class ReadTracker {
-  readonly reads = new Map<string, RawRead>();
-  /** The copies of the objects that were written to. */
-  readonly written = new Map<object, object>();
-  readonly #views = new Map<unknown, object>();
-  readonly #originals = new Map<unknown, object>();
-  readonly #places = new Map<object, Place>();
-
-  /** Wraps a value in a proxy, which notes reads only if it has a `place`. Instances of other classes get no view, because their methods may need private fields. */
-  view(given: unknown, place?: Place): unknown {
-    const value = this.#original(given);
-    if (!isBuiltIn(value) && !isPlainObject(value)) return value;
-    if (place && !this.#places.has(value)) this.#places.set(value, place);
-    const current = () => this.written.get(value) ?? value;
-    const view =
-      this.#views.get(value) ??
-      // A proxy of a frozen object could not return views of its fields, so the target is an empty stand-in.
-      new Proxy(Array.isArray(value) ? [] : {}, {
-        get: (_, key) => this.#read(value, key),
-        has: (_, key) => key in current(),
-        ownKeys: () => Reflect.ownKeys(current()),
-        getPrototypeOf: () => Object.getPrototypeOf(value),
-        getOwnPropertyDescriptor: (target, key) =>
-          Reflect.getOwnPropertyDescriptor(target, key) ??
-          (Object.hasOwn(current(), key) ? { enumerable: true, configurable: true } : undefined),
-        set: (_, key, item) => Reflect.set(this.#copy(value, true), key, item),
-        defineProperty: (_, key, field) => Reflect.defineProperty(this.#copy(value, true), key, field),
-        deleteProperty: (_, key) => Reflect.deleteProperty(this.#copy(value, true), key),
-      });
-    this.#views.set(value, view);
-    this.#originals.set(view, value);
-    return view;
-  }
-
-  readonly #original = (value: unknown): unknown => this.#originals.get(value) ?? value;
-
-  #copy(value: object, isWrite: boolean): object {
-    const copy = this.written.get(value) ?? shallowCopy(value, (item) => this.view(item));
-    if (isWrite) this.written.set(value, copy);
-    return copy;
-  }
-
-  #read(holder: object, key: string | symbol): unknown {
-    const current = this.written.get(holder) ?? holder;
-    const value: unknown = Reflect.get(current, key);
-    if (typeof value === 'function') {
-      if (key === 'constructor' || !isBuiltIn(holder)) return value;
-      // A method such as `some` counts as a read of the whole list.
-      return (...args: unknown[]) =>
-        LOOKUP.test(String(key))
-          ? this.view(value.apply(current, args.map(this.#original)))
-          : value.apply(this.#copy(holder, MUTATOR.test(String(key))), args);
-    }
-    const outer = this.#places.get(holder);
-    if (typeof key === 'symbol' || !outer) return this.view(value);
-    const read = { path: [...outer.path, key], value, holders: [...outer.holders, holder] };
-    const name = read.path.join('\n');
-    this.reads.delete(outer.path.join('\n'));
-    this.reads.delete(name);
-    this.reads.set(name, read);
-    return this.view(value, read);
-  }
-}
-
-/** Calls a predicate with a view of `values`, and returns the innermost values that it read. */
-export function valuesReadBy<T extends object>(predicate: (values: T) => unknown, values: T): readonly GuardRead[] {
-  const tracker = new ReadTracker();
-  predicate(tracker.view(values, { path: [], holders: [] }) as T);
-  return [...tracker.reads.values()].map(({ path, value }) => ({ path, value }));
+function sourceOf(guard: object): GuardSource {
+  const known = sources.get(guard);
+  if (known) return known;
+  const code = Function.prototype.toString.call(guard);
+  const source = { code: code.slice(0, MAX_CODE), escapes: analyses.get(code) ?? parameterEscapes(code) };
+  if (analyses.size < MAX_ANALYSES) analyses.set(code, source.escapes);
+  sources.set(guard, source);
+  return source;
 }
 
 /**
- * Finds the values that a guard reads, by calling it with views of its arguments. The app's own call never gets a view.
- * Unless the guard wrote to a view, a call with the real arguments follows. If its result differs, as when the guard
- * compares an object with a constant, no values are reported.
+ * Notes the values that a guard reads in its only call. The guard gets a proxy for an object only if its source shows
+ * that it just reads the object's fields. It gets any other object as it is, which counts as a read of the whole object.
  */
 export const explainGuard: GuardExplainer = ({ condition, args, params }) => {
-  const tracker = new ReadTracker();
-  const get = (_: object, key: string): unknown => {
-    if (!positions.has(condition)) positions.set(condition, callerOf(get, 1));
-    return tracker.view(Reflect.get(args, key), { path: [key], holders: [args] });
-  };
-  let outcome: boolean | { readonly error: unknown };
-  try {
-    const paramsView = tracker.view(params, { path: ['params'], holders: [{ params }] });
-    outcome = Boolean(condition(new Proxy<typeof args>(args, { get }), paramsView));
-  } catch (error) {
-    outcome = { error };
-  }
-  const substitute = (): boolean => {
-    if (typeof outcome === 'object') throw outcome.error;
-    return outcome;
-  };
-  const explain = (result: TracedGuard, threw: boolean): TracedGuard => {
-    const isSame = threw ? typeof outcome === 'object' : outcome === result.outcome;
-    const definedAt = positions.get(condition);
-    return {
-      ...result,
-      code: String(condition).slice(0, MAX_CODE),
-      ...(isSame && { reads: [...tracker.reads.values()].slice(-MAX_READS) }),
-      ...(definedAt && { definedAt }),
-      ...(threw && { threw }),
+  const source = sourceOf(condition);
+  const reads = new Map<string, RawRead>();
+  const view = (read: RawRead, name: string, escapes: Escapes): unknown => {
+    const { path, value, holders } = read;
+    const isWhole = typeof value !== 'object' || value === null || escapesWhole(escapes);
+    reads.delete(name);
+    if (path.length > (isWhole ? 0 : 1)) reads.set(name, read);
+    if (isWhole) return value;
+    const get = (_: object, key: string | symbol): unknown => {
+      if (!('definedAt' in source)) source.definedAt = callerOf(get, 1);
+      const field: unknown = Reflect.get(value, key);
+      if (typeof key === 'symbol') return field;
+      reads.delete(name);
+      const inner = { path: [...path, key], value: field, holders: [...holders, value] };
+      return view(inner, `${name}\n${key}`, escapesOfField(escapes, key));
     };
+    // A proxy of a frozen object could not return proxies of its fields, so the target is an empty stand-in.
+    return new Proxy({}, { get });
   };
-  return { explain, ...(tracker.written.size > 0 && { substitute }) };
+  const [ofArgs, ofParams] = source.escapes;
+  if (escapesWhole(ofArgs))
+    for (const [key, value] of Object.entries(args)) reads.set(key, { path: [key], value, holders: [args] });
+  return {
+    substitute: () =>
+      condition(
+        view({ path: [], value: args, holders: [] }, '', ofArgs) as typeof args,
+        // A primitive has no key by which a credential could be recognised.
+        typeof params === 'object'
+          ? view({ path: ['params'], value: params, holders: [{ params }] }, 'params', ofParams)
+          : params,
+      ),
+    explain: (result, threw): TracedGuard => ({
+      ...result,
+      code: source.code,
+      reads: [...reads.values()].slice(-MAX_READS),
+      ...(source.definedAt && { definedAt: source.definedAt }),
+      ...(threw && { threw }),
+    }),
+  };
 };

@@ -31,7 +31,7 @@ export interface RecordingOptions {
   readonly limits?: ValueLimits;
   /** Calls `read` outside a framework's dependency tracking, as Svelte's `untrack` does. Vue needs none. */
   readonly untrack?: <T>(read: () => T) => T;
-  /** Whether to call guards again, to find their results and the values that they read. Default: true. */
+  /** Whether to record the results of guards, and the values that they read. Default: true. */
   readonly guards?: boolean;
 }
 

@@ -272,11 +272,13 @@ export {
   type LogicDescription as Logic,
   /** @deprecated Internal. */
   preferredActorName,
+} from './observer/observed.ts';
+export {
   /** @deprecated Internal. */
   ReportedGuards,
   /** @deprecated Internal. */
   ReportedGuards as ToldGuards,
-} from './observer/observed.ts';
+} from './observer/reported-guards.ts';
 export {
   /** @deprecated Internal. */
   isStatusChart,

@@ -130,7 +130,6 @@ export {
   describeLogicAs,
   type LogicDescription,
   preferredActorName,
-  ReportedGuards,
   recordedContextOf,
 } from './observer/observed.ts';
 export { isStatusChart, statusChart, statusTransitions } from './observer/status-chart.ts';

@@ -54,6 +54,7 @@ export {
   type MachineFunction,
   machineAndDescendants,
 } from './open/functions.ts';
+export { GuardRecorder } from './open/guard-recorder.ts';
 export { GuardReplay } from './open/guard-replay.ts';
 export type { GuardExplainer, GuardOutcome, GuardOutcomeListener } from './open/guards.ts';
 export { withTimerTimestamp } from './open/hosted.ts';

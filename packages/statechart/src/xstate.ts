@@ -18,6 +18,7 @@ export const emit = xstate.emit;
 export const enqueueActions = xstate.enqueueActions;
 export const fromCallback = xstate.fromCallback;
 export const fromPromise = xstate.fromPromise;
+export const not = xstate.not;
 export const raise = xstate.raise;
 export const sendParent = xstate.sendParent;
 export const sendTo = xstate.sendTo;

@@ -1,4 +1,4 @@
-import { type Address, describeError, inputForTrace, timersOf } from '@synod/statechart/internal';
+import { type Address, describeError, GuardRecorder, inputForTrace, timersOf } from '@synod/statechart/internal';
 import type { AnyEventObject, EventObject } from 'xstate';
 import { actorOf } from '../address.ts';
 import type { TraceEvent } from '../trace.ts';
@@ -11,7 +11,6 @@ import {
   type ObservedActor,
   type PendingEvent,
   preferredActorName,
-  ReportedGuards,
   recordedContextOf,
   recordedStateOf,
   trackTimer,
@@ -194,7 +193,8 @@ export class ActorObserver {
       isStarting: true,
       hasEnded: false,
       waiting: (this.#actors.get(actor)?.waiting ?? this.#early.get(actor))?.splice(0) ?? [],
-      guards: new ReportedGuards(logic, this.#host.app?.guardExplainer(actor)),
+      guards: new GuardRecorder(logic.machine, actor, {
+explain: this.#host.app?.guardExplainer(actor), isWatched: () => this.#host.watched, fail: (error) => this.fail(error) }),
       isStepping: false,
       actions: [],
       effects: [],
@@ -281,6 +281,7 @@ export class ActorObserver {
 
   #forget(observed: ObservedActor): void {
     observed.hasEnded = true;
+    observed.guards.stop();
     this.#running.delete(observed);
     this.#names.free(observed.address);
   }

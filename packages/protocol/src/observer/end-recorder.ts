@@ -67,13 +67,13 @@ export class EndRecorder {
     if (observed.hasEnded || (status === 'active' && !wasStopped)) return;
     const stopped = wasStopped && this.#stopped.get(observed.actor.system);
     if (stopped && stopped.root.getSnapshot().status === 'stopped') return void stopped.actors.add(observed);
-    const { address: actor, event, recorded, isStepping } = observed;
+    const { address: actor, event, isStepping } = observed;
     if (!isHostedRootActor(this.#host, observed)) {
       if (status !== 'error') this.#host.record({ type: 'stop', actor });
       else {
         const details = this.#host.app && {
           error,
-          guards: event && isStepping ? observed.guards.failed(recorded, event) : [],
+          guards: event && isStepping ? observed.guards.failed() : [],
         };
         this.#host.record({ type: 'crash', actor, reason: describeError(error), ...details });
       }

@@ -33,7 +33,7 @@ export interface ObserverHost {
     contextChange(actor: ActorLike, context: unknown): ContextChange | undefined;
     /** Called while an event is being sent, so the sender is on the stack. */
     describeSender(target: ActorLike, source: ActorLike | undefined): Pick<PendingEvent, 'sentFrom' | 'fromSelf'>;
-    /** Returns false if the actor's guards must not be evaluated again. */
+    /** Returns false if the actor's guards must not be recorded. */
     guardExplainer(actor: ActorLike): GuardExplainer | false;
   };
 }

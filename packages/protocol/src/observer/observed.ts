@@ -2,47 +2,18 @@ import {
   type Address,
   type Chart,
   chartOf,
-  type GuardExplainer,
-  type GuardOutcome,
-  GuardReplay,
+  type GuardRecorder,
   isMachine,
   logicKindOf,
   type TransitionRef,
   transitionRefs,
-  transitionsOf,
 } from '@synod/statechart/internal';
-import type { AnyActorLogic, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyActorLogic, AnyStateMachine, EventObject } from 'xstate';
 import type { TraceEvent } from '../trace.ts';
 import type { SourcePosition } from '../trace-app.ts';
-import type { ActorLike, SnapshotLike, XStateInspectionEvent } from './inspection.ts';
+import type { ActorLike, SnapshotLike } from './inspection.ts';
 import { asName, isGeneratedId } from './names.ts';
 import { statusChart } from './status-chart.ts';
-
-/** Reconstructs the guard results of a machine's steps, which XState does not report. */
-export class ReportedGuards {
-  readonly #anew: GuardReplay | undefined;
-
-  constructor({ machine }: LogicDescription, explain?: GuardExplainer | false) {
-    this.#anew = machine && explain !== false ? new GuardReplay(machine, explain) : undefined;
-  }
-
-  microstep(microstep: XStateInspectionEvent & { type: '@xstate.microstep' }): readonly GuardOutcome[] {
-    const { actorRef, event, snapshot } = microstep;
-    const [before, after] = [actorRef.getSnapshot(), snapshot] as unknown as readonly AnyMachineSnapshot[];
-    if (!this.#anew || !before || !after) return [];
-    return this.#anew.microstep(before, { event, snapshot: after, transitions: transitionsOf(microstep) });
-  }
-
-  /** Returns the guard results of a step that threw. */
-  failed(before: SnapshotLike, event: EventObject): readonly GuardOutcome[] {
-    return this.#anew?.failed(before as AnyMachineSnapshot, event) ?? [];
-  }
-
-  /** Call when a step has ended. */
-  rest(): void {
-    this.#anew?.rest();
-  }
-}
 
 /** An event that was sent to an actor and not yet handled. */
 export interface PendingEvent {
@@ -75,7 +46,7 @@ export interface ObservedActor {
   isStarting: boolean;
   hasEnded: boolean;
   readonly waiting: PendingEvent[];
-  readonly guards: ReportedGuards;
+  readonly guards: GuardRecorder;
   /** Whether the event of the current step is already recorded. `actions` and `effects` hold the rest of that step. */
   isStepping: boolean;
   /** The event of the latest step. */

@@ -62,9 +62,9 @@ export class StepRecorder {
   microstep(observed: ObservedActor, microstep: XStateInspectionEvent & { type: '@xstate.microstep' }): void {
     const { event, snapshot } = microstep;
     this.open(observed, event);
-    const guards = observed.guards.microstep(microstep);
-    const refs = transitionsOf(microstep).map(observed.logic.refs ?? (() => ''));
-    this.#transition(observed, event, snapshot, refs, guards);
+    const taken = transitionsOf(microstep);
+    const refs = taken.map(observed.logic.refs ?? (() => ''));
+    observed.guards.microstep(snapshot, taken, (guards) => this.#transition(observed, event, snapshot, refs, guards));
   }
 
   /** Records the transitions and effects of an actor's start, if any. */

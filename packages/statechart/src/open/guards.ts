@@ -101,7 +101,7 @@ export interface GuardOutcome {
 export type GuardOutcomeListener = (outcome: GuardOutcome) => void;
 
 /** Maximum outcomes reported per step. Further ones are dropped. */
-const MAX_OUTCOMES = 200;
+export const MAX_OUTCOMES = 200;
 
 /**
  * Wraps a machine's guards for the duration of one step. An instrumented copy would not work, because snapshots are tied to their machine.
