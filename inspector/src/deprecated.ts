@@ -2,12 +2,12 @@
 
 export {
   /** @deprecated Internal. */
-  valuesReadBy,
-} from './apps/predicate-reads.ts';
-export {
-  /** @deprecated Internal. */
   recordApp,
 } from './apps/offline.ts';
+export {
+  /** @deprecated Internal. */
+  valuesReadBy,
+} from './apps/predicate-reads.ts';
 export type {
   /** @deprecated Internal. */
   NarratedStory,

@@ -1,7 +1,7 @@
 // For Synod's other packages. This entry is not published.
 
-export { valuesReadBy } from './apps/predicate-reads.ts';
 export { recordApp } from './apps/offline.ts';
+export { valuesReadBy } from './apps/predicate-reads.ts';
 export type { NarratedStory, StoryLine } from './pure/narrator/text.ts';
 export { skewSchema } from './pure/system/control-frame.ts';
 export type { FaultState, NodeClockSkew, PartitionGroups } from './pure/system/controls.ts';

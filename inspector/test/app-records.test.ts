@@ -1,6 +1,16 @@
 import { summariseRecord } from '@synod/test-support/inspector';
 import { describe, expect, it, vi } from 'vitest';
-import { type AnyActorRef, and, assign, createActor, createMachine, fromCallback, sendTo, stopChild } from 'xstate';
+import {
+  type AnyActorRef,
+  type AnyEventObject,
+  and,
+  assign,
+  createActor,
+  createMachine,
+  fromCallback,
+  sendTo,
+  stopChild,
+} from 'xstate';
 import { decodeValue } from '../src/apps/decode-value.ts';
 import { recordApp } from '../src/apps/offline.ts';
 import type { RecordingOptions } from '../src/apps/options.ts';
@@ -103,7 +113,12 @@ describe('guards', () => {
   const machine = createMachine({
     context: { user: NOBODY },
     on: {
-      BOTH: { guard: and([({ context }) => context.user.tags.includes('a'), ({ event }) => Object(event).card.zip]) },
+      BOTH: {
+        guard: and([
+          ({ context }) => context.user.tags.includes('a'),
+          ({ event }) => (event as AnyEventObject).card.zip,
+        ]),
+      },
       SAME: { guard: ({ context }) => context.user === NOBODY },
       NAMED: { guard: 'named' },
     },

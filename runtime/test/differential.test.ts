@@ -1,10 +1,10 @@
 import { streamOf } from '@synod/protocol';
 import { activeStates, mayNeedActor, VirtualTimers } from '@synod/protocol/internal';
 import { few } from '@synod/test-support/few';
+import { EVENTS, type Outside, randomMachine } from '@synod/test-support/random-machine';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyActorRef, type AnyMachineSnapshot, createActor } from 'xstate';
 import { type Actor, createMemoryStorage, createSystem, createVirtualClock, type System } from '../src/index.ts';
-import { EVENTS, type Outside, randomMachine } from './random-machine.ts';
 
 // Random machines run under `createActor` and under `spawn`, and must agree after each step. SEEDS=5000 runs more of them.
 

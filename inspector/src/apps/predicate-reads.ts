@@ -87,4 +87,3 @@ export function valuesReadBy<T extends object>(predicate: (values: T) => unknown
   predicate(tracker.view(values, { path: [] }) as T);
   return [...tracker.reads.values()];
 }
-

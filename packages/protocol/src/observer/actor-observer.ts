@@ -194,7 +194,10 @@ export class ActorObserver {
       hasEnded: false,
       waiting: (this.#actors.get(actor)?.waiting ?? this.#early.get(actor))?.splice(0) ?? [],
       guards: new GuardRecorder(logic.machine, actor, {
-explain: this.#host.app?.guardExplainer(actor), isWatched: () => this.#host.watched, fail: (error) => this.fail(error) }),
+        explain: this.#host.app?.guardExplainer(actor),
+        isWatched: () => this.#host.watched,
+        fail: (error) => this.fail(error),
+      }),
       isStepping: false,
       actions: [],
       effects: [],

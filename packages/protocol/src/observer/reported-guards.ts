@@ -28,4 +28,3 @@ export class ReportedGuards {
     this.#anew?.rest();
   }
 }
-

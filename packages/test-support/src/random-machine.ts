@@ -1,7 +1,7 @@
 import { streamOf } from '@synod/protocol';
 import * as xstate from 'xstate';
 
-// Random machines for the differential test.
+// Random machines for differential tests.
 
 // biome-ignore lint/suspicious/noExplicitAny: the machines have no types
 type Any = any;
