@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm';
 import type { TraceRecord } from '@synod/protocol';
 import { asInspectionEvent } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { assign, createActor, createMachine, type InspectionEvent, sendTo, spawnChild } from 'xstate';
+import { type AnyActorRef, assign, createActor, createMachine, type InspectionEvent, sendTo, spawnChild } from 'xstate';
 import { AppObserver } from '../src/apps/observer.ts';
 import type { RecordingOptions } from '../src/apps/options.ts';
 
@@ -92,7 +92,7 @@ it('lets the garbage collector take an actor that the app drops without stopping
   });
   const drop = () => {
     const filter: RecordingOptions['filter'] = ({ event }) => event?.type !== actor.id;
-    const actor = createActor(owner, { inspect: inspect({ filter }) });
+    const actor: AnyActorRef = createActor(owner, { inspect: inspect({ filter }) });
     actor.start().send({ type: 'SHOWN' });
     actor.send({ type: actor.id });
     return new WeakRef(actor);
