@@ -16,7 +16,7 @@ import {
 import type { Narration } from '../narrator/lines.ts';
 import { joinWithAnd, withFullStop } from '../narrator/phrases.ts';
 import { shortEventName } from '../store/record-text.ts';
-import { delayLabel, formatDelay } from '../time-text.ts';
+import { formatDelay } from '../time-text.ts';
 import { previewOf } from '../values/shape.ts';
 import { actionsOf } from './actions.ts';
 import { changeSummary, changeText, valuePathText } from './changes.ts';
@@ -61,9 +61,7 @@ export function eventLabel({ type, chart, delayMs }: AppEvent): string {
   const logic = chart && state && pathToState(chart, state).at(-1)?.invoke?.[Number(position)]?.src;
   const short = shortEventName(logic && logic !== '(inline)' ? `${prefix}${logic}` : type);
   if (!type.startsWith('xstate.after.')) return short.replace(/^xstate\./, '');
-  return delayMs === undefined || /^\d/.test(short)
-    ? `after ${delayLabel(short)}`
-    : `after ${formatDelay(delayMs)} (${short})`;
+  return delayMs === undefined || /^\d/.test(short) ? `after ${short}` : `after ${formatDelay(delayMs)} (${short})`;
 }
 
 /** A guard's name. JavaScript names an inline function after its property. */

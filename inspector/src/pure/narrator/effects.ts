@@ -77,7 +77,7 @@ export function describeEffects(
   }
   const name = shortEventName(event.type);
   if (event.type.startsWith('xstate.after.'))
-    return `${joinWithAnd(effects) || 'keeps its state'} after ${/^\d+$/.test(name) ? `${name} ms` : `its ${splitCamelCase(name)}`}`;
+    return `${joinWithAnd(effects) || 'keeps its state'} after ${/^\d/.test(name) ? name : `its ${splitCamelCase(name)}`}`;
   const value = 'value' in event ? undefined : carriedValue(event);
   const declared = fillStoryTemplate(payload, { context: event, named });
   const fields =

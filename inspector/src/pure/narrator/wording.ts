@@ -265,7 +265,7 @@ export class RecordDescriber {
     const after = this.#trace.state(index);
     const name = shortEventName(event.type);
     const isTimer = event.type.startsWith('xstate.after.');
-    const wait = /^\d+$/.test(name) ? formatDuration(Number(name)) : `its ${splitCamelCase(name)}`;
+    const wait = /^\d/.test(name) ? name : `its ${splitCamelCase(name)}`;
     const fields = event.type.startsWith('xstate.') ? '' : fieldsText(event, this.named);
     const what = `${name}${fields}${from && ` from ${this.named(from)}`}`;
     if (before !== after) {

@@ -1,6 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import { describeFault } from '@synod/protocol/internal';
 import { formatStateValue } from '../chart/active.ts';
+import { delayLabel, formatDelay } from '../time-text.ts';
 
 /** Formatters for addresses and states. */
 export interface RecordFormatters {
@@ -35,7 +36,7 @@ export function recordText(record: TraceRecord, { named, stated }: RecordFormatt
         .filter(Boolean)
         .join('  ');
     case 'timer.set':
-      return `${shortEventName(record.id)} in ${Math.round(record.delayMs)} ms  ${named(record.actor)}`;
+      return `${shortEventName(record.id)} in ${formatDelay(Math.round(record.delayMs))}  ${named(record.actor)}`;
     case 'timer.fired':
     case 'timer.cancelled':
       return `${shortEventName(record.id)}  ${named(record.actor)}`;
@@ -78,19 +79,20 @@ const plain = (value: unknown): string =>
     : String(value);
 
 /** Replaces XState's timer event types in a text with the delay names. */
-export const shortenTimerNames = (text: string): string => text.replaceAll(/xstate\.after\.([^.\s]+)\.[\w.-]+/g, '$1');
+export const shortenTimerNames = (text: string): string =>
+  text.replaceAll(/xstate\.after\.([^.\s]+)\.[\w.-]+/g, (_, key) => delayLabel(key));
 
 /** Matches XState's done and error events. */
 const END = /^xstate\.(done|error)\.(?:actor|state)\.(?:.*\.)?([^.]+)$/;
 
 /**
  * Simplifies event types: `xstate.after.electionTimeout.raft.follower` becomes `electionTimeout`, and
- * `xstate.error.actor.charge` becomes `charge failed`.
+ * `xstate.error.actor.charge` becomes `charge failed`. A delay without a name becomes `10 min`.
  */
 export function shortEventName(event: string): string {
   const [, how, what] = END.exec(event) ?? [];
   if (what !== undefined) return `${what} ${how === 'done' ? 'done' : 'failed'}`;
-  return event.replace(/^xstate\.after\.([^.]+)\..*$/, '$1');
+  return event.replace(/^xstate\.after\.([^.]+)\..*$/, (_, key) => delayLabel(key));
 }
 
 /** Formats a value as JSON, or returns a placeholder if it is nested too deeply. */
