@@ -1,11 +1,9 @@
+import { hookActorConstructor } from '@synod/statechart/internal';
 import type { Plugin } from 'vite';
 import { ATTACH } from '../apps/all-actors.ts';
 
 const MODULE = 'virtual:synod-inspect-all';
 const KEY = `Symbol.for('${ATTACH}')`;
-
-/** The place where XState's constructor announces an actor. Bundlers and minifiers keep these names. */
-const ANNOUNCEMENT = /(?<=\._sendInspectionEvent\(\{\s*type:\s*["'`]@xstate\.actor["'`],\s*actorRef:\s*)this\b/g;
 const XSTATE_IMPORT = /^import\b[^'"]*['"]@?xstate['"/]/m;
 
 /** The inspector imports XState, so XState cannot import it statically. */
@@ -40,7 +38,7 @@ export function inspectAllPlugin(client: string, prelude: string, options: objec
     transformIndexHtml: () => [{ tag: 'script', attrs: { type: 'module', src: `${base}@id/__x00__synod:all` } }],
     transform(code, id, how) {
       if (how?.ssr) return null;
-      const hooked = code.includes('@xstate.actor') ? code.replace(ANNOUNCEMENT, '__synodAttach(this)') : code;
+      const hooked = hookActorConstructor(code, '__synodAttach');
       if (hooked !== code) return { code: hooked + HOOK, map: null };
       // Vite does not see the HTML of a back end or a framework, and a worker has none.
       if (id.includes('/node_modules/') || !XSTATE_IMPORT.test(code)) return null;

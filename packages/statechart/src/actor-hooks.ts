@@ -11,3 +11,10 @@ export function filterActorActions(actor: AnyActorRef, shouldRun: (type: string)
     if (shouldRun(action.type)) execute(action);
   };
 }
+
+/** The place where XState's constructor announces an actor. Bundlers and minifiers keep these names. */
+const ANNOUNCEMENT = /(\._sendInspectionEvent\(\{\s*type:\s*["'`]@xstate\.actor["'`],\s*actorRef:\s*)this\b/g;
+
+/** Rewrites XState's code so that each new actor passes through the function named `hook`, which must return it. */
+export const hookActorConstructor = (code: string, hook: string): string =>
+  code.replace(ANNOUNCEMENT, `$1${hook}(this)`);

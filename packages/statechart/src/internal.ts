@@ -12,7 +12,7 @@ export {
   pathOf,
   setParentStandIn,
 } from './actor.ts';
-export { filterActorActions, relayFunctionOf } from './actor-hooks.ts';
+export { filterActorActions, hookActorConstructor, relayFunctionOf } from './actor-hooks.ts';
 export { EndlessDraws, VirtualEnvironment } from './ambient/environment.ts';
 export {
   inVirtualTime,

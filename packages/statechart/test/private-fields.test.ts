@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import {
+  Actor,
   type AnyActorRef,
   type AnyActorScope,
   and,
@@ -21,6 +22,8 @@ import {
   stateIn,
   stopChild,
 } from 'xstate';
+import { isIdle } from '../src/actor.ts';
+import { hookActorConstructor } from '../src/actor-hooks.ts';
 import { PureActorSystem } from '../src/open/system.ts';
 
 // The undocumented XState fields that this package uses. If a new XState version fails here, update this package.
@@ -132,6 +135,24 @@ const FIELDS: readonly PrivateField[] = [
       expect(Object.keys(system)).toEqual(expect.arrayContaining([...all]));
       const same = <T>(machine: T) => machine;
       expect(Object.keys(new PureActorSystem(false, same, same).system).sort()).toEqual(Object.keys(system).sort());
+    },
+  })),
+  {
+    name: '_sendInspectionEvent',
+    of: "the code of an actor's constructor",
+    need: 'finding every actor of an app',
+    check: () => expect(hookActorConstructor(String(Actor), 'hook').match(/hook\(this\)/g)).toHaveLength(1),
+  },
+  ...['_active', '_current'].map((name) => ({
+    name,
+    of: "an actor's mailbox",
+    need: 'whether the actor is in a step',
+    check: () => {
+      const actor = createActor(child);
+      const inSteps: boolean[] = [];
+      actor.subscribe(() => inSteps.push(isIdle(actor)));
+      actor.start().send({ type: 'RING' });
+      expect([...inSteps, isIdle(actor)]).toEqual([false, false, true]);
     },
   })),
   {
