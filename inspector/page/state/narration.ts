@@ -108,7 +108,7 @@ export const timelineFlags = computed((): readonly TimelineFlag[] => {
   return [
     ...faultFlags.value,
     flag('violation', explanation.value.end - 1),
-    ...(deciding ? [flag('goes wrong', deciding.index)] : []),
+    ...(deciding ? [flag(deciding.mark, deciding.index)] : []),
   ];
 });
 

@@ -40,13 +40,13 @@ function showCorrectRun(): void {
 }
 
 function Decision({ deciding }: { deciding: ReportedDecision }) {
-  const { when, text, other, instead, rows, note } = deciding;
+  const { heading, text, other, instead, rows, note } = deciding;
   return (
     <>
       <div class="why-head">
         <h2>
           <button type="button" onClick={() => goToStoryLine(deciding)}>
-            It goes wrong at {when}
+            {heading}
           </button>
         </h2>
         {lab.value?.correctRun && (

@@ -218,7 +218,7 @@ class Reporter {
       linesOf(deciding?.note);
     for (const { label, actual, expected } of deciding?.rows ?? [])
       used += Math.max(linesOf(label, SCREEN.cell / 2), linesOf(actual, SCREEN.cell), linesOf(expected, SCREEN.cell));
-    const steps = ranked
+    const steps = [...new Set(ranked.map(this.#narrated))]
       .map((index) => this.#step(index))
       .filter(({ text }, at) => {
         used += Math.max(1.5, Math.ceil(widthOf(text) / SCREEN.step) + 0.15);
@@ -243,14 +243,20 @@ class Reporter {
     return trace.kind(index - 1) === 'transition' ? ' before it could send the messages of this step' : '';
   }
 
+  /** The record whose sentence stands for a record: itself if it is a step, or else the nearest at the same time. */
+  #narrated = (index: number): number => {
+    const { trace } = this.#narrator;
+    const sameTime = trace.kind(index) === 'transition' ? [] : this.#lines.filter(({ at }) => at === trace.at(index));
+    return (sameTime.findLast((each) => each.index <= index) ?? sameTime[0])?.index ?? index;
+  };
+
   #step(index: number): ReportedStep {
     const { trace, wording } = this.#narrator;
     const mutated = this.#diagnosis?.mutatedSteps.find(({ record }) => record === index);
-    const sameTime = this.#lines.filter(({ at }) => at === trace.at(index));
     const line =
       trace.kind(index) === 'transition'
         ? wording.stepAt(index, mutated)
-        : (sameTime.findLast((each) => each.index <= index) ?? sameTime[0]);
+        : this.#lines.findLast((each) => each.index === index);
     const text = line ? narratedSentenceOf(line) : `${trace.node(index)}: ${trace.kind(index)} ${trace.label(index)}`;
     return { index, when: this.#when(index), text: text.replace(/\.$/, () => `${this.#circumstance(index, text)}.`) };
   }
@@ -267,7 +273,8 @@ class Reporter {
     // Any of several differences may be harmless. Without one, the run lacks a step that the original would take.
     const mark = comparedWith === 'passing' || (first && !last) ? 'goes wrong' : first ? 'first differs' : 'stops here';
     return {
-      ...this.#step(record),
+      ...this.#step(this.#narrated(record)),
+      index: record,
       mark,
       heading: `${HEADINGS[mark]} ${this.#when(record)}`,
       other: comparedWith === 'original' ? 'Correct protocol' : 'Passing run',
