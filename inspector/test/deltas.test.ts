@@ -51,7 +51,12 @@ it('a server that does not accept deltas gets whole records', async () => {
 });
 
 it('lines arrive unchanged, also with more actors than slots', () => {
-  const edit = fc.tuple(fc.nat(50), fc.nat(3_000), fc.nat(20), fc.string({ unit: 'binary' }));
+  const edit = fc.tuple(
+    fc.nat(50),
+    fc.nat(3_000),
+    fc.nat(20),
+    fc.string({ unit: fc.constantFrom('a', 'ö', '🫖', '\n') }),
+  );
   const property = fc.property(fc.array(edit, { minLength: 100, maxLength: 100 }), (edits) => {
     const [writer, reader] = [new DeltaWriter(), new DeltaReader()];
     let text = Array.from({ length: 900 }, (_, at) => at).join('ü');

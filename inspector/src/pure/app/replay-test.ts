@@ -200,6 +200,7 @@ class TestWriter {
     let { state } = actor.spawn;
     let context: Readonly<Record<string, unknown>> = Object(actor.spawn.context);
     const fields = new Set<string>();
+    const mutated = new Set<string>();
     for (const { record, index } of this.#tree.filter((each) => each.actor === actor)) {
       if (record.type === 'receive' && index >= this.#end) break;
       if (record.type === 'crash')
@@ -209,11 +210,17 @@ class TestWriter {
         };
       if (record.type !== 'transition') continue;
       [state, context] = [record.state, { ...context, ...record.changed }];
+      for (const field of Object.keys(record.changed)) mutated.delete(decodeFieldName(field));
+      for (const name of record.inPlace ?? []) mutated.add(name);
       if (index < start) continue;
       for (const field of Object.keys(record.changed)) fields.add(field);
       for (const { path } of record.guards?.flatMap(({ reads = [] }) => reads) ?? [])
         if (path[0] === 'context') fields.add(encodeFieldName(path[1] ?? ''));
     }
+    // A replay runs neither custom actions nor the rest of the app, which may have made such a change.
+    for (const name of mutated)
+      if (fields.delete(encodeFieldName(name)))
+        this.#values.warnings.add(`The field ${stringLiteral(name)} was changed in place, so it is not compared.`);
     const checks = [`expect(snapshot.${actor.isMachine ? 'value' : 'status'}).toEqual(${sourceOf(state)});`];
     checks.push(...this.#contextChecks(actor, context, fields));
     return { title: `after ${type}, ${actor.name} is in ${describeState(state)}`, checks };

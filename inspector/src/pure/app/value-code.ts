@@ -24,7 +24,9 @@ export class TestValues {
       this.warnings.add(`Hidden values appear as ${SECRET_PLACEHOLDER}. Replace them if the machine depends on them.`);
     if (typeof value !== 'object' || value === null) this.given.add(value);
     else if (Object.values(value).some((part) => part?.$ === 'more'))
-      this.warnings.add('A large value was recorded only in part. Raise "limits" if the machine depends on the rest.');
+      this.warnings.add(
+        'A large or computed value was recorded only in part. Set "limits" or "serialize" if the machine depends on the rest.',
+      );
     return decodeWith(value, convert, (lost) =>
       lost.$ === 'actor' ? actorOf(lost.text) : this.#standIn(lost, convert),
     );
