@@ -77,6 +77,20 @@ it('a copied test compares whole values, and names an inline guard that read a h
   expect(code).toContain("The guard of 'm#GO[0]' read 'context.pin', which is hidden. Replace it");
 });
 
+it('a copied test treats a guard that passes the context on as reading all of it', () => {
+  const hasPin = ({ pin }: { pin: string }) => pin === '1';
+  const { actor, records } = observeApp(
+    createMachine(
+      { context: { tries: 2, pin: '1' }, on: { GO: { guard: 'fits' } } },
+      { guards: { fits: ({ context }) => hasPin(context) } },
+    ),
+  );
+  actor.send({ type: 'GO' });
+  const { code } = replayTest(records, 1);
+  expect(code).toContain('setGuards({ fits: true })');
+  expect(code).toContain('expect(snapshot.context.tries).toEqual(2)');
+});
+
 it('a copied test compares sets, maps and sums of fractions', () => {
   const actions = assign({ all: () => [new Set([7]), new Map([['a', Date.now()]]), 0.1 + 0.2] });
   const { actor, records } = observeApp(createMachine({ context: {}, on: { GO: { actions } } }));

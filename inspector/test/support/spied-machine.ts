@@ -7,15 +7,15 @@ type Any = any;
 
 const OWNER = Object.freeze({ name: 'Ada' });
 
-/**
- * Returns values for a context or an event. They log each call of their getters and of `toString`.
- * They have no `toJSON`, which the inspector does call, because a class may use it to keep fields private.
- */
+/** Returns values for a context or an event. They log each call of their getters and conversions. */
 export function spiedValues({ log }: Outside) {
   class Money {
     readonly #cents = 3;
     get cents() {
       return log.push('get cents') % this.#cents;
+    }
+    toJSON() {
+      return log.push('toJSON');
     }
     toString() {
       return `${log.push('toString')}`;

@@ -29,11 +29,11 @@ export function guardsOnSecrets(
       if (!JSON.stringify(value ?? null).includes(SECRET_PLACEHOLDER)) continue;
       const guard = INLINE.test(condition) ? `of ${stringLiteral(transition)}` : stringLiteral(condition);
       const read = `The guard ${guard} read ${stringLiteral(path.join('.'))}`;
-      if (typeof value !== 'string') warnings.add(`${read}, which contains a hidden value.`);
-      else if (names.has(condition) || canSet(condition)) {
+      const which = typeof value === 'string' ? 'is hidden' : 'contains a hidden value';
+      if (names.has(condition) || canSet(condition)) {
         names.add(condition);
-        warnings.add(`${read}, which is hidden. The test sets the guard's recorded result.`);
-      } else warnings.add(`${read}, which is hidden. Replace it with a value that gives the same result.`);
+        warnings.add(`${read}, which ${which}. The test sets the guard's recorded result.`);
+      } else warnings.add(`${read}, which ${which}. Replace it with a value that gives the same result.`);
     }
   return [...names];
 }

@@ -215,7 +215,9 @@ class TestWriter {
       if (index < start) continue;
       for (const field of Object.keys(record.changed)) fields.add(field);
       for (const { path } of record.guards?.flatMap(({ reads = [] }) => reads) ?? [])
-        if (path[0] === 'context') fields.add(encodeFieldName(path[1] ?? ''));
+        if (path[0] === 'context')
+          for (const field of path[1] === undefined ? Object.keys(context) : [encodeFieldName(path[1])])
+            fields.add(field);
     }
     // A replay runs neither custom actions nor the rest of the app, which may have made such a change.
     for (const name of mutated)
