@@ -2,6 +2,7 @@ import { check } from '@synod/checker';
 import { assert, type Property, type Specification, withMutant } from '@synod/protocol';
 import type { StateProperty } from '@synod/protocol/internal';
 import type { Schedule } from '@synod/simulator';
+import { falseClaims, reportOf } from '@synod/test-support/why/report';
 import { type AppSnapshot, replayRun } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
@@ -12,7 +13,6 @@ import { describeDifferences } from '../src/diagnosis/values.ts';
 import { labOfCounterexample } from '../src/inspect/labs.ts';
 import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
 import { findModel, loadNamedSpecification, specificationNames } from '../src/specifications.ts';
-import { falseClaims, reportOf } from './support/why.ts';
 
 /** Finds a counterexample for a mutant or a model, and returns its story and its explanation. */
 async function explain(protocol: string, name: string, properties?: readonly Property[]) {

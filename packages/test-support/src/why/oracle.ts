@@ -111,7 +111,8 @@ function lookUp(context: Record<string, unknown>, label: string): unknown[] {
 function shows(text: string, value: unknown): boolean | undefined {
   if (text.includes('…') || value === '(secret)') return undefined;
   if (value === null || value === undefined) return text === 'none';
-  if (typeof value === 'number') return text === `${value}` || Math.abs(Number.parseFloat(text) - value) < 0.001;
+  // Sentences round to two decimals.
+  if (typeof value === 'number') return text === `${value}` || Math.abs(Number.parseFloat(text) - value) <= 0.005001;
   if (typeof value !== 'object')
     return isCalled(String(value) || '""', text) || String(value).replace(/@[\w-]+/, '') === text;
   const json = JSON.stringify(value, (_, each) => (each instanceof Map || each instanceof Set ? [...each] : each));

@@ -1,11 +1,11 @@
-import type { Verdicts } from '@synod/inspector/internal';
 import { assert, encodeTrace, type TraceRecord } from '@synod/protocol';
 import { VIEWER_LIMITS } from '@synod/protocol/internal';
 import { Narrator } from '../../../../inspector/src/pure/narrator/narrator.ts';
 import { reportViolation, type ViolationReport } from '../../../../inspector/src/pure/narrator/report.ts';
 import { TraceStore } from '../../../../inspector/src/pure/store/trace-store.ts';
+import type { Verdicts } from '../../../../inspector/src/pure/system/verdicts.ts';
+import { judgeReport } from './oracle.ts';
 import { TracedRun } from './traced-run.ts';
-import { judgeReport } from './why-oracle.ts';
 
 /** The report that the Why? view shows for a run. */
 export function reportOf(records: readonly TraceRecord[], unit: 'ms' | 'step', verdicts?: Verdicts): ViolationReport {
