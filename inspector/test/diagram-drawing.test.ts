@@ -58,7 +58,7 @@ it('the values of a violation stand on the lanes of their actors, or else in the
     { actor: 'x@n2', label: 'term', value: '3', record: 1 },
     { actor: 'x@n4', label: 'decision', value: 'commit', record: 4, isWrong: true },
     { label: 'total', value: '290', record: 4, isWrong: true },
-  ];
+  ] as const;
   const lanes = (shown: object) =>
     ['term: 3', 'decision: commit', 'total: 290'].map(draw(run(), { values, ...shown }).laneOf);
   expect(lanes({})).toEqual([2, 4, 3]);
