@@ -1,5 +1,6 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
 import { describeFault, describeState, truncateText } from '@synod/protocol/internal';
+import { NODE_UP } from '../pure/system/state.ts';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';
 import { eventName, eventWithFields, lostMessageText } from './text.ts';
 
@@ -90,6 +91,7 @@ class Sequence {
       case 'fault':
         return this.#ofNode(record.node, describeFault(record));
       case 'note':
+        if (record.code === NODE_UP) return;
         return record.actor === undefined
           ? this.#ofNode(record.node, record.text)
           : this.#note(record.actor, record.text);

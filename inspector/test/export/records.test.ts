@@ -1,6 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { chartIn, mermaidSequence, select } from '../../src/export/index.ts';
+import { connectionRecord } from '../../src/pure/system/state.ts';
 import { traces } from './traces.ts';
 
 const raft = traces.raft ?? [];
@@ -127,6 +128,11 @@ describe('an invalid chart', () => {
 });
 
 describe('a sequence diagram', () => {
+  it('has no participant for the connection of a node', () => {
+    const records = raft.slice(0, 20);
+    expect(mermaidSequence([connectionRecord('n1', true, {}), ...records])).toBe(mermaidSequence(records));
+  });
+
   it('that is too long for Mermaid is rejected, with the number of records that fit', () => {
     let fits = 0;
     try {
