@@ -6,7 +6,7 @@ import {
   type LogicDescription,
   type SnapshotLike,
 } from '@synod/protocol/internal';
-import { GuardRecorder, timersOf, transitionsOf } from '@synod/statechart/internal';
+import { GuardRecorder, takenTransitionsOf, timersOf, transitionsOf } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import type { ChartTimers } from './types.ts';
 
@@ -45,7 +45,7 @@ export function watchActor(actor: AnyActorRef, ending: AbortSignal, onUpdate: (s
     const seen = asInspectionEvent(event);
     if (seen.actorRef !== actorLike(actor)) return;
     if (seen.type === '@xstate.microstep' && refs) {
-      taken.push(...transitionsOf(seen).map(refs));
+      taken.push(...takenTransitionsOf(seen).map(refs));
       guardTracker.microstep(seen.snapshot, transitionsOf(seen), (outcomes) => guards.push(...outcomes));
     }
     if (seen.type !== '@xstate.snapshot') return;

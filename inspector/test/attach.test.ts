@@ -84,6 +84,18 @@ describe('system.inspect() on a running actor', () => {
   });
 });
 
+it('does not record a transition that another region preempts', () => {
+  const { inspect, all } = watch();
+  const regions = { first: { on: { GO: '#m.won' } }, second: { on: { GO: '#m.lost' } }, third: { on: { GO: {} } } };
+  const machine = createMachine({
+    id: 'm',
+    initial: 'both',
+    states: { both: { type: 'parallel', states: regions }, won: {}, lost: {} },
+  });
+  createActor(machine, { inspect: inspect() }).start().send({ type: 'GO' });
+  expect(all('transition')).toMatchObject([{ transitions: ['m.both.first#GO[0]', 'm.both.third#GO[0]'] }]);
+});
+
 it('lets the garbage collector take an actor that the app drops without stopping it', async () => {
   const { observer, inspect, all } = watch();
   const owner = createMachine({
@@ -93,7 +105,8 @@ it('lets the garbage collector take an actor that the app drops without stopping
   const drop = () => {
     const filter: RecordingOptions['filter'] = ({ event }) => event?.type !== actor.id;
     const actor: AnyActorRef = createActor(owner, { inspect: inspect({ filter }) });
-    actor.start().send({ type: 'SHOWN' });
+    actor.start();
+    actor.send({ type: 'SHOWN' });
     actor.send({ type: actor.id });
     return new WeakRef(actor);
   };

@@ -1,10 +1,21 @@
 import type { AnyActorRef, EventObject } from 'xstate';
+import { childStatesOf, type TransitionNode } from './compile/nodes.ts';
+import { removeConflictingTransitions } from './compile/sets.ts';
 
 // Reads data from XState's inspection events and actors that the public types do not include.
 
-/** The transitions taken in an `@xstate.microstep` event, as defined in the machine. `transitionRefs` returns their names. */
+/** The transitions selected in an `@xstate.microstep` event, as defined in the machine. `transitionRefs` returns their names. */
 export const transitionsOf = (microstep: object): readonly object[] =>
   (microstep as { readonly _transitions?: readonly object[] })._transitions ?? [];
+
+/** The transitions that a microstep took. XState also reports those that another region's transition preempted. */
+export function takenTransitionsOf(microstep: object): readonly object[] {
+  const selected = transitionsOf(microstep) as readonly TransitionNode[];
+  if (selected.length < 2) return selected;
+  // If two transitions exit a common state, they also both exit one of these.
+  const states = selected.flatMap(({ source }) => [source, ...childStatesOf(source)]);
+  return removeConflictingTransitions(selected, states);
+}
 
 /** An active timer. */
 export interface RunningTimer {

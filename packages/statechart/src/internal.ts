@@ -33,7 +33,7 @@ export {
 export type { Compiled } from './compile/compile.ts';
 export { type SendEvent, toEmitEffect } from './effects.ts';
 export { describeError, isSynodError, SynodError } from './errors.ts';
-export { effectOf, type RunningTimer, timersOf, transitionsOf } from './inspection.ts';
+export { effectOf, type RunningTimer, takenTransitionsOf, timersOf, transitionsOf } from './inspection.ts';
 export { type LiveActorReason, liveActorReasonOf, mayNeedActor } from './live/needs-actor.ts';
 export type { StoredActor, StoredTimer } from './live/stored-actor.ts';
 export type { Address, Message } from './message.ts';

@@ -1,4 +1,11 @@
-import { effectOf, type GuardOutcome, receivedAt, toEmitEffect, transitionsOf } from '@synod/statechart/internal';
+import {
+  effectOf,
+  type GuardOutcome,
+  receivedAt,
+  takenTransitionsOf,
+  toEmitEffect,
+  transitionsOf,
+} from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { changedFields } from './changed-fields.ts';
 import { isHostedRootActor, type ObserverHost } from './host.ts';
@@ -62,9 +69,13 @@ export class StepRecorder {
   microstep(observed: ObservedActor, microstep: XStateInspectionEvent & { type: '@xstate.microstep' }): void {
     const { event, snapshot } = microstep;
     this.open(observed, event);
-    const taken = transitionsOf(microstep);
+    const selected = transitionsOf(microstep);
+    // The validator compares a system's records with the transitions that XState selects.
+    const taken = this.#host.app ? takenTransitionsOf(microstep) : selected;
     const refs = taken.map(observed.logic.refs ?? (() => ''));
-    observed.guards.microstep(snapshot, taken, (guards) => this.#transition(observed, event, snapshot, refs, guards));
+    observed.guards.microstep(snapshot, selected, (guards) =>
+      this.#transition(observed, event, snapshot, refs, guards),
+    );
   }
 
   /** Records the transitions and effects of an actor's start, if any. */

@@ -1,7 +1,7 @@
 import type { AnyActorLogic, AnyActorScope, AnyStateMachine, EventObject, Snapshot } from 'xstate';
 import { transitionRefs } from '../chart.ts';
 import { isSynodError, SynodError } from '../errors.ts';
-import { transitionsOf } from '../inspection.ts';
+import { takenTransitionsOf } from '../inspection.ts';
 import { type DecisionCall, reportEnqueueCalls } from './decisions.ts';
 import type { ThrownGuardError } from './failures.ts';
 import { recordGuards } from './guards.ts';
@@ -71,7 +71,7 @@ export class PureActorSystem implements SharedStepState<StepExecution> {
       if (inspection.type === '@xstate.actor') this.current.adopt(inspection.actorRef);
       else if (inspection.type === '@xstate.microstep') {
         this.wholeApp?.onEvent?.(inspection.actorRef, inspection.event);
-        this.current.microstep(inspection.actorRef, transitionsOf(inspection));
+        this.current.microstep(inspection.actorRef, takenTransitionsOf(inspection));
       }
     },
   };
