@@ -53,9 +53,12 @@ export type XStateInspectionEvent =
 export const asInspectionEvent = (event: InspectionEvent): XStateInspectionEvent =>
   event as unknown as XStateInspectionEvent;
 
-/** Returns the system that reported an event. For a message between two systems, that is the sender's. */
+/**
+ * Returns the system that reported an event. For a message between two systems, that is the sender's. A stand-in for
+ * a parent has no system.
+ */
 export const reportingSystemOf = (inspection: XStateInspectionEvent): ActorLike['system'] =>
-  ((inspection.type === '@xstate.event' && inspection.sourceRef) || inspection.actorRef).system;
+  (inspection.type === '@xstate.event' && inspection.sourceRef?.system) || inspection.actorRef.system;
 
 /** Returns the actors of the reporting system that an event concerns, except one that the event starts. */
 export function participantsOf(inspection: XStateInspectionEvent): readonly ActorLike[] {
