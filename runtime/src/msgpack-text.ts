@@ -1,4 +1,3 @@
-import { unpack } from 'msgpackr/unpack';
 import { joined } from '#platform';
 
 /** U+FEFF in UTF-8: the byte order mark, with which spreadsheets and editors begin a file. */
@@ -9,7 +8,7 @@ const SHORT_BYTES = 64;
 
 const SAMPLE = `\ufeff${'x'.repeat(SHORT_BYTES)}`;
 
-/** The sample is packed by hand, because msgpackr's encoder would add 6 kB to a bundle for browsers. */
+/** The sample is packed by hand, so that a bundle for browsers needs no part of msgpackr. */
 const PACKED_SAMPLE = joined([textHeader(MARK.length + SHORT_BYTES), new TextEncoder().encode(SAMPLE)]);
 
 /** The part of msgpackr's `Packr` that is used. Its own declarations do not compile without `skipLibCheck`. */
@@ -23,7 +22,7 @@ interface Decoder {
  */
 export function unpackText(packr: Decoder, bytes: Uint8Array): unknown {
   // The native addon may load after this module, so test the decoder each time. Marks are rare.
-  if (!hasMark(bytes) || unpack(PACKED_SAMPLE) === SAMPLE) return packr.unpack(bytes);
+  if (!hasMark(bytes) || packr.unpack(PACKED_SAMPLE) === SAMPLE) return packr.unpack(bytes);
   const marked = withSecondMarks(bytes);
   // Decoded binary values get the class of the input, so preserve that class.
   return packr.unpack(Object.getPrototypeOf(bytes) === Uint8Array.prototype ? new Uint8Array(marked) : marked);
