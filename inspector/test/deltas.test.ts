@@ -1,9 +1,10 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import type { TraceRecord } from '@synod/protocol';
 import fc from 'fast-check';
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { WebSocket, WebSocketServer } from 'ws';
+import { expect, it, onTestFinished } from 'vitest';
+import { WebSocketServer } from 'ws';
 import { assign, createActor, createMachine } from 'xstate';
 import { DeltaReader, DeltaWriter } from '../src/apps/deltas.ts';
 import { createSynodInspector } from '../src/apps/inspector.ts';
@@ -24,17 +25,27 @@ function startEditor(url: string) {
   };
 }
 
+/** Counts the bytes that this process's servers read from new connections, whichever WebSocket library sent them. */
+function countReceivedBytes(): () => number {
+  const sockets: Socket[] = [];
+  const add = (message: unknown) => sockets.push((message as { socket: Socket }).socket);
+  subscribe('net.server.socket', add);
+  onTestFinished(() => void unsubscribe('net.server.socket', add));
+  return () => sockets.reduce((sum, { bytesRead }) => sum + bytesRead, 0);
+}
+
 it('a keystroke sends little of a large document, and the server has all of it', async () => {
   const server = await startInspector();
   onTestFinished(() => server.stop());
+  const received = countReceivedBytes();
   const type = startEditor(server.appUrl);
   const arrival = (doc: unknown) => expect.poll(() => server.world.app?.actors['m@app']?.context).toEqual({ doc });
   for (const text of ['a', 'ab', 'abä']) await arrival(type(text));
-  const send = vi.spyOn(WebSocket.prototype, 'send');
+  const before = received();
   await arrival(type('abö'));
-  const sent = send.mock.calls.map(([frame]) => frame).join('');
-  expect(sent.length).toBeGreaterThan(0);
-  expect(sent.length).toBeLessThan(500);
+  const sent = received() - before;
+  expect(sent).toBeGreaterThan(0);
+  expect(sent).toBeLessThan(500);
 });
 
 it('a server that does not accept deltas gets whole records', async () => {
