@@ -2,6 +2,7 @@ import type { TracedGuard } from '@synod/protocol/internal';
 import { valuePathText } from '../../../src/pure/app/changes.ts';
 import { guardLabel } from '../../../src/pure/app/outcome.ts';
 import { previewOf } from '../../../src/pure/values/shape.ts';
+import { Wrapped } from '../../ui/name.tsx';
 import { CodeLink } from './code-link.tsx';
 
 /** A function's text in one line, without the parameters of an arrow function. */
@@ -25,7 +26,9 @@ export function AskedGuards({ guards }: { guards: readonly TracedGuard[] }) {
               <tbody>
                 {reads.map(({ path, value }, row) => (
                   <tr key={row}>
-                    <th scope="row">{valuePathText(path)}</th>
+                    <th scope="row">
+                      <Wrapped text={valuePathText(path)} />
+                    </th>
                     <td>{previewOf(value)}</td>
                   </tr>
                 ))}

@@ -21,6 +21,7 @@ import { appEvents, currentEvent, selectAppEntry } from '../../state/app-events.
 import { appRuns, isRunConnected, shownRun } from '../../state/app-runs.ts';
 import { timeUnit } from '../../state/narration.ts';
 import { following, recording, trace } from '../../state/store.ts';
+import { Wrapped } from '../../ui/name.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
 import { AskedGuards } from './asked-guards.tsx';
 import { CodeLink } from './code-link.tsx';
@@ -69,7 +70,10 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
     <>
       <header>
         <p>
-          <strong>{eventLabel(event)}</strong> to {actorName(event.actor)}
+          <strong>
+            <Wrapped text={eventLabel(event)} />
+          </strong>{' '}
+          to <Wrapped text={actorName(event.actor)} />
           {receivingStateText(event)}
         </p>
         {sent && <EventActions {...{ event, run, payload }} />}

@@ -1,6 +1,7 @@
 import { shortEventName } from '../../../src/pure/store/record-text.ts';
 import { delayLabel } from '../../../src/pure/time-text.ts';
 import { quoteQueryValue } from '../../query/complete.ts';
+import { Wrapped } from '../../ui/name.tsx';
 import type { MachineCoverage } from './coverage.ts';
 import { QueryLink } from './query-link.tsx';
 
@@ -17,15 +18,27 @@ export function CoverageTable({ coverage: { machine, transitions, taken } }: { c
           <tr key={ref} class={count === 0 ? 'never' : ''}>
             <th scope="row" title={ref}>
               {count === 0 ? (
-                sourceOf(ref)
+                <Wrapped text={sourceOf(ref)} />
               ) : (
                 <QueryLink query={`transition:${quoteQueryValue(ref)}`}>{sourceOf(ref)}</QueryLink>
               )}
             </th>
             <td class="what">
-              {kind === 'always' ? 'always' : kind === 'after' ? delayLabel(event) : shortEventName(event)}
-              {guard !== undefined && <span class="guard-name"> [{guard}]</span>}
-              {targets.length > 0 && <span class="hint"> → {targets.join(', ')}</span>}
+              <Wrapped
+                text={kind === 'always' ? 'always' : kind === 'after' ? delayLabel(event) : shortEventName(event)}
+              />
+              {guard !== undefined && (
+                <span class="guard-name">
+                  {' '}
+                  [<Wrapped text={guard} />]
+                </span>
+              )}
+              {targets.length > 0 && (
+                <span class="hint">
+                  {' '}
+                  → <Wrapped text={targets.join(', ')} />
+                </span>
+              )}
             </td>
             <td>{count === 0 ? 'never' : count.toLocaleString('en')}</td>
             <td class="share">
