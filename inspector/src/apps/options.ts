@@ -51,3 +51,7 @@ export function assertAppOptions({ name = 'app', limits = {} }: RecordingOptions
   assert(isName(name), `"${name}" is not a valid app name; use letters, digits, ".", "-" and "_"`);
   for (const [limit, value = 1] of Object.entries(limits)) assert(value >= 1, `limits.${limit} must be at least 1`);
 }
+
+/** The names to hide within texts. A function gets each text whole, and decides by itself. */
+export const redactedNames = ({ redact }: RecordingOptions): readonly string[] | undefined =>
+  typeof redact === 'function' ? undefined : redact;

@@ -1,7 +1,9 @@
 import {
   describeError,
+  entryName,
   isCredentialField,
   isPlainObject,
+  keyWithoutCredentials,
   SECRET_PLACEHOLDER,
   withoutCredentials,
 } from '@synod/protocol/internal';
@@ -16,7 +18,7 @@ import {
 } from '../pure/app/values.ts';
 import type { RawRead } from './guard-reads.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
-import { INSTANCE_LEVELS, limitsOf, type RecordingOptions, type ValueLimits } from './options.ts';
+import { INSTANCE_LEVELS, limitsOf, type RecordingOptions, redactedNames, type ValueLimits } from './options.ts';
 import { GETTER, isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
 
 /** Keeps the function that encodes an omitted part of `owner`, and returns its id. */
@@ -32,10 +34,6 @@ const CHARACTERS_PER_VALUE = 30;
 /** The longest string that is loaded on demand. It fits into a frame. */
 const MAX_TEXT = 500_000;
 const BUILT_IN_TO_JSON = /^function toJSON\(\) \{\s*\[native code\]/;
-
-/** The fields that say what a field named `value` holds. */
-const labelsOf = (holder: object): object =>
-  Object.fromEntries(['type', 'name', 'field'].map((key) => [key, ownValue(holder, key)]));
 
 const unreadable = (error: unknown): string => `(unreadable: ${describeError(error)})`;
 
@@ -91,7 +89,8 @@ export class ValueEncoder {
         break;
       }
       const key = keys[at] as string;
-      fields[encodeFieldName(key)] = this.#field(holder, key, ownValue(holder, key), depth);
+      const name = this.#secrecy === 'shown' ? key : keyWithoutCredentials(key, at, redactedNames(this.#options));
+      fields[encodeFieldName(name)] = this.#field(holder, key, ownValue(holder, key), depth);
     }
     return fields;
   }
@@ -118,11 +117,12 @@ export class ValueEncoder {
   /** Applies `redact` and `serialize` to the field at the current path, and sets its secrecy. */
   #prepare(holder: object, key: string, value: unknown): unknown {
     const { redact, serialize } = this.#options;
-    const isHidden = typeof redact === 'function' ? redact(value, [...this.#path]) : redact?.includes(key) || undefined;
+    const name = (key === '1' && Number(this.#path.at(-2)) >= 0 && entryName(holder)) || key;
+    const isHidden =
+      typeof redact === 'function' ? redact(value, [...this.#path]) : redact?.includes(name) || undefined;
     if (isHidden) return SECRET_PLACEHOLDER;
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
-    else if (this.#secrecy === 'default' && isCredentialField(key === 'value' ? labelsOf(holder) : holder, key, value))
-      this.#secrecy = 'credential';
+    else if (this.#secrecy === 'default' && isCredentialField(holder, name, value)) this.#secrecy = 'credential';
     return serialize ? serialize(value, [...this.#path]) : value;
   }
 
@@ -172,7 +172,7 @@ export class ValueEncoder {
 
   #redacted(text: string): string {
     if (this.#secrecy === 'shown' || text === '') return text;
-    return this.#secrecy === 'credential' ? SECRET_PLACEHOLDER : withoutCredentials(text);
+    return this.#secrecy === 'credential' ? SECRET_PLACEHOLDER : withoutCredentials(text, redactedNames(this.#options));
   }
 
   #string(value: string): EncodedValue {

@@ -11,62 +11,71 @@ const WEB_TOKEN = /\beyJ[\w-]{8}[\w-]*(\.[\w-]+(?:\.[\w-]*|…$))?/g;
 const MULTIPART_FIELD = /(; name="([^"\r\n]*)"\r?\n\r?\n)([^\r\n]+)/g;
 const FORM_NAME = /(?<![\w.%[\]-])([\w.%[\]-]+)=/g;
 const FORM_VALUE = /"[^"]+"|[^\s&]+/y;
-/** A field's name, or a string that holds JSON. */
-const JSON_START = /"[\w$@][^"\\]*"\s*:|"\[?\{\\/g;
+/** A field's name, a string that holds JSON, or a list of entries. */
+const JSON_START = /"[\w$@][^"\\]*"\s*:|"\[?\{\\|\[\s*\[\s*"/g;
 const JSON_TOKEN = /\s+|[{}[\]:,]|-?\d[\d.eE+-]*|true|false|null/y;
 /** A text that is encoded more often than this is hidden whole. */
 const MAX_ENCODINGS = 6;
 /** Only the end of a longer name counts, because the name is tested for each item of a list. */
 const MAX_NAME = 64;
 
+/** Further names of fields to hide. */
+type Names = readonly string[] | undefined;
+
 /** Replaces the credentials within a text, including the fields of JSON and form bodies. The rest stays as it is. */
-export const withoutCredentials = (text: string): string => redact(text, 0);
+export const withoutCredentials = (text: string, names?: Names): string => redact(text, 0, names);
+
+/** Replaces the credentials within an object's key, such as a URL. The key's position keeps it distinct. */
+export function keyWithoutCredentials(key: string, position: number, names?: Names): string {
+  const shown = redact(key, 0, names);
+  return shown === key ? key : `${shown} #${position + 1}`;
+}
 
 function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
   pattern.lastIndex = at;
   return pattern.exec(text);
 }
 
-function redact(text: string, level: number): string {
+function redact(text: string, level: number, names: Names): string {
   if (text.length < 5 || !MAY_HOLD_CREDENTIAL.test(text)) return text;
   if (level > MAX_ENCODINGS) return SECRET_PLACEHOLDER;
   let [shown, at] = ['', 0];
   for (let start = matchAt(JSON_START, text, 0); start; start = matchAt(JSON_START, text, at)) {
-    const json = redactJson(text, start.index, level);
-    shown += redactPlainText(text.slice(at, start.index), level) + json.shown;
+    const json = redactJson(text, start.index, level, names);
+    shown += redactPlainText(text.slice(at, start.index), level, names) + json.shown;
     at = json.end;
   }
-  return shown + redactPlainText(text.slice(at), level);
+  return shown + redactPlainText(text.slice(at), level, names);
 }
 
-function redactPlainText(text: string, level: number): string {
+function redactPlainText(text: string, level: number, names: Names): string {
   const shown = text
     .replace(KNOWN_FORMAT, `$1$2${SECRET_PLACEHOLDER}`)
     .replace(WEB_TOKEN, (all, payload) => (payload ? SECRET_PLACEHOLDER : all))
     .replace(MULTIPART_FIELD, (all, head, name, value) =>
-      isFormCredential(name, value) ? head + SECRET_PLACEHOLDER : all,
+      isFormCredential(name, value, names) ? head + SECRET_PLACEHOLDER : all,
     );
-  return redactForm(shown).replace(/(?<==)[^\s&=]+/g, (value) => {
+  return redactForm(shown, names).replace(/(?<==)[^\s&=]+/g, (value) => {
     if (!/%(22|3D)/i.test(value)) return value;
     const decoded = new URLSearchParams(`v=${value}`).get('v') ?? '';
-    const redacted = redact(decoded, level + 1);
+    const redacted = redact(decoded, level + 1, names);
     return redacted === decoded ? value : encodeURIComponent(redacted);
   });
 }
 
 /** A name may be a path, such as `user[password]`. */
-const isFormCredential = (name: string, value: unknown): boolean =>
-  name.split(/[.[\]]|%5[BD]/i).some((part) => isCredentialField({}, part, value));
+const isFormCredential = (name: string, value: unknown, names: Names): boolean =>
+  name.split(/[.[\]]|%5[BD]/i).some((part) => names?.includes(part) || isCredentialField({}, part, value));
 
-function redactForm(text: string): string {
+function redactForm(text: string, names: Names): string {
   let [shown, copied, at] = ['', 0, 0];
   for (let field = matchAt(FORM_NAME, text, 0); field; field = matchAt(FORM_NAME, text, at)) {
     const [head, name = ''] = field;
     at = field.index + head.length;
-    const value = isFormCredential(name, '') && matchAt(FORM_VALUE, text, at)?.[0];
+    const value = isFormCredential(name, '', names) && matchAt(FORM_VALUE, text, at)?.[0];
     if (!value || /^(true|false|"")$/.test(value)) continue;
     // In a sentence, `token=7` is a fencing token.
-    if (text[field.index - 1] === ' ' && /^\d+\W?$/.test(value) && !isFormCredential(name, 0)) continue;
+    if (text[field.index - 1] === ' ' && /^\d+\W?$/.test(value) && !isFormCredential(name, 0, names)) continue;
     shown += text.slice(copied, at) + SECRET_PLACEHOLDER;
     at += value.length;
     copied = at;
@@ -77,17 +86,31 @@ function redactForm(text: string): string {
 /** An open object or list, and its current field. */
 interface Container {
   readonly isCredential: boolean;
+  readonly isList: boolean;
   readonly labels: Record<string, unknown>;
   key: string;
 }
 
-const container = (isCredential: boolean, key = ''): Container => ({ isCredential, labels: {}, key });
+/** Only a list has a `key` from the start. */
+const container = (isCredential: boolean, key?: string): Container => ({
+  isCredential,
+  isList: key !== undefined,
+  labels: {},
+  key: key ?? '',
+});
 
 /** Redacts from `start` up to the first character that is not JSON. */
-function redactJson(text: string, start: number, level: number): { readonly shown: string; readonly end: number } {
+function redactJson(
+  text: string,
+  start: number,
+  level: number,
+  names: Names,
+): { readonly shown: string; readonly end: number } {
   const around: Container[] = [];
   let [current, shown, end] = [container(false), '', start];
-  const hides = (value: unknown) => current.isCredential || isCredentialField(current.labels, current.key, value);
+  let previous = '';
+  const hides = (value: unknown) =>
+    current.isCredential || names?.includes(current.key) || isCredentialField(current.labels, current.key, value);
   for (let token = jsonTokenAt(text, end); token; token = jsonTokenAt(text, end)) {
     end += token.length;
     if (token === '{' || token === '[') {
@@ -100,10 +123,13 @@ function redactJson(text: string, start: number, level: number): { readonly show
       const isName = matchAt(/\s*:/y, text, end) !== null;
       if (isName) current.key = value.slice(-MAX_NAME);
       else if (LABEL_FIELDS.includes(current.key)) current.labels[current.key] = value.slice(-MAX_NAME);
-      const redacted = !isName && value !== '' && hides(value) ? SECRET_PLACEHOLDER : redact(value, level + 1);
+      const redacted = !isName && value !== '' && hides(value) ? SECRET_PLACEHOLDER : redact(value, level + 1, names);
       if (redacted !== value) token = JSON.stringify(redacted);
+      // In a list of entries, the first item names the second.
+      if (previous === '[' && around.at(-1)?.isList && !hides('')) current.key = value.slice(-MAX_NAME);
     } else if (/^[-\d]/.test(token) && hides(0)) token = `"${SECRET_PLACEHOLDER}"`;
     shown += token;
+    previous = token.trim() || previous;
   }
   return { shown, end };
 }

@@ -4,7 +4,7 @@
 export const SECRET_PLACEHOLDER = '(secret)';
 
 const NAME =
-  /(token|secret|password([-_]?(confirm(ation)?|repeat|\d))?|passwd|passphrase|authorization|cookie|credential|(api|access|private|secret)[-_]?key|card[-_]?number|cv[vc]|^(pin|otp|jwt))s?$/i;
+  /(token|secret|password([-_]?(confirm(ation)?|repeat|input|value|\d))?|passwd|pwd|passphrase|authorization|cookie|credential|(api|access|private|secret)[-_]?key|card[-_]?number|cv[vc]|^(pin|otp|jwt))s?$/i;
 
 /** The fields that say what the field `value` beside them holds. */
 export const LABEL_FIELDS = ['type', 'name', 'field'];
@@ -21,6 +21,18 @@ export function isCredentialField(holder: object, key: string, value: unknown): 
     const label: unknown = Object.getOwnPropertyDescriptor(holder, field)?.value;
     return typeof label === 'string' && (isCredentialName(label, value) || /password/i.test(label));
   });
+}
+
+/** Returns the name of a list's item that is an entry, such as `['authorization', value]`. */
+export function entryName(item: unknown): string | undefined {
+  const name: unknown = Array.isArray(item) && item.length === 2 && Object.getOwnPropertyDescriptor(item, 0)?.value;
+  return typeof name === 'string' ? name : undefined;
+}
+
+/** Whether a trace replaces the value of a list's item that is an entry. */
+export function isHiddenEntry(item: unknown): item is readonly [string, string] {
+  const name = entryName(item);
+  return name !== undefined && typeof (item as unknown[])[1] === 'string' && isCredentialName(name, '');
 }
 
 /** Stored traces have a placeholder for any value under these names, and a replay must give the same records. */

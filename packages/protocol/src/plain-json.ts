@@ -1,6 +1,6 @@
 import { describeError } from '@synod/statechart/internal';
-import { isHiddenInTrace, SECRET_PLACEHOLDER } from './credentials.ts';
-import { withoutCredentials } from './credentials-in-text.ts';
+import { isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } from './credentials.ts';
+import { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
 
 /** Limits for a value that is written as JSON. */
 export interface TraceLimits {
@@ -130,7 +130,7 @@ class PlainJson {
     for (const [name, value] of entries) {
       const key = String(name);
       shown.push([
-        key,
+        this.#redacts ? keyWithoutCredentials(key, shown.length) : key,
         this.#redacts && isHiddenInTrace(holder, key, value) ? SECRET_PLACEHOLDER : this.of(value, depth),
       ]);
       if (shown.length >= most && size > shown.length) {
@@ -141,13 +141,17 @@ class PlainJson {
     return Object.fromEntries(shown);
   }
 
+  #item(item: unknown, depth: number): unknown {
+    return this.of(this.#redacts && isHiddenEntry(item) ? [item[0], SECRET_PLACEHOLDER] : item, depth);
+  }
+
   #list(list: Iterable<unknown>, depth: number): unknown[] {
     if (isListLike(list)) {
       const { start = 0, length } = list;
       // Viewers compute the indices of items from the number of omitted ones.
       const hidden = Number.isFinite(this.#items) ? Math.max(start, length - this.#items) : 0;
       if (hidden > 0)
-        return [`… ${hidden + hiddenBefore(list)} more`, ...list.slice(hidden).map((item) => this.of(item, depth))];
+        return [`… ${hidden + hiddenBefore(list)} more`, ...list.slice(hidden).map((item) => this.#item(item, depth))];
     }
     const shown: unknown[] = [];
     for (const item of list) {
@@ -155,7 +159,7 @@ class PlainJson {
         shown.push('… more');
         break;
       }
-      shown.push(this.of(item, depth));
+      shown.push(this.#item(item, depth));
     }
     return shown;
   }

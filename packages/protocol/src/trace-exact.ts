@@ -1,4 +1,4 @@
-import { isHiddenInTrace } from './credentials.ts';
+import { isHiddenEntry, isHiddenInTrace } from './credentials.ts';
 import { withoutCredentials } from './credentials-in-text.ts';
 import { Sequence } from './sequence.ts';
 
@@ -38,6 +38,9 @@ export function typeNotes(value: unknown, path: readonly (string | number)[] = [
 
 type Path = readonly (string | number)[];
 type Flagged = object & { readonly [flag: string]: unknown };
+
+const hasCredentialInKey = ([key]: readonly unknown[]): boolean =>
+  typeof key === 'string' && withoutCredentials(key) !== key;
 
 class Noter {
   readonly #notes: TypeNote[];
@@ -95,12 +98,14 @@ class Noter {
     let index = 0;
     for (const item of items) {
       if (item === undefined) this.#note([...path, index], 'undefined');
+      else if (isHiddenEntry(item)) this.#note([...path, index], 'opaque', 'a secret');
       else this.look(item, [...path, index]);
       index++;
     }
   }
 
-  #fields(holder: object, entries: Iterable<readonly [string, unknown]>, path: Path): void {
+  #fields(holder: object, entries: readonly (readonly [string, unknown])[], path: Path): void {
+    if (entries.some(hasCredentialInKey)) return this.#note(path, 'opaque', 'a secret');
     for (const [key, value] of entries) {
       if (isHiddenInTrace(holder, key, value)) this.#note([...path, key], 'opaque', 'a secret');
       else this.look(value, [...path, key]);
@@ -109,6 +114,7 @@ class Noter {
 
   #map(pairs: Pairs, kind: TypeKind, path: Path): void {
     const entries = [...pairs];
+    if (entries.some(hasCredentialInKey)) return this.#note(path, 'opaque', 'a secret');
     const names = new Set(entries.map(([key]) => String(key)));
     const isPlain = entries.every(
       ([key]) => typeof key === 'string' || Number.isFinite(key) || typeof key === 'boolean',

@@ -11,6 +11,8 @@ const TEXTS: readonly ((secret: string) => string)[] = [
   (apiKey) => json([{ deep: { apiKey }, n: 1 }], null, 2),
   (text) => json({ credentials: { all: [text], isValid: true }, user: 'ann' }),
   (text) => json({ tokens: [text] }),
+  (pwd) => json({ pwd, passwordInput: pwd }),
+  (text) => json(Object.entries({ authorization: text, accept: 'all' })),
   (value) => json([{ name: 'password', value }, { value: 'ann' }]),
   (password) => json({ body: json({ body: json({ password }) }) }),
   (password) => json(json({ password })),
@@ -27,7 +29,7 @@ const TEXTS: readonly ((secret: string) => string)[] = [
 
 describe.each(TEXTS.map((write) => [write('(secret)'), write('Z'.repeat(14))]))('the text %j', (shown, text) => {
   it('loses only its credential, and does not change again', () => {
-    expect([text, shown].map(withoutCredentials)).toEqual([shown, shown]);
+    expect([withoutCredentials(text), withoutCredentials(shown)]).toEqual([shown, shown]);
   });
 
   it('shows no part of the credential, wherever a trace truncates it', () => {
@@ -45,6 +47,7 @@ it('a password with quotes and a numeric PIN are hidden in JSON', () => {
 it.each([
   '{ "token": 7, "tokens": [1, 2], "showPassword": true, "secret": "", "n": 1.0, "a": "\\u00e9" }',
   json({ url: 'http://host:80', mail: 'a@b' }),
+  json({ touched: ['password', 'email'] }),
   'refused a write with token=7',
   'showPassword=true&password=&q=%22a%22',
 ])('%s holds no credential', (text) => {
@@ -65,6 +68,17 @@ describe('a trace', () => {
   it('hides the same credentials as an app', () => {
     const value = { cardNumber: 'Z', cvc: 'Z', tokens: ['Z'], error: new Error('/a?token=Z'), name: 'pin', value: 'Z' };
     expect(json(plainJson(value, {}))).not.toContain('Z');
+  });
+
+  it('hides credentials in lists of entries and in keys, and tells the validator', () => {
+    const event = { type: 'GET', headers: [['cookie', 'Z']], cache: { '/?token=Z': 1, '/?token=ZZ': 2 } };
+    const text = encodeRecording(record({ type: 'receive', event }));
+    expect(text).not.toContain('Z');
+    expect(Object.values(JSON.parse(text).event.cache)).toEqual([1, 2]);
+    expect(JSON.parse(text).types).toEqual([
+      [['event', 'headers', 0], 'opaque', 'a secret'],
+      [['event', 'cache'], 'opaque', 'a secret'],
+    ]);
   });
 
   it('keeps the names of states', () => {
