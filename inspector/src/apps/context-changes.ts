@@ -40,9 +40,10 @@ export class ContextChanges {
   #compare(given: unknown): ContextChange {
     const context = readable(Object(given), this.#isUntracked) ?? {};
     const fields = new Map<string, Field>();
-    const changed: [string, unknown][] = [];
+    const keys = Object.keys(context);
+    const changed: Record<string, unknown> = keys.includes('__proto__') ? Object.create(null) : {};
     const inPlace: string[] = [];
-    for (const key of Object.keys(context)) {
+    for (const key of keys) {
       const [value, old] = [ownValue(context, key), this.#fields.get(key)];
       if (value === GETTER) continue;
       const content: unknown[] = [];
@@ -51,14 +52,14 @@ export class ContextChanges {
       fields.set(key, { value, content });
       const isKept = old !== undefined && Object.is(old.value, value);
       if (isKept && isSameList(old.content, content)) continue;
-      changed.push([key, value]);
+      changed[key] = value;
       // `context.count++` writes to the previous context.
       if (isKept || (Object.hasOwn(this.#context, key) && Object.is(ownValue(this.#context, key), value)))
         inPlace.push(key);
     }
     this.#context = context;
     this.#fields = fields;
-    return { changed: Object.fromEntries(changed), ...(inPlace.length > 0 && { inPlace }) };
+    return inPlace.length > 0 ? { changed, inPlace } : { changed };
   }
 
   #list(given: unknown, depth: number, content: unknown[]): void {

@@ -68,8 +68,11 @@ export const explainGuard: GuardExplainer = ({ condition, args, params }) => {
           ? view({ path: ['params'], value: params, holders: [{ params }] }, 'params', ofParams)
           : params,
       ),
-    explain: (result, threw): TracedGuard => ({
-      ...result,
+    // In V8, adding fields after a leading spread creates a new hidden class each time.
+    explain: ({ transition, condition: name, outcome }, threw): TracedGuard => ({
+      transition,
+      condition: name,
+      outcome,
       code: source.code,
       reads: [...reads.values()].slice(-MAX_READS),
       ...(source.definedAt && { definedAt: source.definedAt }),

@@ -10,10 +10,8 @@ import { type KeepOmitted, LARGE_SCALE, ValueEncoder } from './value-encoder.ts'
 export function encodeAppValues(record: TraceEvent, options: RecordingOptions, keep: KeepOmitted): TraceEvent {
   const fields = (value: unknown, path: string[], isInput = false) =>
     new ValueEncoder(options, keep, path, isInput ? LARGE_SCALE : 1).fields(Object(value));
-  const event = (value: EventObject, isInput = false) => ({
-    ...fields(value, ['event'], isInput),
-    type: String(value.type),
-  });
+  const event = (value: EventObject, isInput = false) =>
+    Object.assign(fields(value, ['event'], isInput), { type: String(value.type) });
   const guard = (each: TracedGuard): TracedGuard => {
     const reads = each.reads?.map((read) => ({
       path: read.path,

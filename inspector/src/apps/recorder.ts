@@ -15,7 +15,9 @@ export class AppRecorder {
 
   readonly record = (event: TraceEvent): void => {
     const seq = ++this.#seq;
-    this.#emit({ seq, at: performance.now(), node: this.#node, clock: { [this.#node]: seq }, ...event });
+    // Whole microseconds are shorter in JSON.
+    const at = Math.round(performance.now() * 1_000) / 1_000;
+    this.#emit({ seq, at, node: this.#node, clock: { [this.#node]: seq }, ...event });
   };
 
   /** An id for a message between two actors. */

@@ -18,17 +18,20 @@ export function firstAppPosition(stack: string): SourcePosition | undefined {
 const MAX_CALLERS = 1_000;
 /** The positions in the stacks that were parsed. */
 const callers = new Map<string, SourcePosition | undefined>();
+/** Receives each stack. Adding `stack` to a new object is slower. */
+const holder: { stack?: unknown } = {};
 
 /** Returns the position in the app from which a running function was called, at most `frames` calls away. */
 export function callerOf(callee: (...args: never[]) => unknown, frames: number): SourcePosition | undefined {
-  const holder: { stack?: unknown } = {};
   const limit = Error.stackTraceLimit;
   // Each frame costs several microseconds. `Reflect.set` does not throw if `Error` is frozen.
   Reflect.set(Error, 'stackTraceLimit', frames);
   Error.captureStackTrace?.(holder, callee);
   Reflect.set(Error, 'stackTraceLimit', limit);
   const stack = String(holder.stack);
+  const known = callers.get(stack);
+  if (known || callers.has(stack)) return known;
   if (callers.size > MAX_CALLERS) callers.clear();
-  if (!callers.has(stack)) callers.set(stack, firstAppPosition(stack));
+  callers.set(stack, firstAppPosition(stack));
   return callers.get(stack);
 }

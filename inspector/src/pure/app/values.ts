@@ -48,7 +48,8 @@ export const SNAPSHOT_FIELDS = ['status', 'value', 'context', 'output', 'error']
 
 export const isTaggedValue = (value: unknown): value is TaggedValue => isObject(value) && typeof value.$ === 'string';
 
-export const encodeFieldName = (name: string): string => (/^\$*[$…]$/.test(name) ? `$${name}` : name);
+export const encodeFieldName = (name: string): string =>
+  name === '…' || (name[0] === '$' && /^\$+…?$/.test(name)) ? `$${name}` : name;
 
 export const decodeFieldName = (key: string): string => key.replace(/^\$(?=\$*[$…]$)/, '');
 

@@ -131,7 +131,7 @@ export class StepRecorder {
       changed: changedFields(recordedContextOf(logic, recorded), context, Object.is),
     };
     const state = recordedStateOf(observed, snapshot);
-    const targets = actions.flatMap(({ action, target }) => (target ? { action, name: target } : []));
+    const targets = actions.filter(({ target }) => target).map(({ action, target = '' }) => ({ action, name: target }));
     observed.recorded = snapshot;
     observed.actions = [];
     observed.effects = [];
