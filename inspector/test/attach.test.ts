@@ -84,6 +84,27 @@ describe('system.inspect() on a running actor', () => {
   });
 });
 
+it('hides default and listed names in bodies, entries, keys and errors', async () => {
+  const { inspect, all } = watch();
+  const fail = () => {
+    throw new Error('Refused {"email":"ZZZ"}');
+  };
+  const actor = createActor(createMachine({ on: { GET: { actions: fail } } }), {
+    inspect: inspect({ redact: ['email'] }),
+  });
+  actor.subscribe({ error: () => {} });
+  const fields = { email: 'ZZZ', cookie: 'ZZZ', page: '1' };
+  const form = String(new URLSearchParams(fields));
+  const touched = ['password', 'email'];
+  actor
+    .start()
+    .send({ type: 'GET', touched, all: [JSON.stringify(fields), form, Object.entries(fields), { [form]: 1 }] });
+  await nextTurn();
+  expect(all('receive')).toMatchObject([{ event: { touched } }]);
+  expect(all('crash')).toHaveLength(1);
+  expect(JSON.stringify([all('receive'), all('crash')])).not.toContain('ZZZ');
+});
+
 it('does not record a transition that another region preempts', () => {
   const { inspect, all } = watch();
   const regions = { first: { on: { GO: '#m.won' } }, second: { on: { GO: '#m.lost' } }, third: { on: { GO: {} } } };

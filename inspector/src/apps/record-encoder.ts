@@ -2,7 +2,7 @@ import type { TracedGuard, TraceEvent } from '@synod/protocol/internal';
 import { withoutCredentials } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import type { RawRead } from './guard-reads.ts';
-import type { RecordingOptions } from './options.ts';
+import { type RecordingOptions, redactedNames } from './options.ts';
 import { firstAppPosition } from './stack.ts';
 import { type KeepOmitted, LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
 
@@ -14,7 +14,7 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
     Object.assign(fields(value, ['event'], isInput), { type: String(value.type) });
   const guard = (each: TracedGuard): TracedGuard => {
     const reads = each.reads?.map((read) => ({
-      path: read.path,
+      path: read.path.map((key) => withoutCredentials(key, redactedNames(options))),
       value: new ValueEncoder(options, keep, read.path.slice(0, 1)).read(read as RawRead),
     }));
     return reads ? { ...each, reads } : each;
@@ -50,7 +50,7 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
         guards.find(({ threw }) => threw)?.definedAt ??
         (error instanceof Error && firstAppPosition(String(error.stack)));
       const details = { ...fields({ error }, []), guards: guards.map(guard), ...(thrownAt && { thrownAt }) };
-      return { ...record, reason: withoutCredentials(reason), ...details };
+      return { ...record, reason: withoutCredentials(reason, redactedNames(options)), ...details };
     }
     default:
       return record;
