@@ -1,5 +1,5 @@
 import { check } from '@synod/checker';
-import { assert, type Property, type Specification, withMutant } from '@synod/protocol';
+import { assert, type Property, Sequence, type Specification, withMutant } from '@synod/protocol';
 import type { StateProperty } from '@synod/protocol/internal';
 import type { Schedule } from '@synod/simulator';
 import { falseClaims, reportOf } from '@synod/test-support/why/report';
@@ -9,7 +9,7 @@ import { createMachine } from 'xstate';
 import { withDefaultEvidence } from '../src/diagnosis/app-evidence.ts';
 import { narrateCounterexample, narrateSimulation } from '../src/diagnosis/explain.ts';
 import { evidenceOfHistory } from '../src/diagnosis/history.ts';
-import { describeDifferences } from '../src/diagnosis/values.ts';
+import { describeDifferences, isSameValue } from '../src/diagnosis/values.ts';
 import { labOfCounterexample } from '../src/inspect/labs.ts';
 import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
 import { findModel, loadNamedSpecification, specificationNames } from '../src/specifications.ts';
@@ -275,6 +275,19 @@ describe('the evidence', () => {
     expect((await explain('maekawa', 'never-inquires')).why).toMatch(
       /n1 waits for n2.*n2 waits for n3.*n3 waits for n1/s,
     );
+  });
+
+  it('compares logs without reading the entries that they share', () => {
+    const shared = {
+      get term() {
+        return expect.unreachable('a shared entry was read');
+      },
+    };
+    const log = Sequence.from<object>([shared]);
+    const longer = (term: number) => ({ log: log.append([{ term }]) });
+    expect(isSameValue(longer(1), longer(1))).toBe(true);
+    for (const other of [longer(2), { log }, { log: longer(1).log.drop(1) }, { ...longer(1), term: 1 }])
+      expect(isSameValue(longer(1), other)).toBe(false);
   });
 
   it('narrows long values down to the part that differs', () => {

@@ -3,6 +3,7 @@ import { RECORD_KIND_CODES } from '../system/read.ts';
 import type { ComparedValue, DescribedFact, Diagnosis, Verdicts } from '../system/verdicts.ts';
 import { formatTime } from '../time-text.ts';
 import { explainViolation, type ViolationExplanation } from './explanation.ts';
+import { describeInterruption, interruptionsOf } from './interruption.ts';
 import { type NarratedLine, narratedSentenceOf } from './lines.ts';
 import type { Narrator } from './narrator.ts';
 import { withFullStop } from './phrases.ts';
@@ -205,7 +206,11 @@ class Reporter {
       ...[...past].filter(hasTemplate),
       ...past,
     ]);
-    return [...ranked].slice(0, MAX_STEPS);
+    // Without its crash, an interrupted step would seem to have sent all its messages.
+    const withCrashes = [...ranked]
+      .map(this.#narrated)
+      .flatMap((index) => [...interruptionsOf(this.#narrator, index), index]);
+    return [...new Set(withCrashes)].slice(0, MAX_STEPS);
   }
 
   /** Keeps the most important steps that fit below the deciding step, in the order of the run. */
@@ -218,7 +223,7 @@ class Reporter {
       linesOf(deciding?.note);
     for (const { label, actual, expected } of deciding?.rows ?? [])
       used += Math.max(linesOf(label, SCREEN.cell / 2), linesOf(actual, SCREEN.cell), linesOf(expected, SCREEN.cell));
-    const steps = [...new Set(ranked.map(this.#narrated))]
+    const steps = ranked
       .map((index) => this.#step(index))
       .filter(({ text }, at) => {
         used += Math.max(1.5, Math.ceil(widthOf(text) / SCREEN.step) + 0.15);
@@ -234,13 +239,11 @@ class Reporter {
 
   /** Describes a network fault or crash that affected a step, unless the step's sentence mentions it. */
   #circumstance(index: number, text: string): string {
-    const { trace, wording, unit } = this.#narrator;
-    if (trace.kind(index) === 'transition')
-      return wording.isOnDuplicate(index) && !text.includes('a duplicate')
-        ? `, on a duplicate of ${trace.label(index)}`
-        : '';
-    if (unit !== 'step' || trace.kind(index) !== 'crash' || trace.at(index - 1) !== trace.at(index)) return '';
-    return trace.kind(index - 1) === 'transition' ? ' before it could send the messages of this step' : '';
+    const { trace, wording } = this.#narrator;
+    if (trace.kind(index) !== 'transition') return describeInterruption(this.#narrator, index);
+    return wording.isOnDuplicate(index) && !text.includes('a duplicate')
+      ? `, on a duplicate of ${trace.label(index)}`
+      : '';
   }
 
   /** The record whose sentence stands for a record: itself if it is a step, or else the nearest at the same time. */

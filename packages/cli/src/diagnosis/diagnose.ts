@@ -1,5 +1,6 @@
 import { type DecidingStep, type JudgedProperty, mainViolation, type Verdicts } from '@synod/inspector/internal';
 import {
+  type Address,
   type ClusterConfiguration,
   nodeOf,
   type SimulationConfiguration,
@@ -25,6 +26,8 @@ interface JudgedRun {
   readonly property?: string | undefined;
   /** The network at the violation, which comes after this many records. */
   network(records: number): NetworkView | undefined;
+  /** The actor whose step violated a property. Others may take a step after it in the same turn of a simulation. */
+  violator?(property: string): Address | undefined;
   changes(): readonly ActorChange[];
   nearestPassing(property: string): DecidingStep | undefined;
 }
@@ -36,7 +39,7 @@ const ABOUT_KINDS: Partial<Record<JudgedProperty['kind'], string>> = {
   assertion: 'No machine throws an error or fails one of its own assertions.',
   leadsTo: 'Whenever its condition is true, its goal must become true then or later.',
   deadlock: 'A run may come to a halt only in a state that is meant as an end.',
-  progress: 'This must become true in time once the faults have ended.',
+  progress: 'This must become true within a time limit.',
   linearizable: 'Each operation appears to take effect at one moment between its call and its answer.',
 };
 
@@ -96,7 +99,8 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
 
 /** A crash is reported with the latest record, which may be another node's. Moves it to the record of the crash. */
 function atCrashRecord(change: ActorChange, records: readonly TraceRecord[]): ActorChange {
-  if (change.up) return change;
+  const hasThrown = change.event && records[change.record]?.type !== 'transition';
+  if (change.up && !hasThrown) return change;
   const [time, node] = [records[change.record]?.at, nodeOf(change.actor)];
   const record = records.findIndex((each) => each.type === 'crash' && each.at === time && each.node === node);
   return record < 0 ? change : { ...change, record };
@@ -105,7 +109,7 @@ function atCrashRecord(change: ActorChange, records: readonly TraceRecord[]): Ac
 function evidenceOf(
   { name, kind, at }: JudgedProperty,
   states: RunStates,
-  { configuration, network }: JudgedRun,
+  { configuration, network, violator }: JudgedRun,
 ): DescribedEvidence {
   const property = configuration.properties.find((each) => each.name === name && each.kind === kind);
   if (property && property.kind !== 'step') {
@@ -114,7 +118,8 @@ function evidenceOf(
   }
   const goal = [configuration.progress, configuration.majority].find((each) => each?.about === name);
   if (goal) return evidenceOfState({ kind: 'eventually', holds: (now) => goal.holds(now, states.views, 0) }, states);
-  const step = states.changes.findLast(({ up }) => up);
+  const culprit = violator?.(name);
+  const step = states.changes.findLast(({ up, actor }) => up && actor === (culprit ?? actor));
   const check = property ?? configuration.oracles?.find((each) => each.name === name);
   return check && step ? evidenceOfStep(check, step, states) : { facts: [] };
 }

@@ -170,9 +170,11 @@ export function evidenceOfStep(
         ...each,
       ])
     : [STATE, ...Object.keys(Object(view.context))];
+  // A restart is compared with the values from before the crash.
+  const past = before.up ? before : { ...before, context: (previous?.previous?.view ?? before).context };
   const facts = [...new Set(fields)].flatMap((field): DescribedFact[] => {
     const label = labelOf(field);
-    const [old, now] = [before, view].map((each) => run.redact(read(each, field), label));
+    const [old, now] = [past, view].map((each) => run.redact(read(each, field), label));
     const parts = describeDifferences(label, old, now);
     if (parts.length === 0) return property || field === STATE ? [{ actor, label, value: describeValue(now) }] : [];
     return parts.map(({ label, one, other }) => ({

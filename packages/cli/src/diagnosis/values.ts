@@ -17,7 +17,23 @@ function entriesOf(value: object): [string, unknown][] {
   return isList(value) ? Array.from(value, (item, at) => [`${start + at}`, item]) : Object.entries(value);
 }
 
-export const isSameValue = (a: unknown, b: unknown): boolean => a === b || canonical(a) === canonical(b);
+const isRecord = (value: unknown): value is Record<string, unknown> =>
+  isObject(value) && Object.getPrototypeOf(value) === Object.prototype;
+
+/** Compares by value. It skips the parts that both values share, so that a step's cost does not grow with its log. */
+export function isSameValue(a: unknown, b: unknown, depth = 0): boolean {
+  if (a === b) return true;
+  if (depth > MAX_DEPTH) return canonical(a) === canonical(b);
+  if (a instanceof Sequence && b instanceof Sequence) {
+    const shared = Sequence.shared(a, b);
+    return a.start === b.start && isSameValue(a.slice(shared), b.slice(shared), depth);
+  }
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, at) => isSameValue(item, b[at], depth + 1));
+  if (isRecord(a) && isRecord(b))
+    return Object.keys({ ...a, ...b }).every((key) => isSameValue(a[key], b[key], depth + 1));
+  return canonical(a) === canonical(b);
+}
 
 /** Formats a value for a report: `Transfer (amount 10)`. Of a long list, it shows the end. */
 export function describeValue(value: unknown, depth = 0): string {

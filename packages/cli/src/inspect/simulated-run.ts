@@ -24,6 +24,7 @@ export function simulateAndDiagnose(
     mutation: mutationOf(specification, options.mutant),
     records: held.result.trace ?? [],
     network: () => held.network,
+    violator: (name) => held.result.violations.find(({ property }) => property === name)?.part,
     changes: () => changes,
     nearestPassing: () => decidingStepOfSimulation(specification, options, held),
   });
