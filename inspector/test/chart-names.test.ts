@@ -2,7 +2,7 @@ import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { drawChart, svgOf } from '../src/chart/index.ts';
-import { truncateName } from '../src/pure/chart/text.ts';
+import { truncateName, truncateToFit } from '../src/pure/chart/text.ts';
 
 it.for([
   ['short', 'short'],
@@ -11,6 +11,18 @@ it.for([
   ['0123456789abcdef0123456789abcdef', '0123456789ab…56789abcdef'],
 ] as const)('%s is shortened to %s', ([name, short]) => {
   expect(truncateName(name, 24)).toBe(short);
+});
+
+it.for([
+  ['waiting', 'waiting'],
+  ['loadingUserProfile', 'loadingUser…'],
+  ['Waits for a majority', 'Waits for a…'],
+  ['waitingForPayment', '…Payment'],
+  ['waitingForShipmentConfirmation', '…Shipment…'],
+  ['internationalization', 'international…'],
+] as const)('%s fits into 14 characters as %s', ([name, short]) => {
+  const names = ['waiting', 'waitingForPayment', 'waitingForShipmentConfirmation'];
+  expect(truncateToFit(name, ({ length }) => length <= 14, names)).toBe(short);
 });
 
 it('a chart shows delays as lengths of time, and the words that tell long names apart', async () => {

@@ -16,6 +16,7 @@ import { layoutChips } from './chip-layout.ts';
 import { latestStateChange } from './moves.ts';
 import { type ChartOutline, mainTransition, shortTriggerLabel } from './outline.ts';
 import { type MachineRole, openedState, type RoleMember } from './roles.ts';
+import { truncateToFit } from '../../../src/pure/chart/text.ts';
 import { measureText, truncateToWidth, wrapText } from './text.ts';
 import { layoutTiles, minGridHeight } from './tiles.ts';
 
@@ -110,6 +111,8 @@ function Picture({
 
 interface Placed {
   readonly state: ChartState;
+  /** The names of all tiles. */
+  readonly keys: readonly string[];
   readonly rect: Rect;
   readonly about: readonly string[];
   /** The area available for chips. */
@@ -118,6 +121,7 @@ interface Placed {
 
 function layoutOf(outline: ChartOutline, bounds: ElementSize) {
   const rects = layoutTiles(outline, bounds);
+  const keys = outline.states.map(({ key }) => key);
   const tiles = outline.states.map((state): Placed => {
     const rect = rects.get(state.id) as Rect;
     const about = wrapText(
@@ -129,6 +133,7 @@ function layoutOf(outline: ChartOutline, bounds: ElementSize) {
     const top = TITLE + about.length * ABOUT_LINE;
     return {
       state,
+      keys,
       rect,
       about,
       area: { x: rect.x + 4, y: rect.y + top, width: rect.width - 8, height: rect.height - top - 2 },
@@ -187,7 +192,7 @@ interface TileProps {
   readonly isLeft: boolean;
 }
 
-const Tile = memo(({ tile: { state, rect, about, area }, role, look, count, isInitial, isLeft }: TileProps) => {
+const Tile = memo(({ tile: { state, keys, rect, about, area }, role, look, count, isInitial, isLeft }: TileProps) => {
   const { x, y, width, height } = rect;
   const isOpen = openedState.value?.role === role && openedState.value.state === state.id;
   const counted = count > 9 ? String(count) : '';
@@ -210,7 +215,7 @@ const Tile = memo(({ tile: { state, rect, about, area }, role, look, count, isIn
       )}
       {isInitial && <path class="initial" d={`M${x + 30} ${y - 20}a3 3 0 1 0 .01 0v18m-3.5 -5l3.5 5l3.5 -5z`} />}
       <text class="tile-title" x={x + SIDE} y={y + 23} font-size={size}>
-        {truncateToWidth(state.key, bounds, size, 'title')}
+        {truncateToFit(state.key, (part) => measureText(part, size, 'title') <= bounds, keys)}
       </text>
       <text class="about-state" x={x + width - SIDE} y={y + 23} text-anchor="end">
         {counted}

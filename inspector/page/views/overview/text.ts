@@ -1,4 +1,4 @@
-import { CHART_FONTS, type ChartFont, type MeasureText } from '../../../src/pure/chart/text.ts';
+import { CHART_FONTS, type ChartFont, type MeasureText, truncateToFit } from '../../../src/pure/chart/text.ts';
 import { measureByCanvas } from '../../chart/measure.ts';
 
 let measure: MeasureText | undefined;
@@ -16,12 +16,8 @@ export function measureText(text: string, size: number, font: ChartFont = 'plain
 }
 
 /** Truncates text to a width, with an ellipsis. */
-export function truncateToWidth(text: string, width: number, size: number, font: ChartFont = 'plain'): string {
-  if (measureText(text, size, font) <= width) return text;
-  let length = Math.min(text.length, Math.floor((text.length * width) / measureText(text, size, font)));
-  while (length > 1 && measureText(`${text.slice(0, length)}…`, size, font) > width) length--;
-  return `${text.slice(0, length).trimEnd()}…`;
-}
+export const truncateToWidth = (text: string, width: number, size: number): string =>
+  truncateToFit(text, (part) => measureText(part, size) <= width);
 
 /** Wraps text into at most `most` lines. */
 export function wrapText(text: string, width: number, size: number, most: number): readonly string[] {

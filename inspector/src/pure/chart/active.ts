@@ -1,3 +1,4 @@
+import { truncateToFit } from './text.ts';
 import type { Chart } from '@synod/protocol';
 import type { ChartState } from '@synod/protocol/internal';
 
@@ -41,7 +42,7 @@ export function shortenStateText(words: string, most: number): string {
     .split(', ')
     .map((each) => each.split(' · ').at(-1))
     .join(', ');
-  return inner.length <= most ? inner : `${inner.slice(0, Math.max(1, most - 1))}…`;
+  return truncateToFit(inner, ({ length }) => length <= most);
 }
 
 /** The dotted paths of a state value's leaf states: `leader.idle`. */

@@ -68,6 +68,28 @@ export function truncateName(text: string, length = 48, others: readonly string[
   return rivals.length === 0 && written().length < length / 2 ? cutMiddle(text, length) : written();
 }
 
+/**
+ * Removes words from the end of a text until it `fits`. If one of `others` starts with all that remains, the words that
+ * they share go instead. Only a word that does not fit alone is cut.
+ */
+export function truncateToFit(text: string, fits: (text: string) => boolean, others: readonly string[] = []): string {
+  if (fits(text)) return text;
+  const words = wordsOf(text.slice(0, MAX_NAME));
+  const longestStart = (parts: readonly string[]): string => {
+    const count = parts.findIndex((_, at) => !fits(ellipsized(parts.slice(0, at + 1).join(''))));
+    return parts.slice(0, count).join('');
+  };
+  const start = longestStart(words) || longestStart([...(words[0] ?? '')]);
+  const shared = others
+    .filter((other) => other.startsWith(start))
+    .map(wordsOf)
+    .reduce((most, rival) => Math.max(most, words.findIndex((word, at) => word !== rival[at])), 0);
+  if (shared === 0) return ellipsized(start);
+  return `…${truncateToFit(text.slice(words.slice(0, shared).join('').length), (rest) => fits(`…${rest}`))}`;
+}
+
+const ellipsized = (start: string): string => `${start.trimEnd()}…`;
+
 /** Measures and shortens the names of one chart. */
 export interface ChartLettering {
   readonly measure: MeasureText;
