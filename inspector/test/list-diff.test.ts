@@ -53,3 +53,37 @@ it('the rows hold both lists in order, under different paths', () => {
     { seed: 1 },
   );
 });
+
+const part = (id: string, text = 'Object') => ({ $: 'more', id, text });
+
+it.for([
+  ['two omitted objects', { sound: part('1') }, { sound: part('2') }, ''],
+  ['an omitted and a recorded object', part('1'), { gold: 1 }, ''],
+  ['a list that is cut at another item', [1, 2, more(5)], [1, more(6)], ''],
+  ['an object that is cut at another field', { a: 1, b: 2 }, { a: 1, '…': more(1) }, ''],
+  ['a long text and its start', part('1', 'ab…'), 'abc', ''],
+  ['a getter and its value', part('1', '(getter)'), 1, ''],
+  ['a cycle and an object', { $: 'cycle' }, { a: 1 }, ''],
+  ['null and an omitted object', null, part('1'), 'field changed'],
+  ['two long texts', part('1', 'ab…'), part('2', 'ac…'), 'field changed'],
+  ['a longer rest', [1, more(5)], [1, more(6)], 'field changed'],
+  ['a renamed field', { a: part('1') }, { b: part('2') }, 'field changed'],
+] as const)('only a known difference is marked: %s', ([, before, now, expected]) => {
+  expect(changesOf({ field: before }, { field: now })).toBe(expected);
+  expect(changesOf({ field: now }, { field: before })).toBe(expected);
+});
+
+it('the changes of a field leave out its omitted parts, and a field that may have changed stays', () => {
+  const context = (gold: number) => ({ game: { sounds: [part(`a${gold}`)], gold }, assets: part(`b${gold}`) });
+  const rows = treeRows(
+    context(2),
+    { value: context(1) },
+    { open: new Set(), closed: new Set() },
+    { onlyChanges: true },
+  );
+  expect(rows.map(({ path, change }) => [path, change])).toEqual([
+    ['/game', 'changed'],
+    ['/game/gold', 'changed'],
+    ['/assets', undefined],
+  ]);
+});

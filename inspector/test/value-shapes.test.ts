@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withLoadedParts } from '../page/values/omitted.ts';
+import { missingParts, withLoadedParts } from '../page/values/omitted.ts';
 import { contextChanges } from '../src/pure/app/changes.ts';
 import { encodeFieldName } from '../src/pure/app/values.ts';
 import { previewOf } from '../src/pure/values/shape.ts';
@@ -52,4 +52,11 @@ it('a change is named by the path of the only value that differs', () => {
   expect(contextChanges({ a: [{ n: 1 }], b: 0 }, { a: [{ n: 2 }], b: 0 })).toEqual([
     { path: ['a', '0', 'n'], before: '1', after: '2' },
   ]);
+});
+
+it('getters and deep parts load only if the user has asked', () => {
+  const value = [{ ...more('getter'), text: '(getter)' }, [[[[[[[[more('deep')]]]]]]]], more('rest', 2)];
+  const idsOf = (isAsked: boolean) => missingParts(value, new Map(), isAsked).map(({ id }) => id);
+  expect(idsOf(true)).toEqual(['getter', 'deep', 'rest']);
+  expect(idsOf(false)).toEqual(['rest']);
 });

@@ -1,18 +1,23 @@
 import { isObject } from '@synod/protocol/internal';
 import { OMITTED_FIELDS_KEY, type OmittedValue } from '../../src/pure/app/values.ts';
+import { isGetter } from '../../src/pure/values/markers.ts';
 import { isOmitted, MAX_VALUE_DEPTH } from '../../src/pure/values/shape.ts';
 
 /** The omitted parts that were fetched from an app, by id. */
 export type LoadedParts = ReadonlyMap<string, unknown>;
 
 /** Puts the loaded parts into a value. Calls `onMissing` for each part that is still omitted. */
-export function withLoadedParts(root: unknown, loaded: LoadedParts, onMissing?: (part: OmittedValue) => void): unknown {
+export function withLoadedParts(
+  root: unknown,
+  loaded: LoadedParts,
+  onMissing?: (part: OmittedValue, depth: number) => void,
+): unknown {
   const around = new Set<string>();
   const isRest = (value: unknown) => isOmitted(value) && value.count !== undefined && loaded.has(value.id);
   const visitPart = (part: OmittedValue, depth: number): unknown => {
     if (around.has(part.id)) return { $: 'cycle' };
     if (!loaded.has(part.id)) {
-      onMissing?.(part);
+      onMissing?.(part, depth);
       return part;
     }
     around.add(part.id);
@@ -35,4 +40,16 @@ export function withLoadedParts(root: unknown, loaded: LoadedParts, onMissing?: 
     );
   };
   return visit(root, 0);
+}
+
+/** Deeper parts are mostly the insides of a library's objects. Loading them makes the app forget other parts. */
+const MAX_UNASKED_DEPTH = 8;
+
+/** The parts of a value that are still omitted. Getters and deep parts load only if the user has asked. */
+export function missingParts(root: unknown, loaded: LoadedParts, isAsked = true): readonly OmittedValue[] {
+  const missing: OmittedValue[] = [];
+  withLoadedParts(root, loaded, (part, depth) => {
+    if (isAsked || (depth <= MAX_UNASKED_DEPTH && !isGetter(part))) missing.push(part);
+  });
+  return missing;
 }

@@ -6,7 +6,7 @@ import { CopyButton } from '../../ui/copy-button.tsx';
 import { Name } from '../../ui/name.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { ROW_HEIGHT, type RowProps, VirtualList } from '../../ui/virtual-list.tsx';
-import { withLoadedParts } from '../../values/omitted.ts';
+import { type LoadedParts, missingParts, withLoadedParts } from '../../values/omitted.ts';
 import { useLoadedParts } from '../../values/use-loaded-parts.ts';
 
 interface TreeProps {
@@ -53,8 +53,8 @@ export function ContextTree(props: TreeProps) {
   const search = query.value.trim().toLowerCase();
   const marked = props.marked?.map(treePathOf) ?? [];
   useEffect(() => {
-    if (search !== '' || loadsAll) void loadAll([value, other?.value]);
-  }, [search !== '' || loadsAll, value]);
+    if (search !== '' || loadsAll) void loadAll([value, other?.value], search !== '');
+  }, [search !== '', loadsAll, value]);
   const rows = useMemo(() => {
     const whole = (part: unknown) => (loaded.size > 0 ? withLoadedParts(part, loaded) : part);
     const focus = {
@@ -95,8 +95,27 @@ export function ContextTree(props: TreeProps) {
           empty={search === '' ? (onlyChanges ? 'No change.' : 'The context is empty.') : 'No value matches.'}
         />
       </div>
+      {onlyChanges && <Uncompared values={[value, other?.value]} {...{ loaded, loadAll }} />}
       {text && <output class="whole-value">{text}</output>}
     </>
+  );
+}
+
+interface UncomparedProps {
+  readonly values: readonly unknown[];
+  readonly loaded: LoadedParts;
+  readonly loadAll: (value: unknown) => unknown;
+}
+
+function Uncompared({ values, loaded, loadAll }: UncomparedProps) {
+  const isComplete = useMemo(() => missingParts(values, loaded).length === 0, [...values, loaded]);
+  return isComplete ? null : (
+    <div class="hint">
+      Parts beyond the limits are not compared.{' '}
+      <button type="button" class="text-link" onClick={() => loadAll(values)}>
+        Load them
+      </button>
+    </div>
   );
 }
 

@@ -1,5 +1,6 @@
 import { decodeFieldName, encodeFieldName } from '../app/values.ts';
 import { alignItems } from './align.ts';
+import { mayStandFor } from './markers.ts';
 import { isOmitted, MAX_VALUE_DEPTH, shapeOf } from './shape.ts';
 
 // Flattens a context into tree rows. The input is size-limited JSON from a trace.
@@ -80,11 +81,30 @@ function comparable(now: unknown, before: unknown): ReadonlyMap<string, unknown>
   return earlier;
 }
 
+/** The number of a value's children, including the omitted ones. */
+export const sizeOf = (value: unknown): number =>
+  [...childValuesOf(value).values()].reduce<number>((sum, child) => sum + ((isOmitted(child) && child.count) || 1), 0);
+
+/** Whether two values differ in what was recorded of both. An omitted part has a new id in each record. */
+export function isKnownToDiffer(a: unknown, b: unknown, depth = 0): boolean {
+  if (Object.is(a, b) || mayStandFor(a, b) || mayStandFor(b, a)) return false;
+  const [shape, other] = [shapeOf(a), shapeOf(b)];
+  if (!shape.content || !other.content || depth > MAX_VALUE_DEPTH) return !isJsonEqual(a, b);
+  if (shape.kind !== other.kind || shape.title !== other.title || sizeOf(a) !== sizeOf(b)) return true;
+  const [left, right] = [childValuesOf(a), childValuesOf(b)];
+  const isCut = isOmitted(left.get('…')) || isOmitted(right.get('…'));
+  return [...left]
+    .filter(([name]) => !isCut || (name !== '…' && right.has(name)))
+    .some(([name, child]) => isKnownToDiffer(child, right.get(name), depth + 1));
+}
+
 /** A child and its earlier value. A missing side is undefined. */
 interface ChildPair {
   readonly name: string;
   readonly value: unknown;
   readonly other: unknown;
+  /** Whether this is the omitted rest of two values of the same size, which the limits may cut at different places. */
+  readonly isOnlyCut?: boolean;
 }
 
 type Children = ReadonlyMap<string, unknown>;
@@ -104,7 +124,18 @@ function isAlignable(value: unknown): boolean {
 
 /** Pairs fields by name and items by content. A removed item is named by its old index. */
 export function childPairs(now: unknown, before: unknown, present = childValuesOf(now)): readonly ChildPair[] {
-  if (!isAlignable(now) || !isAlignable(before)) return pairsByName(present, comparable(now, before));
+  const pairs =
+    isAlignable(now) && isAlignable(before)
+      ? pairsByContent(present, before)
+      : pairsByName(present, comparable(now, before));
+  return pairs.map((pair) =>
+    pair.name === '…' && isOmitted(pair.value ?? pair.other)
+      ? { ...pair, isOnlyCut: sizeOf(now) === sizeOf(before) }
+      : pair,
+  );
+}
+
+function pairsByContent(present: Children, before: unknown): readonly ChildPair[] {
   const earlier = childValuesOf(before);
   const itemsOf = (children: Children) => [...children].filter(([name]) => name !== '…');
   const aligned = alignItems(itemsOf(earlier), itemsOf(present));
@@ -185,9 +216,9 @@ export function treeRows(value: unknown, other: Compared, opened: TreeExpansion,
     const childOf = ({ value, other }: ChildPair) => (value === undefined ? other : value);
     const leadsToMatch = (pair: ChildPair) => search !== '' && hasMatchWithin(childOf(pair), search);
     const isMatch = (pair: ChildPair) => search === '' || matches(pair.name, childOf(pair), search);
-    const pairs = all
-      .filter((pair) => !(onlyChanges && before && isJsonEqual(pair.value, pair.other)))
-      .filter((pair) => isMatch(pair) || leadsToMatch(pair));
+    const pairs = (onlyChanges && before ? changedPairs(all, depth) : all).filter(
+      (pair) => isMatch(pair) || leadsToMatch(pair),
+    );
     for (const pair of pairs.slice(0, most)) {
       // Another item may now have the index of a removed one.
       const inner = childPath(path, Object.is(pair.value, present.get(pair.name)) ? pair.name : `-${pair.name}`);
@@ -203,9 +234,18 @@ export function treeRows(value: unknown, other: Compared, opened: TreeExpansion,
   return rows;
 }
 
+/** The children that changed. At the top, or if none is known, those that may have changed in an omitted part. */
+function changedPairs(all: readonly ChildPair[], depth: number): readonly ChildPair[] {
+  const unequal = all.filter(({ value, other }) => !isJsonEqual(value, other));
+  const known = depth > 0 ? unequal.filter(changeOf) : [];
+  return known.length > 0 ? known : unequal;
+}
+
 /** The value to compare a row's children with; undefined if the row was added or removed. */
 const compared = (row: TreeRow, earlier: unknown): Compared =>
-  earlier === undefined || row.change === 'added' || row.change === 'removed' ? undefined : { value: row.other };
+  earlier === undefined || row.change === 'added' || row.change === 'removed' || mayStandFor(row.other, row.value)
+    ? undefined
+    : { value: row.other };
 
 function rowOf(
   path: string,
@@ -231,8 +271,8 @@ function rowOf(
   };
 }
 
-function changeOf({ value, other }: ChildPair): ValueChange | undefined {
-  if (isJsonEqual(value, other)) return undefined;
+function changeOf({ value, other, isOnlyCut }: ChildPair): ValueChange | undefined {
+  if (isOnlyCut || isJsonEqual(value, other) || !isKnownToDiffer(value, other)) return undefined;
   return other === undefined ? 'added' : value === undefined ? 'removed' : 'changed';
 }
 
