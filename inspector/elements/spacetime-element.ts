@@ -280,7 +280,7 @@ export class SpaceTimeElement extends SynodElement implements SynodSpaceTimeElem
     const { spaceTime } = this.#diagram;
     const index = this.#selected;
     const isKept = index !== undefined && index >= this.#trace.first && index < this.#trace.length;
-    const label = diagramLabel(spaceTime, isKept ? recordTooltipLines(spaceTime.marks, index, spaceTime.unit) : []);
+    const label = diagramLabel(spaceTime, isKept ? recordTooltipLines(spaceTime, index) : []);
     if (label !== this.#picture.ariaLabel) this.#picture.ariaLabel = label;
     const notes = [...causalityNotes(spaceTime), ...omissionNotes(spaceTime, drawn)];
     const keys = messageLegendOf(spaceTime);

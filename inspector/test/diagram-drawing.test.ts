@@ -2,7 +2,7 @@ import type { TraceRecord } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import type { DiagramSelection } from '../src/pure/spacetime/frame.ts';
 import { spacetimeSvg } from '../src/pure/spacetime/picture.ts';
-import { defaultSettings } from '../src/pure/spacetime/settings.ts';
+import { type DiagramSettings, defaultSettings } from '../src/pure/spacetime/settings.ts';
 import { SpaceTime } from '../src/pure/spacetime/spacetime.ts';
 import { runOf, storeOf } from './support/runs.ts';
 
@@ -63,4 +63,29 @@ it('the values of a violation stand on the lanes of their actors, or else in the
     ['term: 3', 'decision: commit', 'total: 290'].map(draw(run(), { values, ...shown }).laneOf);
   expect(lanes({})).toEqual([2, 4, 3]);
   expect(lanes({ isPresented: true, cursor: 3 })).toEqual([2, undefined, undefined]);
+});
+
+function textsOf(records: TraceRecord[], axis: DiagramSettings['axis'], timeOrigin = 0) {
+  const diagram = new SpaceTime(storeOf(records), { settings: { ...defaultSettings, axis } });
+  diagram.shown = { ...diagram.shown, cursor: 3, timeOrigin };
+  diagram.isOver = true;
+  diagram.resize(800, 600);
+  diagram.grow();
+  diagram.fit();
+  return spacetimeSvg(diagram, String, { width: 800, height: 600 }).match(/[^>]+(?=<\/text>)/g) ?? [];
+}
+
+it.each(['order', 'time'] as const)('times on the %s axis count from the origin', (axis) => {
+  const records = run().map((record, at) => ({ ...record, at: 600_000 + at * 100 }));
+  const texts = textsOf(records, axis, storeOf(records).at(0) - 60_000);
+  expect(texts).toContain('1:00.200');
+  expect(texts.filter((text) => /^\d+:/.test(text) && !/^(0:59|1:00)/.test(text))).toEqual([]);
+});
+
+it('a long name of a lane keeps its start, or else the words that tell it apart', () => {
+  const names = ['soundtrackMachine', 'checkoutFormBillingMachine', 'checkoutFormShippingMachine'];
+  const records = run().map((record, at) => ({ ...record, node: names[at] ?? record.node }));
+  expect(textsOf(records, 'order')).toEqual(
+    expect.arrayContaining(['soundtrack…', '…BillingMachine', '…ShippingMachine']),
+  );
 });

@@ -4,6 +4,7 @@ import { useMemo, useRef } from 'preact/hooks';
 import { isHealthy, leafStateText, stateHue } from '../../../src/pure/chart/active.ts';
 import type { Rect } from '../../../src/pure/chart/drawing.ts';
 import { arrowheadPath } from '../../../src/pure/chart/picture.ts';
+import { truncateToFit } from '../../../src/pure/chart/text.ts';
 import { isRecordObject } from '../../../src/pure/lists.ts';
 import { hasVisibleState } from '../../state/actor-status.ts';
 import { actorBadgeOf } from '../../state/facts.ts';
@@ -16,7 +17,6 @@ import { layoutChips } from './chip-layout.ts';
 import { latestStateChange } from './moves.ts';
 import { type ChartOutline, mainTransition, shortTriggerLabel } from './outline.ts';
 import { type MachineRole, openedState, type RoleMember } from './roles.ts';
-import { truncateToFit } from '../../../src/pure/chart/text.ts';
 import { measureText, truncateToWidth, wrapText } from './text.ts';
 import { layoutTiles, minGridHeight } from './tiles.ts';
 

@@ -1,6 +1,7 @@
 import { effect, signal } from '@preact/signals';
 import type { EventIndex } from '../../../src/pure/spacetime/event-index.ts';
 import type { DrawStats } from '../../../src/pure/spacetime/spacetime.ts';
+import { timeOrigin } from '../../state/app-runs.ts';
 import { decidingRecords, highlightedRecords, outageRecoveryRecords, shownExplanation } from '../../state/narration.ts';
 import { isPresenting } from '../../state/panes.ts';
 import {
@@ -61,6 +62,7 @@ export class DiagramBinding implements DiagramHost {
         highlightedRecords.value,
         outageRecoveryRecords.value,
         isPresenting.value,
+        timeOrigin.value,
       ];
       this.diagram.request();
     });
@@ -85,6 +87,7 @@ export class DiagramBinding implements DiagramHost {
       // If the step that set a value is unknown, the value appears at the violation.
       values: facts?.map((fact) => ({ ...fact, record: fact.record ?? end - 1 })),
       isPresented: isPresenting.peek(),
+      timeOrigin: timeOrigin.peek(),
       closeUp: outageRecoveryRecords.peek() ?? decidingRecords.peek(),
       isRecording,
       isOver: isRecording && !loading.peek(),

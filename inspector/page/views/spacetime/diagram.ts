@@ -18,7 +18,8 @@ export interface DiagramTooltip {
 }
 
 /** The inputs of a diagram. */
-export interface DiagramInput extends Pick<DiagramSelection, 'highlighted' | 'deciding' | 'values' | 'isPresented'> {
+export interface DiagramInput
+  extends Pick<DiagramSelection, 'highlighted' | 'deciding' | 'values' | 'isPresented' | 'timeOrigin'> {
   readonly trace: TraceStore;
   readonly unit: 'ms' | 'step';
   readonly settings: DiagramSettings;
@@ -167,6 +168,7 @@ export class CanvasDiagram {
       deciding,
       values,
       isPresented,
+      timeOrigin: input.timeOrigin,
     };
     spaceTime.resize(this.size.width, this.size.height);
     const until = performance.now() + BUSY_MS;
@@ -213,7 +215,7 @@ export class CanvasDiagram {
   }
 
   #words(index: number): string {
-    return recordTooltipLines(this.spaceTime.marks, index, this.spaceTime.unit).join(', ');
+    return recordTooltipLines(this.spaceTime, index).join(', ');
   }
 
   #laneOf(index: number): string | undefined {
@@ -237,7 +239,7 @@ export class CanvasDiagram {
     const lines = lane
       ? [lane.name, `${lane.marks.length.toLocaleString('en')} events, ${lane.losses.length.toLocaleString('en')} lost`]
       : index !== undefined && index >= spaceTime.trace.first
-        ? recordTooltipLines(spaceTime.marks, index, spaceTime.unit)
+        ? recordTooltipLines(spaceTime, index)
         : undefined;
     this.#host.showTooltip(lines && { x, y, lines });
   }

@@ -1,17 +1,18 @@
 import type { TraceRecord } from '@synod/protocol';
 import { messageArrowOf } from '../../../src/pure/spacetime/arrows.ts';
 import type { EventIndex } from '../../../src/pure/spacetime/event-index.ts';
+import type { SpaceTime } from '../../../src/pure/spacetime/spacetime.ts';
 import { NO_RECORD } from '../../../src/pure/store/block.ts';
 import { recordText } from '../../../src/pure/store/record-text.ts';
 import { formatDuration, formatExactTime } from '../../../src/pure/time-text.ts';
 
 /** Describes a record in lines: the event, its node and time, and a message's latency. */
-export function recordTooltipLines(marks: EventIndex, index: number, unit: 'ms' | 'step'): string[] {
+export function recordTooltipLines({ marks, unit, shown }: SpaceTime, index: number): string[] {
   const { trace } = marks;
   const record = trace.record(index);
   const lines = [
     `${typeText(record)} ${recordText(record)}`,
-    `${record.node} · ${formatExactTime(trace.at(index), unit)}`,
+    `${record.node} · ${formatExactTime(trace.at(index) - (shown.timeOrigin ?? 0), unit)}`,
   ];
   const course = deliveryText(marks, index, unit);
   if (course) lines.push(course);

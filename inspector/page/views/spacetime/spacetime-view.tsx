@@ -66,7 +66,7 @@ function labelIn({ diagram: { spaceTime }, version }: DiagramBinding): string {
   const index = selectedRecord.value;
   const isKept =
     index !== undefined && index >= storedRecordRange.value.first && index < storedRecordRange.value.length;
-  return diagramLabel(spaceTime, isKept ? recordTooltipLines(spaceTime.marks, index, spaceTime.unit) : []);
+  return diagramLabel(spaceTime, isKept ? recordTooltipLines(spaceTime, index) : []);
 }
 
 function Tooltip({ binding }: { binding: DiagramBinding }) {

@@ -1,6 +1,6 @@
-import { truncateToFit } from './text.ts';
 import type { Chart } from '@synod/protocol';
 import type { ChartState } from '@synod/protocol/internal';
+import { truncateToFit } from './text.ts';
 
 /** The ids of the states that a state value makes active, outermost first. */
 export function activeStates({ root }: Chart, value: unknown): string[] {

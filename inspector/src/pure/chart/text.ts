@@ -83,7 +83,14 @@ export function truncateToFit(text: string, fits: (text: string) => boolean, oth
   const shared = others
     .filter((other) => other.startsWith(start))
     .map(wordsOf)
-    .reduce((most, rival) => Math.max(most, words.findIndex((word, at) => word !== rival[at])), 0);
+    .reduce(
+      (most, rival) =>
+        Math.max(
+          most,
+          words.findIndex((word, at) => word !== rival[at]),
+        ),
+      0,
+    );
   if (shared === 0) return ellipsized(start);
   return `…${truncateToFit(text.slice(words.slice(0, shared).join('').length), (rest) => fits(`…${rest}`))}`;
 }

@@ -32,6 +32,8 @@ export interface DiagramSelection {
   readonly deciding?: number | undefined;
   /** The values of a violation. Each appears on the lane of its actor, at its record. */
   readonly values?: readonly DescribedFact[] | undefined;
+  /** The time that is labelled 0:00. */
+  readonly timeOrigin?: number | undefined;
   /** Presentation mode: text is large, and events after the cursor are hidden. */
   readonly isPresented?: boolean | undefined;
 }

@@ -49,8 +49,10 @@ function axisRows(frame: DrawContext, breaks: readonly AxisBreak[]): Row[] {
   const { scale, view, unit, y } = frame;
   const [from, to] = visibleAxisRange(frame);
   const apart = APART * view.perPx;
+  const { timeOrigin = 0 } = frame.shown;
+  const timeAt = (place: number) => scale.moment(place) - timeOrigin;
   if (unit === 'record') {
-    const label = (place: number) => formatExactTime(scale.moment(place), frame.traceUnit);
+    const label = (place: number) => formatExactTime(timeAt(place), frame.traceUnit);
     return axisTicks(Math.max(0, from), Math.min(scale.end, to), apart, unit)
       .map((tick) => ({ ...tick, label: label(tick.value), at: y(tick.value) }))
       .filter((row, at, rows) => frame.traceUnit === 'ms' || row.label !== rows[at - 1]?.label);
@@ -61,8 +63,8 @@ function axisRows(frame: DrawContext, breaks: readonly AxisBreak[]): Row[] {
   for (let at = 0; at + 1 < bounds.length; at += 2) {
     const [start, end] = [bounds[at] as number, bounds[at + 1] as number];
     if (end <= start) continue;
-    for (const tick of axisTicks(scale.moment(start), scale.moment(end), apart, unit)) {
-      const here = y(scale.place(-1, tick.value));
+    for (const tick of axisTicks(timeAt(start), timeAt(end), apart, unit)) {
+      const here = y(scale.place(-1, timeOrigin + tick.value));
       const last = rows.at(-1);
       if (!last || here - last.at >= CLOSE) rows.push({ ...tick, at: here });
     }

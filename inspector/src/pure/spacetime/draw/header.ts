@@ -1,4 +1,4 @@
-import { truncateName } from '../../chart/text.ts';
+import { truncateToFit } from '../../chart/text.ts';
 import { type DrawContext, laneTitles } from '../frame.ts';
 
 /** Minimum distance between lane names, in pixels. */
@@ -21,7 +21,8 @@ export function drawLaneNames(frame: DrawContext): void {
     const x = xOf(lane.key);
     if (x === undefined || (at % every !== 0 && !isSelected)) continue;
     const isMute = causality?.isClocked && !lane.isClocked;
-    const name = truncateName(isMute ? `${names[at]} ∅` : (names[at] ?? ''), 16);
+    const name =
+      truncateToFit(names[at] ?? '', ({ length }) => length <= (isMute ? 14 : 16), names) + (isMute ? ' ∅' : '');
     const style = { ink: isSelected ? ('accent' as const) : ('text' as const), size: frame.font + 1, bold: true };
     if (isSlanted) pen.text(name, x + 2, head - 8, { ...style, size: 11, turn: -55 });
     else pen.text(name, x, head / 2, { ...style, align: 'center' });

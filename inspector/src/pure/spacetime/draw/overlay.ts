@@ -114,7 +114,7 @@ function drawCursorLabel(frame: DrawContext): void {
   const middle = cursorLabelY(frame);
   if (middle === undefined || shown.cursor === undefined) return;
   const at = marks.trace.at(Math.min(shown.cursor, marks.trace.length) - 1);
-  const label = formatExactTime(at, traceUnit);
+  const label = formatExactTime(at - (shown.timeOrigin ?? 0), traceUnit);
   const wide = Math.max(AXIS_WIDTH - 4, label.length * 6.6 + 14);
   pen.fill('accent', 1, (to) => to.rect(0, middle - 9, wide, 18));
   pen.text(label, 6, middle, { ink: 'panel', size: 11, bold: true });
