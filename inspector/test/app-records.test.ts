@@ -281,3 +281,8 @@ it("the story of an app's trace does not hide a flag that is named like a creden
     .send({ type: 'SET' });
   expect(teller.tell().lines.at(-1)?.text).toContain('sets token to true');
 });
+
+it('a handler in a Vue template has a position, but no name', () => {
+  const stack = '    at _createElementBlock.onClick._cache.<computed>._cache.<computed> (http://localhost/a.vue:2:3)';
+  expect(firstAppPosition(stack)).toEqual({ file: 'http://localhost/a.vue', line: 2, column: 3 });
+});

@@ -2,6 +2,8 @@ import type { SourcePosition } from '@synod/protocol/internal';
 
 /** A stack frame of V8 (`at name (file:1:2)`), or of Firefox and Safari (`name@file:1:2`). */
 const FRAME = /^(?:\s+at (?:async )?(?:(.*?) \()?|([^@\s]*)@)(.+):(\d+):(\d+)\)?$/;
+/** Marks a name that V8 has made up from the code around a function, as for a handler in a Vue template. */
+const COMPUTED = '<computed>';
 const LIBRARY = /[\\/]node_modules[\\/]|^node:/;
 
 /** Returns the first position of a stack that is not in a library. */
@@ -10,7 +12,7 @@ export function firstAppPosition(stack: string): SourcePosition | undefined {
     const [, v8Name, name = v8Name, url, line, column] = FRAME.exec(frame) ?? [];
     if (url === undefined || LIBRARY.test(url)) continue;
     const file = url.startsWith('file://') ? decodeURIComponent(url.replace(/^file:\/\/(\/(?=\w:))?/, '')) : url;
-    return { file, line: Number(line), column: Number(column), ...(name && { name }) };
+    return { file, line: Number(line), column: Number(column), ...(name && !name.includes(COMPUTED) && { name }) };
   }
   return undefined;
 }
