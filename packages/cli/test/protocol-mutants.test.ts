@@ -5,7 +5,21 @@ import type { Mutant } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import { few } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
+import { type ClaimCounts, falseClaims, reportOf } from '@synod/test-support/why/report';
 import { describe, expect, it } from 'vitest';
+import { labOfCounterexample } from '../src/inspect/labs.ts';
+import { simulateAndDiagnose } from '../src/inspect/simulated-run.ts';
+import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
+import { findModel } from '../src/specifications.ts';
+
+// The searches are slow, so each one also tests the explanation of the run that it finds.
+const counts: ClaimCounts = {};
+
+/** The kinds of claims that must be judged. No mutant of the quick suite violates linearizability. */
+const KINDS = few([
+  'clause crashed culprit fact failed halts interrupted repeats row split stays step summary time trigger unreached violated wait',
+  'operation',
+]).flatMap((names) => names.split(' '));
 
 /** Protocols for which the checker needs many seconds per mutant. */
 const LARGE = ['paxos', 'raft'];
@@ -24,26 +38,37 @@ const table = (tool: 'check' | 'simulate') =>
 
 describe('the checker finds each mutant that a bounded model can expose', () => {
   it.each(table('check'))('%s', (_, specification, mutant) => {
-    const model = specification.models.find(({ name }) => name === mutant.check?.model);
-    const configuration = model?.configure(mutant.check?.nodes ?? model.nodes.default);
+    const model = findModel(specification, mutant.check?.model);
+    const nodes = mutant.check?.nodes ?? model.nodes.default;
     const { roles } = withMutant(specification, mutant);
     // No reduction: a mutant may react to a message that the correct machine ignores as stale.
-    const { properties } = check(configuration as never, roles, { stopAtFirst: true, reduction: false });
+    const { properties } = check(model.configure(nodes), roles, { stopAtFirst: true, reduction: false });
     // A property that the correct protocol violates too does not count as a detection.
-    const refuted = model?.expected.flatMap(({ violates = [] }) => violates) ?? [];
+    const refuted = model.expected.flatMap(({ violates = [] }) => violates);
     const violated = properties.filter(({ verdict, name }) => verdict === 'violated' && !refuted.includes(name));
     expect(violated.length).toBeGreaterThan(0);
     for (const { name } of violated) expect([...mutant.violates, ASSERTIONS]).toContain(name);
+    const origin = { protocol: specification.name, model: model.name, nodes, mutant: mutant.name, command: '' };
+    // A `sometimes` property is violated by the lack of a run.
+    for (const result of violated.filter(({ kind }) => kind !== 'sometimes')) {
+      const file = counterexampleFile(origin, result, properties) ?? expect.unreachable('no counterexample');
+      const { records, verdicts } = labOfCounterexample(specification, file).first;
+      expect(falseClaims(reportOf(records, 'step', verdicts), records, counts)).toEqual([]);
+    }
   });
 });
 
 const searches = (_: string, specification: Specification, { name, violates, simulate: how }: Mutant) => {
   for (let seed = 1; seed <= (how?.seeds ?? 0); seed++) {
-    const [violation] = simulate(specification, { ...how, seed, mutant: name, coverage: false }).violations;
+    const options = { ...how, seed, mutant: name, coverage: false };
+    const [violation] = simulate(specification, options).violations;
     if (!violation) continue;
     // An endless loop is a mistake in the mutant, and hides the one that it is meant to show.
     expect(violation.message).not.toMatch(/microstep|infinite loop/i);
     if (violation.kind !== 'assertion') expect(violates).toContain(violation.property);
+    const { result, verdicts } = simulateAndDiagnose(specification, options);
+    const records = result.trace ?? [];
+    expect(falseClaims(reportOf(records, 'ms', verdicts), records, counts)).toEqual([]);
     return;
   }
   expect.unreachable(`${how?.seeds} seeds, and nothing broken`);
@@ -56,4 +81,16 @@ describe('the simulator finds mutants', () => {
   describe('the simulator also finds the mutants that the checker finds', { tags: 'exhaustive' }, () => {
     it.each(mutants.filter(([, , { check: small }]) => small))('%s', searches);
   });
+});
+
+it('each mutant has a search', () => {
+  expect(specifications.flatMap(({ mutants }) => mutants).filter((each) => !each.check && !each.simulate)).toEqual([]);
+});
+
+it('the searches above have judged claims of each kind', () => {
+  const parts = Object.entries(counts).map(
+    ([kind, { judged, undecided }]) => `${kind} ${judged}/${judged + undecided}`,
+  );
+  process.stdout.write(`Claims of explanations that their traces decide: ${parts.sort().join(', ')}\n`);
+  expect(KINDS.filter((kind) => !counts[kind]?.judged)).toEqual([]);
 });

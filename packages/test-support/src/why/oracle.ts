@@ -7,15 +7,19 @@ import { isCalled, isIn, type TracedRun } from './traced-run.ts';
 type Finding = readonly [claim: string, isTrue: boolean | undefined];
 type Reason = ViolationReport['reasons'][number];
 
-/** Judges the claims of a report. */
+/** Judges the claims of a report. Each claim begins with its kind and a colon. */
 export function* judgeReport(report: ViolationReport, run: TracedRun): Generator<Finding> {
   const { reasons, facts, steps, deciding, waits, summary, end } = report;
-  for (const reason of reasons) yield [`reason: ${reason.text}`, judgeReason(reason, report, run)];
+  for (const reason of reasons) yield [`${reason.kind}: ${reason.text}`, judgeReason(reason, report, run)];
   for (const fact of facts) yield [`fact: ${fact.who} ${fact.label}: ${fact.value}`, judgeFact(fact, end - 1, run)];
   for (const { index, text, when } of [...steps, ...(deciding ? [deciding] : [])]) {
     yield [`time: ${when} ${text}`, index < end && isTime(when, run.records[index]?.at)];
-    for (const [part, isTrue] of judgeStep(index, text, run)) yield [`step: "${part}" in ${text}`, isTrue];
+    for (const [part, isTrue] of judgeStep(index, text, run)) yield [`clause: "${part}" in ${text}`, isTrue];
   }
+  const culprit = report.property.kind === 'step' && report.property.message?.match(/after a step of (\S+)\.$/)?.[1];
+  for (const { actor, value } of culprit ? facts : [])
+    if (value.includes(' → ')) yield [`culprit: ${actor}`, actor === culprit];
+  yield* judgeInterruptions(steps, run);
   if (deciding?.other === 'Correct protocol')
     for (const row of deciding.rows) yield [`row: ${row.label}: ${row.actual}`, judgeRow(row, deciding.index, run)];
   const named = (name = '') =>
@@ -34,6 +38,21 @@ export function* judgeReport(report: ViolationReport, run: TracedRun): Generator
     const isRecorded = new RegExp(`"${decision}(t?ed)?"(?!:false)`).test(JSON.stringify(actors));
     if (actors.length > 0 && /^Agreement|^Nonblocking|^Unanimity/.test(report.verdict))
       yield [`summary: ${claim}`, isRecorded];
+  }
+}
+
+/** A model's node may crash within a step. The report must then say which of the step's messages were sent. */
+function* judgeInterruptions(steps: ViolationReport['steps'], run: TracedRun): Generator<Finding> {
+  for (const { index, when, text } of steps) {
+    const step = run.get('transition', index);
+    if (!step || !when.startsWith('step') || !run.all('crash').some(({ at }) => at === step.at)) continue;
+    const sent = run.all('send').filter(({ at }) => at === step.at);
+    const crash = steps.find((each) => each.when === when && each.text.includes('crashed before it could send'));
+    const told = [...(crash?.text.matchAll(/(\w+) to ([\w@-]+)/g) ?? [])];
+    const isTold = sent.every(
+      ({ message, to }, at) => told[at]?.[1] === message.type && isCalled(to, told[at]?.[2] ?? ''),
+    );
+    yield [`interrupted: ${text} ${crash?.text}`, crash !== undefined && told.length === sent.length && isTold];
   }
 }
 
@@ -77,9 +96,16 @@ function judgeReason(claim: Reason, { end, reasons }: ViolationReport, run: Trac
       return run.get('fault', index)?.fault.kind === 'partition' && run.get('fault', index)?.phase === 'begin';
     case 'operation': {
       const record = run.get('emit', index);
-      return (
-        record?.actor === claim.client && (record.event.type === 'operation.returned') === (claim.output !== undefined)
-      );
+      if (record?.actor !== claim.client) return false;
+      const { type, operation, output } = Object(record.event);
+      const call = run
+        .all('emit', 0, index + 1)
+        .findLast(
+          ({ actor, event }) => actor === claim.client && 'input' in event && Object(event).operation === operation,
+        );
+      if (!call || shows(claim.input, [Object(call.event).input]) === false) return false;
+      if (claim.output === undefined) return type !== 'operation.returned';
+      return type === 'operation.returned' && shows(claim.output, [output]) !== false;
     }
     case 'unheard':
       return run.all('receive', index, claim.until).every(({ id }) => id !== run.get('send', index)?.id);
@@ -96,7 +122,8 @@ function judgeReason(claim: Reason, { end, reasons }: ViolationReport, run: Trac
 
 /** The value at a path such as `log[3].term`, in a list. The list is empty if the context has no such field. */
 function lookUp(context: Record<string, unknown>, label: string): unknown[] {
-  const keys = label.split(/[.[\]]+/).filter(Boolean);
+  // A key may end in a dot and a number, as the id `s1.2` does.
+  const keys = label.match(/(?:[^.[\]]+ \w+\.\d+)|[^.[\]]+/g) ?? [];
   if (!Object.hasOwn(context, keys[0] ?? '')) return [];
   const child = (parent: unknown, key: string) => {
     const whole = Object(parent);
@@ -161,7 +188,7 @@ function* judgeStep(index: number, text: string, run: TracedRun): Generator<Find
   const [step, cause] = [run.get('transition', index), run.get('receive', index - 1)];
   for (const [claim, node] of text.matchAll(/^([\w-]+)(?:, [^,]+,)? crashed/g))
     yield [claim, run.get('crash', index)?.node === node];
-  if (!step || !cause) return yield ['a sentence', !/^\S+: /.test(text)];
+  if (!step || !cause) return yield ['a sentence', /^\S+: /.test(text) ? false : undefined];
   yield ['subject', isCalled(step.actor, text.split(' ')[0] ?? '')];
   const isCopy = run.all('receive', 0, index - 1).some(({ id }) => id !== undefined && id === cause.id);
   const isSent = (type: string, name: string) =>

@@ -17,9 +17,21 @@ export function reportOf(records: readonly TraceRecord[], unit: 'ms' | 'step', v
   return report;
 }
 
-/** The claims of a report that the records contradict. */
-export function falseClaims(report: ViolationReport, records: readonly TraceRecord[]): string[] {
+/** For each kind of claim, how many the records decide and how many they cannot. */
+export type ClaimCounts = Record<string, { judged: number; undecided: number }>;
+
+/** Returns the claims of a report that the records contradict, and adds all its claims to `counts`. */
+export function falseClaims(
+  report: ViolationReport,
+  records: readonly TraceRecord[],
+  counts: ClaimCounts = {},
+): string[] {
   const findings = [...judgeReport(report, new TracedRun(records))];
+  for (const [claim, isTrue] of findings) {
+    const kind = claim.slice(0, claim.indexOf(':'));
+    counts[kind] ??= { judged: 0, undecided: 0 };
+    counts[kind][isTrue === undefined ? 'undecided' : 'judged']++;
+  }
   assert(
     findings.some(([, isTrue]) => isTrue !== undefined),
     'the records decide at least one claim',
