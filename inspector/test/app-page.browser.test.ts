@@ -289,7 +289,8 @@ it('the page names overridden handlers, parallel states, delays and the targets 
   expect(await page.locator('.label.taken .row.failed').evaluate((row) => getComputedStyle(row).filter)).toBe(
     'grayscale(1)',
   );
-  await press(page, 'Did nothing 1');
+  await press(page, 'Did nothing 2');
+  await lists(outcomes).toContain('Ignored: by the promise');
   await select('Ignored: by chat, which overrides call');
   await reads(details).toContain('Handled bycall.chatOverridescall');
 });

@@ -64,6 +64,29 @@ describe('system.inspect() on a running actor', () => {
     expect([...all('transition'), ...all('note')]).toEqual([]);
   });
 
+  it('marks the gap after an earlier subscription, and shows the present actors', () => {
+    const { inspect, all } = watch();
+    const states = {
+      a: { invoke: { id: 'old', src: lamp }, on: { GO: 'b' } },
+      b: { invoke: { id: 'new', src: lamp }, on: { GO: {} } },
+    };
+    const on = { ADD: { actions: assign({ count: 1 }) } };
+    const actor = createActor(createMachine({ id: 'hall', context: { count: 0 }, initial: 'a', states, on } as never));
+    const subscription = actor.system.inspect(inspect());
+    actor.start();
+    subscription.unsubscribe();
+    for (const type of ['GO', 'ADD']) actor.send({ type });
+    actor.system.inspect(inspect());
+    for (const type of ['GO', 'GO']) actor.send({ type });
+    expect(all('note')).toMatchObject([{ code: 'TRACE_SKIPPED', actor: 'hall@app' }]);
+    expect(all('stop')).toMatchObject([{ actor: 'old@app' }]);
+    expect(all('spawn').slice(2)).toMatchObject([
+      { actor: 'hall@app', resumed: true, state: 'b', context: { count: 1 } },
+      { actor: 'new@app', parent: 'hall@app' },
+    ]);
+    expect(all('transition').at(-2)).toEqual(expect.objectContaining({ event: 'GO', changed: {} }));
+  });
+
   it('records an event once, with its guard, if it is called twice', () => {
     const { inspect, all } = watch();
     const actor = createActor(lamp).start();

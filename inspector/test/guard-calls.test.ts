@@ -77,7 +77,7 @@ it('each microstep has its own guards, and the `always` guards that were false a
   const app = observeApp(createMachine({ initial: 'a', states }, { guards: { ...guards, inA: stateIn('a') } }));
   app.actor.send({ type: 'GO' });
   expect(results(app)).toEqual([
-    ['no false', 'inA true', 'no false', 'no or inA and not no true'],
+    ['no false', 'inA true', 'no false', '(no or inA) and not no true'],
     ['no false', 'yes true', 'no false'],
     ['yes true', 'no false'],
   ]);

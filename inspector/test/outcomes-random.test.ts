@@ -1,6 +1,14 @@
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
-import { type AnyMachineSnapshot, assign, createActor, createMachine, type MachineContext, raise } from 'xstate';
+import { expect, it, vi } from 'vitest';
+import {
+  type AnyMachineSnapshot,
+  assign,
+  createActor,
+  createMachine,
+  fromCallback,
+  type MachineContext,
+  raise,
+} from 'xstate';
 import { actionsOf } from '../src/pure/app/actions.ts';
 import { outcomeOf } from '../src/pure/app/outcome.ts';
 import { listedEvents } from './support/app-log.ts';
@@ -32,27 +40,38 @@ function randomMachine(seed: number) {
   };
   // An eventless transition raises the count, so that a chain of them ends.
   const isDue = ({ context }: { context: MachineContext }) => context.count % 3 > 0;
-  const target = () => `#${ids[1 + below(ids.length - 1)]}`;
+  const target = (source: string) => {
+    const id = ids[1 + below(ids.length - 1)] ?? '';
+    // A history state is entered only from outside its parent. From inside, XState can leave two siblings active.
+    return !source.startsWith(id.slice(0, -2)) && below(4) === 0 ? `#${id.slice(0, -1)}h` : `#${id}`;
+  };
   const transition = (id: string, type: string) => ({
-    ...(below(4) > 0 && { target: target(), reenter: below(4) === 0 }),
+    ...(below(4) > 0 && { target: target(id), reenter: below(4) === 0 }),
     ...(below(5) === 0 && { guard: refuse }),
-    actions: [action(`${type} in ${id}`, below(2)), ...(type === 'A' ? ['again'] : [])],
+    actions: below(8) === 0 ? [] : [action(`${type} in ${id}`, below(2)), ...(type === 'A' ? ['again'] : [])],
   });
-  const state = (id: string): object => {
+  const state = (id: string, isRegion = false): object => {
     const children = ids.filter((each) => each.slice(0, -2) === id);
+    const common = { id, entry: action(`enter ${id}`), exit: action(`exit ${id}`) };
+    if (children.length === 0 && !isRegion && id.endsWith('c') && below(3) === 0) return { ...common, type: 'final' };
+    const [isParallel, isInner] = [below(4) === 0, children.length > 0 && id !== 'm'];
+    const history = isInner && { h: { id: `${id}.h`, type: 'history', history: below(2) ? 'deep' : 'shallow' } };
     return {
-      ...{ id, entry: action(`enter ${id}`), exit: action(`exit ${id}`) },
-      ...(children.length > 0 && (below(4) === 0 ? { type: 'parallel' } : { initial: 'b' })),
-      ...(below(5) === 0 && { always: { guard: isDue, target: target(), actions: action(`always in ${id}`, 1) } }),
+      ...common,
+      ...(below(5) === 0 && { invoke: { src: fromCallback(() => {}) } }),
+      ...(isInner && { onDone: { actions: action(`done in ${id}`) } }),
+      ...(children.length > 0 && (isParallel ? { type: 'parallel' } : { initial: 'b' })),
+      ...(below(5) === 0 && { always: { guard: isDue, target: target(id), actions: action(`always in ${id}`, 1) } }),
       on: Object.fromEntries(EVENTS.filter(() => below(3) === 0).map((type) => [type, transition(id, type)])),
-      states: Object.fromEntries(children.map((child) => [child.at(-1), state(child)])),
+      states: { ...Object.fromEntries(children.map((child) => [child.at(-1), state(child, isParallel)])), ...history },
     };
   };
   const machine = createMachine({ ...state('m'), context: { count: 0 } }, { actions: actions as never });
   return { machine, ids, seen, types: Array.from({ length: 12 }, () => EVENTS[below(4)] as string) };
 }
 
-const leavesOf = ({ _nodes }: AnyMachineSnapshot) => _nodes.filter(({ type }) => type === 'atomic').map(({ id }) => id);
+const leavesOf = ({ _nodes }: AnyMachineSnapshot) =>
+  _nodes.filter(({ type }) => type === 'atomic' || type === 'final').map(({ id }) => id);
 
 /** What XState does with each event, without the inspector. */
 function realSteps({ machine, seen, types }: ReturnType<typeof randomMachine>) {
@@ -75,9 +94,11 @@ function realSteps({ machine, seen, types }: ReturnType<typeof randomMachine>) {
     const [from, to] = [leavesOf(before).filter((id) => exited.has(id)), leaves.filter((id) => entered.has(id))];
     const via = [...entered].filter((id) => !from.includes(id) && !to.includes(id));
     const kinds = {
+      undelivered: before.status === 'done',
       moved: entered.size > 0,
       changed: before.context.count !== actor.getSnapshot().context.count,
-      taken: isTaken,
+      handled: seen.actions.length > 0,
+      ignored: isTaken,
       refused: seen.hasRefused,
       unhandled: (machine.events as string[]).includes(type),
     };
@@ -87,6 +108,7 @@ function realSteps({ machine, seen, types }: ReturnType<typeof randomMachine>) {
 }
 
 it("outcomes agree with XState's microsteps on random machines", () => {
+  vi.spyOn(console, 'warn').mockImplementation(() => {});
   const covered = new Set<string>();
   for (let seed = 0; seed < 100; seed++) {
     const subject = randomMachine(seed);
@@ -101,12 +123,14 @@ it("outcomes agree with XState's microsteps on random machines", () => {
       const [from, to, via] = kind === 'moved' ? summary.split(/ → | via /) : [];
       covered.add(via && from === to ? 'round trip' : kind);
       return {
-        kind: kind === 'handled' || kind === 'ignored' ? 'taken' : kind,
+        kind,
         route: [from, to, via].map((names) => names?.split(', ').flatMap(statesNamed).sort() ?? []),
         actions: actionsOf(event).filter((name) => name.includes(' ')),
       };
     });
     expect(shown, `seed ${seed}`).toEqual(real);
   }
-  expect([...covered].sort().join()).toBe('changed,handled,ignored,moved,refused,round trip,unhandled,unknown');
+  expect([...covered].sort().join()).toBe(
+    'changed,handled,ignored,moved,refused,round trip,undelivered,unhandled,unknown',
+  );
 });

@@ -1,6 +1,19 @@
 import { expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, SimulatedClock } from 'xstate';
-import { outcomeOf } from '../src/pure/app/outcome.ts';
+import {
+  type AnyStateMachine,
+  and,
+  assign,
+  createMachine,
+  enqueueActions,
+  fromCallback,
+  fromPromise,
+  fromTransition,
+  not,
+  or,
+  SimulatedClock,
+  sendTo,
+} from 'xstate';
+import { didNothing, outcomeOf, unseenWritesOf } from '../src/pure/app/outcome.ts';
 import { listedEvents } from './support/app-log.ts';
 import { observeApp } from './support/observed-app.ts';
 
@@ -71,4 +84,78 @@ it('a change in place by other code is not attributed to the next event', () => 
   actor.getSnapshot().context.cart.set('cup', 2);
   actor.send({ type: 'OTHER' });
   expect(listedEvents(records).map(outcomeOf)).toMatchObject([{ kind: 'unknown', warning }]);
+});
+
+it.for([
+  [and([or(['yes', 'no']), 'no']), '(yes or no) and no'],
+  [not(or(['no', 'yes'])), 'not (no or yes)'],
+  [or([not('yes'), and(['yes', 'no'])]), 'not yes or (yes and no)'],
+] as const)('nested guards keep their grouping: %$', ([guard, summary]) => {
+  const guards = { yes: () => true, no: () => false };
+  const machine = createMachine({ on: { GO: { guard: guard as never } } }, { guards });
+  expect(outcomesOf(machine, 'GO')).toMatchObject([{ summary }]);
+});
+
+const table = createMachine({
+  context: () => ({ password: 'a', rows: Array.from({ length: 150 }, (_, at) => at) }),
+  initial: 'open',
+  states: { open: { on: { REOPEN: { target: 'open', reenter: true }, STAY: 'open' } } },
+  on: {
+    FAR: { actions: assign({ rows: ({ context }) => context.rows.fill(0, 120) }) },
+    ENQUEUE: { actions: enqueueActions(() => {}) },
+    TYPE: { actions: assign({ password: 'b' }) },
+    POP: { guard: ({ context }) => context.rows.pop() === 0 },
+    MISS: { actions: 'save' },
+    BOTH: { actions: [{ type: 'save' }, function track() {}] },
+    SHIFT: { actions: assign({ rows: ({ context }) => context.rows.slice(1) }) },
+    UNSHIFT: { actions: assign({ rows: ({ context }) => [-1, ...context.rows] }) },
+    TRIM: { actions: assign({ rows: ({ context }) => context.rows.slice(1, -1) }) },
+  },
+});
+
+it.for([
+  ['FAR', 'ran assign', false],
+  ['ENQUEUE', 'ran enqueueActions', false],
+  ['REOPEN', 're-entered open', false],
+  ['POP', '(inline) (rows changed in place)', false],
+  ['STAY', 'by open', true],
+  ['MISS', 'save has no implementation', true],
+  ['BOTH', 'ran track; save has no implementation', false],
+  ['SHIFT', 'rows[0] removed', false],
+  ['UNSHIFT', 'rows[0] added', false],
+  ['TRIM', expect.stringMatching(/^rows .* → /), false],
+] as const)('the row of %s says only what is known', ([type, summary, isIdle]) => {
+  const { actor, records } = observeApp(table);
+  actor.send({ type });
+  const events = listedEvents(records);
+  expect(events.map(outcomeOf).map((each) => [each.summary, each.who === `${type} did nothing.`])).toEqual([
+    [summary, isIdle],
+  ]);
+  expect(events.map(didNothing)).toEqual([isIdle]);
+});
+
+it('a write to a hidden field is named', () => {
+  const { actor, records } = observeApp(table);
+  for (const type of ['TYPE', 'SHIFT']) actor.send({ type });
+  expect(listedEvents(records).map(unseenWritesOf)).toEqual([['password'], []]);
+});
+
+it.for([
+  ['passed to the callback', 'handled', fromCallback(() => {})],
+  ['passed to the transition', 'handled', fromTransition((state) => state, 0)],
+  ['by the promise', 'ignored', fromPromise(() => new Promise(() => {}))],
+] as const)('an event that leaves a child as it is has a row: %s', ([summary, kind, src]) => {
+  const ping = sendTo('child', { type: 'PING' });
+  const machine = createMachine({ invoke: { id: 'child', src }, on: { GO: { actions: [ping, ping] as never } } });
+  expect(outcomesOf(machine, 'GO').slice(1)).toMatchObject([
+    { kind, summary },
+    { kind, summary },
+  ]);
+});
+
+it("a callback's row precedes that of its reply", () => {
+  const src = fromCallback(({ receive, sendBack }) => receive(() => sendBack({ type: 'PONG' })));
+  const { actor, records } = observeApp(createMachine({ invoke: { id: 'socket', src } }));
+  for (const type of ['A', 'B']) actor.getSnapshot().children.socket.send({ type });
+  expect(listedEvents(records).map(({ type }) => type)).toEqual(['A', 'PONG', 'B', 'PONG']);
 });

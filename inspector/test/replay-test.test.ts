@@ -31,6 +31,7 @@ it('the copied test of every event passes, with timers, children, inline actors,
   ])
     actor.send({ type: 'KEEP', data });
   for (const password of ['wrong', 'hunter2']) actor.getSnapshot().children.lock.send({ type: 'UNLOCK', password });
+  actor.getSnapshot().children.socket.send({ type: 'PING' });
   for (const type of ['THROW', 'COUNT']) actor.send({ type });
   const directory = await appDirectory();
   await cp(join(INSPECTOR, 'test/support/busy-machine.ts'), join(directory, 'busy.ts'));

@@ -37,6 +37,7 @@ describe('createSynodInspector', () => {
       'transition shop COUNT "paying" [shop.paying#COUNT[0], !greet]',
       'send shop stock',
       'deliver shop stock',
+      'receive stock PING from shop',
       'send stock shop',
       'deliver stock shop',
       'spawn price "active" of shop',

@@ -1,7 +1,7 @@
 import { batch, computed, signal } from '@preact/signals';
 import { isStatusChart } from '@synod/protocol/internal';
 import { type AppEvent, type AppLogEntry, isAppEvent, type LoggedRun } from '../../src/pure/app/log.ts';
-import { actorName, eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../../src/pure/app/outcome.ts';
+import { actorName, didNothing, eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../../src/pure/app/outcome.ts';
 import { narrateAppEntry } from '../../src/pure/app/story.ts';
 import { appRuns, isRunConnected, shownRun } from './app-runs.ts';
 import { hiddenEvents } from './filter.ts';
@@ -47,7 +47,7 @@ const entries = computed((): readonly AppLogEntry[] => {
 
 export const appEvents = computed(() => entries.value.filter(isAppEvent));
 const effectiveEvents = computed(() => appEvents.value.filter(hadEffect));
-export const ineffectiveEvents = computed(() => appEvents.value.filter((event) => !hadEffect(event)));
+export const ineffectiveEvents = computed(() => appEvents.value.filter(didNothing));
 
 /** The filters of the event list, by label. */
 export const EVENT_FILTERS = { All: appEvents, 'Had an effect': effectiveEvents, 'Did nothing': ineffectiveEvents };

@@ -15,6 +15,7 @@ import { ContextChanges } from './context-changes.ts';
 import { explainGuard } from './guard-reads.ts';
 import { KeptValues } from './kept-values.ts';
 import { machineExportOf, namedActionsOf } from './machine-registry.ts';
+import { missingActionsOf } from './missing-actions.ts';
 import { type RecordingOptions, untracked } from './options.ts';
 import { encodeAppValues } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
@@ -140,7 +141,12 @@ function describeActor(actor: ActorLike, isRunning: boolean): Partial<TraceEvent
     ...(typeof src === 'string' && { src }),
     ...(systemId && { systemId }),
   };
-  const described = { identity, ...(exported && { exported, namedActions: namedActionsOf(machine) }) };
+  const missingActions = machine ? missingActionsOf(machine) : [];
+  const described = {
+    identity,
+    ...(missingActions.length > 0 && { missingActions }),
+    ...(exported && { exported, namedActions: namedActionsOf(machine) }),
+  };
   if (!isRunning && !options.snapshot) return { ...described, ...(!options.parent && { startedWith: options.input }) };
   const remembered = Object.entries((actor.getSnapshot() as AnyMachineSnapshot).historyValue ?? {});
   const history = Object.fromEntries(remembered.map(([state, nodes]) => [state, nodes.map((node) => node.id)]));

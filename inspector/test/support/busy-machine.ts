@@ -35,7 +35,7 @@ export const machine = createMachine({
   context: ({ input }) => ({ count: input as number, data: null as unknown }),
   invoke: [
     { id: 'lock', src: lock },
-    { src: fromCallback(({ sendBack }) => sendBack({ type: 'COUNT' })) },
+    { id: 'socket', src: fromCallback(({ sendBack }) => sendBack({ type: 'COUNT' })) },
     { src: ticks, onSnapshot: { actions: assign({ data: ({ event }) => event.snapshot.context }) } },
   ],
   on: {

@@ -104,6 +104,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     parent: optional(text),
     identity: optional(v.object({ id: text, name: text, src: optional(text), systemId: optional(text) })),
     exported: optional(v.object({ file: text, name: optional(text), provided: optional(v.array(text)) })),
+    missingActions: optional(v.array(text)),
     namedActions: optional(v.array(v.object({ name: text, code: optional(text), definedAt: position }))),
     serialized: flag,
     resumed: flag,

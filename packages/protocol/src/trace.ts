@@ -58,6 +58,8 @@ export type TraceEvent =
       readonly identity?: ActorIdentity;
       readonly exported?: MachineExport;
       readonly namedActions?: readonly NamedAction[];
+      /** The actions that an app's machine names but does not implement. */
+      readonly missingActions?: readonly string[];
       /** The app's `serialize` option may have changed the recorded values. */
       readonly serialized?: true;
       /** An app's actor that did not start in its initial state, or started before the trace. */

@@ -207,11 +207,13 @@ export function implementationName(part: unknown): string {
   return (type ?? functionName ?? '').replace(/^xstate\./, '') || '(inline)';
 }
 
+const isJunction = (guard: unknown): boolean => Object(guard).guards?.length > 1;
+
 /** Formats a guard, expanding `and`, `or` and `not`. */
 export function guardName(guard: unknown): string {
   const { guards } = guard as { readonly guards?: readonly unknown[] };
   if (!guards) return implementationName(guard);
   const operator = guardOperatorOf(guard);
-  const parts = guards.map(guardName);
+  const parts = guards.map((part) => (isJunction(part) ? `(${guardName(part)})` : guardName(part)));
   return operator === 'not' ? `not ${parts[0]}` : parts.join(` ${operator} `);
 }

@@ -8,10 +8,12 @@ import type { AppEvent, LoggedRun } from '../../../src/pure/app/log.ts';
 import {
   actorName,
   assignmentsOf,
+  didNothing,
   eventLabel,
   guardLabel,
   OUTCOME_LABELS,
   outcomeOf,
+  unseenWritesOf,
 } from '../../../src/pure/app/outcome.ts';
 import { decodeFieldName } from '../../../src/pure/app/values.ts';
 import { handlersByRole, nearestActiveState, stateLabel, transitionsByRef } from '../../../src/pure/chart/lookup.ts';
@@ -122,6 +124,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
             <NoChange event={event} />
           )}
         </Fact>
+        <UnseenWrites event={event} />
         {sent?.from && <Fact name="Sent by">{actorName(sent.from)}</Fact>}
         <Place name="Sent from" position={sent?.sentFrom} />
         <Handlers event={event} />
@@ -144,8 +147,18 @@ const Place = ({ name, position }: { name: string; position: SourcePosition | un
     </Fact>
   ) : null;
 
+function UnseenWrites({ event }: { event: AppEvent }) {
+  const fields = unseenWritesOf(event);
+  return fields.length > 0 ? (
+    <Fact name="Written">
+      <code>{fields.join(', ')}</code> <span class="hint">with a hidden or equal value</span>
+    </Fact>
+  ) : null;
+}
+
 /** A link to the event that last changed the field for which a guard refused. */
 function NoChange({ event }: { event: AppEvent }) {
+  if (!didNothing(event)) return <>No visible change.</>;
   const field = outcomeOf(event).decidedBy?.find(({ path }) => path[0] === 'context')?.path[1];
   const changeIn = ({ changes }: AppEvent) => changes.find(({ path }) => path[0] === field);
   const earlier =
@@ -187,6 +200,7 @@ function Actions({ event }: { event: AppEvent }) {
       <span key={at}>
         {at > 0 && ', '}
         <code>{action}</code>
+        {event.missingActions.includes(action) && ' (no implementation)'}
         {position && ' '}
         {position && <CodeLink position={position} />}
       </span>

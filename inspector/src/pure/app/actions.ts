@@ -1,10 +1,15 @@
 import type { Chart } from '@synod/protocol';
-import type { ActionTarget } from '@synod/protocol/internal';
+import type { ActionTarget, ChartState } from '@synod/protocol/internal';
 import { activeStates } from '../chart/active.ts';
 import { transitionsByRef } from '../chart/lookup.ts';
 import { statesIn } from '../chart/states.ts';
 import type { AppEvent } from './log.ts';
 import { exitedBy, type Microstep } from './microsteps.ts';
+
+const isDone = ({ kind, states }: ChartState, active: readonly string[]): boolean =>
+  kind === 'parallel'
+    ? states.every((region) => region.kind === 'history' || isDone(region, active))
+    : kind === 'final' || states.some((child) => child.kind === 'final' && active.includes(child.id));
 
 /** A microstep's exit, transition and entry actions, in the order in which they run. */
 function declaredActions(chart: Chart, { from, to, taken }: Microstep): readonly string[] {
@@ -14,10 +19,13 @@ function declaredActions(chart: Chart, { from, to, taken }: Microstep): readonly
   const moved = statesIn(chart.root).filter(
     ({ id }) => exited.includes(id) || before.includes(id) !== after.includes(id),
   );
+  // A machine that is done exits all its states.
+  const ended = isDone(chart.root, after) ? statesIn(chart.root).filter(({ id }) => after.includes(id)) : [];
   return [
     ...moved.toReversed().flatMap(({ id, exit }) => (before.includes(id) ? exit : [])),
     ...transitions.flatMap(({ transition }) => transition.actions),
     ...moved.flatMap(({ id, entry }) => (after.includes(id) ? entry : [])),
+    ...ended.toReversed().flatMap(({ exit }) => exit),
   ];
 }
 
@@ -37,4 +45,11 @@ export function actionsOf(event: AppEvent): readonly string[] {
     return at < 0 ? name : left.splice(at, 1).map(label);
   });
   return [...labels, ...left.map(label)];
+}
+
+/** Divides a step's actions. XState reports an action without an implementation, but skips it. */
+export function actionsByResult(event: AppEvent): Record<'ran' | 'missing', readonly string[]> {
+  const all = actionsOf(event);
+  const missing = event.missingActions.filter((name) => all.includes(name));
+  return { ran: all.filter((name) => !missing.includes(name)), missing };
 }

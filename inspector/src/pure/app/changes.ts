@@ -1,8 +1,8 @@
 import { isOmitted, previewOf, shapeOf } from '../values/shape.ts';
-import { childPairs, isJsonEqual } from '../values/tree.ts';
-import { decodeFieldName } from './values.ts';
+import { childPairs, childValuesOf, isJsonEqual } from '../values/tree.ts';
+import { decodeFieldName, isOmittedRest } from './values.ts';
 
-/** The change of a context field. If only one value within the field changed, the path leads to it. */
+/** The change of a context field. If only one recorded value within the field changed, the path leads to it. */
 export interface ContextChange {
   readonly path: readonly string[];
   /** Previews of the values; empty if there is none. */
@@ -19,10 +19,28 @@ function differences(before: unknown, after: unknown) {
     .filter((each) => !isJsonEqual(each.before, each.after));
 }
 
+/** The number of a value's children, including the omitted ones. */
+const sizeOf = (value: unknown): number =>
+  [...childValuesOf(value).values()].reduce<number>(
+    (sum, child) => sum + (isOmitted(child) ? (child.count ?? 1) : 1),
+    0,
+  );
+
+/** Leaves out an omitted rest if the other differences explain the new size. */
+function knownDifferences(before: unknown, after: unknown) {
+  const all = differences(before, after);
+  const known = all.filter((each) => !isOmittedRest(each.after ?? each.before));
+  const growth = known.reduce(
+    (sum, each) => sum + Number(each.before === undefined) - Number(each.after === undefined),
+    0,
+  );
+  return known.length < all.length && sizeOf(before) + growth === sizeOf(after) ? known : all;
+}
+
 function narrowed(path: readonly string[], before: unknown, after: unknown): ContextChange {
   const { kind } = shapeOf(after);
   const canNarrow = path.length < MAX_PATH && kind !== undefined && kind !== 'map' && kind === shapeOf(before).kind;
-  const [only, ...others] = canNarrow ? differences(before, after) : [];
+  const [only, ...others] = canNarrow ? knownDifferences(before, after) : [];
   return only && others.length === 0 && !isOmitted(only.after ?? only.before)
     ? narrowed([...path, only.name], only.before, only.after)
     : { path, before: previewOf(before, MAX_PREVIEW), after: previewOf(after, MAX_PREVIEW) };

@@ -31,10 +31,13 @@ export interface AppEvent extends LogEntry {
   readonly actions: string[];
   readonly targets: ActionTarget[];
   readonly namedActions: readonly NamedAction[] | undefined;
+  readonly missingActions: readonly string[];
   /** The delay of the timer that sent the event. */
   readonly delayMs: number | undefined;
   /** Whether the step wrote a field or changed a timer, or may have. `changes` misses a write to a hidden value. */
   hasWritten?: true;
+  /** The keys of the context fields that the step wrote. */
+  readonly written: string[];
   changes: readonly ContextChange[];
   /** The context fields that hold the same object as before, with other content. */
   inPlace?: readonly string[];
@@ -73,6 +76,7 @@ interface ActorProgress {
   readonly chart: Chart;
   readonly name?: string | undefined;
   readonly namedActions?: AppEvent['namedActions'];
+  readonly missingActions?: readonly string[] | undefined;
   /** The delays of its `after` timers, by id. */
   delays?: Readonly<Record<string, number>>;
   state: unknown;
@@ -123,9 +127,17 @@ export class AppLog extends TraceScan {
     const actor = this.#actors.get(this.trace.actor(index));
     if (record.type === 'note') this.#note(index, record);
     else if (record.type === 'spawn') {
-      const { chart, state, context, resumed, identity, namedActions } = record;
+      const { chart, state, context, resumed, identity, namedActions, missingActions } = record;
       const parent = this.#actors.get(record.parent ?? '');
-      const started = { chart, state, context: Object(context), parent, name: identity?.name, namedActions };
+      const started = {
+        chart,
+        state,
+        context: Object(context),
+        parent,
+        name: identity?.name,
+        namedActions,
+        missingActions,
+      };
       this.#actors.set(record.actor, started);
       this.#joinParentStep(index, started, 'spawnChild');
       this.#remark(
@@ -182,10 +194,11 @@ export class AppLog extends TraceScan {
     event.to = record.state;
     event.steps.push(index);
     event.taken.push(...taken);
+    event.written.push(...Object.keys(record.changed));
     if (Array.isArray(record.inPlace)) event.inPlace = [...new Set([...(event.inPlace ?? []), ...record.inPlace])];
     if (Array.isArray(record.actions)) event.actions.push(...record.actions);
     if (Array.isArray(record.targets)) event.targets.push(...record.targets);
-    if (record.inferred || event.inPlace?.length || Object.keys(record.changed).length > 0) event.hasWritten = true;
+    if (record.inferred || event.inPlace?.length || event.written.length > 0) event.hasWritten = true;
     event.changes = contextChanges(context, actor.context);
     event.refusals =
       event.taken.length > 0 ? [] : guardsOf(record).filter(({ transition }) => !transition.includes('#always['));
@@ -249,8 +262,9 @@ export class AppLog extends TraceScan {
     const event: AppEvent = {
       ...this.#entry(index),
       ...{ type, chart: actor?.chart, from: actor?.state, to: actor?.state },
-      ...{ steps: [], microsteps: [], taken: [], actions: [], targets: [], changes: [], refusals: [] },
+      ...{ steps: [], microsteps: [], taken: [], actions: [], targets: [], written: [], changes: [], refusals: [] },
       ...{ namedActions: actor?.namedActions, delayMs: actor?.delays?.[type] },
+      missingActions: actor?.missingActions ?? [],
       ...(undelivered && { undelivered }),
     };
     if (!UNLISTED.has(type)) this.#runOf(this.trace.node(index))?.entries.push(event);

@@ -52,3 +52,11 @@ export function routeOf(chart: Chart, from: unknown, microsteps: readonly Micros
     entered: after.filter(hasMoved),
   };
 }
+
+/** The ids of the states that a step exited, including those that it entered again. */
+export function exitedIn(chart: Chart, microsteps: readonly Microstep[]): readonly string[] {
+  const exited = microsteps.flatMap(({ from, taken }) =>
+    taken.flatMap((ref) => transitionsByRef(chart).get(ref) ?? []).flatMap((placed) => exitedBy(chart, from, placed)),
+  );
+  return [...new Set(exited)];
+}

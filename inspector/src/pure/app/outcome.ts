@@ -1,9 +1,7 @@
 import type { Chart } from '@synod/protocol';
 import { type GuardRead, isStatusChart } from '@synod/protocol/internal';
-import { distance } from 'fastest-levenshtein';
 import { activeStates } from '../chart/active.ts';
 import {
-  eventTypesOf,
   handlersByRole,
   handlersOf,
   nearestActiveState,
@@ -18,10 +16,12 @@ import { joinWithAnd, withFullStop } from '../narrator/phrases.ts';
 import { shortEventName } from '../store/record-text.ts';
 import { formatDelay } from '../time-text.ts';
 import { previewOf } from '../values/shape.ts';
-import { actionsOf } from './actions.ts';
+import { actionsByResult } from './actions.ts';
 import { changeSummary, changeText, valuePathText } from './changes.ts';
+import { closestEventType } from './closest-event.ts';
 import type { AppEvent } from './log.ts';
-import { routeOf, type StepRoute } from './microsteps.ts';
+import { exitedIn, routeOf, type StepRoute } from './microsteps.ts';
+import { decodeFieldName } from './values.ts';
 
 /** What can come of an event, with the words for it in the list. */
 export const OUTCOME_LABELS = {
@@ -82,6 +82,10 @@ export function outcomeOf(event: AppEvent): EventOutcome {
 export const assignmentsOf = ({ changes, inPlace }: AppEvent): AppEvent['changes'] =>
   changes.filter(({ path: [field = ''] }) => !inPlace?.includes(field));
 
+/** The written fields that look as before, such as a hidden password. */
+export const unseenWritesOf = ({ written, changes }: AppEvent): readonly string[] =>
+  [...new Set(written.map(decodeFieldName))].filter((name) => !changes.some(({ path }) => path[0] === name));
+
 function withWarning(outcome: EventOutcome, { inPlace = [] }: AppEvent): EventOutcome {
   if (inPlace.length === 0) return outcome;
   const fields = fewOf(inPlace.map((name) => `context.${name}`));
@@ -94,6 +98,10 @@ const EFFECTIVE: ReadonlySet<OutcomeKind> = new Set(['moved', 'changed', 'handle
 
 export const hadEffect = (event: AppEvent): boolean => EFFECTIVE.has(outcomeOf(event).kind);
 
+/** A guard that refused the event may have made a change in place. */
+export const didNothing = (event: AppEvent): boolean =>
+  outcomeOf(event).kind === 'refused' ? !event.inPlace?.length : !hadEffect(event);
+
 function describe(event: AppEvent): EventOutcome {
   const { chart, undelivered, error, type } = event;
   const who = actorName(event.actor);
@@ -105,7 +113,7 @@ function describe(event: AppEvent): EventOutcome {
       kind: 'undelivered',
       detail,
       summary,
-      who: didNothing(event),
+      who: idleText(event),
       text: `It was sent to ${who}, which ${summary}.`,
     };
   }
@@ -126,7 +134,7 @@ function describe(event: AppEvent): EventOutcome {
   return isHandled ? stay(event, chart) : noEffect(event, chart);
 }
 
-const didNothing = (event: AppEvent): string => `${eventLabel(event)} did nothing.`;
+const idleText = (event: AppEvent): string => `${eventLabel(event)} did nothing.`;
 const triggerText = (event: AppEvent): string =>
   `${event.type.startsWith('xstate.after.') ? '' : 'on '}${eventLabel(event)}`;
 
@@ -189,23 +197,42 @@ function stay(event: AppEvent, chart: Chart): EventOutcome {
       summary: changes.map((change) => (changes.length > 1 ? change.path[0] : changeSummary(change))).join(', '),
       text: `${fewOf([receives, ...assignmentsOf(event).map(changeText)])}.`,
     };
-  if (isStatusChart(chart)) return { ...common, kind: 'handled', summary: `by the ${chart.id}`, text: `${receives}.` };
-  if (own.length > 0 && event.actions.length === 0 && !event.hasWritten)
+  if (isStatusChart(chart))
+    return /^(promise|observable)$/.test(chart.id) && !event.type.startsWith('xstate.')
+      ? { kind: 'ignored', summary: `by the ${chart.id}`, who: idleText(event), text: `${common.who} takes no events.` }
+      : { ...common, kind: 'handled', summary: `passed to the ${chart.id}`, text: `${receives}.` };
+  const { ran, missing } = actionsByResult(event);
+  const lacks = missing.length > 0 ? `${fewOf(missing)} ${missing.length > 1 ? 'have' : 'has'} no implementation` : '';
+  const lackText = lacks && ` ${lacks}.`;
+  const reentered = exitedIn(chart, event.microsteps);
+  if (own.length > 0 && ran.length + reentered.length === 0 && !event.hasWritten)
     return {
       ...common,
       kind: 'ignored',
-      summary: `by ${shortNames(chart, own)}${outer.length > 0 ? `, which overrides ${shortNames(chart, outer)}` : ''}`,
-      who: didNothing(event),
-      text: `${common.who} handles it in ${fullNames(chart, own)} without a change.`,
+      summary:
+        lacks ||
+        `by ${shortNames(chart, own)}${outer.length > 0 ? `, which overrides ${shortNames(chart, outer)}` : ''}`,
+      who: idleText(event),
+      text: `${common.who} handles it in ${fullNames(chart, own)} without a change.${lackText}`,
     };
-  const actions = actionsOf(event);
-  const runs = actions.length > 0 ? ` and runs ${fewOf(actions)}` : '';
-  const summary = actions.length > 0 ? `ran ${actions.join(', ')}` : 'nothing changed';
-  return { ...common, kind: 'handled', summary, text: `${receives}${runs}. No recorded value changes.` };
+  const did = [
+    reentered.length > 0 && `re-entered ${shortNames(chart, reentered)}`,
+    ran.length > 0 && `ran ${ran.join(', ')}`,
+  ];
+  const does = [
+    reentered.length > 0 && `re-enters ${fullNames(chart, reentered)}`,
+    ran.length > 0 && `runs ${fewOf(ran)}`,
+  ];
+  return {
+    ...common,
+    kind: 'handled',
+    summary: [...did, lacks].filter(Boolean).join('; ') || 'no change recorded',
+    text: `${[receives, ...does].filter(Boolean).join(' and ')}.${lackText} No recorded value changes.`,
+  };
 }
 
 function noEffect(event: AppEvent, chart: Chart): EventOutcome {
-  const [who, actor] = [didNothing(event), actorName(event.actor)];
+  const [who, actor] = [idleText(event), actorName(event.actor)];
   const handlers = handlersOf(chart, event.type);
   if (handlers.length === 0 && !event.type.startsWith('xstate.')) {
     const closest = closestEventType(chart, event.type);
@@ -223,7 +250,9 @@ function noEffect(event: AppEvent, chart: Chart): EventOutcome {
   const state = nearestActiveState(chart, event.from, (candidates.at(-1) ?? handlers[0])?.state.id);
   const label = stateLabel(chart, state);
   const guarded = candidates.filter(({ transition }) => transition.guard !== undefined);
-  if (guarded.length > 0) return { ...refusal(event, guarded), who, text: `${actor} stays in ${label}.`, state };
+  const verdict = event.inPlace?.length ? `${eventLabel(event)} was refused.` : who;
+  if (guarded.length > 0)
+    return { ...refusal(event, guarded), who: verdict, text: `${actor} stays in ${label}.`, state };
   if (candidates.length > 0) return stay(event, chart);
   const others = statesOf(handlers);
   return {
@@ -260,15 +289,4 @@ function refusal({ refusals }: AppEvent, candidates: readonly PlacedTransition[]
     refused: guards.map(({ ref }) => ref),
     decidedBy: guards.flatMap(({ reads }) => reads.slice(-1)),
   };
-}
-
-/** The chart's event type that is spelled most like `type`, if at least half of it is the same. */
-function closestEventType(chart: Chart, type: string): string | undefined {
-  return eventTypesOf(chart)
-    .map((name) => ({
-      name,
-      share: distance(name.toLowerCase(), type.toLowerCase()) / Math.max(name.length, type.length),
-    }))
-    .filter(({ share }) => share <= 0.5)
-    .sort((a, b) => a.share - b.share)[0]?.name;
 }

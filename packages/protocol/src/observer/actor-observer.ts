@@ -1,21 +1,21 @@
-import { type Address, describeError, GuardRecorder, inputForTrace, timersOf } from '@synod/statechart/internal';
+import { type Address, describeError, GuardRecorder, inputForTrace } from '@synod/statechart/internal';
 import type { AnyEventObject, EventObject } from 'xstate';
 import { actorOf } from '../address.ts';
 import type { TraceEvent } from '../trace.ts';
 import { EndRecorder } from './end-recorder.ts';
+import { presentRecords, spawnRecord, timerRecords } from './first-records.ts';
 import type { ObserverHost } from './host.ts';
-import { type ActorLike, participantsOf, timerRemainingMs, type XStateInspectionEvent } from './inspection.ts';
+import { type ActorLike, participantsOf, type XStateInspectionEvent } from './inspection.ts';
 import { ActorAddresses, asName } from './names.ts';
+import { describeLogic, type ObservedActor, type PendingEvent, preferredActorName } from './observed.ts';
 import {
-  describeLogic,
-  type ObservedActor,
-  type PendingEvent,
-  preferredActorName,
-  recordedContextOf,
-  recordedStateOf,
-  trackTimer,
-} from './observed.ts';
-import { isRunning, RunningActors, unknownRelativesOf } from './running-actors.ts';
+  childrenOf,
+  hasUnseenSteps,
+  isAtRest,
+  isRunning,
+  RunningActors,
+  unknownRelativesOf,
+} from './running-actors.ts';
 import { STOP_EVENT, StepRecorder } from './step-recorder.ts';
 
 const INIT = 'xstate.init';
@@ -53,7 +53,7 @@ export class ActorObserver {
   /** Yields the current state of all running actors, for a new listener. */
   *present(): Generator<TraceEvent> {
     for (const observed of this.#running) {
-      if (observed.actor.getSnapshot().status === 'active') yield* this.#present(observed);
+      if (observed.actor.getSnapshot().status === 'active') yield* presentRecords(this.#host, observed);
       else this.#forget(observed);
     }
   }
@@ -61,7 +61,7 @@ export class ActorObserver {
   /** Records the timers that the host has restored, which no step reports. */
   restored(): void {
     if (!this.#host.watched) return;
-    for (const observed of this.#running) for (const timer of this.#timers(observed)) this.#record(timer);
+    for (const observed of this.#running) for (const timer of timerRecords(observed)) this.#record(timer);
   }
 
   /** Observes an actor that is already running. Adopt its parent first. */
@@ -131,15 +131,28 @@ export class ActorObserver {
 
   /** Observes an app's actor that started before the inspection. Returns false if that must wait for the end of a step. */
   readonly #catchUp = (actor: ActorLike): boolean => {
-    if (this.#actors.has(actor)) return true;
+    const known = this.#actors.get(actor);
+    if (known && this.#host.watched && hasUnseenSteps(known)) this.#resume(known);
+    if (known) return true;
     const relatives = unknownRelativesOf(actor, this.#actors);
     for (const [each, parent] of relatives ?? []) {
       const observed = this.#observe(each, parent && this.#actors.get(parent));
-      if (this.#host.watched) for (const event of this.#present(observed)) this.#record(event);
+      if (this.#host.watched) for (const event of presentRecords(this.#host, observed)) this.#record(event);
     }
     if (!relatives) this.#retry(actor).catch((error) => this.fail(error));
     return relatives !== undefined;
   };
+
+  /** Marks a time in which the app had unsubscribed, and records the present state of the actor's system. */
+  #resume({ actor, address }: ObservedActor): void {
+    const text = 'events are missing here, because the inspector was not subscribed';
+    this.#record({ type: 'note', code: 'TRACE_SKIPPED', actor: address, text });
+    const relatives = [...this.#running].filter((each) => each.actor.system === actor.system);
+    for (const each of relatives) if (!isRunning(each.actor)) this.#ends.ended(each, { status: 'stopped' }, false);
+    const resting = relatives.filter((each) => isAtRest(each.actor));
+    for (const each of resting) for (const event of presentRecords(this.#host, each)) this.#record(event);
+    for (const child of resting.flatMap((each) => childrenOf(each.actor))) this.#catchUp(child);
+  }
 
   async #retry(actor: ActorLike): Promise<void> {
     await Promise.resolve();
@@ -169,6 +182,8 @@ export class ActorObserver {
     if (source) this.#steps.fired(source, event);
     // XState reports the end of an actor's step only after its parent has reacted to it.
     if (source && source !== observed && !source.logic.refs) this.#steps.step(source, source.actor.getSnapshot());
+    if (app && source?.logic.protocol === 'callback' && !source.logic.refs && !source.hasEnded)
+      this.#steps.open(source);
     const isMessage = source && source !== observed;
     const origin = isMessage ? this.#message(source, observed, event) : this.#host.system?.originOf(event);
     observed.waiting.push({ event, ...origin, ...sender });
@@ -214,7 +229,8 @@ export class ActorObserver {
     const observed = this.#observe(actor, parent);
     if (!this.#host.watched) return;
     this.#record(
-      this.#spawn(
+      spawnRecord(
+        this.#host,
         observed,
         isRunning,
         this.#host.system && !parent && !this.#host.system.recovered ? inputForTrace(event.input) : event.input,
@@ -232,50 +248,19 @@ export class ActorObserver {
       : system.name;
   }
 
-  #spawn(observed: ObservedActor, isRunning: boolean, input?: unknown): TraceEvent {
-    const { address: actor, logic, parent, recorded } = observed;
-    return {
-      type: 'spawn',
-      actor,
-      protocol: logic.protocol,
-      chart: logic.chart,
-      state: recordedStateOf(observed, recorded),
-      context: recordedContextOf(logic, recorded),
-      recovered: this.#host.system?.recovered ?? false,
-      ...(parent && { parent }),
-      ...(typeof input === 'object' && input !== null && { input: input as Record<string, unknown> }),
-      ...this.#host.app?.describeActor(observed.actor, actor, isRunning),
-    };
-  }
-
-  /** Yields the records of an actor that started before the listener subscribed. */
-  *#present(observed: ObservedActor): Generator<TraceEvent> {
-    observed.recorded = observed.actor.getSnapshot();
-    observed.waiting.length = 0;
-    observed.guards.rest();
-    observed.isStepping = observed.isStarting = false;
-    observed.actions = [];
-    observed.effects = [];
-    observed.timers.clear();
-    yield this.#spawn(observed, true);
-    yield* this.#timers(observed);
-  }
-
-  #timers(observed: ObservedActor): readonly TraceEvent[] {
-    return timersOf(observed.actor).map((timer) =>
-      trackTimer(observed, timer.event, timerRemainingMs(timer), timer.id),
-    );
-  }
-
   /** Handles the snapshot that ends a step. */
   #snapshot(observed: ObservedActor, { event, snapshot }: XStateInspectionEvent & { type: '@xstate.snapshot' }): void {
     if (observed.hasEnded) return;
+    const isUnchanged = observed.settled === snapshot;
+    observed.settled = observed.actor.getSnapshot();
     if (event.type === INIT) {
       this.#steps.begun(observed, event, snapshot);
     } else if (!observed.logic.refs) {
       this.#steps.step(observed, snapshot, event);
-      // An event that leaves the snapshot as it is has no record, but must not count as lost.
-      if (observed.waiting[0]?.event === event) observed.waiting.shift();
+      // An event that leaves the snapshot as it is has a record only in an app, but never counts as lost.
+      const isWaiting = observed.waiting[0]?.event === event;
+      if (isWaiting && !this.#host.app) observed.waiting.shift();
+      else if (isWaiting && isUnchanged) this.#steps.open(observed);
     }
     observed.isStepping = false;
     observed.guards.rest();

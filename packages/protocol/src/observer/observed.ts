@@ -42,6 +42,8 @@ export interface ObservedActor {
   readonly parent: Address | undefined;
   /** The last snapshot that was recorded. */
   recorded: SnapshotLike;
+  /** The snapshot at the end of the last step that was seen. */
+  settled?: SnapshotLike;
   /** True from the `xstate.init` event until the snapshot that follows it. */
   isStarting: boolean;
   hasEnded: boolean;

@@ -41,6 +41,16 @@ type ActorRef = ActorLike & AnyActorRef;
 
 export const isRunning = (actor: ActorLike): boolean => isProcessingEvents(actor as ActorRef);
 
+/** Whether an actor is running, and between two steps. */
+export const isAtRest = (actor: ActorLike): boolean => isRunning(actor) && isIdle(actor as ActorRef);
+
+/** Whether an actor has changed in steps that were not reported. */
+export const hasUnseenSteps = ({ actor, settled, hasEnded }: ObservedActor): boolean =>
+  !hasEnded && isAtRest(actor) && settled !== actor.getSnapshot() && actor.getSnapshot().status === 'active';
+
+export const childrenOf = (actor: ActorLike): readonly ActorRef[] =>
+  Object.values<ActorRef>(Object(actor.getSnapshot()).children ?? {}).filter(Boolean);
+
 /**
  * Lists a running actor and its running relatives that are not `known`, each with its parent, parents first. Returns
  * undefined while one of them is in a step, because a trace cannot begin in the middle of one.
@@ -57,8 +67,7 @@ export function unknownRelativesOf(
   const found = new Set(ancestors);
   for (const each of found) {
     if (!isIdle(each)) return undefined;
-    const children = Object.values<AnyActorRef | undefined>(Object(each.getSnapshot()).children ?? {});
-    for (const child of children) if (isUnknown(child)) found.add(child);
+    for (const child of childrenOf(each)) if (isUnknown(child)) found.add(child);
   }
   return [...found].map((each) => [each, parentOf(each) as ActorRef | undefined]);
 }
