@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { changeText, contextChanges } from '../src/pure/app/changes.ts';
 import { type TreeFocus, treeRows } from '../src/pure/values/tree.ts';
 
 const rowsOf = (before: unknown, now: unknown, focus?: TreeFocus) =>
@@ -86,4 +87,19 @@ it('the changes of a field leave out its omitted parts, and a field that may hav
     ['/game/gold', 'changed'],
     ['/assets', undefined],
   ]);
+});
+
+it.for([
+  ['sets game.gold to 2', { sounds: [part('1')], gold: 1 }, { sounds: [part('2')], gold: 2 }],
+  ['changes game', { gold: 1 }, part('1')],
+  [
+    'removes game[0] ([Object, 1])',
+    [
+      [part('1'), 1],
+      [part('2'), 2],
+    ],
+    [[part('3'), 2]],
+  ],
+] as const)('a step with omitted parts %s', ([text, before, now]) => {
+  expect(contextChanges({ game: before }, { game: now }).map(changeText)).toEqual([text]);
 });

@@ -1,5 +1,5 @@
 import { isOmitted, previewOf, shapeOf } from '../values/shape.ts';
-import { childPairs, childValuesOf, isJsonEqual } from '../values/tree.ts';
+import { childPairs, isJsonEqual, isKnownToDiffer, sizeOf } from '../values/tree.ts';
 import { decodeFieldName, isOmittedRest } from './values.ts';
 
 /** The change of a context field. If only one recorded value within the field changed, the path leads to it. */
@@ -19,17 +19,12 @@ function differences(before: unknown, after: unknown) {
     .filter((each) => !isJsonEqual(each.before, each.after));
 }
 
-/** The number of a value's children, including the omitted ones. */
-const sizeOf = (value: unknown): number =>
-  [...childValuesOf(value).values()].reduce<number>(
-    (sum, child) => sum + (isOmitted(child) ? (child.count ?? 1) : 1),
-    0,
-  );
-
-/** Leaves out an omitted rest if the other differences explain the new size. */
+/** Leaves out the omitted parts if the other differences explain the new size. */
 function knownDifferences(before: unknown, after: unknown) {
   const all = differences(before, after);
-  const known = all.filter((each) => !isOmittedRest(each.after ?? each.before));
+  const known = all.filter(
+    (each) => !isOmittedRest(each.after ?? each.before) && isKnownToDiffer(each.before, each.after),
+  );
   const growth = known.reduce(
     (sum, each) => sum + Number(each.before === undefined) - Number(each.after === undefined),
     0,
@@ -38,6 +33,7 @@ function knownDifferences(before: unknown, after: unknown) {
 }
 
 function narrowed(path: readonly string[], before: unknown, after: unknown): ContextChange {
+  if ([before, after].some(isOmitted) && !isKnownToDiffer(before, after)) return { path, before: '…', after: '…' };
   const { kind } = shapeOf(after);
   const canNarrow = path.length < MAX_PATH && kind !== undefined && kind !== 'map' && kind === shapeOf(before).kind;
   const [only, ...others] = canNarrow ? knownDifferences(before, after) : [];

@@ -11,10 +11,13 @@ export type ItemPair = readonly [before: Item | undefined, now: Item | undefined
 /** Limits the work for a long list in a new order. */
 const MAX_EDITS = 400;
 
+/** A value as text, without the ids of its omitted parts, which are new in each record. */
+const contentOf = (value: unknown): string => jsonText(value).replace(/(?<="\$":"more"),"id":"[^"]*"/g, '');
+
 /** What is likely to stay when an item is edited: its id, its key, or else its first field. */
 function identityOf(value: unknown): string {
   const fields: Record<string, unknown> = Object(shapeOf(value).content);
-  return jsonText(fields.id ?? fields.key ?? Object.values(fields)[0] ?? value);
+  return contentOf(fields.id ?? fields.key ?? Object.values(fields)[0] ?? value);
 }
 
 const byPosition = (before: readonly Item[], now: readonly Item[]): ItemPair[] =>
@@ -56,11 +59,11 @@ function byKeys(
 }
 
 const countChanges = (pairs: readonly ItemPair[]): number =>
-  pairs.filter(([before, now]) => jsonText(before?.[1]) !== jsonText(now?.[1])).length;
+  pairs.filter(([before, now]) => contentOf(before?.[1]) !== contentOf(now?.[1])).length;
 
 /** Pairs each item of a list with its earlier version. */
 export function alignItems(before: readonly Item[], now: readonly Item[]): readonly ItemPair[] {
-  const aligned = byKeys(before, now, [jsonText, identityOf]);
+  const aligned = byKeys(before, now, [contentOf, identityOf]);
   if (before.length !== now.length || aligned.length === now.length) return aligned;
   // In a board or a vector, equal items at other positions are a coincidence.
   const fixed = byPosition(before, now);
