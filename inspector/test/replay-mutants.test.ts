@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import * as xstate from 'xstate';
 import * as replay from '../src/apps/replay.ts';
 import { replayTest } from '../src/pure/app/replay-test.ts';
+import { previewOf } from '../src/pure/values/shape.ts';
 import { observeApp } from './support/observed-app.ts';
 
 const evaluate = (code: string, names: object) =>
@@ -10,9 +11,9 @@ const evaluate = (code: string, names: object) =>
 
 /** Each call evaluates the machine's module anew, as another process does. */
 function machineOf(source: string): xstate.AnyStateMachine {
-  const { assign, createMachine, spawnChild } = xstate;
+  const { assign, createMachine, fromCallback, sendParent, sendTo, spawnChild } = xstate;
   const module = `const uuid = () => crypto.randomUUID(), SESSION = uuid(); let next = 1; return createMachine(${source});`;
-  return evaluate(module, { assign, createMachine, spawnChild });
+  return evaluate(module, { assign, createMachine, fromCallback, sendParent, sendTo, spawnChild });
 }
 
 /** Copies the test of the last event. It must pass on the machine, and fail after each replacement in its source. */
@@ -20,19 +21,23 @@ function expectKills(
   source: string,
   use: (actor: xstate.AnyActorRef) => void,
   mutations: readonly (readonly string[])[],
+  isExported = true,
 ) {
   const { actor, records } = observeApp(machineOf(source));
   use(actor);
+  if (isExported) Object.assign(records[0] ?? {}, { exported: { file: 'machine.ts', name: 'machine' } });
   const { code } = replayTest(
     records,
     records.findLastIndex(({ type }) => type === 'receive'),
   );
   const test = (_: string, body: () => void) => body();
-  const runOn = (machine: unknown) => () =>
-    evaluate(code.replace(/^import .*/gm, ''), { ...replay, expect, test, machine });
-  expect(runOn(machineOf(source)), code).not.toThrow();
+  const body = code.replace(/^(import |vi\.|const reloaded ).*/gm, '');
+  const runOn = (text: string) => () =>
+    evaluate(body, { ...replay, expect, test, machine: machineOf(text), reloaded: { machine: machineOf(text) } });
+  expect(runOn(source), code).not.toThrow();
   for (const [from = '', to = ''] of mutations)
-    expect(runOn(machineOf(source.replace(from, to))), `${to}\n${code}`).toThrow(/^expected|no longer behaves/);
+    expect(runOn(source.replace(from, to)), `${to}\n${code}`).toThrow(/^(\w+: )?expected|no longer behaves/);
+  return code;
 }
 
 describe('a copied test passes on its machine, and fails on mutants', () => {
@@ -52,6 +57,18 @@ describe('a copied test passes on its machine, and fails on mutants', () => {
     ['[Math.random(), 1 / 3]', '[0.5, 1 / 3]', '[Math.random(), 2 / 3]'],
     ['{ id: Math.random().toString(36).slice(2) }', '{ id: "" }', '{ id: Math.random() }'],
     ['[next++, uuid()]', '[++next, uuid()]'],
+    ['"Order " + Date.now() + " paid"', '"Order " + Date.now() + " FAILED"', '"Order " + Date.now()'],
+    ['"order-" + uuid()', '"user-" + uuid()'],
+    ['new Date().toLocaleString() + " x 5"', 'new Date().toLocaleString() + " x 6"'],
+    ['"at " + new Date()', '"on " + new Date()'],
+    ['"3b241101-e2bb-4255-8caf-4136c566a962"', '"9f1c2d3e-5a6b-4c7d-8e9f-0a1b2c3d4e5f"'],
+    ['new Uint8Array([2])', 'new Uint8Array([1])', 'new Int8Array([2])'],
+    ['crypto.getRandomValues(new Uint8Array(8))', 'new Uint8Array(8)', 'crypto.getRandomValues(new Uint8Array(9))'],
+    [
+      'Object.assign(Error(), { at: Date.now(), status: 404 })',
+      'Object.assign(Error(), { at: Date.now(), status: 500 })',
+    ],
+    ['new URLSearchParams("t=a&t=" + Date.now())', 'new URLSearchParams("t=b&t=" + Date.now())'],
     ['SESSION', '"none"'],
     ['[context.seed]', '[null]'],
     ['(context.all.push(Math.random()), context.all)', 'context.all'],
@@ -78,6 +95,75 @@ describe('a copied test passes on its machine, and fails on mutants', () => {
       ['===', '!=='],
       ['event.id', 'event.key'],
     ]);
+  });
+
+  const go = (actor: xstate.AnyActorRef) => actor.send({ type: 'GO' });
+  const assigning = (context: string, value: string, others = '') =>
+    `{ id: 'm', context: ${context}, on: { GO: { actions: assign({ v: ({ context, event }) => ${value} }) }, ${others} } }`;
+
+  it('that change another field too', () => {
+    const code = expectKills(assigning('{ cart: [Math.random()] }', '1'), go, [['v:', 'cart: [], v:']]);
+    expect(code).toContain("test('m after GO',");
+  });
+
+  it('that start with another fraction', () => {
+    expectKills(assigning('{ rate: 1 / 3 }', 'context.rate'), go, [['1 / 3', '2 / 3']]);
+  });
+
+  it('if the module is unknown and draws values once', () => {
+    expectKills(assigning('{ seed: Math.random() }', '[SESSION, context.seed]'), go, [['SESSION', '"a"']], false);
+  });
+
+  it.each([URLSearchParams, FormData, Headers])('if an event holds a %o', (Class) => {
+    const data = new Class();
+    for (const value of ['a', 'b']) data.append('t', value);
+    const source = assigning('{}', '[event.data.constructor.name, ...event.data]');
+    expectKills(source, (actor) => actor.send({ type: 'GO', data }), [['...event.data', '']]);
+    const { context } = observeApp(xstate.createMachine({ context: { data } })).last('spawn');
+    expect(previewOf(Object(context).data)).toContain(`${Class.name}(`);
+  });
+
+  it('if an event holds an object of the context', () => {
+    const source = assigning('{ v: [{ n: 1 }, { n: 2 }] }', 'context.v.filter((item) => item !== event.item)');
+    const use = (actor: xstate.AnyActorRef) => actor.send({ type: 'GO', item: actor.getSnapshot().context.v[1] });
+    expect(expectKills(source, use, [['!==', '===']])).toContain('If the app sent a copy');
+  });
+
+  it('if a custom action has changed a list in place', () => {
+    const add = 'ADD: { actions: ({ context }) => context.list.push(1) }';
+    const use = (actor: xstate.AnyActorRef) => {
+      for (const type of ['ADD', 'ADD', 'GO']) actor.send({ type });
+    };
+    const code = expectKills(assigning('{ list: [] }', 'context.list.length', add), use, [['length', 'length + 1']]);
+    expect(code).toContain('may fail');
+  });
+
+  const echoing = (target: string) => `{ context: { v: '' },
+    invoke: [
+      { id: 'echo', src: fromCallback(({ sendBack, receive }) => receive(() => ['A', 'C'].map((type) => sendBack({ type })))) },
+      { id: 'child', src: createMachine({ on: { B: { actions: sendParent({ type: 'B' }) } } }) },
+    ],
+    on: {
+      GO: { actions: [sendTo('echo', { type: 'X' }), sendTo(${target}, { type: 'B' })] },
+      '*': { actions: assign({ v: ({ context, event }) => context.v + event.type }) },
+    } }`;
+
+  it.each(['({ self }) => self', '"child"'])('if a callback answers ahead of an event from %s', (target) => {
+    const code = expectKills(echoing(target), (actor) => [actor, actor].map(go), [['context.v + ', '']]);
+    expect(code).toContain("'ACBACB'");
+  });
+
+  it('or says that it cannot keep the order of events', () => {
+    const { actor, records } = observeApp(
+      machineOf(echoing('"child"').replace('[sendTo', "[sendTo('child', { type: 'B' }), sendTo")),
+    );
+    go(actor);
+    expect(
+      replayTest(
+        records,
+        records.findLastIndex(({ type }) => type === 'receive'),
+      ).code,
+    ).toContain("handled 'A' ahead of 'B'");
   });
 
   it('that select another generated id', () => {

@@ -4,11 +4,30 @@ import { decodeValue } from '../src/apps/decode-value.ts';
 import { resendObstacleOf } from '../src/pure/app/resend.ts';
 import { observeApp } from './support/observed-app.ts';
 
-function recorded(data: unknown) {
+function received(data: unknown) {
   const { actor, last } = observeApp(createMachine({}));
   actor.send({ type: 'GO', data });
-  return last('receive').event;
+  return last('receive');
 }
+
+const recorded = (data: unknown) => received(data).event;
+const shared = {};
+
+it.each<[string, unknown]>([
+  ['an array with holes or extra fields', 'ab'.match(/b/)],
+  ['an array with holes or extra fields', Array(2)],
+  ['an array with holes or extra fields', Object.assign(Array(1), { a: 1 })],
+  ['an instance of List', new (class List extends Array {})()],
+  ['an instance of Failure', new (class Failure extends Error {})()],
+  ['a symbol key', new Set([{ [Symbol('a')]: 1 }])],
+  ['a field that was not recorded', Object.defineProperty({}, 'a', { value: 1 })],
+  ['a field that was not recorded', Object.assign(new Date(), { a: 1 })],
+  ['an object without a prototype', new Map([[1, Object.create(null)]])],
+  ['a second reference to an object', [shared, shared]],
+])('the page refuses an event that has %s', (what, data) => {
+  const { event, inexact } = received(data);
+  expect(resendObstacleOf(event, false, inexact)).toBe(`event.data has ${what}`);
+});
 
 it('an event that can be sent again equals the original', () => {
   const data = [
@@ -19,7 +38,7 @@ it('an event that can be sent again equals the original', () => {
     new RangeError('far'),
     { $: 1 },
   ];
-  expect(resendObstacleOf(recorded(data), false)).toBeUndefined();
+  expect(resendObstacleOf(recorded(data), false, received(data).inexact)).toBeUndefined();
   expect(decodeValue(recorded(data))).toStrictEqual({ type: 'GO', data });
 });
 

@@ -13,6 +13,7 @@ import { relayFunctionOf } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
 import { ContextChanges } from './context-changes.ts';
 import { explainGuard } from './guard-reads.ts';
+import { markInexact } from './inexact-events.ts';
 import { KeptValues } from './kept-values.ts';
 import { machineExportOf, namedActionsOf } from './machine-registry.ts';
 import { missingActionsOf } from './missing-actions.ts';
@@ -123,7 +124,7 @@ export class AppObserver {
       const options = settings?.options ?? {};
       untracked(options, () => {
         for (const kept of settings?.filter?.apply(event) ?? [event])
-          this.#recorder.record(encodeAppValues(kept, options, this.#omitted.keep));
+          this.#recorder.record(encodeAppValues(markInexact(kept, options), options, this.#omitted.keep));
       });
     } catch (error) {
       if (event.type !== 'note') this.#actors.fail(error);

@@ -47,6 +47,10 @@ export interface MachineReplay {
   fire(timer: string, owner?: string): void;
   /** Fixes the results of an actor's named guards from now on. */
   setGuards(results: Readonly<Record<string, boolean>>, owner?: string): void;
+  /** Sets fields of an actor's context, for code that changed them in place and does not run in a replay. */
+  setContext(fields: object, owner?: string): void;
+  /** Puts `event` into an actor's mailbox just ahead of its next event of the type `type`. */
+  sendAheadOf(type: string, event: AnyEventObject, to?: string): void;
   /** Executes the machines' custom actions during `steps`. */
   withActions(steps: () => void): void;
 }
@@ -62,6 +66,15 @@ function inert(logic: AnyActorLogic): AnyActorLogic {
 const divergedError = (what: string): SynodError =>
   new SynodError('REPLAY_DIVERGED', `${what}, so the machine no longer behaves as in the recorded run.`);
 
+function fireTimer(owner: AnyActorRef, id: string, isRestored: boolean): void {
+  const timer = timersOf(owner).find((each) => each.id === id || each.event.type === id);
+  // A persisted snapshot has no timers.
+  if (!timer && isRestored) return owner.send({ type: id });
+  if (!timer) throw divergedError(`The timer "${id}" is not running`);
+  owner.system.scheduler.cancel(owner, timer.id);
+  (Reflect.get(timer, 'target') as AnyActorRef).send(timer.event);
+}
+
 /**
  * Starts a machine for a test that the inspector has written. Guards, built-in actions and child machines are real.
  * Promises, callbacks, observables, timers and custom actions do not run, so the test needs no network or DOM.
@@ -70,9 +83,17 @@ export function replayMachine(machine: AnyStateMachine, { input, snapshot }: Rep
   const names = new WeakMap<object, readonly string[]>();
   const started: AnyActor[] = [];
   let runsActions = false;
+  const waiting = new Set<{ type: string; event: AnyEventObject; to: AnyActorRef }>();
   const inspect = (inspection: InspectionEvent): void => {
     const actor = inspection.actorRef as AnyActor;
     if (inspection.type === '@xstate.event' && inspection.event.type === 'xstate.init') started.push(actor);
+    if (inspection.type === '@xstate.event') {
+      // XState reports an event before it enters the mailbox.
+      const due = [...waiting].filter(
+        (each) => each.to === actor && each.type === inspection.event.type && waiting.delete(each),
+      );
+      for (const { event } of due) actor.send(event);
+    }
     if (inspection.type !== '@xstate.actor') return;
     // XState reports a new actor before it uses the logic. This also reaches inline logic, which `provide` cannot replace.
     const { systemId, parent, snapshot: restored } = actor.options;
@@ -97,15 +118,7 @@ export function replayMachine(machine: AnyStateMachine, { input, snapshot }: Rep
     if (!found) throw divergedError(`No actor "${name}" has started`);
     return found;
   };
-  const fire = (id: string, name?: string): void => {
-    const owner = actor(name);
-    const timer = timersOf(owner).find((each) => each.id === id || each.event.type === id);
-    // A persisted snapshot has no timers.
-    if (!timer && snapshot) return owner.send({ type: id });
-    if (!timer) throw divergedError(`The timer "${id}" is not running`);
-    owner.system.scheduler.cancel(owner, timer.id);
-    (Reflect.get(timer, 'target') as AnyActorRef).send(timer.event);
-  };
+  const fire = (id: string, name?: string): void => fireTimer(actor(name), id, Boolean(snapshot));
   return {
     actor,
     take: (step) => ('fire' in step ? fire(step.fire, step.of) : takeActorStep(step, actor)),
@@ -117,6 +130,11 @@ export function replayMachine(machine: AnyStateMachine, { input, snapshot }: Rep
       const { guards } = ((actor(owner) as AnyActor).logic as AnyStateMachine).implementations;
       for (const [name, result] of Object.entries(results)) guards[name] = () => result;
     },
+    setContext(fields, owner) {
+      const current = actor(owner).getSnapshot();
+      current.context = { ...current.context, ...fields };
+    },
+    sendAheadOf: (type, event, to) => void waiting.add({ type, event, to: actor(to) }),
     withActions(steps) {
       runsActions = true;
       try {

@@ -206,7 +206,7 @@ export class ValueEncoder {
         !('push' in value) &&
         (value instanceof Map || Array.from(itemsOf(value)).every(Array.isArray))
       )
-        return { $: 'map', entries: this.#entries(value, depth), ...(custom && { custom }) };
+        return { $: 'map', entries: this.#entries(value, depth), ...(custom && { custom, name }) };
       return { $: 'list', name, items: this.#items(value, depth), ...(custom && { custom }) };
     }
     // A class may define `toJSON` to keep fields private.

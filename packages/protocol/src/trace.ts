@@ -82,6 +82,8 @@ export type TraceEvent =
        */
       readonly receivedAt?: number;
       readonly sentFrom?: SourcePosition;
+      /** Says why an app's event cannot be rebuilt from `event`, where the encoding may not show it. */
+      readonly inexact?: string;
       /** An app's machine sent the event to itself, at once or with a timer. */
       readonly fromSelf?: true;
     }
@@ -133,6 +135,8 @@ export type TraceEvent =
       /** The event that an app sent to a stopped actor. */
       readonly event?: EventObject;
       readonly sentFrom?: SourcePosition;
+      /** Says why an app's event cannot be rebuilt from `event`, where the encoding may not show it. */
+      readonly inexact?: string;
     }
   | { readonly type: 'timer.set'; readonly actor: Address; readonly id: string; readonly delayMs: number }
   | { readonly type: 'timer.fired'; readonly actor: Address; readonly id: string }

@@ -26,10 +26,11 @@ interface ActionProps {
   readonly event: AppEvent;
   readonly run: LoggedRun;
   readonly payload: { readonly type: string };
+  readonly inexact: string | undefined;
 }
 
 /** The buttons that turn an event into a test, or repeat it. */
-export function EventActions({ event, run, payload }: ActionProps) {
+export function EventActions({ event, run, payload, inexact }: ActionProps) {
   const canSend =
     canPerformActions.value &&
     !recording.value &&
@@ -38,7 +39,7 @@ export function EventActions({ event, run, payload }: ActionProps) {
   const actor = finalSystem.value[run.node]?.actors[event.actor];
   const isRunning = isRunConnected.value && actor?.phase === 'running';
   const send = (): void => {
-    const obstacle = resendObstacleOf(payload, actor?.serialized === true);
+    const obstacle = resendObstacleOf(payload, actor?.serialized === true, inexact);
     if (obstacle) {
       notice.value = { ok: false, text: `${event.type} cannot be sent again: ${obstacle}. Send it from the app.` };
       return;

@@ -78,7 +78,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
           to <Wrapped text={actorName(event.actor)} />
           {receivingStateText(event)}
         </p>
-        {sent && <EventActions {...{ event, run, payload }} />}
+        {sent && <EventActions {...{ event, run, payload }} inexact={sent.inexact} />}
       </header>
       <div class={`outcome-card outcome-${kind}`}>
         <p>

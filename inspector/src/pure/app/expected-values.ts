@@ -1,6 +1,16 @@
-import { isObject, SECRET_PLACEHOLDER, SourceCode } from '@synod/protocol/internal';
-import { entryCode, idsIn, looksGenerated, looksRandom, mayVary, placesIn } from './generated-values.ts';
-import { TYPED_ARRAY } from './value-code.ts';
+import { isObject, SECRET_PLACEHOLDER, SourceCode, sourceOf } from '@synod/protocol/internal';
+import {
+  entryCode,
+  fieldCode,
+  idsIn,
+  looksGenerated,
+  looksRandom,
+  mayVary,
+  placesIn,
+  RANDOM_UUID,
+} from './generated-values.ts';
+import { lostPartOf } from './resend.ts';
+import { TYPED_ARRAY, webClassOf } from './value-code.ts';
 import {
   decodeFieldName,
   decodeWith,
@@ -12,6 +22,9 @@ import {
 
 const matcher = (name: string, ...args: unknown[]) => new SourceCode(`expect.${name}`, args);
 
+/** The fields in which Firefox and Safari keep an error's position. */
+const POSITION_FIELD = /^(fileName|lineNumber|columnNumber|line|column|sourceURL)$/;
+
 /** Where the values of a run come from. */
 interface Origins {
   /** The strings and numbers that the test passes in. */
@@ -20,12 +33,18 @@ interface Origins {
   readonly initial: readonly unknown[];
   /** The fields of `snapshot.context` that the test does not check. */
   readonly unchecked: object;
+  /** Whether the machine's module is known, so that the test can load it a second time. */
+  readonly canReload: boolean;
 }
 
 /** Converts recorded values to arguments of `toEqual`, with matchers for what was not recorded or may vary. */
 export class ExpectedValues {
   /** Whether a value uses the matcher of `replayTwice`. */
   needsSecondReplay = false;
+  /** Whether only a second load of the module tells a constant from a value that the module draws once. */
+  needsReload = false;
+  /** The statements that check what `toEqual` cannot compare within a value. */
+  readonly extraChecks: string[] = [];
   readonly #origins: Origins;
   readonly #ids: ReadonlyMap<unknown, string>;
   readonly #initial: ReadonlySet<unknown>;
@@ -68,20 +87,42 @@ export class ExpectedValues {
   #tagged(value: TaggedValue, code: string, field: string): unknown {
     const anything = () => matcher('anything');
     const plain = (each: unknown): unknown => decodeWith(each, plain, anything);
-    if ('custom' in value) return anything();
-    // The message of an error may depend on the JavaScript engine, unless the test passes it in.
-    if (value.$ === 'error') {
-      const { name, message } = value;
-      return matcher('objectContaining', { name, ...(this.#origins.given.has(message) && { message }) });
+    const webClass = webClassOf(value);
+    if (webClass && value.$ === 'map') {
+      const entries = this.of(value.entries, `[...${code}]`, field);
+      this.extraChecks.push(`expect([...${code}]).toEqual(${sourceOf(entries, 0, 40)});`);
+      return matcher('any', new SourceCode(webClass));
     }
+    if ('custom' in value) return anything();
+    if (value.$ === 'error') return this.#error(value, code);
     if (value.$ === 'date' || value.$ === 'url') return this.#leaf(value.text, plain(value), field);
     if (value.$ !== 'map' && value.$ !== 'list') return plain(value);
     const items = value.$ === 'map' ? value.entries : value.items;
     const isKeyed = value.$ === 'map' || value.name === 'Set';
-    if (!isKeyed)
-      return TYPED_ARRAY.test(value.name) ? matcher('objectContaining', { length: lengthOf(items) }) : anything();
+    if (!isKeyed) return TYPED_ARRAY.test(value.name) ? this.#typedArray(value.name, value.items) : anything();
     if (items.some(isOmittedRest)) return matcher('objectContaining', { size: lengthOf(items) });
     return decodeWith(value, (parts) => this.of(parts, `[...${code}]`, field), anything);
+  }
+
+  #error({ name, message, fields }: TaggedValue & { $: 'error' }, code: string): unknown {
+    const own = Object.entries(fields)
+      .filter(([key, inner]) => !POSITION_FIELD.test(key) && Object(inner).$ !== 'more')
+      .map(([key, inner]) => [decodeFieldName(key), this.of(inner, fieldCode(code, decodeFieldName(key)), key)]);
+    // The message may depend on the JavaScript engine, unless the test passes it in.
+    const known = this.#origins.given.has(message) && { message };
+    return matcher('objectContaining', { name, ...known, ...Object.fromEntries(own) });
+  }
+
+  #typedArray(name: string, items: readonly unknown[]): unknown {
+    if (lostPartOf(items)) return matcher('objectContaining', { length: lengthOf(items) });
+    const array = new SourceCode(`new ${name}`, [items.map((item) => decodeWith(item, String, String))]);
+    return this.#recorded(array, true);
+  }
+
+  #recorded(value: unknown, mayBeDrawnOnce: boolean): SourceCode {
+    this.needsSecondReplay = true;
+    this.needsReload ||= mayBeDrawnOnce && this.#origins.canReload;
+    return new SourceCode('recorded', [value]);
   }
 
   #leaf(recorded: unknown, value: unknown, field: string): unknown {
@@ -90,10 +131,13 @@ export class ExpectedValues {
     // A copy of an id must be the same id.
     const place = looksRandom(value) && this.#ids.get(value);
     if (place) return new SourceCode(place);
-    if (this.#initial.has(recorded) && (looksGenerated(recorded) || /^0\.\d{10}/.test(String(recorded))))
+    const isInitial = this.#initial.has(recorded);
+    const isFraction = isInitial && /^0\.\d{10}/.test(String(recorded));
+    if (this.#origins.canReload && (isFraction || String(recorded).match(RANDOM_UUID)))
+      return this.#recorded(value, true);
+    if (isFraction || (isInitial && looksGenerated(recorded)))
       return matcher('any', new SourceCode(Object(value).constructor.name));
-    this.needsSecondReplay = true;
-    return new SourceCode('recorded', [value]);
+    return this.#recorded(value, false);
   }
 }
 

@@ -8,6 +8,8 @@ export function looksGenerated(value: unknown): boolean {
   return words.some((word) => /\d[a-z]|\d{10}/i.test(word) || (word.length === 21 && /[A-Z].*[A-Z].*[A-Z]/.test(word)));
 }
 
+export const RANDOM_UUID = /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}/gi;
+
 const ID_FIELD = /^_?(id|uu?id|key)s?$|(Id|ID|_id|Key)s?$/;
 
 /** Whether a value looks like a random id. Unlike two timestamps, two such ids are not equal by coincidence. */

@@ -1,11 +1,25 @@
-import { SourceCode, sourceOf } from '@synod/protocol/internal';
-import { idsIn, looksGenerated } from './generated-values.ts';
+import { isObject, SourceCode, sourceOf } from '@synod/protocol/internal';
+import { entryCode, idsIn, looksGenerated } from './generated-values.ts';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
+import { decodeFieldName, isTaggedValue } from './values.ts';
 
 /** Stands for the code of an actor's context, which depends on the step. */
 const CONTEXT = '<context>';
 
 const logicOf = ({ spawn }: ReplayedActor): string => spawn.identity?.src ?? spawn.protocol;
+
+/** Yields the JSON of each plain object in a recorded value, with the code that reads it. */
+function* objectsIn(value: unknown, code: string): Generator<readonly [string, string]> {
+  if (Array.isArray(value)) for (const [at, item] of value.entries()) yield* objectsIn(item, `${code}[${at}]`);
+  else if (isTaggedValue(value)) {
+    if (value.$ === 'map') yield* objectsIn(value.entries, `[...${code}]`);
+    if (value.$ === 'list') yield* objectsIn(value.items, `[...${code}]`);
+  } else if (isObject(value) && Object.keys(value).length > 0) {
+    yield [JSON.stringify(value), code];
+    for (const [at, [key, inner]] of Object.entries(value).entries())
+      yield* objectsIn(inner, entryCode(code, decodeFieldName(key), at));
+  }
+}
 
 /** Writes how a copied test refers to actors and ids, which may have other names in each run. */
 export class ReplayReferences {
@@ -15,6 +29,9 @@ export class ReplayReferences {
   /** The contexts of the machines after the first `#position` records of the tree. */
   readonly #contexts = new Map<ReplayedActor, object>();
   readonly #ids = new WeakMap<object, ReadonlyMap<unknown, string>>();
+  readonly #objects = new WeakMap<object, ReadonlyMap<string, string>>();
+  /** The names of the fields that were changed in place. A replay may lack their objects. */
+  readonly #mutated = new Set<string>();
   #position = 0;
 
   constructor(tree: readonly ActorRecord[], actors: readonly ReplayedActor[], given: ReadonlySet<unknown>) {
@@ -63,12 +80,30 @@ export class ReplayReferences {
     return child && this.#hasGeneratedName(child) ? `${this.actorCode(child, index)}.id` : undefined;
   }
 
+  /** Returns the code that reads the first object in an actor's context that equals `value` before the record `index`. */
+  objectOf(value: unknown, actor: ReplayedActor, index: number): string | undefined {
+    if (!isObject(value) || isTaggedValue(value) || actor.spawn.serialized) return undefined;
+    this.#advanceTo(index);
+    const json = JSON.stringify(value);
+    for (const [at, [key, field]] of Object.entries(this.#contexts.get(actor) ?? {}).entries()) {
+      const name = decodeFieldName(key);
+      if (typeof field !== 'object' || field === null || this.#mutated.has(name)) continue;
+      const objects =
+        this.#objects.get(field) ?? new Map([...objectsIn(field, entryCode(CONTEXT, name, at))].reverse());
+      this.#objects.set(field, objects);
+      const place = objects.get(json)?.replace(CONTEXT, () => `${this.actorCode(actor, index)}.getSnapshot().context`);
+      if (place) return place;
+    }
+    return undefined;
+  }
+
   #advanceTo(index: number): void {
     for (let next = this.#tree[this.#position]; next && next.index < index; next = this.#tree[++this.#position]) {
       const { record, actor } = next;
       if (!actor.isMachine) continue;
       if (record.type === 'spawn') this.#contexts.set(actor, Object(record.context));
       if (record.type === 'transition') this.#contexts.set(actor, { ...this.#contexts.get(actor), ...record.changed });
+      if (record.type === 'transition') for (const name of record.inPlace ?? []) this.#mutated.add(name);
     }
   }
 }

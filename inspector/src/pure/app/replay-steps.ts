@@ -20,6 +20,8 @@ export interface ActorRecord {
   readonly actor: ReplayedActor;
   /** Whether the test must trigger this record. The machines trigger all others themselves. */
   readonly isStimulus: boolean;
+  /** The type of a machine's event that waited behind this external one in the mailbox. */
+  readonly aheadOf?: string;
 }
 
 /** Returns the records of the root actor to which the record at `index` belongs, and of its descendants. */

@@ -1,9 +1,12 @@
 import type { TraceRecord } from '@synod/protocol';
-import { describeState, isIdentifier, SourceCode, sourceOf, stringLiteral } from '@synod/protocol/internal';
+import { describeState, SourceCode, sourceOf, stringLiteral } from '@synod/protocol/internal';
 import { type ActorStep, stepOfEvent, type TimerStep } from '@synod/statechart/internal';
 import { ExpectedValues } from './expected-values.ts';
 import { fieldCode } from './generated-values.ts';
+import { changesInPlace, withUnchangedCheck } from './replay-context.ts';
+import { testFileOf } from './replay-file.ts';
 import { guardsInStep, guardsOnSecrets } from './replay-guards.ts';
+import { withMailboxOrder } from './replay-order.ts';
 import { ReplayReferences } from './replay-references.ts';
 import { type ActorRecord, type ReplayedActor, recordsOfActorTree } from './replay-steps.ts';
 import { EVENTS_FILTERED } from './run.ts';
@@ -19,26 +22,12 @@ export interface ReplayTest {
 }
 
 const GAPS = [EVENTS_FILTERED, 'TRACE_SKIPPED', 'RECORD_TOO_LARGE'];
-/** Names that the machine's import cannot have in the test. */
-const RESERVED = [
-  'default',
-  'run',
-  'snapshot',
-  'test',
-  'expect',
-  'recorded',
-  'replayMachine',
-  'replayTwice',
-  'createEmptyActor',
-];
 
 const call = (name: string, ...args: unknown[]): string => sourceOf(new SourceCode(name, args));
 
-const indent = (lines: readonly string[]): string => lines.join('\n').replace(/^(?=.)/gm, '  ');
-
 /** Writes a Vitest test that replays one run of an app up to the `receive` or `drop` record at `index`. */
 export function replayTest(records: readonly TraceRecord[], index: number): ReplayTest {
-  const tree = recordsOfActorTree(records, index);
+  const tree = withMailboxOrder(recordsOfActorTree(records, index), records);
   const [first, selected] = [tree[0], tree.find((each) => each.index === index)];
   if (!first || !selected) {
     const warning = "The trace no longer has this actor's start. Reload the app and repeat the steps.";
@@ -59,8 +48,7 @@ class TestWriter {
   readonly #end: number;
   readonly #tree: readonly ActorRecord[];
   readonly #references: ReplayReferences;
-  #needsEmptyActor = false;
-  #needsSecondReplay = false;
+  readonly #needs = { emptyActor: false, secondReplay: false, reload: false };
 
   constructor(tree: readonly ActorRecord[], root: ReplayedActor, selected: ActorRecord) {
     this.#tree = tree;
@@ -80,8 +68,6 @@ class TestWriter {
         .split('/')
         .at(-1)
         ?.replace(/\.[jt]sx?$/, '') ?? 'machine';
-    const name = exported?.name && isIdentifier(exported.name) ? exported.name : 'machine';
-    const local = RESERVED.includes(name) ? 'machine' : name;
     if (!exported?.name) warnings.add(`Export the machine ${stringLiteral(protocol)}, and correct its import here.`);
     if (hasGaps) warnings.add('The trace lacks some events, which were filtered or skipped.');
     for (const provided of exported?.provided ?? [])
@@ -90,39 +76,40 @@ class TestWriter {
     const start = resumed ? { snapshot: this.#snapshot(this.#root) } : this.#input({ input: startedWith }, 0);
     const options = resumed || startedWith !== undefined ? [start] : [];
     const steps = this.#steps();
-    const { title, checks } = this.#expectations();
-    const replay = [`const run = ${call('replayMachine', new SourceCode(local), ...options)};`, ...steps];
-    const snapshot = `${this.#references.actorCode(this.#selected.actor, this.#end)}.getSnapshot();`;
-    const body = this.#needsSecondReplay
-      ? ['const { snapshot, recorded } = replayTwice(() => {', indent([...replay, `return ${snapshot}`]), '});', '']
-      : [...replay, '', `const snapshot = ${snapshot}`];
-    const lines = [
-      ...[...warnings].map((warning) => `// ${warning}`),
-      `import { replayMachine${this.#needsSecondReplay ? ', replayTwice' : ''} } from '@synod/inspector/replay';`,
-      "import { expect, test } from 'vitest';",
-      ...(this.#needsEmptyActor ? ["import { createEmptyActor } from 'xstate';"] : []),
-      `import { ${name === local ? name : `${name} as ${local}`} } from ${stringLiteral(`./${module}`)};`,
-      '',
-      `test(${stringLiteral(title)}, () => {`,
-      indent([...body, ...checks]),
-      '});\n',
-    ];
-    return { code: lines.join('\n'), file: `${module}.replay.test.ts`, warnings: [...warnings] };
+    const code = testFileOf({
+      ...this.#expectations(),
+      module,
+      name: exported?.name,
+      warnings,
+      replay: (machine) => [`const run = ${call('replayMachine', new SourceCode(machine), ...options)};`, ...steps],
+      actor: this.#references.actorCode(this.#selected.actor, this.#end),
+      needs: this.#needs,
+    });
+    return { code, file: `${module}.replay.test.ts`, warnings: [...warnings] };
   }
 
-  #input(value: unknown, index: number): unknown {
+  /** `receiver` is the actor whose objects the value may hold. */
+  #input(value: unknown, index: number, receiver?: ReplayedActor): unknown {
     return this.#values.input(
       value,
       (id) => {
         const actor = this.#actors.findLast((each) => each.spawn.identity?.id === id && each.index < index);
         return actor ? new SourceCode('run.actor', this.#references.name(actor, index)) : this.#emptyActor();
       },
-      (id) => this.#references.placeOf(id, index),
+      (part) => {
+        if (typeof part !== 'object') return this.#references.placeOf(part, index);
+        const place = receiver && part !== value ? this.#references.objectOf(part, receiver, index) : undefined;
+        if (place)
+          this.#values.warnings.add(
+            'The test passes the first equal object of the context in an event. If the app sent a copy, a comparison by identity may fail.',
+          );
+        return place;
+      },
     );
   }
 
   #emptyActor(): SourceCode {
-    this.#needsEmptyActor = true;
+    this.#needs.emptyActor = true;
     return new SourceCode('createEmptyActor()');
   }
 
@@ -167,7 +154,8 @@ class TestWriter {
         const hidden = guardsOnSecrets(groups, actor, this.#values.warnings).map((name) => `guards.${name}`);
         return { actor, fixed: actor === this.#root ? [...provided, ...hidden] : hidden };
       });
-    return groups.flatMap(([stimulus, ...effects]) => {
+    return groups.flatMap((group) => {
+      const [stimulus, ...effects] = group;
       const settings = owners.flatMap(({ actor, fixed }) => {
         const results = guardsInStep(effects, actor)
           .filter(({ condition }) => fixed.includes(`guards.${condition}`))
@@ -177,14 +165,38 @@ class TestWriter {
       });
       const code = stimulus.record.type === 'stop' ? 'run.actor().stop()' : call('run.take', this.#step(stimulus));
       const threw = effects.some(({ record, actor }) => record.type === 'crash' && actor.isMachine);
-      return [...settings, threw ? `run.withActions(() => ${code});` : `${code};`];
+      const ahead = group.flatMap((each) => this.#ahead(each, stimulus.index));
+      const lines = [...settings, ...ahead, threw ? `run.withActions(() => ${code});` : `${code};`];
+      const mutations = owners.flatMap(({ actor }) => {
+        const fields = changesInPlace(group, actor, this.#values);
+        const end = (effects.at(-1) ?? stimulus).index;
+        return fields ? `${call('run.setContext', fields, ...this.#references.name(actor, end))};` : [];
+      });
+      if (group !== groups.at(-1)) return [...lines, ...mutations];
+      const { actor } = this.#selected;
+      const codes = [stimulus.index, this.#end].map((index) => this.#references.actorCode(actor, index));
+      return withUnchangedCheck(lines, group, this.#tree, { actor, codes });
     });
+  }
+
+  /** Queues an external event that arrived during the step at `index`. */
+  #ahead({ record, actor, aheadOf, isStimulus }: ActorRecord, index: number): readonly string[] {
+    if (aheadOf === undefined) return [];
+    const event = eventOf(record);
+    if (!isStimulus)
+      return [
+        `${call('run.sendAheadOf', aheadOf, this.#input(event, index, actor), ...this.#references.name(actor, index))};`,
+      ];
+    this.#values.warnings.add(
+      `The app handled ${stringLiteral(event.type)} ahead of ${stringLiteral(aheadOf)}. The test cannot keep that order, so it may fail.`,
+    );
+    return [];
   }
 
   #step({ record, actor, index }: ActorRecord): ActorStep | TimerStep {
     const [name] = this.#references.name(actor, index);
     if (record.type === 'timer.fired') return { fire: record.id.replace(/#\d+$/, ''), ...(name && { of: name }) };
-    const send = this.#input(eventOf(record), index) as ReturnType<typeof eventOf>;
+    const send = this.#input(eventOf(record), index, actor) as ReturnType<typeof eventOf>;
     return name === undefined ? { send } : stepOfEvent(send, name);
   }
 
@@ -225,13 +237,15 @@ class TestWriter {
         this.#values.warnings.add(`The field ${stringLiteral(name)} was changed in place, so it is not compared.`);
     const checks = [`expect(snapshot.${actor.isMachine ? 'value' : 'status'}).toEqual(${sourceOf(state)});`];
     checks.push(...this.#contextChecks(actor, context, fields));
-    return { title: `after ${type}, ${actor.name} is in ${describeState(state)}`, checks };
+    const where = describeState(state);
+    return { title: where ? `after ${type}, ${actor.name} is in ${where}` : `${actor.name} after ${type}`, checks };
   }
 
   #contextChecks({ isMachine, spawn }: ReplayedActor, context: object, fields: ReadonlySet<string>): readonly string[] {
     const entries = Object.entries(context);
     const values = new ExpectedValues({
       given: this.#values.given,
+      canReload: this.#root.spawn.exported?.name !== undefined,
       initial: this.#actors.filter((each) => each.isMachine).map((each) => each.spawn.context),
       unchecked: isMachine ? Object.fromEntries(entries.filter(([field]) => !fields.has(field))) : {},
     });
@@ -242,13 +256,15 @@ class TestWriter {
         const name = decodeFieldName(field);
         return [name, values.of(value, fieldCode(subject, name), name)] as const;
       });
-    this.#needsSecondReplay = values.needsSecondReplay;
+    this.#needs.secondReplay = values.needsSecondReplay;
+    this.#needs.reload = values.needsReload;
     // `serialize` may have dropped fields.
     if (spawn.serialized)
       return [`expect(${subject}).toMatchObject(${sourceOf(Object.fromEntries(expected), 0, 30)});`];
     const checks = expected.map(
       ([name, value]) => `expect(${fieldCode(subject, name)}).toEqual(${sourceOf(value, 0, 30)});`,
     );
+    checks.push(...values.extraChecks);
     const names = sourceOf(Object.keys(context).map(decodeFieldName).sort());
     return isMachine ? [...checks, `expect(Object.keys(${subject}).sort()).toEqual(${names});`] : checks;
   }

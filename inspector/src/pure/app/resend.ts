@@ -42,11 +42,11 @@ function lostInTagged(value: TaggedValue, path: string): string | undefined {
 }
 
 /** The largest event that fits into a page's frame, beside the actor's address. */
-const MAX_EVENT_BYTES = 15_000;
+export const MAX_EVENT_BYTES = 15_000;
 
 /** Says why the page cannot send a recorded event as the app sent it. Undefined if it can. */
-export function resendObstacleOf(event: object, isSerialized: boolean): string | undefined {
+export function resendObstacleOf(event: object, isSerialized: boolean, inexact?: string): string | undefined {
   if (isSerialized && Object.keys(event).length > 1) return 'the option "serialize" may have changed its fields';
   const isLarge = new TextEncoder().encode(JSON.stringify(event)).length > MAX_EVENT_BYTES;
-  return lostPartOf(event) ?? (isLarge ? `it is larger than ${MAX_EVENT_BYTES / 1000} kB` : undefined);
+  return lostPartOf(event) ?? (isLarge ? `it is larger than ${MAX_EVENT_BYTES / 1000} kB` : inexact);
 }

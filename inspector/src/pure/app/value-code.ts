@@ -1,7 +1,15 @@
-import { isObject, SECRET_PLACEHOLDER, SourceCode } from '@synod/protocol/internal';
+import { isObject, SECRET_PLACEHOLDER, SourceCode, sourceOf } from '@synod/protocol/internal';
 import { decodeWith, isTaggedValue, type TaggedValue } from './values.ts';
 
 export const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;
+
+/** The class of a recorded `URLSearchParams`, `FormData` or `Headers`. Undefined for any other value. */
+export const webClassOf = (value: TaggedValue): string | undefined =>
+  ['URLSearchParams', 'FormData', 'Headers'].find(
+    (name) => value.$ === 'map' && 'name' in value && value.name === name,
+  );
+
+const STAND_INS = 'Class instances, functions and DOM nodes appear as plain stand-ins.';
 
 /** Converts recorded values to the inputs of a test, which `sourceOf` can write. */
 export class TestValues {
@@ -11,10 +19,10 @@ export class TestValues {
 
   /**
    * Returns a value that the test passes to the machine. `actorOf` gives the reference to the actor with an id.
-   * `placeOf` gives the code that reads a value which the machine has generated.
+   * `placeOf` gives the code that reads a value which the machine has generated or already holds.
    */
   input(value: unknown, actorOf: (id: string) => unknown, placeOf?: (value: unknown) => string | undefined): unknown {
-    const place = typeof value !== 'object' && !this.given.has(value) && placeOf?.(value);
+    const place = !this.given.has(value) && placeOf?.(value);
     if (place) return new SourceCode(place);
     // Dates, URLs and errors are built from their recorded text.
     const isBuilt = isTaggedValue(value) && ['date', 'url', 'error'].includes(value.$);
@@ -27,6 +35,11 @@ export class TestValues {
       this.warnings.add(
         'A large or computed value was recorded only in part. Set "limits" or "serialize" if the machine depends on the rest.',
       );
+    if (isTaggedValue(value) && 'custom' in value) {
+      const name = webClassOf(value);
+      if (name && value.$ === 'map') return webCode(name, convert(value.entries) as unknown[][]);
+      this.warnings.add(STAND_INS);
+    }
     return decodeWith(value, convert, (lost) =>
       lost.$ === 'actor' ? actorOf(lost.text) : this.#standIn(lost, convert),
     );
@@ -42,7 +55,13 @@ export class TestValues {
       const content = [new SourceCode('new Uint8Array', [value.size])];
       return new SourceCode('new File', [content, convert(value.name ?? ''), convert({ type: value.type })]);
     }
-    this.warnings.add('Class instances, functions and DOM nodes appear as plain stand-ins.');
+    this.warnings.add(STAND_INS);
     return value.$ === 'instance' ? convert(value.fields) : value.$ === 'function' ? new SourceCode('() => {}') : {};
   }
+}
+
+function webCode(name: string, entries: readonly unknown[][]): SourceCode {
+  if (name !== 'FormData') return new SourceCode(`new ${name}`, [entries]);
+  const lines = entries.map((entry) => `    ${sourceOf(new SourceCode('form.append', entry), 4)};\n`);
+  return new SourceCode(`(() => {\n    const form = new FormData();\n${lines.join('')}    return form;\n  })()`);
 }

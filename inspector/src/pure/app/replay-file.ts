@@ -1,0 +1,68 @@
+import { isIdentifier, stringLiteral } from '@synod/protocol/internal';
+
+/** Names that the machine's import cannot have in the test. */
+const RESERVED = [
+  'default',
+  'run',
+  'before',
+  'reloaded',
+  'vi',
+  'snapshot',
+  'test',
+  'expect',
+  'recorded',
+  'replayMachine',
+  'replayTwice',
+  'createEmptyActor',
+];
+
+const indent = (lines: readonly string[]): string => lines.join('\n').replace(/^(?=.)/gm, '  ');
+
+/** The parts of a copied test. */
+interface TestParts {
+  readonly title: string;
+  readonly module: string;
+  readonly name: string | undefined;
+  readonly warnings: ReadonlySet<string>;
+  /** Returns the statements of the replay, given the machine's name in the test. */
+  replay(machine: string): readonly string[];
+  /** The code that reads the actor to check. */
+  readonly actor: string;
+  readonly checks: readonly string[];
+  readonly needs: { readonly emptyActor: boolean; readonly secondReplay: boolean; readonly reload: boolean };
+}
+
+/** Lays out the file of a copied test. */
+export function testFileOf(parts: TestParts): string {
+  const { title, module, warnings, actor, checks, needs } = parts;
+  const name = parts.name && isIdentifier(parts.name) ? parts.name : 'machine';
+  const local = RESERVED.includes(name) ? 'machine' : name;
+  const path = stringLiteral(`./${module}`);
+  const replay = parts.replay(needs.reload ? 'machine' : local);
+  const body = needs.secondReplay
+    ? [
+        `const { snapshot, recorded } = replayTwice((${needs.reload ? 'machine' : ''}) => {`,
+        indent([...replay, `return ${actor}.getSnapshot();`]),
+        needs.reload ? `}, [${local}, reloaded.${name}]);` : '});',
+        '',
+      ]
+    : [...replay, '', `const snapshot = ${actor}.getSnapshot();`];
+  const reload = [
+    '// A second load tells constants from random values that the module draws once.',
+    'vi.resetModules();',
+    `const reloaded = await import(${path});`,
+    '',
+  ];
+  return [
+    ...[...warnings].map((warning) => `// ${warning}`),
+    `import { replayMachine${needs.secondReplay ? ', replayTwice' : ''} } from '@synod/inspector/replay';`,
+    `import { expect, test${needs.reload ? ', vi' : ''} } from 'vitest';`,
+    ...(needs.emptyActor ? ["import { createEmptyActor } from 'xstate';"] : []),
+    `import { ${name === local ? name : `${name} as ${local}`} } from ${path};`,
+    '',
+    ...(needs.reload ? reload : []),
+    `test(${stringLiteral(title)}, () => {`,
+    indent([...body, ...checks]),
+    '});\n',
+  ].join('\n');
+}
