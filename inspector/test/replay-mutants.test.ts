@@ -69,6 +69,7 @@ describe('a copied test passes on its machine, and fails on mutants', () => {
       'Object.assign(Error(), { at: Date.now(), status: 500 })',
     ],
     ['new URLSearchParams("t=a&t=" + Date.now())', 'new URLSearchParams("t=b&t=" + Date.now())'],
+    ['{ "/a?token=made-up": 1 }', '{ "/a?token=made-up": 2 }'],
     ['SESSION', '"none"'],
     ['[context.seed]', '[null]'],
     ['(context.all.push(Math.random()), context.all)', 'context.all'],

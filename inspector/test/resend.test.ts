@@ -47,6 +47,7 @@ it.each<[string, unknown]>([
   ['event.data[0] has a hidden value', [new URL('http://a/?token=made-up')]],
   ['event.data.message has a hidden value', new Error('{"password":"a"}')],
   ['event.data was not recorded in full', Array(2_000).fill(1)],
+  ['event.data has a hidden key', { '/a?token=made-up': 1 }],
   ['event.data is a function', () => {}],
   ['event.data is a collection of a custom class', new URLSearchParams('a=1')],
   ['event.data is an instance of HttpError', Object.assign(new Error('no'), { name: 'HttpError' })],

@@ -73,7 +73,8 @@ export class ExpectedValues {
       .filter(([, inner]) => !isOmittedRest(inner))
       .map(([key, inner], at) => {
         const name = decodeFieldName(key);
-        const isGenerated = looksGenerated(name) && !this.#origins.given.has(name);
+        const isGenerated =
+          name.includes(SECRET_PLACEHOLDER) || (looksGenerated(name) && !this.#origins.given.has(name));
         const expected = this.of(inner, entryCode(code, name, at), name);
         return [isGenerated ? new SourceCode(`Object.keys(${code})[${at}]`) : name, expected] as const;
       });

@@ -1,4 +1,4 @@
-import { isIdentifier, isObject, stringLiteral } from '@synod/protocol/internal';
+import { isIdentifier, isObject, SECRET_PLACEHOLDER, stringLiteral } from '@synod/protocol/internal';
 import { decodeFieldName, isTaggedValue } from './values.ts';
 
 /** Whether a value looks like a random id or a timestamp. A numbered name, such as `address1` or `sku-1234`, does not. */
@@ -31,9 +31,11 @@ export function mayVary(value: unknown, field: string): boolean {
 export const fieldCode = (holder: string, name: string): string =>
   isIdentifier(name) ? `${holder}.${name}` : `${holder}[${stringLiteral(name)}]`;
 
-/** The code that reads an object's field. A field with a generated name is found by its position. */
+/** The code that reads an object's field. A field with a generated or hidden name is found by its position. */
 export const entryCode = (holder: string, name: string, at: number): string =>
-  looksGenerated(name) ? `Object.values(${holder})[${at}]` : fieldCode(holder, name);
+  looksGenerated(name) || name.includes(SECRET_PLACEHOLDER)
+    ? `Object.values(${holder})[${at}]`
+    : fieldCode(holder, name);
 
 /** Yields the values and keys that may vary in a recorded value, with the code that reads each. `code` reads the whole. */
 export function* placesIn(

@@ -23,6 +23,7 @@ export function lostPartOf(value: unknown, path = 'event'): string | undefined {
   if (!isObject(value) && !Array.isArray(value)) return undefined;
   if (Object.keys(value).join() === SNAPSHOT_FIELDS.join()) return `${path} is a snapshot`;
   for (const [key, part] of Object.entries(value)) {
+    if (key.includes(SECRET_PLACEHOLDER)) return `${path} has a hidden key`;
     const inner = Array.isArray(value) ? `${path}[${key}]` : fieldCode(path, decodeFieldName(key));
     const lost = lostPartOf(part, isOmittedRest(part) ? path : inner);
     if (lost) return lost;

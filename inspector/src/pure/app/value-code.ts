@@ -5,9 +5,7 @@ export const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;
 
 /** The class of a recorded `URLSearchParams`, `FormData` or `Headers`. Undefined for any other value. */
 export const webClassOf = (value: TaggedValue): string | undefined =>
-  ['URLSearchParams', 'FormData', 'Headers'].find(
-    (name) => value.$ === 'map' && 'name' in value && value.name === name,
-  );
+  ['URLSearchParams', 'FormData', 'Headers'].find((name) => value.$ === 'map' && value.name === name);
 
 const STAND_INS = 'Class instances, functions and DOM nodes appear as plain stand-ins.';
 
@@ -28,7 +26,11 @@ export class TestValues {
     const isBuilt = isTaggedValue(value) && ['date', 'url', 'error'].includes(value.$);
     const convert = (inner: unknown) => this.input(inner, actorOf, isBuilt ? undefined : placeOf);
     if (isObject(value)) for (const key of Object.keys(value)) if (!placeOf?.(key)) this.given.add(key);
-    if (typeof value === 'string' && value.includes(SECRET_PLACEHOLDER))
+    if (
+      (isObject(value) ? Object.keys(value) : [value]).some(
+        (text) => typeof text === 'string' && text.includes(SECRET_PLACEHOLDER),
+      )
+    )
       this.warnings.add(`Hidden values appear as ${SECRET_PLACEHOLDER}. Replace them if the machine depends on them.`);
     if (typeof value !== 'object' || value === null) this.given.add(value);
     else if (Object.values(value).some((part) => part?.$ === 'more'))

@@ -25,6 +25,8 @@ export type TaggedValue =
   | {
       readonly $: 'map';
       readonly custom?: true;
+      /** The class of a custom map. */
+      readonly name?: string;
       readonly entries: readonly (readonly [EncodedValue, EncodedValue] | OmittedValue)[];
     }
   /** A set, a typed array or another iterable. `name` is its class. */

@@ -38,7 +38,7 @@ function taggedShape(value: TaggedValue): ValueShape | undefined {
     case 'map': {
       const entries = listIn(value.entries);
       const content = entries.map((entry) => (Array.isArray(entry) ? { key: entry[0], value: entry[1] } : entry));
-      return { title: `${'name' in value ? value.name : 'Map'}(${fullLength(entries)}) `, content, kind: 'map' };
+      return { title: `${value.name ?? 'Map'}(${fullLength(entries)}) `, content, kind: 'map' };
     }
     case 'list':
       return {
