@@ -54,7 +54,10 @@ it('a copied test says that its import is unknown without the Vite plugin', () =
     records,
     records.findIndex(({ type }) => type === 'receive'),
   );
-  expect(warnings).toEqual(["Export the machine 'busy', and correct its import here."]);
+  expect(warnings).toEqual([
+    "Export the machine 'busy', and correct its import here.",
+    "The app handled 'COUNT' ahead of 'xstate.snapshot.2.busy'. The test cannot keep that order, so it may fail.",
+  ]);
 });
 
 it('a replay fails if the machine has not started an actor or a timer', () => {
