@@ -35,3 +35,10 @@ it('a chart shows delays as lengths of time, and the words that tell long names 
     '10 min',
   ]);
 });
+
+it('a compact chart names a transition to an ancestor, which has no edge', async () => {
+  const on = { RESTART: { target: '#turn', actions: 'clear' }, TICK: { actions: 'count' } };
+  const machine = createMachine({ id: 'turn', initial: 'a', states: { a: { on } } });
+  const svg = svgOf(await drawChart(chartOf(machine), { detail: 'compact' }), { theme: 'light', css: '' });
+  expect(svg.match(/(?<=<text class="(?:event|target|action)"[^>]*>)[^<]+/g)).toEqual(['RESTART', '→ turn']);
+});

@@ -232,9 +232,10 @@ function Row({ row, names, props, beside, isCurrent, isMarked, onEnter }: RowOf)
       ) : (
         <>
           {change && !inside && (
-            <span class="was">
-              {change === 'added' ? 'new' : previewOf(other, 60)} <strong>{SIGNS[change]}</strong>
-            </span>
+            <>
+              <span class="was">{change === 'added' ? 'new' : previewOf(other, 60)}</span>{' '}
+              <strong>{SIGNS[change]}</strong>
+            </>
           )}
           {change !== 'removed' && <span class="field-value">{previewOf(value)}</span>}
         </>

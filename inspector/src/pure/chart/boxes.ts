@@ -85,8 +85,13 @@ export function stateBox(state: ChartState, depth: number, region: boolean, sizi
 }
 
 function rowsOf(state: ChartState, { routes, detail, ...lettering }: SizingContext): TextRow[] {
-  if (detail !== 'full') return [];
   const staying = routes.staying.get(state.id) ?? [];
+  // A transition that leaves without an edge needs its row, or the state looks like a dead end.
+  if (detail === 'compact')
+    return staying
+      .filter(({ target }) => target !== undefined)
+      .map(({ transition, target }) => inlineTransitionRow({ ...transition, actions: [] }, target, lettering));
+  if (detail !== 'full') return [];
   return [
     ...stateActionRows(state, lettering),
     ...staying.map(({ transition, target }) => inlineTransitionRow(transition, target, lettering)),
@@ -97,7 +102,8 @@ function rowsOf(state: ChartState, { routes, detail, ...lettering }: SizingConte
 function hiddenRefs(state: ChartState, routes: ChartRoutes, detail: ChartDetail): string[] {
   const lines = routes.lines.filter((line) => line.from === state.id && (detail === 'names' || isSelfLoop(line)));
   const staying = routes.staying.get(state.id) ?? [];
-  return [...staying, ...lines.flatMap((line) => line.members)].map(({ transition }) => transition.ref);
+  const rows = staying.filter(({ target }) => detail !== 'compact' || target === undefined);
+  return [...rows, ...lines.flatMap((line) => line.members)].map(({ transition }) => transition.ref);
 }
 
 export const isSelfLoop = (line: EdgeRoute): boolean => line.from === line.to;
