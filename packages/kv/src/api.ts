@@ -112,8 +112,15 @@ export interface KvLeaseQuery {
 /** `searching`: the node asks other replicas for changes that it no longer has. `stalled`: it reaches no replica that is up to date. */
 export type KvWatchState = 'current' | 'searching' | 'stalled';
 
-/** Receives functions that return a watch's position, which also advances with changes of other keys, and its state. */
-export type OnWatchStart = (position: () => string, state?: () => KvWatchState) => void;
+/**
+ * Receives functions that return a watch's position, its state, and the revision of a watched key at that position.
+ * The position also advances with changes of other keys.
+ */
+export type OnWatchStart = (
+  position: () => string,
+  state?: () => KvWatchState,
+  keyRevision?: () => number | undefined,
+) => void;
 
 export interface KvApi {
   /** The value of a key and its revision; null when there is none. */

@@ -58,10 +58,11 @@ export const watchShards = (
       (shard, at) => new ShardWatch(router.sources, shard, filter, given[isOfAll ? shard : at] ?? '0'),
     );
     const position = () => joinCursors(watches.map(({ cursor }) => cursor));
-    onStart?.(position, () => {
+    const state = () => {
       if (watches.some(({ isStalled }) => isStalled)) return 'stalled';
       return watches.some(({ isSearching }) => isSearching) ? 'searching' : 'current';
-    });
+    };
+    onStart?.(position, state, () => watches[0]?.keyRevision);
     const changes$ = merge(...watches.map((watch) => watch.changes$));
     return shards.length === 1 ? changes$ : changes$.pipe(map((change) => ({ ...change, position: position() })));
   });

@@ -35,6 +35,8 @@ const changeSchema = v.object({
   position: v.exactOptional(v.string()),
 });
 
+const progressSchema = v.object({ keyRevision: countSchema });
+
 /** Watches for changes. When an endpoint fails, the watch resumes on the next one from the same position. */
 export const watchEndpoints = (endpoints: Endpoints, options: WatchEndpointsOptions): Observable<KvChange> =>
   new Observable((subscriber) => {
@@ -125,7 +127,11 @@ class ChangeReader {
     if (event === 'problem') throw errorOfProblem(endpoint, tryParseJson(data));
     if (!isPosition(id)) throw responseInvalidError(endpoint, undefined);
     this.#position = id;
-    if (event !== 'message') return;
+    if (event !== 'message') {
+      const progress = v.safeParse(progressSchema, tryParseJson(data));
+      if (progress.success) this.#lastChange = String(progress.output.keyRevision);
+      return;
+    }
     const change = v.safeParse(changeSchema, tryParseJson(data));
     if (!change.success) throw responseInvalidError(endpoint, change.issues);
     this.#lastChange = id;

@@ -12,6 +12,8 @@ export interface SseOptions {
    * changes that nodes keep.
    */
   readonly position: () => string;
+  /** The revision of the watched key at that position, if known. */
+  readonly keyRevision?: () => number | undefined;
   /** Interval between comments that keep the connection alive, in milliseconds. */
   readonly heartbeatMs: number;
   /** Ends the stream. */
@@ -19,8 +21,8 @@ export interface SseOptions {
   readonly onEnd: () => void;
 }
 
-const marker = (event: string, position: string): string => {
-  const data = /^\d+$/.test(position) ? { revision: Number(position) } : { position };
+const marker = (event: string, position: string, keyRevision?: number): string => {
+  const data = /^\d+$/.test(position) ? { revision: Number(position), keyRevision } : { position };
   return `event: ${event}\nid: ${position}\ndata: ${JSON.stringify(data)}\n\n`;
 };
 
@@ -29,8 +31,9 @@ const marker = (event: string, position: string): string => {
  * If `changes$` fails at once, this function throws that error. A later one is the last event, `problem`.
  */
 export function eventStream(changes$: Observable<KvChange>, options: SseOptions): ReadableStream<Uint8Array> {
-  const { position, heartbeatMs, signal, onEnd } = options;
+  const { position, keyRevision, heartbeatMs, signal, onEnd } = options;
   let sentPosition = position();
+  let sentKeyRevision: number | undefined;
   const encoder = new TextEncoder();
   let failure: { error: unknown } | undefined;
   let end = () => {};
@@ -42,9 +45,10 @@ export function eventStream(changes$: Observable<KvChange>, options: SseOptions)
           if (controller.desiredSize !== null && controller.desiredSize < -MAX_WAITING) close();
         };
         const progress = () => {
-          if (sentPosition === position()) return '';
-          sentPosition = position();
-          return marker('progress', sentPosition);
+          const revision = keyRevision?.() ?? sentKeyRevision;
+          if (sentPosition === position() && revision === sentKeyRevision) return '';
+          [sentPosition, sentKeyRevision] = [position(), revision];
+          return marker('progress', sentPosition, keyRevision?.());
         };
         const heartbeat = setInterval(() => write(`${progress()}:\n\n`), heartbeatMs);
         let open = true;
@@ -78,7 +82,8 @@ export function eventStream(changes$: Observable<KvChange>, options: SseOptions)
           },
           complete: close,
         });
-        if (!open) subscription.unsubscribe();
+        if (!open) return subscription.unsubscribe();
+        if (keyRevision?.() !== undefined) write(progress());
       },
       cancel: () => end(),
     },

@@ -66,17 +66,19 @@ export function watchRoutes({ maxWatches, heartbeatMs, signal, health, onError }
     // Nobody would read, or cancel, the stream.
     if (incoming.method === 'HEAD') return new Response(null, { headers });
     let [present, state] = [() => position, (): KvWatchState => 'current'];
+    let keyRevision: (() => number | undefined) | undefined;
     const [end$, outcome$] = [new Subject<void>(), new Subject<void>()];
     const open: OpenWatch = { isStalled: () => state() === 'stalled', fail: (error) => end$.error(error) };
     const changes$ = node
-      .watch(filter, position, (positionOf, stateOf = state) => {
-        [present, state] = [positionOf, stateOf];
+      .watch(filter, position, (positionOf, stateOf = state, keyRevisionOf = undefined) => {
+        [present, state, keyRevision] = [positionOf, stateOf, keyRevisionOf];
       })
       .pipe(tap({ next: () => outcome$.next(), error: (error) => outcome$.error(error) }), takeUntil(end$));
     // Register the watch first, because its stream may end during setup.
     watches.add(open);
     const body = eventStream(changes$, {
       position: () => present(),
+      keyRevision: () => keyRevision?.(),
       heartbeatMs,
       signal,
       onEnd: () => watches.delete(open),

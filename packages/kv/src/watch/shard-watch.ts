@@ -4,7 +4,7 @@ import { Observable, type Subscriber } from 'rxjs';
 import type { KvChange, KvFilter } from '../changes.ts';
 import type { WatchedCopy } from '../copy.ts';
 import { compactedError } from '../errors.ts';
-import { positionOf } from '../position.ts';
+import { parseCursor, positionOf } from '../position.ts';
 import type { AskPeer } from '../questions.ts';
 import type { ChangeFeed, FeedReader } from './feed.ts';
 import { POLL_MS, pollAnswer } from './poll.ts';
@@ -66,6 +66,17 @@ export class ShardWatch {
   /** All matching changes up to this cursor were delivered. */
   get cursor(): string {
     return this.#feed?.cursorOf(this.#reader) ?? this.#reader.cursor;
+  }
+
+  /** The revision of the watched key, if this node can prove that the key is unchanged from then up to the cursor. */
+  get keyRevision(): number | undefined {
+    const { filter } = this.#reader;
+    const copy = this.#sources.copies(this.#shard);
+    if (!('key' in filter) || !copy || copy.isClosed || !copy.covers(filter, this.cursor)) return undefined;
+    const { revision } = parseCursor(this.cursor);
+    const applied = copy.applied();
+    const entry = applied.state.get(filter.key);
+    return entry && entry.revision < revision && revision <= applied.revision ? entry.revision : undefined;
   }
 
   get #isOver(): boolean {
