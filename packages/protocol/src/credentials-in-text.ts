@@ -88,14 +88,17 @@ interface Container {
   readonly isCredential: boolean;
   readonly isList: boolean;
   readonly labels: Record<string, unknown>;
+  /** The positions of the tokens in the field `value`, which a later label may hide. A list shares those of its object. */
+  readonly values: number[];
   key: string;
 }
 
 /** Only a list has a `key` from the start. */
-const container = (isCredential: boolean, key?: string): Container => ({
+const container = (isCredential: boolean, key?: string, values: number[] = []): Container => ({
   isCredential,
   isList: key !== undefined,
   labels: {},
+  values,
   key: key ?? '',
 });
 
@@ -107,7 +110,8 @@ function redactJson(
   names: Names,
 ): { readonly shown: string; readonly end: number } {
   const around: Container[] = [];
-  let [current, shown, end] = [container(false), '', start];
+  const shown: string[] = [];
+  let [current, end] = [container(false), start];
   let previous = '';
   const hides = (value: unknown) =>
     current.isCredential || names?.includes(current.key) || isCredentialField(current.labels, current.key, value);
@@ -116,22 +120,35 @@ function redactJson(
     if (token === '{' || token === '[') {
       around.push(current);
       // A list's items keep the name of its field, which hides texts but no fencing tokens.
-      current = token === '[' ? container(hides(0), current.key) : container(hides(''));
+      current = token === '[' ? container(hides(0), current.key, current.values) : container(hides(''));
     } else if (token === '}' || token === ']') current = around.pop() ?? container(false);
     else if (token.startsWith('"')) {
       const value = decodeString(token);
       const isName = matchAt(/\s*:/y, text, end) !== null;
       if (isName) current.key = value.slice(-MAX_NAME);
-      else if (LABEL_FIELDS.includes(current.key)) current.labels[current.key] = value.slice(-MAX_NAME);
+      else if (LABEL_FIELDS.includes(current.key)) addLabel(current, value, shown);
+      else if (current.key === 'value' && value !== '') current.values.push(shown.length);
       const redacted = !isName && value !== '' && hides(value) ? SECRET_PLACEHOLDER : redact(value, level + 1, names);
       if (redacted !== value) token = JSON.stringify(redacted);
       // In a list of entries, the first item names the second.
       if (previous === '[' && around.at(-1)?.isList && !hides('')) current.key = value.slice(-MAX_NAME);
-    } else if (/^[-\d]/.test(token) && hides(0)) token = `"${SECRET_PLACEHOLDER}"`;
-    shown += token;
+    } else if (/^[-\d]/.test(token)) {
+      if (hides(0)) token = `"${SECRET_PLACEHOLDER}"`;
+      else if (current.key === 'value') current.values.push(shown.length);
+    }
+    shown.push(token);
     previous = token.trim() || previous;
   }
-  return { shown, end };
+  return { shown: shown.join(''), end };
+}
+
+/** Keeps a label. If it names a credential, hides the `value` before it among the tokens that are `shown`. */
+function addLabel({ labels, key, values }: Container, label: string, shown: string[]): void {
+  labels[key] = label.slice(-MAX_NAME);
+  if (!isCredentialField(labels, 'value', '')) return;
+  const hidesNumbers = isCredentialField(labels, 'value', 0);
+  for (const at of values.splice(0))
+    if (hidesNumbers || shown[at]?.startsWith('"')) shown[at] = `"${SECRET_PLACEHOLDER}"`;
 }
 
 function jsonTokenAt(text: string, start: number): string | undefined {

@@ -45,6 +45,17 @@ it('a password with quotes and a numeric PIN are hidden in JSON', () => {
 });
 
 it.each([
+  ['Z', '(secret)'],
+  [12, '(secret)'],
+  [['Z'], ['(secret)']],
+  ['', ''],
+])('the value %j before its label in JSON becomes %j', (value, shown) => {
+  const form = (value: unknown) =>
+    json([{ value: 'ann' }, { value, id: 'a', rule: { value: 8 }, name: 'password' }, { value: 7, type: 'token' }]);
+  expect(withoutCredentials(form(value))).toBe(form(shown));
+});
+
+it.each([
   '{ "token": 7, "tokens": [1, 2], "showPassword": true, "secret": "", "n": 1.0, "a": "\\u00e9" }',
   json({ url: 'http://host:80', mail: 'a@b' }),
   json({ touched: ['password', 'email'] }),
