@@ -79,6 +79,29 @@ it('`toJSON` runs only when the page asks, and what it omits stays private', () 
   });
 });
 
+describe('the limit on values', () => {
+  const grid = (rows: number) => Array.from({ length: rows }, () => Array(99).fill('cell'));
+  const many = (value: unknown) => Object.fromEntries(Array.from({ length: 200 }, (_, at) => [`f${at}`, value]));
+  const recorded = (context: object) => observeApp(createMachine({ context })).last('spawn').context;
+
+  it('leaves room for small fields after large ones', () => {
+    const small = { user: { name: 'Ada' }, selected: grid(2), ...many(0) };
+    expect(recorded({ first: grid(100), second: grid(100), ...small })).toMatchObject(small);
+  });
+
+  it('cuts nothing from fields that fit together', () => {
+    const context = { rows: grid(17), ...many([]) };
+    expect(recorded(context)).toEqual(context);
+  });
+
+  it.each([
+    [2_000, { rows: grid(100) }],
+    [4_000, many(grid(100))],
+  ])('keeps a record within %i values', (limit, context) => {
+    expect(JSON.stringify(recorded(context)).match(/cell|\[/g)?.length).toBeLessThanOrEqual(limit);
+  });
+});
+
 describe('a change in place', () => {
   const fresh = () => ({
     count: 0,

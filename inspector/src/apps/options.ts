@@ -10,7 +10,7 @@ export interface ValueLimits {
   readonly items?: number;
   /** Characters of a string. Default: 2,000. */
   readonly characters?: number;
-  /** Values at all levels together. Default: 2,000. */
+  /** Values at all levels together. The fields beyond this limit share a reserve of the same size. Default: 2,000. */
   readonly values?: number;
 }
 

@@ -16,6 +16,7 @@ import {
   type OmittedValue,
   SNAPSHOT_FIELDS,
 } from '../pure/app/values.ts';
+import { FieldBudget } from './field-budget.ts';
 import type { RawRead } from './guard-reads.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
 import { INSTANCE_LEVELS, limitsOf, type RecordingOptions, redactedNames, type ValueLimits } from './options.ts';
@@ -82,6 +83,8 @@ export class ValueEncoder {
   #fields(holder: object, depth: number, keysOf: (holder: object) => string[] = Object.keys, start = 0): EncodedFields {
     const keys = keysOf(holder);
     const fields: Record<string, EncodedValue> = keys.includes('__proto__') ? Object.create(null) : {};
+    const values = depth === 0 ? keys.map((key) => ownValue(holder, key)) : undefined;
+    const budget = values && new FieldBudget(values, this.#left, limitsOf(this.#options).values);
     for (let at = start; at < keys.length; at++) {
       if (depth > 0 && this.#isFull(at - start)) {
         const count = keys.length - at;
@@ -90,7 +93,10 @@ export class ValueEncoder {
       }
       const key = keys[at] as string;
       const name = this.#secrecy === 'shown' ? key : keyWithoutCredentials(key, at, redactedNames(this.#options));
-      fields[encodeFieldName(name)] = this.#field(holder, key, ownValue(holder, key), depth);
+      const value = values ? values[at] : ownValue(holder, key);
+      if (budget) this.#left = budget.allowance;
+      fields[encodeFieldName(name)] = this.#field(holder, key, value, depth);
+      budget?.charge(value, this.#left);
     }
     return fields;
   }
