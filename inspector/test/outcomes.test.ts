@@ -105,6 +105,12 @@ const table = createMachine({
     ENQUEUE: { actions: enqueueActions(() => {}) },
     TYPE: { actions: assign({ password: 'b' }) },
     POP: { guard: ({ context }) => context.rows.pop() === 0 },
+    QUEUE_MISS: { actions: enqueueActions(({ enqueue }) => enqueue('print')) },
+    QUEUE_BOTH: {
+      actions: enqueueActions(({ enqueue }) => {
+        for (const action of [{ type: 'print' }, function track() {}, 'print']) enqueue(action);
+      }),
+    },
     MISS: { actions: 'save' },
     BOTH: { actions: [{ type: 'save' }, function track() {}] },
     SHIFT: { actions: assign({ rows: ({ context }) => context.rows.slice(1) }) },
@@ -121,6 +127,8 @@ it.for([
   ['STAY', 'by open', true],
   ['MISS', 'save has no implementation', true],
   ['BOTH', 'ran track; save has no implementation', false],
+  ['QUEUE_MISS', 'ran enqueueActions; print has no implementation', false],
+  ['QUEUE_BOTH', 'ran enqueueActions, track; print has no implementation', false],
   ['SHIFT', 'rows[0] removed', false],
   ['UNSHIFT', 'rows[0] added', false],
   ['TRIM', expect.stringMatching(/^rows .* → /), false],

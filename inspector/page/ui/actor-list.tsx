@@ -44,7 +44,6 @@ export function ActorTree({ rows, selected }: { rows: readonly ActorTreeRow[]; s
 const stateText = (value: unknown): string => statePaths(value).join(', ');
 
 function statusText(actor: TracedActor, regions: number): string {
-  if (actor.phase === 'stopped' && actor.state === 'done') return 'done';
   return regions > 1 ? `${regions} regions` : actorStatusText(actor, true, stateText);
 }
 

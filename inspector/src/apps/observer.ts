@@ -16,7 +16,7 @@ import { explainGuard } from './guard-reads.ts';
 import { markInexact } from './inexact-events.ts';
 import { KeptValues } from './kept-values.ts';
 import { machineExportOf, namedActionsOf } from './machine-registry.ts';
-import { missingActionsOf } from './missing-actions.ts';
+import { isActionMissing, missingActionsOf, watchActions } from './missing-actions.ts';
 import { type RecordingOptions, untracked } from './options.ts';
 import { encodeAppValues } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
@@ -58,9 +58,11 @@ export class AppObserver {
           this.#byAddress.set(address, settings && new WeakRef(settings));
           const context = recordedContextOf(describeLogic(actor), actor.getSnapshot());
           this.#changes.set(actor, new ContextChanges(context, settings?.options ?? {}));
+          watchActions(actor as AnyActor);
           return describeActor(actor, isRunning);
         },
         describeSender,
+        isActionMissing,
         contextChange: (actor, context) => this.#changes.get(actor)?.next(context),
         guardExplainer: ({ system }) => this.#bySystem.get(system)?.options.guards !== false && explainGuard,
       },

@@ -136,6 +136,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     inPlace: optional(v.array(text)),
     guards,
     actions: optional(v.array(text)),
+    missingActions: optional(v.array(text)),
     targets: optional(v.array(v.object({ action: text, name: text }))),
     inferred: flag,
   }),

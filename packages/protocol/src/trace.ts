@@ -104,6 +104,8 @@ export type TraceEvent =
       readonly inPlace?: readonly string[];
       readonly guards?: readonly TracedGuard[];
       readonly actions?: readonly string[];
+      /** In an app: the `actions` that XState skipped, because they have no implementation. */
+      readonly missingActions?: readonly string[];
       readonly targets?: readonly ActionTarget[];
       readonly inferred?: true;
     }

@@ -1,15 +1,10 @@
 import type { Chart } from '@synod/protocol';
-import type { ActionTarget, ChartState } from '@synod/protocol/internal';
-import { activeStates } from '../chart/active.ts';
+import type { ActionTarget } from '@synod/protocol/internal';
+import { activeStates, isDone } from '../chart/active.ts';
 import { transitionsByRef } from '../chart/lookup.ts';
 import { statesIn } from '../chart/states.ts';
 import type { AppEvent } from './log.ts';
 import { exitedBy, type Microstep } from './microsteps.ts';
-
-const isDone = ({ kind, states }: ChartState, active: readonly string[]): boolean =>
-  kind === 'parallel'
-    ? states.every((region) => region.kind === 'history' || isDone(region, active))
-    : kind === 'final' || states.some((child) => child.kind === 'final' && active.includes(child.id));
 
 /** A microstep's exit, transition and entry actions, in the order in which they run. */
 function declaredActions(chart: Chart, { from, to, taken }: Microstep): readonly string[] {
@@ -20,7 +15,7 @@ function declaredActions(chart: Chart, { from, to, taken }: Microstep): readonly
     ({ id }) => exited.includes(id) || before.includes(id) !== after.includes(id),
   );
   // A machine that is done exits all its states.
-  const ended = isDone(chart.root, after) ? statesIn(chart.root).filter(({ id }) => after.includes(id)) : [];
+  const ended = isDone(chart, to) ? statesIn(chart.root).filter(({ id }) => after.includes(id)) : [];
   return [
     ...moved.toReversed().flatMap(({ id, exit }) => (before.includes(id) ? exit : [])),
     ...transitions.flatMap(({ transition }) => transition.actions),

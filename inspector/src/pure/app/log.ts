@@ -2,6 +2,7 @@ import type { Chart, TraceRecord } from '@synod/protocol';
 import { type ActionTarget, isStatusChart, type NamedAction, type TracedGuard } from '@synod/protocol/internal';
 import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';
+import { endStatusOf } from '../system/end-status.ts';
 import { NODE_DOWN, NODE_UP, type SystemState, type TracedActor, type TracedNode } from '../system/state.ts';
 import { formatTime, type TimeUnit } from '../time-text.ts';
 import { type ContextChange, contextChanges } from './changes.ts';
@@ -31,7 +32,7 @@ export interface AppEvent extends LogEntry {
   readonly actions: string[];
   readonly targets: ActionTarget[];
   readonly namedActions: readonly NamedAction[] | undefined;
-  readonly missingActions: readonly string[];
+  missingActions: readonly string[];
   /** The delay of the timer that sent the event. */
   readonly delayMs: number | undefined;
   /** Whether the step wrote a field or changed a timer, or may have. `changes` misses a write to a hidden value. */
@@ -167,7 +168,7 @@ export class AppLog extends TraceScan {
     } else if (record.type === 'stop') {
       actor.endedAt = formatTime(this.#time(index), this.#unit);
       actor.endedAfter = this.#joinParentStep(index, actor, 'stopChild');
-      this.#remark(index, actor.state === 'done' ? 'is done.' : 'stops.');
+      this.#remark(index, endStatusOf(actor) === 'done' ? 'is done.' : 'stops.');
     }
   }
 
@@ -197,6 +198,8 @@ export class AppLog extends TraceScan {
     event.written.push(...Object.keys(record.changed));
     if (Array.isArray(record.inPlace)) event.inPlace = [...new Set([...(event.inPlace ?? []), ...record.inPlace])];
     if (Array.isArray(record.actions)) event.actions.push(...record.actions);
+    if (Array.isArray(record.missingActions))
+      event.missingActions = [...new Set([...event.missingActions, ...record.missingActions])];
     if (Array.isArray(record.targets)) event.targets.push(...record.targets);
     if (record.inferred || event.inPlace?.length || event.written.length > 0) event.hasWritten = true;
     event.changes = contextChanges(context, actor.context);

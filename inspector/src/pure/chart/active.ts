@@ -20,6 +20,14 @@ function within(state: ChartState, value: unknown): string[] {
   });
 }
 
+const isComplete = ({ kind, states }: ChartState, active: readonly string[]): boolean =>
+  kind === 'parallel'
+    ? states.every((region) => region.kind === 'history' || isComplete(region, active))
+    : kind === 'final' || states.some((child) => child.kind === 'final' && active.includes(child.id));
+
+/** Whether a state value ends its machine. */
+export const isDone = (chart: Chart, value: unknown): boolean => isComplete(chart.root, activeStates(chart, value));
+
 /** Maximum nesting depth when formatting a state. */
 const MAX_DEPTH = 40;
 

@@ -31,6 +31,8 @@ export interface ObserverHost {
     describeActor(actor: ActorLike, address: Address, isRunning: boolean): object;
     /** Returns how an actor's context differs from that of its previous record. */
     contextChange(actor: ActorLike, context: unknown): ContextChange | undefined;
+    /** Whether the action that XState is reporting has no implementation. */
+    isActionMissing(actor: ActorLike): boolean;
     /** Called while an event is being sent, so the sender is on the stack. */
     describeSender(target: ActorLike, source: ActorLike | undefined): Pick<PendingEvent, 'sentFrom' | 'fromSelf'>;
     /** Returns false if the actor's guards must not be recorded. */

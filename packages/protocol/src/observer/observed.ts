@@ -53,7 +53,7 @@ export interface ObservedActor {
   isStepping: boolean;
   /** The event of the latest step. */
   event?: EventObject;
-  actions: { readonly action: string; readonly target: string | undefined }[];
+  actions: { readonly action: string; readonly target: string | undefined; readonly isMissing: boolean }[];
   effects: TraceEvent[];
   /** The event that each active timer will send, by timer id. */
   readonly timers: Map<string, EventObject>;

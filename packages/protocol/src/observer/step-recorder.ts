@@ -47,7 +47,8 @@ export class StepRecorder {
         effects.push({ type: 'emit', actor, event: effect.event });
       }
       const target = this.#host.app && actionTargetName(action.type, action.params);
-      actions.push({ action: action.type.replace(/^xstate\./, ''), target });
+      const isMissing = this.#host.app?.isActionMissing(observed.actor) ?? false;
+      actions.push({ action: action.type.replace(/^xstate\./, ''), target, isMissing });
     }
   }
 
@@ -132,6 +133,7 @@ export class StepRecorder {
     };
     const state = recordedStateOf(observed, snapshot);
     const targets = actions.filter(({ target }) => target).map(({ action, target = '' }) => ({ action, name: target }));
+    const missing = actions.filter(({ isMissing }) => isMissing);
     observed.recorded = snapshot;
     observed.actions = [];
     observed.effects = [];
@@ -143,6 +145,7 @@ export class StepRecorder {
       transitions,
       ...change,
       ...(actions.length > 0 && { actions: actions.map(({ action }) => action) }),
+      ...(missing.length > 0 && { missingActions: missing.map(({ action }) => action) }),
       ...(targets.length > 0 && { targets }),
       ...(guards.length > 0 && { guards }),
     });
