@@ -5,8 +5,10 @@ import type { TraceRecord } from '@synod/protocol';
 import { asInspectionEvent } from '@synod/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { type AnyActorRef, assign, createActor, createMachine, type InspectionEvent, sendTo, spawnChild } from 'xstate';
+import { createSynodInspector } from '../src/apps/inspector.ts';
 import { AppObserver } from '../src/apps/observer.ts';
 import type { RecordingOptions } from '../src/apps/options.ts';
+import { startInspector } from '../src/server/server.ts';
 
 function watch() {
   const observer = new AppObserver('app');
@@ -168,3 +170,20 @@ it('lets the garbage collector take an actor that the app drops without stopping
   observer.subscribe((record) => present.push(record));
   expect(present).toMatchObject([{ type: 'spawn', actor: 'kept@app' }]);
 });
+
+it.for([true, false])(
+  'keeps the ten latest actors alive only with acceptEvents (%s)',
+  async (acceptEvents, context) => {
+    const server = await startInspector({ port: 0 });
+    const inspect = createSynodInspector({ url: server.appUrl, acceptEvents });
+    context.onTestFinished(() => inspect.stop().then(() => server.stop()));
+    const actors = Array.from({ length: 12 }, () => new WeakRef(createActor(lamp, { inspect }).start()));
+    actors[5]?.deref()?.stop();
+    await nextTurn();
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc')();
+    expect(actors.flatMap((actor, at) => (actor.deref() ? [at] : []))).toEqual(
+      acceptEvents ? [2, 3, 4, 6, 7, 8, 9, 10, 11] : [],
+    );
+  },
+);

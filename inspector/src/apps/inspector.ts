@@ -40,7 +40,12 @@ export interface SynodInspector {
 /** Maximum number of records buffered until the first connection opens. */
 const EARLY_RECORDS = 2_000;
 
+/** With `acceptEvents`, the page may be the only user of an actor. So this many root actors are kept alive. */
+const KEPT_ACTORS = 10;
+
 interface Connection {
+  /** The running root actors that took a step most recently, the latest last. */
+  readonly recent: Set<object>;
   readonly observer: AppObserver;
   readonly publisher: Publisher;
   users: number;
@@ -102,11 +107,20 @@ function openInspector(options: SynodInspectorOptions): SynodInspector & Default
   };
   return {
     next: (event) => {
-      if (!stopped) connection.observer.next(asInspectionEvent(event), options);
+      if (stopped) return;
+      connection.observer.next(asInspectionEvent(event), options);
+      if (acceptEvents) keepRecent(connection.recent, event);
     },
     release: (system) => connection.observer.release(system),
     stop: () => (stopped ??= close()),
   };
+}
+
+function keepRecent(recent: Set<object>, event: InspectionEvent): void {
+  if (event.type !== '@xstate.snapshot' || event.actorRef.sessionId !== event.rootId) return;
+  recent.delete(event.actorRef);
+  if (event.snapshot.status === 'active') recent.add(event.actorRef);
+  if (recent.size > KEPT_ACTORS) recent.delete(recent.values().next().value as object);
 }
 
 function connect({ href, host, pathname }: URL, node: string, acceptEvents: boolean): Connection {
@@ -133,7 +147,7 @@ function connect({ href, host, pathname }: URL, node: string, acceptEvents: bool
         observer.deliver(frame.actor.replace(/@.*/, `@${node}`), () => decodeValue(frame.event) as EventObject);
     },
   });
-  return { observer, publisher, users: 0 };
+  return { observer, publisher, recent: new Set(), users: 0 };
 }
 
 function warnOnce(url: string, text: string): void {
