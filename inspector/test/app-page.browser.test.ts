@@ -133,7 +133,7 @@ it('one click shows a whole step, which stays while the app goes on', async (con
   await lists(details.getByRole('tree', { name: 'Changes' }).getByRole('treeitem')).toEqual([
     '▸addressnull →{postcode: "LS1"}',
   ]);
-  await reads(details).toContain('stopChild(coupon), assign');
+  await lists(details.locator('.step-action')).toEqual(['stopChild(coupon)', 'assign']);
   await press(details, 'Send again');
   await lists(outcomes).toHaveLength(9);
   expect(actor.getSnapshot().value).toBe('review');

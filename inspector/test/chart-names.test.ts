@@ -2,7 +2,7 @@ import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { drawChart, svgOf } from '../src/chart/index.ts';
-import { truncateName, truncateToFit } from '../src/pure/chart/text.ts';
+import { fitName, truncateName, truncateToFit } from '../src/pure/chart/text.ts';
 
 it.for([
   ['short', 'short'],
@@ -23,6 +23,16 @@ it.for([
 ] as const)('%s fits into 14 characters as %s', ([name, short]) => {
   const names = ['waiting', 'waitingForPayment', 'waitingForShipmentConfirmation'];
   expect(truncateToFit(name, ({ length }) => length <= 14, names)).toBe(short);
+});
+
+it.for([
+  [22, { MONSTER_DEATH_ANIMATION_DONE: 'MONSTER_DEATH_…DONE', MONSTER_HIT_ANIMATION_DONE: 'MONSTER_HIT_…DONE' }],
+  [12, { MONSTER_DEATH_ANIMATION_DONE: '…DEATH_…DONE', MONSTER_HIT_ANIMATION_DONE: '…HIT_…DONE' }],
+  [12, { soundtrackMachine: 'soundtrack…', SET_NOTIFICATIONS: 'SET_…', app: 'app' }],
+  [3, { 'notification-2': '…2', 'notification-3': '…3' }],
+] as const)('a column of %i characters shows whole words that tell its names apart: %j', ([length, expected]) => {
+  const names = Object.keys(expected);
+  expect(names.map((name) => fitName(name, length, names))).toEqual(Object.values(expected));
 });
 
 it('a chart shows delays as lengths of time, and the words that tell long names apart', async () => {

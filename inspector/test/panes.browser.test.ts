@@ -94,10 +94,9 @@ it('a narrow column shows the number that tells two actors apart', async (contex
   const { page, rows } = await openApp(context);
   await page.getByRole('separator', { name: 'Width of the actor column' }).press('Home');
   const cell = rows.last().locator('.event-actor');
-  const [frame, number] = [await boxOf(cell), await boxOf(cell.getByText('-3'))];
-  expect(frame.width).toBeLessThan(30);
-  expect(number.left).toBeGreaterThanOrEqual(frame.left);
-  expect(number.right).toBeLessThan(frame.right + 1);
+  await lists(cell).toEqual(['…3']);
+  expect((await boxOf(cell)).width).toBeLessThan(30);
+  expect(await cell.evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)).toBe(0);
 });
 
 it("one click hides an app's event type, and another shows it again", async (context) => {

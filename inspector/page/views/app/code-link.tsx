@@ -11,12 +11,19 @@ async function openInEditor(path: string, place: string): Promise<void> {
   }
 }
 
+interface CodeLinkProps {
+  readonly position: SourcePosition;
+  /** Whether to leave out the folders. */
+  readonly isShort?: boolean;
+}
+
 /** A line of the app's source. A click opens it through the dev server, or else in VS Code. */
-export function CodeLink({ position: { file, line, column } }: { position: SourcePosition }) {
+export function CodeLink({ position: { file, line, column }, isShort }: CodeLinkProps) {
   if (typeof file !== 'string') return null;
   const { root, editor } = shownRun.value?.about ?? {};
   const path = file.replaceAll('\\', '/');
-  const text = `${path.startsWith(`${root}/`) ? path.slice(`${root}/`.length) : path.replace(/\?.*/, '').split('/').slice(-2).join('/')}:${line}`;
+  const full = `${path.startsWith(`${root}/`) ? path.slice(`${root}/`.length) : path.replace(/\?.*/, '').split('/').slice(-2).join('/')}:${line}`;
+  const text = isShort ? full.slice(full.lastIndexOf('/') + 1) : full;
   const place = `${path}:${line}:${column}`;
   if (!/^([a-z]:)?\/(?!\/)/i.test(path)) return <code title={place}>{text}</code>;
   return (

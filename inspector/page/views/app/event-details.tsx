@@ -197,13 +197,13 @@ function Actions({ event }: { event: AppEvent }) {
   const actions = actionsOf(event).map((action, at) => {
     const position = event.namedActions?.find(({ name }) => name === action)?.definedAt;
     return (
-      <span key={at}>
-        {at > 0 && ', '}
-        <code>{action}</code>
-        {event.missingActions.includes(action) && ' (no implementation)'}
-        {position && ' '}
-        {position && <CodeLink position={position} />}
-      </span>
+      <div key={at} class="step-action">
+        <span>
+          <code>{action}</code>
+          {event.missingActions.includes(action) && ' (no implementation)'}
+        </span>
+        {position && <CodeLink position={position} isShort />}
+      </div>
     );
   });
   return actions.length > 0 ? <Fact name="Actions">{actions}</Fact> : null;

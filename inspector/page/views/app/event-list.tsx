@@ -1,5 +1,6 @@
+import { useMemo } from 'preact/hooks';
 import type { AppEvent } from '../../../src/pure/app/log.ts';
-import { actorName, eventLabel, OUTCOME_LABELS, outcomeOf } from '../../../src/pure/app/outcome.ts';
+import { actorName, eventLabel, outcomeOf } from '../../../src/pure/app/outcome.ts';
 import { formatTime } from '../../../src/pure/time-text.ts';
 import {
   appEvents,
@@ -17,10 +18,10 @@ import { timeUnit } from '../../state/narration.ts';
 import { actorColumnWidth, eventColumnWidth } from '../../state/sizes.ts';
 import { follow, following } from '../../state/store.ts';
 import { HiddenEvents, HideEvent, isHideKey } from '../../ui/hidden-events.tsx';
-import { Name } from '../../ui/name.tsx';
 import { Resizer } from '../../ui/resizer.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { type RowProps, VirtualList } from '../../ui/virtual-list.tsx';
+import { NameCell, OutcomeCell } from './event-cells.tsx';
 import { OutcomeIcon } from './outcome-icon.tsx';
 
 /** One event for each value of a field. */
@@ -31,6 +32,15 @@ function distinct(events: readonly AppEvent[], field: 'type' | 'actor'): readonl
 }
 
 const longest = (texts: readonly string[]): number => texts.reduce((most, { length }) => Math.max(most, length), 0);
+
+/** The same array for as long as the names are equal. */
+const useStable = (names: readonly string[]) => useMemo(() => names, [names.join('\n')]);
+
+/** The length that is enough for the actor's name in four of five rows. Only the first rows count, so that it settles. */
+function usualActorLength(events: readonly AppEvent[]): number {
+  const lengths = events.slice(0, 200).map(({ actor }) => actorName(actor).length);
+  return lengths.sort((a, b) => a - b)[Math.floor(lengths.length * 0.8)] ?? 0;
+}
 
 function hiddenLabel(type: string): string {
   const hidden = appEvents.value.filter((event) => event.type === type && isHideable(event));
@@ -43,13 +53,14 @@ export function AppEventList() {
   const current = currentEvent.value ? events.indexOf(currentEvent.value) : -1;
   const selected = events[current];
   const names = {
-    events: distinct(events, 'type').map(eventLabel),
-    actors: distinct(events, 'actor').map(({ actor }) => actorName(actor)),
+    events: useStable(distinct(events, 'type').map(eventLabel)),
+    actors: useStable(distinct(events, 'actor').map(({ actor }) => actorName(actor))),
   };
   const columns = {
     '--time-length': formatTime(events.at(-1)?.at ?? 0, timeUnit.value).length,
     '--type-length': longest(names.events),
     '--actor-length': longest(names.actors),
+    '--usual-actor-length': usualActorLength(events),
     '--name-width': eventColumnWidth.css(),
     '--actor-width': actorColumnWidth.css(),
   };
@@ -124,7 +135,8 @@ interface EventRowProps {
 }
 
 function Row({ event, isCurrent, names, props }: EventRowProps) {
-  const { kind, summary, who, text, detail = '' } = outcomeOf(event);
+  const outcome = outcomeOf(event);
+  const { kind, who, text, detail = '' } = outcome;
   return (
     // biome-ignore lint/a11y/useKeyWithClickEvents: the list has the focus, and its keys.
     <div
@@ -137,16 +149,10 @@ function Row({ event, isCurrent, names, props }: EventRowProps) {
       onClick={() => selectAppEntry(event)}
     >
       <span class="event-time">{formatTime(event.at, timeUnit.value)}</span>
-      <strong class="event-name">
-        <Name text={eventLabel(event)} among={names.events} />
-      </strong>
-      <span class="event-actor">
-        <Name text={actorName(event.actor)} among={names.actors} />
-      </span>
+      <NameCell column="event-name" name={eventLabel(event)} among={names.events} />
+      <NameCell column="event-actor" name={actorName(event.actor)} among={names.actors} />
       <OutcomeIcon kind={kind} />
-      <span class="event-text">
-        <span class="outcome-label">{OUTCOME_LABELS[kind]}:</span> {summary}
-      </span>
+      <OutcomeCell outcome={outcome} />
       {isHideable(event) && <HideEvent type={event.type} label={eventLabel(event)} />}
     </div>
   );

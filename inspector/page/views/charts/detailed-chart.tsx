@@ -159,7 +159,7 @@ export function InteractiveChart(props: InteractiveChartProps) {
         {shown && frame.current && (
           <ChartMinimap
             drawing={shown}
-            followed={path.at(-1)?.id}
+            selected={step ? [...step.taken, ...step.refused] : []}
             active={highlighted ? activeStates(actor.chart, actor.state) : []}
             frame={frame.current}
           />

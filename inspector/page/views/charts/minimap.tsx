@@ -1,8 +1,11 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Drawing, Rect } from '../../../src/pure/chart/drawing.ts';
+import type { Drawing, Point, Rect } from '../../../src/pure/chart/drawing.ts';
+import { areasOf, freeCorner, isParentBox } from './minimap-corner.ts';
 
 /** The limits of the overview's sides, in pixels. */
 const [MAX_WIDTH, MAX_HEIGHT, MIN_SIDE] = [104, 88, 28];
+/** The space around the overview, in pixels. */
+const MARGIN = 10;
 
 /** The part of a chart that `frame` shows, in the drawing's coordinates; undefined if it shows all. */
 function visiblePart(frame: HTMLElement): Rect | undefined {
@@ -17,16 +20,16 @@ function visiblePart(frame: HTMLElement): Rect | undefined {
 interface MinimapProps {
   readonly drawing: Drawing;
   readonly active: readonly string[];
-  /** The id of a state that the overview must not cover. */
-  readonly followed: string | undefined;
+  /** The transitions of the selected step. The overview covers neither them nor an active state. */
+  readonly selected: readonly string[];
   /** The element in which the chart scrolls. */
   readonly frame: HTMLElement;
 }
 
 /** An overview of a chart that is larger than its pane. Click or drag in it to scroll. */
-export function ChartMinimap({ drawing, active, followed, frame }: MinimapProps) {
+export function ChartMinimap({ drawing, active, selected, frame }: MinimapProps) {
   const [visible, setVisible] = useState<Rect>();
-  const [host, isOnLeft] = [useRef<SVGSVGElement>(null), useRef(false)];
+  const [host, corner] = [useRef<SVGSVGElement>(null), useRef<Point | undefined>(undefined)];
   useEffect(() => {
     const measure = (): void => setVisible(visiblePart(frame));
     const observer = new ResizeObserver(measure);
@@ -41,13 +44,13 @@ export function ChartMinimap({ drawing, active, followed, frame }: MinimapProps)
   const scale = Math.min(MAX_WIDTH / drawing.width, MAX_HEIGHT / drawing.height);
   const size = { width: Math.max(MIN_SIDE, drawing.width * scale), height: Math.max(MIN_SIDE, drawing.height * scale) };
   const zoom = frame.clientWidth / visible.width;
-  const isUnderMap = ({ x, y, width, height }: Rect): boolean =>
-    x < visible.x + visible.width &&
-    (visible.x + visible.width - x - width) * zoom < size.width &&
-    y + height > visible.y &&
-    (y - visible.y) * zoom < size.height;
-  const followedBox = drawing.boxes.find(({ id }) => id === followed);
-  if (!host.current?.matches(':hover')) isOnLeft.current = followedBox !== undefined && isUnderMap(followedBox);
+  const [outerWidth, outerHeight] = [size.width + 2 * MARGIN, size.height + 2 * MARGIN];
+  // The overview stays in place under the pointer.
+  if (!host.current?.matches(':hover'))
+    corner.current = freeCorner(visible, outerWidth / zoom, outerHeight / zoom, areasOf(drawing, active, selected));
+  if (!corner.current) return null;
+  const left = MARGIN + corner.current.x * (frame.clientWidth - outerWidth);
+  const top = MARGIN + corner.current.y * (frame.clientHeight - outerHeight);
   const scroll = ({ buttons, offsetX, offsetY }: PointerEvent): void => {
     if (buttons !== 1) return;
     frame.scrollTo(
@@ -57,7 +60,8 @@ export function ChartMinimap({ drawing, active, followed, frame }: MinimapProps)
   };
   return (
     <svg
-      class={isOnLeft.current ? 'minimap on-left' : 'minimap'}
+      class="minimap"
+      style={{ left: `${left}px`, top: `${top}px` }}
       ref={host}
       role="img"
       aria-label="Whole chart"
@@ -68,19 +72,11 @@ export function ChartMinimap({ drawing, active, followed, frame }: MinimapProps)
       onPointerDown={scroll}
       onPointerMove={scroll}
     >
-      {drawing.boxes.map(({ id, x, y, width, height, folds, folded, depth }) => (
-        <rect
-          key={id}
-          class={
-            depth === 0 || (folds && folded === undefined)
-              ? 'mini-parent'
-              : active.includes(id)
-                ? 'mini-active'
-                : 'mini-state'
-          }
-          {...{ x, y, width, height }}
-        />
-      ))}
+      {drawing.boxes.map((box) => {
+        const { id, x, y, width, height } = box;
+        const kind = isParentBox(box) ? 'mini-parent' : active.includes(id) ? 'mini-active' : 'mini-state';
+        return <rect key={id} class={kind} {...{ x, y, width, height }} />;
+      })}
       <rect class="mini-view" {...visible} />
     </svg>
   );

@@ -41,6 +41,8 @@ export type OutcomeKind = keyof typeof OUTCOME_LABELS;
 export interface EventOutcome extends Narration {
   readonly kind: OutcomeKind;
   readonly summary: string;
+  /** The states that a move left, as `summary` names them before its arrow. */
+  readonly source?: string;
   /** Says which fields were changed in place. */
   readonly warning?: string;
   /** The id of the state that the outcome concerns. */
@@ -162,9 +164,11 @@ function move(event: AppEvent, chart: Chart, { left, passed, entered }: StepRout
   const back = entered.every((id) => left.includes(id)) ? ' back' : '';
   const assigned = assignmentsOf(event).map(changeText);
   const changes = assigned.length > 0 ? [`It ${fewOf(assigned)}.`] : [];
+  const source = shortNames(chart, left);
   return {
     kind: 'moved',
-    summary: `${shortNames(chart, left)} → ${shortNames(chart, entered)}${via}`,
+    source,
+    summary: `${source} → ${shortNames(chart, entered)}${via}`,
     who: actorName(event.actor),
     text: `goes from ${fullNames(chart, left)}${through}${back} to ${fullNames(chart, entered)} ${triggerText(event)}.`,
     detail: [...descriptionsOf(event, chart), ...changes].join(' '),

@@ -49,9 +49,27 @@ const MAX_NAME = 300;
  */
 export function truncateName(text: string, length = 48, others: readonly string[] = []): string {
   if (text.length <= length || text.length > MAX_NAME) return cutMiddle(text, length);
+  const rivals = others.filter((other) => other.length > length && other !== text);
+  const short = keepWords(text, length, rivals);
+  // A very long word, such as a hash, leaves too little.
+  return rivals.length === 0 && short.length < length / 2 ? cutMiddle(text, length) : short;
+}
+
+/** Shortens a name like `truncateName`, but never beyond `length`. Its first word stays if there is room for it. */
+export function fitName(text: string, length: number, others: readonly string[]): string {
+  if (text.length <= length || text.length > MAX_NAME) return cutMiddle(text, length);
+  const fits = (short: string) => short.length <= length;
+  const [first = ''] = wordsOf(text);
+  const rivals = others.filter((other) => !fits(other) && other !== text && other.startsWith(first));
+  // The empty name differs in the first word.
+  const forms = [['', ...rivals], rivals].filter((each) => each.length > 0);
+  return forms.map((each) => keepWords(text, length, each)).find(fits) ?? truncateToFit(text, fits, others);
+}
+
+/** Keeps the first word that differs from each of `rivals`, and fills the remaining room from both ends. */
+function keepWords(text: string, length: number, rivals: readonly string[]): string {
   const words = wordsOf(text);
-  const rivals = others.filter((other) => other.length > length && other !== text).map(wordsOf);
-  const kept = new Set(rivals.map((rival) => words.findIndex((word, at) => word !== rival[at])));
+  const kept = new Set(rivals.map(wordsOf).map((rival) => words.findIndex((word, at) => word !== rival[at])));
   const written = () =>
     words
       .map((word, at) => (kept.has(at) ? cutMiddle(word, length) : at === 0 || kept.has(at - 1) ? '…' : ''))
@@ -64,8 +82,7 @@ export function truncateName(text: string, length = 48, others: readonly string[
     if (tryToKeep(tail)) tail--;
     if (tryToKeep(head)) head++;
   }
-  // A very long word, such as a hash, leaves too little.
-  return rivals.length === 0 && written().length < length / 2 ? cutMiddle(text, length) : written();
+  return written();
 }
 
 /**

@@ -1,0 +1,82 @@
+/** @module-tag exhaustive */
+
+import { useBrowser } from '@synod/test-support/browser';
+import type { Locator } from 'playwright-core';
+import { expect, it, type TestContext } from 'vitest';
+import { type AnyStateMachine, createActor, createMachine } from 'xstate';
+import { createSynodInspector } from '../src/apps/inspector.ts';
+import { startInspector } from '../src/index.ts';
+
+const open = useBrowser();
+const lists = (locator: Locator) => expect.poll(() => locator.allTextContents());
+
+async function play(context: TestContext, machine: AnyStateMachine, types: readonly string[]) {
+  const inspector = await startInspector();
+  context.onTestFinished(() => inspector.stop());
+  const { page } = await open(context, inspector.newUrl());
+  await page.setViewportSize({ width: 1280, height: 720 });
+  const inspect = createSynodInspector({ url: inspector.appUrl });
+  context.onTestFinished(() => inspect.stop());
+  const actor = createActor(machine, { inspect }).start();
+  for (const type of types) actor.send({ type });
+  return page;
+}
+
+it('the list keeps whole words and the target state, and the details give each action a line', async (context) => {
+  const types = ['MONSTER_ATTACK_ANIMATION_COMPLETE', 'MONSTER_DEATH_ANIMATION_COMPLETE'] as const;
+  const states = {
+    PlayerChoosingCard: { on: { [types[0]]: 'ApplyingCardEffects' } },
+    ApplyingCardEffects: { on: { [types[1]]: { target: 'BetweenRounds', actions: ['award', 'play'] } } },
+    BetweenRounds: {},
+  };
+  const machine = createMachine({ id: 'app', initial: 'PlayerChoosingCard', states });
+  const page = await play(context, machine.provide({ actions: { award: () => {}, play: () => {} } }), types);
+  const [names, outcomes] = [page.locator('.event-name'), page.locator('.event-text')];
+  await lists(names).toEqual(
+    [/^(MONSTER_|…)ATTACK_…(COMPLETE)?$/, /^(MONSTER_|…)DEATH_…(COMPLETE)?$/].map((name) =>
+      expect.stringMatching(name),
+    ),
+  );
+  await lists(outcomes).toEqual(['Moved: → ApplyingCardEffects', 'Moved: → BetweenRounds']);
+  const cells = page.locator('.app-events .event > span');
+  expect(await cells.evaluateAll((all) => all.filter((cell) => cell.scrollWidth > cell.clientWidth))).toEqual([]);
+  expect(await page.locator('dt:text-is("Actions") + dd').allInnerTexts()).toEqual(['award\nplay']);
+
+  const handle = page.getByRole('separator', { name: 'Width of the event column' });
+  for (let step = 0; step < 6; step++) await handle.press('ArrowLeft');
+  await lists(names).toEqual([expect.stringMatching(/^…ATTACK_?…$/), '…DEATH_…']);
+  await lists(outcomes).toContain('Moved: ApplyingCardEffects → BetweenRounds');
+  await handle.press('End');
+  await lists(names).toEqual(types);
+});
+
+it('the overview covers neither the active state nor the selected arrow while the chart scrolls', async (context) => {
+  const states = Object.fromEntries(
+    Array.from({ length: 20 }, (_, at) => [
+      `page${at}`,
+      { on: { CONTINUE_TO_NEXT_PAGE: `page${(at + 1) % 20}`, SKIP_SEVERAL_PAGES: `page${(at + 5) % 20}` } },
+    ]),
+  );
+  const types = ['SKIP_SEVERAL_PAGES', 'SKIP_SEVERAL_PAGES'];
+  const page = await play(context, createMachine({ initial: 'page0', states }), types);
+  await page.locator('.leaf.active', { hasText: 'page10' }).waitFor();
+  await page.locator('.label.taken').waitFor();
+  await page.locator('.minimap').waitFor();
+  const views = await page.locator('.explained').evaluate(async (frame) => {
+    const marked = [...frame.querySelectorAll('.leaf.active, .label.taken')];
+    const found = [];
+    for (const part of marked)
+      for (const inline of ['start', 'end'] as const) {
+        part.scrollIntoView({ block: 'start', inline });
+        for (let count = 0; count < 3; count++) await new Promise(requestAnimationFrame);
+        const map = (document.querySelector('.minimap') as Element).getBoundingClientRect();
+        const isCovering = marked
+          .map((each) => each.getBoundingClientRect())
+          .some((box) => box.left < map.right && map.left < box.right && box.top < map.bottom && map.top < box.bottom);
+        found.push({ place: `${map.x} ${map.y}`, isCovering });
+      }
+    return found;
+  });
+  expect(views.filter(({ isCovering }) => isCovering)).toEqual([]);
+  expect(new Set(views.map(({ place }) => place)).size).toBeGreaterThan(1);
+});
