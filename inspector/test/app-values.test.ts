@@ -170,3 +170,33 @@ it.each([
   expect(sent.map(({ id }) => observer.omitted(id) !== undefined)).toEqual(expected);
   expect(sent[0]?.data.deref()).toBe(used);
 });
+
+it('does not keep alive the text from which an omitted string was sliced', async () => {
+  setFlagsFromString('--expose-gc');
+  const heapBytes = async () => {
+    await sleep(0);
+    runInNewContext('gc')();
+    return process.memoryUsage().heapUsed;
+  };
+  const { actor, observer, last } = observeApp(keeper);
+  const before = await heapBytes();
+  for (let count = 0; count < 40; count++) actor.send({ type: 'KEEP', data: 'a '.repeat(500_000).slice(0, 30_000) });
+  expect((await heapBytes()) - before).toBeLessThan(16_000_000);
+  expect(observer.omitted(idIn(last('receive').event))).toBe('a '.repeat(15_000));
+});
+
+it('runs no getter to name a class', () => {
+  const get = vi.fn();
+  const { actor, last } = observeApp(keeper);
+  const data = [
+    Object.create(Object.defineProperty(class {}.prototype, Symbol.toStringTag, { get })),
+    Object.create(Object.defineProperty({}, 'constructor', { get })),
+    new (Object.defineProperty(class {}, 'name', { get }))(),
+    (function* () {})(),
+  ];
+  actor.send({ type: 'KEEP', data });
+  expect(get).not.toHaveBeenCalled();
+  expect(last('receive').event).toMatchObject({
+    data: ['Object', 'Object', 'Object', 'Generator'].map((name) => ({ name })),
+  });
+});

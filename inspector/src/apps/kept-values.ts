@@ -3,6 +3,9 @@ import { estimateBytes } from './value-size.ts';
 const MAX_PARTS = 2_000;
 const MAX_BYTES = 16_000_000;
 
+/** Copies a text that is small enough to be kept. In V8, a slice keeps its whole source alive; a concatenation ends that. */
+export const detachedText = (text: string): string => (estimateBytes(text) > MAX_BYTES ? text : ` ${text}`.slice(1));
+
 /**
  * Keeps the latest parts of an app's values that the page may ask for. It keeps their objects alive up to a number of
  * bytes. Beyond that, a part lasts only as long as the app itself has the object.

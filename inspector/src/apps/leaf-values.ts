@@ -1,7 +1,10 @@
 import type { EncodedValue, TaggedValue } from '../pure/app/values.ts';
+import { inheritedValue } from './quiet-reads.ts';
 
-export const classNameOf = (value: object): string =>
-  String(Object.getPrototypeOf(value)?.constructor?.name || Reflect.get(value, Symbol.toStringTag) || 'Object');
+export function classNameOf(value: object): string {
+  const type = inheritedValue(Object.getPrototypeOf(value), 'constructor');
+  return String(inheritedValue(type, 'name') || inheritedValue(value, Symbol.toStringTag) || 'Object');
+}
 
 /** Encodes a primitive value or a function. */
 export function encodePrimitive(value: unknown): EncodedValue {

@@ -10,6 +10,13 @@ export function ownValue(holder: object, key: string | number): unknown {
   return field?.get ? GETTER : field?.value;
 }
 
+/** Returns the value of an own or inherited field. Undefined if it has a getter. */
+export function inheritedValue(holder: unknown, key: PropertyKey): unknown {
+  if (!holder) return undefined;
+  const field = Object.getOwnPropertyDescriptor(holder, key);
+  return field ? field.value : inheritedValue(Object.getPrototypeOf(holder), key);
+}
+
 /**
  * Whether an object is a `$state` proxy of Svelte, which tracks every kind of read. Such a proxy throws when it is given
  * the prototype that it already has. For an ordinary object, that does nothing.

@@ -18,6 +18,7 @@ import {
 } from '../pure/app/values.ts';
 import { FieldBudget } from './field-budget.ts';
 import type { RawRead } from './guard-reads.ts';
+import { detachedText } from './kept-values.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
 import { INSTANCE_LEVELS, limitsOf, type RecordingOptions, redactedNames, type ValueLimits } from './options.ts';
 import { GETTER, isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
@@ -187,11 +188,8 @@ export class ValueEncoder {
     if (value.length <= characters || this.#secrecy === 'credential') return this.#redacted(value);
     // Redact beyond the cut, which may be in the middle of a credential.
     const text = `${this.#redacted(value.slice(0, characters + 2_000)).slice(0, characters)}…`;
-    return this.#omit(
-      { value },
-      { text },
-      (next) => next.#redacted(value).slice(0, MAX_TEXT) + (value.length > MAX_TEXT ? '…' : ''),
-    );
+    const [kept, end] = [detachedText(value), value.length > MAX_TEXT ? '…' : ''];
+    return this.#omit({ kept }, { text }, (next) => next.#redacted(kept).slice(0, MAX_TEXT) + end);
   }
 
   #instance(value: object, depth: number): EncodedValue {
