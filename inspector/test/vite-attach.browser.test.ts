@@ -25,6 +25,7 @@ async function createApp(main: string) {
   const files = {
     'index.html': '<link rel="icon" href="data:,"><script type="module" src="/main.js"></script>',
     'main.js': main,
+    'worker.js': IMPORT + run('job'),
     'node_modules/widget/package.json': '{ "name": "widget", "type": "module" }',
     'node_modules/widget/index.js': IMPORT + run('widget'),
     'node_modules/sealed/package.json': '{ "name": "sealed" }',
@@ -96,6 +97,20 @@ it("connects a back end's page, which cannot watch, and logs the cause of a refu
   for (const path of ['watch', 'xstate-inspect'])
     await expect(openTestSocket(`ws://${host}/__synod/${path}`, { origin }).opened).rejects.toThrow('403');
   expect(warn.mock.calls).toEqual([[expect.stringMatching(`^INSPECTOR_NOT_LOCAL.*${origin}`)]]);
+});
+
+it('names a Web Worker as such, and opens on the page that started it', async (context) => {
+  const { host, url, actors } = await serve(IMPORT + run('own'));
+  const app = await open(context, url);
+  await expect.poll(() => actors('receive')).toEqual(['own@app']);
+  await app.page.evaluate("globalThis.workers = [1, 2].map(() => new Worker('worker.js', { type: 'module' }))");
+  await expect.poll(() => actors('receive')).toEqual(['job@app-worker', 'job@app-worker-2', 'own@app']);
+  const { page } = await open(context, `http://${host}/__synod/`);
+  const menu = page.getByLabel('Run', { exact: true });
+  await expect
+    .poll(() => menu.locator('option').allTextContents())
+    .toEqual([...[2, 1].map((count) => `app-worker · ${host} · worker ${count} · run 1`), `app · ${host} · run 1`]);
+  expect(await menu.locator('option:checked').textContent()).toBe(`app · ${host} · run 1`);
 });
 
 it('inspectAll changes nothing in a build', async () => {

@@ -37,13 +37,19 @@ export const appRuns = computed((): readonly LoggedRun[] => {
 /** The node of the app or browser tab that the user chose. */
 const chosenAppNode = signal<string | undefined>(undefined);
 
-/** The run at the cursor. While live, a connected app is preferred to a closed one, and the newest to the others. */
+/** The newest run of a page or process, or else of a worker. */
+const defaultRun = (runs: readonly LoggedRun[]) => runs.findLast(({ about }) => !about.worker) ?? runs.at(-1);
+
+/** The run at the cursor. While live, a connected app is preferred to a closed one. */
 export const shownRun = computed((): LoggedRun | undefined => {
   const begun = appRuns.value.filter(({ start }) => start <= cursor.value);
   const open = begun.filter(({ end = cursor.value }) => end >= cursor.value);
   const isChosen = ({ node }: LoggedRun) => node === chosenAppNode.value;
   return (
-    open.findLast(isChosen) ?? (following.value ? undefined : begun.findLast(isChosen)) ?? open.at(-1) ?? begun.at(-1)
+    open.findLast(isChosen) ??
+    (following.value ? undefined : begun.findLast(isChosen)) ??
+    defaultRun(open) ??
+    defaultRun(begun)
   );
 });
 

@@ -23,7 +23,7 @@ export interface SynodInspectorOptions extends RecordingOptions {
   readonly token?: string;
   /**
    * The app's name in the inspector: letters, digits, dots, dashes and underscores. Further tabs or processes with
-   * this name get a number. Default: `app`.
+   * this name get a number. Default: `app`, or `app-worker` in a Web Worker.
    */
   readonly name?: string;
   /** Whether users of the inspector may send events to the app's actors. Default: true with the Vite plugin, else false. */
@@ -56,6 +56,10 @@ const connections = new Map<string, Connection>();
 const warned = new Set<string>();
 
 const pageHost = (): string | undefined => (globalThis as { location?: { host: string } }).location?.host;
+const isWorker = (): boolean => 'WorkerGlobalScope' in globalThis;
+
+/** A worker has its own name, so that it never takes the place of a tab. */
+const nameInScope = (app = 'app'): string => (isWorker() ? `${app}-worker` : app);
 
 /**
  * Shows a plain XState v5 app in Synod's inspector: `createActor(machine, { inspect: createSynodInspector() })`.
@@ -78,12 +82,12 @@ export function createSynodInspector(options: SynodInspectorOptions = {}): Synod
 // The Vite plugin's `inspectAll` must share this module's state, and a pre-bundled module offers only its public exports.
 Reflect.set(createSynodInspector, Symbol.for(ATTACH), (options: SynodInspectorOptions) => {
   let inspector: DefaultInspector | undefined;
-  const open = () => (inspector ??= openInspector(options));
+  const open = () => (inspector ??= openInspector({ ...options, name: nameInScope(options.name) }));
   return (actor: AnyActorRef) => attachByDefault(actor, open);
 });
 
 function openInspector(options: SynodInspectorOptions): SynodInspector & DefaultInspector {
-  const { url, token, name = 'app', acceptEvents = false } = options;
+  const { url, token, name = nameInScope(), acceptEvents = false } = options;
   assertAppOptions(options);
   if (url === undefined) {
     // Server-side rendering runs the same code without the plugin.
@@ -111,7 +115,7 @@ function openInspector(options: SynodInspectorOptions): SynodInspector & Default
       connection.observer.next(asInspectionEvent(event), options);
       if (acceptEvents) keepRecent(connection.recent, event);
     },
-    release: (system) => connection.observer.release(system),
+    release: (system, reason) => connection.observer.release(system, reason),
     stop: () => (stopped ??= close()),
   };
 }
@@ -125,7 +129,13 @@ function keepRecent(recent: Set<object>, event: InspectionEvent): void {
 
 function connect({ href, host, pathname }: URL, node: string, acceptEvents: boolean): Connection {
   const observer = new AppObserver(node);
-  const about = { node, from: 'createSynodInspector', run: observer.run, host: pageHost() };
+  const about = {
+    node,
+    from: 'createSynodInspector',
+    run: observer.run,
+    host: pageHost(),
+    ...(isWorker() && { worker: true }),
+  };
   const advice = pathname.startsWith('/__synod/')
     ? 'If Vite refused this origin, host or proxy, its terminal says why. Otherwise, check that Vite listens at that address.'
     : 'Check that it runs, and that the URL is the one it prints.';

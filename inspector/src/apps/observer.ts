@@ -94,9 +94,9 @@ export class AppObserver {
     }
   }
 
-  /** Forgets a system and its options, because another inspector takes it over. */
-  release(system: object): void {
-    this.#actors.release(system, "the app's own inspector records this actor and its children from here on");
+  /** Forgets a system and its options, and records the reason as a note. */
+  release(system: object, reason = "the app's own inspector records this actor and its children from here on"): void {
+    this.#actors.release(system, reason);
     this.#bySystem.delete(system);
   }
 

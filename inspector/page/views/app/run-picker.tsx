@@ -5,9 +5,9 @@ import { appRuns, shownRun, showRun } from '../../state/app-runs.ts';
 export function RunPicker() {
   const [runs, shown] = [appRuns.value, shownRun.value];
   if (!shown) return null;
-  const hasTabs = runs.some(({ about }) => Number(about.tab) > 1);
-  const nameOf = ({ node, about: { app = node, host, tab } }: LoggedRun): string =>
-    [app, host, hasTabs && tab && `tab ${tab}`].filter(Boolean).join(' · ');
+  const isNumbered = (worker: unknown) => runs.some(({ about }) => about.worker === worker && Number(about.tab) > 1);
+  const nameOf = ({ node, about: { app = node, host, tab, worker } }: LoggedRun): string =>
+    [app, host, isNumbered(worker) && tab && `${worker ? 'worker' : 'tab'} ${tab}`].filter(Boolean).join(' · ');
   if (runs.length === 1) return <span class="badge">{nameOf(shown)}</span>;
   return (
     <select

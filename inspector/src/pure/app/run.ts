@@ -5,6 +5,8 @@ export interface AppRun {
   /** The app's name. The node of its first tab has the same name; further tabs are `name-2` and so on. */
   readonly app: string;
   readonly tab: number;
+  /** Set for a Web Worker. Workers with one name are numbered like tabs. */
+  readonly worker?: true;
   /** An id that changes with each page load or process, but not with a hot update or a new connection. */
   readonly run: string;
   /** The host and port of the app's page. */
