@@ -10,13 +10,18 @@ import { startInspector } from '../src/index.ts';
 const open = useBrowser();
 const lists = (locator: Locator) => expect.poll(() => locator.allTextContents());
 
-async function play(context: TestContext, machine: AnyStateMachine, types: readonly string[]) {
+async function connect(context: TestContext) {
   const inspector = await startInspector();
   context.onTestFinished(() => inspector.stop());
   const { page } = await open(context, inspector.newUrl());
   await page.setViewportSize({ width: 1280, height: 720 });
   const inspect = createSynodInspector({ url: inspector.appUrl });
   context.onTestFinished(() => inspect.stop());
+  return { page, inspect };
+}
+
+async function play(context: TestContext, machine: AnyStateMachine, types: readonly string[]) {
+  const { page, inspect } = await connect(context);
   const actor = createActor(machine, { inspect }).start();
   for (const type of types) actor.send({ type });
   return page;
@@ -48,6 +53,22 @@ it('the list keeps whole words and the target state, and the details give each a
   await lists(outcomes).toContain('Moved: ApplyingCardEffects → BetweenRounds');
   await handle.press('End');
   await lists(names).toEqual(types);
+});
+
+it('the list marks the first row after a gap in the recording, also under a filter', async (context) => {
+  const { page, inspect } = await connect(context);
+  const states = { a: { on: { GO: 'b' } }, b: { on: { GO: 'c' } }, c: { on: { GO: 'a' } } };
+  const actor = createActor(createMachine({ initial: 'a', states })).start();
+  const subscription = actor.system.inspect(inspect);
+  actor.send({ type: 'GO' });
+  subscription.unsubscribe();
+  actor.send({ type: 'GO' });
+  actor.system.inspect(inspect);
+  for (const type of ['WAIT', 'GO', 'GO']) actor.send({ type });
+  const marked = page.getByRole('option', { name: /after a gap/ });
+  await lists(marked.locator('.event-name')).toEqual(['WAIT']);
+  await page.getByRole('button', { name: 'Had an effect 3' }).click();
+  await lists(marked.locator('.event-text')).toEqual(['Moved: c → a']);
 });
 
 it('the overview covers neither the active state nor the selected arrow while the chart scrolls', async (context) => {

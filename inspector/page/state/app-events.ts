@@ -80,6 +80,14 @@ export const listedEvents = computed(() => {
   );
 });
 
+const gaps = computed(() => entries.value.filter((entry) => !isAppEvent(entry) && entry.code === 'TRACE_SKIPPED'));
+
+/** Whether the recording has a gap between this row of the list and the one above it. */
+export function isRowAfterGap(row: number): boolean {
+  const [from = -1, to = -1] = [row - 1, row].map((at) => listedEvents.value[at]?.index);
+  return gaps.value.some(({ index }) => from < index && index < to);
+}
+
 /** The position in the log of the selected entry, or else of the last event before the cursor. */
 export const currentEntryPosition = computed((): number => {
   const [all, at, record] = [entries.value, cursor.value, selectedRecord.value];

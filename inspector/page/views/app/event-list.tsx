@@ -10,6 +10,7 @@ import {
   eventFilter,
   eventSearch,
   isHideable,
+  isRowAfterGap,
   listedEvents,
   selectAppEntry,
 } from '../../state/app-events.ts';
@@ -101,6 +102,7 @@ export function AppEventList() {
             key={events[at]?.index}
             event={events[at] as AppEvent}
             isCurrent={at === current}
+            isAfterGap={isRowAfterGap(at)}
             names={names}
             props={props}
           />
@@ -129,12 +131,13 @@ const ColumnHeads = () => (
 interface EventRowProps {
   readonly event: AppEvent;
   readonly isCurrent: boolean;
+  readonly isAfterGap: boolean;
   /** All names in the two columns. */
   readonly names: Readonly<Record<'events' | 'actors', readonly string[]>>;
   readonly props: RowProps;
 }
 
-function Row({ event, isCurrent, names, props }: EventRowProps) {
+function Row({ event, isCurrent, isAfterGap, names, props }: EventRowProps) {
   const outcome = outcomeOf(event);
   const { kind, who, text, detail = '' } = outcome;
   return (
@@ -153,6 +156,11 @@ function Row({ event, isCurrent, names, props }: EventRowProps) {
       <NameCell column="event-actor" name={actorName(event.actor)} among={names.actors} />
       <OutcomeIcon kind={kind} />
       <OutcomeCell outcome={outcome} />
+      {isAfterGap && (
+        <span class="event-gap" title="Some events before this one were not recorded.">
+          after a gap
+        </span>
+      )}
       {isHideable(event) && <HideEvent type={event.type} label={eventLabel(event)} />}
     </div>
   );

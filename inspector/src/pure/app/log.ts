@@ -53,6 +53,8 @@ export interface AppEvent extends LogEntry {
 /** The start or end of an actor, or a note of the recorder. */
 export interface AppRemark extends LogEntry {
   readonly text: string;
+  /** The code of a note. */
+  readonly code?: string | undefined;
 }
 
 export type AppLogEntry = AppEvent | AppRemark;
@@ -210,7 +212,8 @@ export class AppLog extends TraceScan {
   #note(index: number, record: TraceRecord & { type: 'note'; about?: unknown }): void {
     const run = this.#runOf(record.node);
     if (record.code === NODE_UP) this.#connect(index, record.node, Object(record.about));
-    else if (record.code !== NODE_DOWN) this.#remark(index, `${record.actor ? 'has a note' : 'Note'}: ${record.text}`);
+    else if (record.code !== NODE_DOWN)
+      this.#remark(index, `${record.actor ? 'has a note' : 'Note'}: ${record.text}`, record.code);
     else if (run) run.end = index;
   }
 
@@ -252,8 +255,8 @@ export class AppLog extends TraceScan {
     return { index, end: index + 1, at: this.#time(index), actor: this.trace.actor(index) };
   }
 
-  #remark(index: number, text: string): void {
-    this.#runOf(this.trace.node(index))?.entries.push({ ...this.#entry(index), text });
+  #remark(index: number, text: string, code?: string): void {
+    this.#runOf(this.trace.node(index))?.entries.push({ ...this.#entry(index), text, code });
   }
 
   #event(
