@@ -41,7 +41,8 @@ it('names the cause and stops recording if XState reports no transitions', () =>
 });
 
 it('keeps recording a current XState if a wrapper of the machine skips an event', () => {
-  const actor = createActor(Object.assign(createMachine({}), { transition: (snapshot: unknown) => snapshot }));
+  const actor = createActor(createMachine({}));
+  actor.logic.transition = (snapshot) => snapshot;
   const release = vi.fn();
   attachByDefault(actor, () => ({ next: () => {}, release }));
   actor.start().send({ type: 'GO' });

@@ -187,3 +187,17 @@ it.for([true, false])(
     );
   },
 );
+
+it('reports no lost event for a system that is released within a step', async () => {
+  const { observer, inspect, all } = watch();
+  const actor = createActor(lamp);
+  const subscription = actor.system.inspect(inspect());
+  actor.start().system.inspect(() => {
+    subscription.unsubscribe();
+    observer.release(actor.system, 'the reason');
+  });
+  actor.send({ type: 'FLIP' });
+  await nextTurn();
+  expect(all('note')).toMatchObject([{ text: 'the reason' }]);
+  expect(all('drop')).toEqual([]);
+});

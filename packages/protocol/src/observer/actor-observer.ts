@@ -91,6 +91,7 @@ export class ActorObserver {
       if (observed.actor.system !== system) continue;
       if (!observed.parent) this.#record({ type: 'note', actor: observed.address, text });
       this.#forget(observed);
+      observed.waiting.length = 0;
       this.#actors.delete(observed.actor);
     }
   }
