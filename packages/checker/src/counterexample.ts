@@ -93,7 +93,7 @@ class CounterexampleBuilder {
       case 'loseDisk':
         return this.#crash(actor.node, 'its disk is lost');
       case 'restart':
-        return this.#restart(actor.node, after);
+        return this.#restart(actor.node, before, after);
       case 'write':
         return this.#write(action, before);
       case 'heal':
@@ -210,12 +210,13 @@ class CounterexampleBuilder {
       if (view.node === node) this.#recorder.crashed(view.actor, view);
   }
 
-  #restart(node: string, after: StateVector): void {
+  #restart(node: string, before: StateVector, after: StateVector): void {
     for (const [index, actor] of this.#space.actors.entries()) {
       if (actor.node !== node) continue;
       const state = actor.state(after[index] as number);
       this.#recorder.record(this.#at, node, { type: 'restart', actor: actor.address, attempt: 1 });
-      if (state.snapshot) this.#recorder.spawn(this.#at, actor.address, actor.protocol, state.snapshot, true);
+      const recovered = Object.keys(actor.state(before[index] as number).durable).length > 0;
+      if (state.snapshot) this.#recorder.spawn(this.#at, actor.address, actor.protocol, state.snapshot, recovered);
       this.#send(index, actor.start(state.durable), ALL_MESSAGES);
     }
   }

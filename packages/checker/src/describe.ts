@@ -1,4 +1,4 @@
-import { canonical, withoutSecrets } from '@synod/protocol/internal';
+import { canonical, redactValue } from '@synod/protocol/internal';
 import type { ModelAction } from './search/path.ts';
 import type { ActionKind } from './space/action.ts';
 import type { ModelActor } from './space/actor.ts';
@@ -59,7 +59,7 @@ function describeReceipt(actor: ModelActor, { kind, event: number, sent, outcome
 
 /** Formats a message or event, without the fields that the host adds. Secrets are hidden. */
 function describe(event: object, { protocol: { secrets, needs = [] } }: ModelActor): string {
-  const { type, from: _, at: __, ...fields } = withoutSecrets(event, secrets) as Record<string, unknown>;
+  const { type, from: _, at: __, ...fields } = redactValue(event, secrets) as Record<string, unknown>;
   for (const need of needs) delete fields[need];
   return `${type ?? 'something'}${Object.keys(fields).length > 0 ? canonical(fields).replaceAll('"', '') : ''}`;
 }

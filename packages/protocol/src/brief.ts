@@ -1,6 +1,5 @@
 import { canonical } from './canonical.ts';
-import { withoutSecrets } from './hide-secrets.ts';
-import { secretsOfEvent } from './secret-marks.ts';
+import { redactValue } from './redact-value.ts';
 
 /** Formats a value on one line, as short as possible. Strings are quoted only where necessary. */
 export function formatCompact(value: unknown): string {
@@ -10,7 +9,7 @@ export function formatCompact(value: unknown): string {
 
 /** Formats an event or a message on one line: its type and its fields, without secrets and without `from` and `at`, which the host adds. */
 export function describeEvent(event: object): string {
-  const shown = withoutSecrets(event, secretsOfEvent(event));
+  const shown = redactValue(event);
   const { type, from: _, at: __, ...fields } = shown as { type?: unknown; from?: unknown; at?: unknown };
   const name = typeof type === 'string' ? type : 'something';
   return Object.keys(fields).length > 0 ? `${name}${formatCompact(fields)}` : name;

@@ -6,11 +6,11 @@ import type { TraceEvent } from './trace.ts';
 type Found = (name: string, value: unknown) => void;
 
 /** Maps of JavaScript and of Immutable.js. */
-const isMap = (value: object): value is Iterable<[unknown, unknown]> =>
+export const isMap = (value: object): value is Iterable<[unknown, unknown]> =>
   value instanceof Map || '@@__IMMUTABLE_KEYED__@@' in value;
 
 /** Iterators are not read: that would consume them. */
-const isList = (value: object): value is Iterable<unknown> =>
+export const isList = (value: object): value is Iterable<unknown> =>
   Symbol.iterator in value && !('next' in value) && !isMap(value);
 
 const entriesOf = (value: object): (readonly [string, unknown])[] => {

@@ -145,6 +145,7 @@ export {
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
 export { RandomStream, seedOf } from './random-stream.ts';
+export { redactValue } from './redact-value.ts';
 export { perform } from './released.ts';
 export { areThereSecrets } from './secret-marks.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import { AssertionError, describeError } from '@synod/protocol/internal';
+import { AssertionError, describeError, redactValue } from '@synod/protocol/internal';
 
 /**
  * The kind of a violation: the kind of the property; `assertion` if a machine threw; `progress` if the cluster made no progress after all
@@ -34,7 +34,7 @@ export interface Violation {
 
 /** The violation for an error that a machine threw. */
 export function assertionViolation(part: Address, error: unknown, cause?: string): Omit<Violation, 'atMs'> {
-  const reason = error instanceof AssertionError ? error.message : describeError(error);
+  const reason = redactValue(error instanceof AssertionError ? error.message : describeError(error));
   return {
     property: reason,
     kind: 'assertion',

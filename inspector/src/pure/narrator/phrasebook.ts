@@ -104,6 +104,11 @@ export class Phrasebook {
     }
   }
 
+  /** Whether a transition has an event, unlike one in `always`. */
+  isOnEvent(ref: string): boolean {
+    return Boolean(this.#transitions.get(ref)?.event);
+  }
+
   /** Finds the phrase for a step. `before` and `after` are state texts. */
   step(before: string, after: string, taken: readonly string[]): StepPhrase {
     const transitions = taken.flatMap((ref) => this.#transitions.get(ref) ?? []);

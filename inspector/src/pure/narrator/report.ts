@@ -7,6 +7,14 @@ import { describeInterruption, interruptionsOf } from './interruption.ts';
 import { type NarratedLine, narratedSentenceOf } from './lines.ts';
 import type { Narrator } from './narrator.ts';
 import { withFullStop } from './phrases.ts';
+import {
+  describeRefusal,
+  isRelevant,
+  messageOf,
+  previousStep,
+  sendingSteps,
+  unhandledMessages,
+} from './step-causes.ts';
 
 /** A sentence about one record. */
 export interface ReportedStep {
@@ -98,11 +106,8 @@ class Reporter {
 
   report(explanation: ViolationExplanation): ViolationReport {
     const { summary = '', scenario, facts = [], waits = [] } = this.#diagnosis ?? {};
-    const {
-      property: { name, kind, about, against },
-      reasons,
-      end,
-    } = explanation;
+    const { reasons, end } = explanation;
+    const { name, kind, about, against } = explanation.property;
     const isSafety = kind === 'always' || kind === 'step';
     const deciding = this.#deciding();
     const isStep = (role: string) => isSafety && (role === 'earlier' || role === 'later');
@@ -127,7 +132,8 @@ class Reporter {
     const cycle = this.#lines.filter(({ index }) => index >= cycleFrom && index < end).slice(0, MAX_IN_CYCLE);
     const writers = [
       ...facts.map(({ isWrong, record }) => (isWrong || !isSafety ? record : undefined)),
-      ...cycle.map(({ index }) => index),
+      ...(cycleFrom < end && this.#narrator.unit === 'step' ? unhandledMessages(this.#narrator, end) : []),
+      ...cycle.map(({ index }) => index).filter((index) => isRelevant(this.#narrator, index)),
     ];
     return {
       ...explanation,
@@ -162,22 +168,15 @@ class Reporter {
   #short = (text: string, most = MAX_VALUE): string =>
     truncateText(text.replaceAll(/\b[\w-]+@[\w-]+/g, this.#narrator.wording.named), most);
 
-  /** The `send` record of the message that a step received. */
-  #messageOf(index: number): number | undefined {
-    const { trace, wording } = this.#narrator;
-    const receive = trace.kind(index) === 'transition' ? wording.before(index, RECORD_KIND_CODES.receive) : -1;
-    return [receive < 0 ? -1 : trace.link(receive)].find(this.#isKept);
-  }
-
   /** The steps just before a step: the one that sent its message, and the previous one of its actor or crashed node. */
   #causesOf(index: number): number[] {
-    const { trace, wording, unit } = this.#narrator;
+    const { trace, unit } = this.#narrator;
     // In a simulation, the disk may delay a message beyond later steps of its sender.
     if (unit !== 'step') return [];
     const isOfNode = (line: NarratedLine) => line.index < index && trace.node(line.index) === trace.node(index);
     if (trace.kind(index) === 'crash') return [this.#lines.findLast(isOfNode)?.index].filter(this.#isKept);
-    const effects = [this.#messageOf(index), index].filter(this.#isKept);
-    return effects.map((effect) => wording.before(effect, RECORD_KIND_CODES.transition)).filter(this.#isKept);
+    const effects = [messageOf(this.#narrator, index), index].filter(this.#isKept);
+    return effects.map((effect) => previousStep(this.#narrator, effect)).filter(this.#isKept);
   }
 
   /** Chooses the steps that matter: the culprits, duplicates, direct causes, the writers of the evidence, and notable earlier causes. */
@@ -191,6 +190,8 @@ class Reporter {
     );
     const mutated = this.#diagnosis?.mutatedSteps.at(-1)?.record ?? -1;
     const affected = [...past].filter((index) => this.#causesOf(index)[0] === mutated).slice(0, 1);
+    const messages =
+      this.#narrator.unit === 'ms' ? [...past].flatMap((index) => messageOf(this.#narrator, index) ?? []) : [];
     const ranked = new Set([
       ...culprits,
       ...[...past]
@@ -205,6 +206,7 @@ class Reporter {
       ...writers,
       ...[...past].filter(hasTemplate),
       ...past,
+      ...messages.flatMap((send) => sendingSteps(this.#narrator, send)),
     ]);
     // Without its crash, an interrupted step would seem to have sent all its messages.
     const withCrashes = [...ranked]
@@ -237,13 +239,13 @@ class Reporter {
     );
   }
 
-  /** Describes a network fault or crash that affected a step, unless the step's sentence mentions it. */
+  /** Describes a network fault, crash or guard that affected a step, unless the step's sentence mentions it. */
   #circumstance(index: number, text: string): string {
     const { trace, wording } = this.#narrator;
     if (trace.kind(index) !== 'transition') return describeInterruption(this.#narrator, index);
     return wording.isOnDuplicate(index) && !text.includes('a duplicate')
       ? `, on a duplicate of ${trace.label(index)}`
-      : '';
+      : describeRefusal(this.#narrator, index);
   }
 
   /** The record whose sentence stands for a record: itself if it is a step, or else the nearest at the same time. */
@@ -290,7 +292,7 @@ class Reporter {
       note: comparedWith === 'original' ? `The bug: ${note}${again}` : note,
       message: this.#narrator.wording.isOnDuplicate(record)
         ? this.#narrator.wording.before(record, RECORD_KIND_CODES.deliver)
-        : this.#messageOf(record),
+        : messageOf(this.#narrator, record),
     };
   }
 }

@@ -145,7 +145,7 @@ export class RecordDescriber {
   #hasChanged(index: number, field: string, overrides: object = {}): boolean {
     const receive = this.before(index, RECORD_KIND_CODES.receive);
     const now = field in overrides ? Reflect.get(overrides, field) : this.#fields.read(index, field);
-    if (now === SECRET_PLACEHOLDER) return this.#changed(index).some(([name]) => name === field);
+    if (JSON.stringify(now)?.includes(SECRET_PLACEHOLDER)) return this.#changed(index).some(([name]) => name === field);
     return receive < 0 || JSON.stringify(this.#fields.read(receive, field)) !== JSON.stringify(now);
   }
 

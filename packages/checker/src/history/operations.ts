@@ -1,5 +1,5 @@
 import { type Address, type OperationEvent, SynodError } from '@synod/protocol';
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact, redactValue } from '@synod/protocol/internal';
 
 /** A client's timestamped report about an operation, as collected by the simulator. */
 export interface HistoryEvent {
@@ -134,7 +134,8 @@ export function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): Map<K
 }
 
 /** Formats an operation: `write{key:x,value:1} → ok`. */
-export function describeOperation({ input, output, outcome }: Operation): string {
+export function describeOperation(operation: Operation): string {
+  const { input, output, outcome } = redactValue(operation);
   const { type, ...fields } = (typeof input === 'object' && input !== null ? input : {}) as { type?: unknown };
   const asked =
     typeof type === 'string'

@@ -1,12 +1,5 @@
-import {
-  type Address,
-  type CheckConfiguration,
-  isSynodError,
-  type Member,
-  type Message,
-  nodeOf,
-  type Protocol,
-} from '@synod/protocol';
+import type { Address, CheckConfiguration, Member, Message, Protocol } from '@synod/protocol';
+import { isSynodError, nodeOf } from '@synod/protocol';
 import {
   type ActorOutput,
   canonical,
@@ -16,6 +9,7 @@ import {
   evaluateProperty,
   type GuardOutcomeListener,
   type HostStep,
+  redactValue,
   refuseImpure,
   type StepProperty,
   Stepper,
@@ -229,7 +223,7 @@ export class ModelActor {
     } catch (error) {
       if (isSynodError(error, 'PROPERTY_FAILED') || (!event && isSynodError(error, 'PROTOCOL_IMPURE'))) throw error;
       refuseImpure(this.protocol, error, from.snapshot);
-      return { ...NOTHING, next: from.id, failure: describeError(error), error };
+      return { ...NOTHING, next: from.id, failure: redactValue(describeError(error)), error };
     }
   }
 

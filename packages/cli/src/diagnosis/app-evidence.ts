@@ -1,5 +1,11 @@
 import { valuesReadBy } from '@synod/inspector/internal';
-import { describeState, truncateText } from '@synod/protocol/internal';
+import {
+  describeState,
+  isCredentialField,
+  redactValue,
+  SECRET_PLACEHOLDER,
+  truncateText,
+} from '@synod/protocol/internal';
 import type { MachineProperty } from '@synod/testgen';
 import { type AppSnapshot, validateProperties } from '@synod/testgen/internal';
 import type { StateValue } from 'xstate';
@@ -43,6 +49,18 @@ export const withDefaultEvidence = (properties: unknown): readonly MachineProper
         }),
   );
 
+/** Hides a value that is, or lies within, a credential. Flags and empty values stay. */
+function redactRead(root: object, path: readonly string[], value: unknown): unknown {
+  if (typeof value === 'boolean' || (value ?? '') === '') return value;
+  let holder = root;
+  for (const key of path) {
+    const inner: unknown = Reflect.get(holder, key);
+    if (isCredentialField(holder, key, inner)) return SECRET_PLACEHOLDER;
+    holder = Object(inner);
+  }
+  return redactValue(value);
+}
+
 function describeReads(
   property: MachineProperty,
   first: AppSnapshot,
@@ -59,9 +77,10 @@ function describeReads(
       : valuesReadBy(ask, plainSnapshot(first)),
   );
   const clauses = (reads ?? []).slice(-MAX_VALUES).map(({ path, value }) => {
-    const name = path.join('.');
+    const name = redactValue(path).join('.');
+    const shown = redactRead(second ? { before: first, after: second } : first, path, value);
     const [label, text] =
-      name === 'value' ? ['the state', describeState(value as StateValue)] : [name, describeValue(value)];
+      name === 'value' ? ['the state', describeState(value as StateValue)] : [name, describeValue(shown)];
     return `${label} is ${truncateText(text, MAX_CHARACTERS)}`;
   });
   return clauses.length > 0 ? `At the end, ${new Intl.ListFormat('en').format(clauses)}.` : undefined;

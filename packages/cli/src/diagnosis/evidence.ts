@@ -5,6 +5,7 @@ import {
   describeError,
   describeState,
   isAddress,
+  redactValue,
   type StateProperty,
   type StepProperty,
 } from '@synod/protocol/internal';
@@ -130,18 +131,17 @@ function factsOfField(
         : { ...view, context: { ...(view.context as object), [field]: read(old, field) } },
     ),
   );
-  const shown = run.redact(now, label);
   const isAfterRestart = field !== STATE && !isSameValue(now, read(run.lastRunning(actor) ?? view, field));
   const fact = {
     actor,
     label,
-    value: describeValue(shown),
+    value: describeValue(run.redact(now, label)),
     record: writes[0]?.record,
     ...(isAfterRestart && { isAfterRestart }),
   };
   // An address that never changed says nothing.
   if (!culprit) return (writes.length === 0 && isAddress(now)) || now === view.node ? [] : [fact];
-  const parts = describeDifferences(label, shown, run.redact(read(culprit.old, field), label));
+  const parts = describeDifferences(label, now, read(culprit.old, field), run.redact);
   if (parts.length === 0 || parts.length > MAX_IN_SUMMARY) return [{ ...fact, isWrong: true }];
   // The last write of a field need not have touched the part that is wrong.
   const writerOf = (part: string) =>
@@ -174,9 +174,10 @@ export function evidenceOfStep(
   const past = before.up ? before : { ...before, context: (previous?.previous?.view ?? before).context };
   const facts = [...new Set(fields)].flatMap((field): DescribedFact[] => {
     const label = labelOf(field);
-    const [old, now] = [past, view].map((each) => run.redact(read(each, field), label));
-    const parts = describeDifferences(label, old, now);
-    if (parts.length === 0) return property || field === STATE ? [{ actor, label, value: describeValue(now) }] : [];
+    const [old, now] = [past, view].map((each) => read(each, field));
+    const parts = describeDifferences(label, old, now, run.redact);
+    if (parts.length === 0)
+      return property || field === STATE ? [{ actor, label, value: describeValue(run.redact(now, label)) }] : [];
     return parts.map(({ label, one, other }) => ({
       actor,
       label,
@@ -221,11 +222,15 @@ function withDeclared(
   try {
     const declared = declare();
     if (!declared) return derived;
-    if (typeof declared === 'string') return { facts, summary: declared };
-    const own = declared.facts?.map((fact) => ({ ...fact, value: describeValue(run.redact(fact.value, fact.label)) }));
-    return { ...declared, facts: own ?? facts };
+    if (typeof declared === 'string') return { facts, summary: run.redact(declared) };
+    const own = declared.facts?.map((fact) => ({
+      ...fact,
+      label: run.redact(fact.label),
+      value: describeValue(run.redact(fact.value, fact.label)),
+    }));
+    return { ...redactValue(declared), facts: own ?? facts };
   } catch (error) {
     // A mistake in `evidence` must not hide the violation.
-    return { ...derived, facts: [...facts, { label: 'evidence() threw', value: describeError(error) }] };
+    return { ...derived, facts: [...facts, { label: 'evidence() threw', value: run.redact(describeError(error)) }] };
   }
 }

@@ -7,6 +7,7 @@ import {
   type HostStep,
   type Mutant,
   plainJson,
+  redactValue,
   Stepper,
   type TimerEffect,
   toTimedEvent,
@@ -93,7 +94,7 @@ function compareChange(
   try {
     ours = repeat(mutated, repeated, input);
   } catch (error) {
-    return { rows: [{ label: 'error', actual: describeError(error), expected: 'none' }] };
+    return { rows: [{ label: 'error', actual: redactValue(describeError(error)), expected: 'none' }] };
   }
   const forgotten = change.up
     ? []
@@ -134,7 +135,7 @@ const originalStep = (ours: HostStep, { snapshot, transitions, outputs }: Repeat
 
 /** Compares two contexts. Short values come first, because they are the easiest to read. */
 function compareFields(ours: Fields, theirs: Fields, { redact }: RunStates): ComparedValue[] {
-  return describeDifferences('', redact(differing(ours, theirs)), redact(differing(theirs, ours)))
+  return describeDifferences('', differing(ours, theirs), differing(theirs, ours), redact)
     .map(({ label, one, other }) => ({ label, actual: one, expected: other }))
     .filter(({ actual, expected }) => actual !== expected)
     .sort((a, b) => a.actual.length + a.expected.length - b.actual.length - b.expected.length);

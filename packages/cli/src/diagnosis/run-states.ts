@@ -1,5 +1,5 @@
 import type { Address, ClusterConfiguration, NodeView } from '@synod/protocol';
-import { type Roles, viewOf, withoutSecrets } from '@synod/protocol/internal';
+import { type Roles, redactValue, viewOf } from '@synod/protocol/internal';
 import type { ActorChange } from '@synod/trace/internal';
 
 /** A start, step or crash, with the actor as properties see it before and after. */
@@ -42,8 +42,8 @@ export class RunStates {
     return undefined;
   }
 
-  /** Hides the secrets in a value, or all of it if `field` is secret. */
-  redact = <T>(value: T, field = ''): T => withoutSecrets({ [field]: value }, this.#secrets)[field] as T;
+  /** Hides the secrets and credentials in a value, or all of it if `field` is secret. */
+  redact = <T>(value: T, field = ''): T => Object.values(redactValue({ [field]: value }, this.#secrets))[0] as T;
 }
 
 /** Runs a protocol's code on a state that no run may reach. Returns undefined if it throws. */

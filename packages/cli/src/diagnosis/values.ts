@@ -1,5 +1,5 @@
 import { Sequence } from '@synod/protocol';
-import { canonical, isAddress, isObject, truncateText } from '@synod/protocol/internal';
+import { canonical, isAddress, isObject, SECRET_PLACEHOLDER, truncateText } from '@synod/protocol/internal';
 
 const MAX_ITEMS = 6;
 const MAX_INNER_TEXT = 20;
@@ -85,14 +85,48 @@ export function partOf(value: unknown, label: string, part: string): unknown {
 /** Values up to this length are shown whole. */
 const SHORT = 44;
 
-/** Lists where two values differ. Long values are narrowed down to the parts that differ. */
-export function describeDifferences(label: string, a: unknown, b: unknown): DescribedDifference[] {
-  if (isSameValue(a, b)) return [];
-  const whole = { label, one: describeValue(a), other: describeValue(b) };
-  const isShort = label !== '' && whole.one !== whole.other && Math.max(whole.one.length, whole.other.length) <= SHORT;
-  if (isShort || !isObject(a) || !isObject(b)) return [whole];
-  const [ours, theirs] = [new Map(entriesOf(a)), new Map(entriesOf(b))];
-  return [...new Set([...ours.keys(), ...theirs.keys()])].flatMap((key) =>
-    describeDifferences(labelOfPart(label, a, key), ours.get(key), theirs.get(key)),
+/**
+ * Lists where two values differ. Long values are narrowed down to the parts that differ. The values themselves are
+ * compared, and the results of `redact` are shown.
+ */
+export function describeDifferences(
+  label: string,
+  a: unknown,
+  b: unknown,
+  redact: (value: unknown, label: string) => unknown = (value) => value,
+): DescribedDifference[] {
+  return differences(label, { value: a, shown: redact(a, label) }, { value: b, shown: redact(b, label) });
+}
+
+/** A value, and how it and its key appear in a report. */
+interface Part {
+  readonly value?: unknown;
+  readonly shown?: unknown;
+  readonly name?: string;
+}
+
+function partsOf(value: unknown, shown: object): Map<string, Part> {
+  const entries = entriesOf(Object(value));
+  return new Map(
+    entriesOf(shown).map(([name, item], at) => {
+      const [key, inner] = entries[at] ?? [name, item];
+      return [key, { value: inner, shown: item, name }];
+    }),
+  );
+}
+
+function differences(label: string, a: Part = {}, b: Part = {}): DescribedDifference[] {
+  if (isSameValue(a.value, b.value)) return [];
+  const [one, other] = [describeValue(a.shown), describeValue(b.shown)];
+  const isShort = label !== '' && one !== other && Math.max(one.length, other.length) <= SHORT;
+  const whole = a.shown;
+  if (isShort || !isObject(whole) || !isObject(b.shown)) {
+    // Of several secrets in a text, any may be the one that differs.
+    const marked = other === SECRET_PLACEHOLDER ? '(another secret)' : `${other} (with another secret)`;
+    return [{ label, one, other: isSameValue(whole, b.shown) ? marked : other }];
+  }
+  const [ours, theirs] = [partsOf(a.value, whole), partsOf(b.value, b.shown)];
+  return [...new Map([...ours, ...theirs])].flatMap(([key, { name = '' }]) =>
+    differences(labelOfPart(label, whole, name), ours.get(key), theirs.get(key)),
   );
 }

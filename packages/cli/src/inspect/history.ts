@@ -2,7 +2,7 @@ import { type HistoryEvent, judgeLinearizable, linearize, type Operation, operat
 import { describeOperation, type Linearization } from '@synod/checker/internal/history';
 import type { ClientHistory, ClientOperation } from '@synod/inspector/internal';
 import type { OperationEvent, SequentialObject, TraceRecord } from '@synod/protocol';
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact, redactValue } from '@synod/protocol/internal';
 
 /** Maximum number of operations to show. Older ones are omitted. */
 const MOST_SHOWN = 2_000;
@@ -87,5 +87,5 @@ const isOperation = (event: { readonly type: string; readonly operation?: unknow
 function inWords(operation: Operation): readonly [asked: string, answered: string | undefined] {
   const { output: _, ...open } = operation;
   const asked = describeOperation({ ...open, outcome: 'returned' });
-  return [asked, operation.outcome === 'returned' ? formatCompact(operation.output ?? null) : undefined];
+  return [asked, operation.outcome === 'returned' ? formatCompact(redactValue(operation.output ?? null)) : undefined];
 }

@@ -49,7 +49,9 @@ function withoutPathDependence(records: readonly TraceRecord[], ignored: readonl
     });
   return records.map((given) => {
     const record = JSON.parse(encodeTrace(given)) as TraceRecord;
-    if (record.type === 'spawn') return { ...record, context: Object.fromEntries(news(record.actor, record.context)) };
+    // Earlier releases marked every restart as recovered. The context shows what was recovered.
+    if (record.type === 'spawn')
+      return { ...record, recovered: false, context: Object.fromEntries(news(record.actor, record.context)) };
     return record.type === 'transition'
       ? { ...record, changed: Object.fromEntries(news(record.actor, record.changed)) }
       : given;

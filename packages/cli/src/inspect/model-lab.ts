@@ -2,7 +2,7 @@ import { type Counterexample, ModelBrowser } from '@synod/checker';
 import type { ModelRun } from '@synod/checker/internal';
 import type { ContinueOptions, Lab, LabChoicePoint, LabGraph, LabRun } from '@synod/inspector/internal';
 import { type CheckConfiguration, SynodError } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
+import { type Roles, redactValue, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 import { withDiagnosis } from '../diagnosis/diagnose.ts';
 import type { Mutation } from '../diagnosis/mutant.ts';
 import { decidingStepOfModel } from '../diagnosis/passing.ts';
@@ -173,6 +173,17 @@ const stepsOf = ({ ends }: Pick<Walked, 'ends'>, at: number): number =>
     ends.findLastIndex((end) => end <= at),
   );
 
+const withoutFields = (text: string) => text.replace(/\{.*\}/, '');
+
+/** The choices that may be a saved step. A step from an earlier release may show a value that is now hidden. */
+function choicesFor<T extends Step>(step: Step, choices: readonly T[]): T[] {
+  const similar = choices.filter(({ action }) => action === step.action);
+  const exact = similar.filter(({ text }) => text === step.text);
+  if (exact.length > 0) return exact;
+  const outline = redactValue(withoutFields(step.text));
+  return similar.filter(({ text }) => text.includes(SECRET_PLACEHOLDER) && withoutFields(text) === outline);
+}
+
 /** Maximum number of dead ends that `follow` backs out of. */
 const MAX_DEAD_ENDS = 2_000;
 
@@ -190,9 +201,7 @@ function follow(browser: ModelBrowser, { steps, property, isSameTrace }: Saved):
     const step = steps[length];
     if (!step && isSaved(browser.tell(run))) return run;
     if (length > longest.actions.length) longest = run;
-    const next = step
-      ? browser.choices(run, length).choices.filter(({ action, text }) => action === step.action && text === step.text)
-      : [];
+    const next = step ? choicesFor(step, browser.choices(run, length).choices) : [];
     open.push(...next.reverse().map(({ id }) => browser.take(run, length, id)));
     if (next.length === 0) deadEnds++;
   }
@@ -206,7 +215,6 @@ function follow(browser: ModelBrowser, { steps, property, isSameTrace }: Saved):
 
 /** Takes the steps of another protocol's run. Messages may differ in their fields, and impossible steps are skipped. */
 function followWherePossible(browser: ModelBrowser, steps: readonly Step[]): ModelRun {
-  const withoutFields = (text: string) => text.replace(/\{.*\}/, '');
   return steps.reduce((run, { action, text }) => {
     const { length } = run.actions;
     const similar = browser

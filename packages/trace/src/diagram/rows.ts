@@ -1,5 +1,5 @@
 import { nodeOf, type TraceRecord } from '@synod/protocol';
-import { describeEvent, describeFault, describeState, formatCompact } from '@synod/protocol/internal';
+import { describeEvent, describeFault, describeState, formatCompact, redactValue } from '@synod/protocol/internal';
 
 /** The kind of a piece of the diagram, by which `paint` chooses its colour. */
 export type DiagramColourRole =
@@ -126,7 +126,14 @@ class Rows {
       case 'crash': {
         const { actor } = record;
         const columns = actor === undefined ? this.#actors.filter((each) => isOn(each, record.node)) : [actor];
-        return this.#mark(at, columns, '✖', `crash${record.reason ? `: ${record.reason}` : ''}`, 'fault', 'down');
+        return this.#mark(
+          at,
+          columns,
+          '✖',
+          `crash${record.reason ? `: ${redactValue(record.reason)}` : ''}`,
+          'fault',
+          'down',
+        );
       }
       case 'stop':
         return this.#mark(at, [record.actor], '■', 'stops', 'note', 'down');
@@ -180,7 +187,7 @@ class Rows {
     const moved = this.#states.get(actor) !== text;
     this.#states.set(actor, text);
     const { changes = true, ignored = ['random'] } = this.#options;
-    const told = changes ? Object.entries(changed).filter(([field]) => !ignored.includes(field)) : [];
+    const told = changes ? Object.entries(redactValue(changed)).filter(([field]) => !ignored.includes(field)) : [];
     const fields = told.map(([field, value]) => `${field}=${formatCompact(value)}`);
     const all = [...(moved ? [text] : []), ...fields].join(' ');
     if (all !== '') this.#mark(at, [actor], moved ? '◆' : '·', all, 'state');
