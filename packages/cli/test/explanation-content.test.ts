@@ -9,10 +9,10 @@ import {
   Sequence,
 } from '@synod/protocol';
 import { redactValue } from '@synod/protocol/internal';
+import { spaceTime } from '@synod/trace';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
-import { diagramRows } from '../../trace/src/diagram/rows.ts';
 import { withDefaultEvidence } from '../src/diagnosis/app-evidence.ts';
 import { narrateRun, narrateSimulation } from '../src/diagnosis/explain.ts';
 import { describeDifferences } from '../src/diagnosis/values.ts';
@@ -102,7 +102,7 @@ describe('credentials that no protocol declares', () => {
       const { why, lab, saved } = explain(property);
       const { records, verdicts, ends } = lab.first;
       const choices = await Promise.all(ends.map((end) => lab.choices(lab.first, end)));
-      for (const shown of [why, verdicts, diagramRows(records), choices, await lab.graph(100), saved]) {
+      for (const shown of [why, verdicts, spaceTime(records, { width: 400 }), choices, await lab.graph(100), saved]) {
         expect(JSON.stringify(shown)).not.toContain('SEK');
         expect(JSON.stringify(shown)).toContain('(secret)');
       }
