@@ -2,6 +2,7 @@ import {
   describeError,
   entryName,
   isCredentialField,
+  isListedName,
   isPlainObject,
   keyWithoutCredentials,
   SECRET_PLACEHOLDER,
@@ -126,7 +127,7 @@ export class ValueEncoder {
     const { redact, serialize } = this.#options;
     const name = (key === '1' && Number(this.#path.at(-2)) >= 0 && entryName(holder)) || key;
     const isHidden =
-      typeof redact === 'function' ? redact(value, [...this.#path]) : redact?.includes(name) || undefined;
+      typeof redact === 'function' ? redact(value, [...this.#path]) : isListedName(redact, name) || undefined;
     if (isHidden) return SECRET_PLACEHOLDER;
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
     else if (this.#secrecy === 'default' && isCredentialField(holder, name, value)) this.#secrecy = 'credential';

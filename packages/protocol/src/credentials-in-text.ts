@@ -1,4 +1,4 @@
-import { isCredentialField, LABEL_FIELDS, SECRET_PLACEHOLDER } from './credentials.ts';
+import { isCredentialField, isListedName, LABEL_FIELDS, SECRET_PLACEHOLDER } from './credentials.ts';
 
 // A text may be truncated, or quote a body within a sentence, so this module scans it instead of parsing it.
 // Every pattern takes linear time. A truncated text ends with `…`.
@@ -65,7 +65,10 @@ function redactPlainText(text: string, level: number, names: Names): string {
 
 /** A name may be a path, such as `user[password]`. */
 const isFormCredential = (name: string, value: unknown, names: Names): boolean =>
-  name.split(/[.[\]]|%5[BD]/i).some((part) => names?.includes(part) || isCredentialField({}, part, value));
+  name
+    .replace(/%5[BD]/gi, (code) => decodeURIComponent(code))
+    .split('.')
+    .some((part) => isListedName(names, part) || isCredentialField({}, part, value));
 
 function redactForm(text: string, names: Names): string {
   let [shown, copied, at] = ['', 0, 0];
@@ -114,7 +117,7 @@ function redactJson(
   let [current, end] = [container(false), start];
   let previous = '';
   const hides = (value: unknown) =>
-    current.isCredential || names?.includes(current.key) || isCredentialField(current.labels, current.key, value);
+    current.isCredential || isListedName(names, current.key) || isCredentialField(current.labels, current.key, value);
   for (let token = jsonTokenAt(text, end); token; token = jsonTokenAt(text, end)) {
     end += token.length;
     if (token === '{' || token === '[') {

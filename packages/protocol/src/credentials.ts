@@ -9,9 +9,20 @@ const NAME =
 /** The fields that say what the field `value` beside them holds. */
 export const LABEL_FIELDS = ['type', 'name', 'field'];
 
-/** A token that is a number is a fencing token or a count. */
-const isCredentialName = (name: string, value: unknown): boolean =>
-  NAME.test(name) && !(typeof value === 'number' && /tokens?$/i.test(name));
+/** The parts of a form field's name, such as `user[password]`. */
+const partsOf = (name: string): string[] => name.split(/[[\]]+/);
+
+/** Whether a field's name, or a part of it in brackets, is among the user's names. */
+export const isListedName = (names: readonly string[] | undefined, name: string): boolean =>
+  names !== undefined &&
+  (names.includes(name) || (name.includes('[') && partsOf(name).some((part) => names.includes(part))));
+
+function isCredentialName(name: string, value: unknown): boolean {
+  if (name.includes('['))
+    return [...partsOf(name), partsOf(name).join('')].some((part) => isCredentialName(part, value));
+  // A token that is a number is a fencing token or a count.
+  return NAME.test(name) && !(typeof value === 'number' && /tokens?$/i.test(name));
+}
 
 /** Whether a field's name suggests a credential. So does `value` in `{ type: 'SET_PASSWORD', value }` and `{ name: 'password', value }`. */
 export function isCredentialField(holder: object, key: string, value: unknown): boolean {
