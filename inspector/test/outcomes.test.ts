@@ -12,7 +12,9 @@ import {
   or,
   SimulatedClock,
   sendTo,
+  stateIn,
 } from 'xstate';
+import { guardVerdict } from '../src/pure/app/guard-results.ts';
 import { didNothing, outcomeOf, unseenWritesOf } from '../src/pure/app/outcome.ts';
 import { listedEvents } from './support/app-log.ts';
 import { observeApp } from './support/observed-app.ts';
@@ -94,6 +96,25 @@ it.for([
   const guards = { yes: () => true, no: () => false };
   const machine = createMachine({ on: { GO: { guard: guard as never } } }, { guards });
   expect(outcomesOf(machine, 'GO')).toMatchObject([{ summary }]);
+});
+
+it.for([
+  [and([not('locked'), stateIn('in')]), 'stateIn is false', ['false', '✗ false', '✗ false']],
+  [and(['full', not(stateIn('out'))]), 'stateIn is true', ['true', '✗ true', '✗ false']],
+  [and([not('locked'), not('full')]), 'context.full is true', ['false', '✗ true', '✗ false']],
+  ['locked', 'context.locked is false', ['✗ false']],
+] as const)('a refusal blames only the condition that decided: %$', ([guard, reason, verdicts]) => {
+  const states = { out: { on: { GO: { guard: guard as never } } }, in: {} };
+  const { actor, records } = observeApp(
+    createMachine(
+      { context: { locked: false, full: true }, initial: 'out', states },
+      { guards: { locked: ({ context }) => context.locked, full: ({ context }) => context.full } },
+    ),
+  );
+  actor.send({ type: 'GO' });
+  const events = listedEvents(records);
+  expect(events.map(outcomeOf)[0]?.detail).toContain(`was false: ${reason}.`);
+  expect(events[0]?.refusals.map((_, at, all) => guardVerdict(all, at).text)).toEqual(verdicts);
 });
 
 const table = createMachine({

@@ -105,6 +105,21 @@ it('a copied test compares sets, maps and sums of fractions', () => {
   );
 });
 
+it('a copied test passes a subclass of Set as a Set', () => {
+  const { actor, records } = observeApp(createMachine({}));
+  actor.send({ type: 'GO', tags: new (class Tags extends Set<number> {})([1, 2]) });
+  expect(replayTest(records, 1).code).toContain('tags: new Set([1, 2])');
+});
+
+it('a copied test compares the order of sets and maps', () => {
+  const actions = assign({ set: new Set([2, 1]), map: new Map(Object.entries({ b: 1, a: 2 })) });
+  const { actor, records } = observeApp(createMachine({ context: {}, on: { GO: { actions } } }));
+  actor.send({ type: 'GO' });
+  const { code } = replayTest(records, 1);
+  expect(code).toContain('expect([...snapshot.context.set]).toEqual([2, 1])');
+  expect(code).toContain("expect([...snapshot.context.map.keys()]).toEqual(['b', 'a'])");
+});
+
 it('the calls in the copied tests of 0.3.0 still work', () => {
   const run = replayMachine(machine, { input: 0 });
   run.setGuards({ isAllowed: true });

@@ -212,7 +212,8 @@ export class ValueEncoder {
         (value instanceof Map || Array.from(itemsOf(value)).every(Array.isArray))
       )
         return { $: 'map', entries: this.#entries(value, depth), ...(custom && { custom, name }) };
-      return { $: 'list', name, items: this.#items(value, depth), ...(custom && { custom }) };
+      const marks = custom && { custom, ...(value instanceof Set && { extendsSet: custom }) };
+      return { $: 'list', name, items: this.#items(value, depth), ...marks };
     }
     // A class may define `toJSON` to keep fields private.
     const toJSON = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON : undefined;

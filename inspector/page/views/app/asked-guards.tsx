@@ -1,5 +1,6 @@
 import type { TracedGuard } from '@synod/protocol/internal';
 import { valuePathText } from '../../../src/pure/app/changes.ts';
+import { guardVerdict } from '../../../src/pure/app/guard-results.ts';
 import { guardLabel } from '../../../src/pure/app/outcome.ts';
 import { previewOf } from '../../../src/pure/values/shape.ts';
 import { Wrapped } from '../../ui/name.tsx';
@@ -11,13 +12,14 @@ const bodyOf = (code: string): string => code.replaceAll(/\s+/g, ' ').replace(/^
 /** The guards of a step in order of evaluation, each with its code and the values that it read. */
 export function AskedGuards({ guards }: { guards: readonly TracedGuard[] }) {
   if (guards.length === 0) return null;
+  const rows = guards.map((guard, at) => ({ ...guard, ...guardVerdict(guards, at) }));
   return (
     <ul class="app-guards" aria-label="Guards">
-      {guards.map(({ condition, outcome, threw, code, reads = [], definedAt }, at) => (
-        <li key={at} class={outcome ? 'guard-true' : 'guard-false'}>
+      {rows.map(({ condition, text, passed, code, reads = [], definedAt }, at) => (
+        <li key={at} class={passed === undefined ? undefined : passed ? 'guard-true' : 'guard-false'}>
           <p>
             <strong class="guard-name">{guardLabel(condition)}</strong>
-            <strong class="guard-result">{threw ? '✗ threw' : outcome ? '✓ true' : '✗ false'}</strong>
+            <strong class="guard-result">{text}</strong>
             {definedAt && <CodeLink position={definedAt} />}
           </p>
           {code !== undefined && <code class="guard-code">{bodyOf(code)}</code>}

@@ -102,7 +102,15 @@ export class ExpectedValues {
     const isKeyed = value.$ === 'map' || value.name === 'Set';
     if (!isKeyed) return TYPED_ARRAY.test(value.name) ? this.#typedArray(value.name, value.items) : anything();
     if (items.some(isOmittedRest)) return matcher('objectContaining', { size: lengthOf(items) });
-    return decodeWith(value, (parts) => this.of(parts, `[...${code}]`, field), anything);
+    const parts = this.of(items, `[...${code}]`, field) as unknown[];
+    if (parts.length > 1) this.#checkOrder(parts, code, value.$ === 'map');
+    return decodeWith(value, () => parts, anything);
+  }
+
+  /** `toEqual` ignores the order of a set or map. */
+  #checkOrder(parts: readonly unknown[], code: string, isMap: boolean): void {
+    const keys = isMap ? parts.map((entry) => Object(entry)[0]) : parts;
+    this.extraChecks.push(`expect([...${code}${isMap ? '.keys()' : ''}]).toEqual(${sourceOf(keys, 0, 40)});`);
   }
 
   #error({ name, message, fields }: TaggedValue & { $: 'error' }, code: string): unknown {

@@ -15,3 +15,22 @@ export function guardsOf(record: TraceRecord): readonly TracedGuard[] {
   const guards: unknown = 'guards' in record ? record.guards : undefined;
   return Array.isArray(guards) ? guards.filter((guard): guard is TracedGuard => v.is(guardSchema, guard)) : [];
 }
+
+/** The condition that decided the composed guard at `at`. A guard comes after its conditions, the last of which decided. */
+export function decidingCondition(guards: readonly TracedGuard[], at: number): TracedGuard | undefined {
+  const [last, whole] = [guards[at - 1], guards[at]];
+  return last?.transition === whole?.transition && last?.condition !== whole?.condition ? last : undefined;
+}
+
+/**
+ * Describes the result at `at`. Under `not`, a false condition passes, so only a whole guard and its deciding
+ * condition get a mark, which says whether the guard `passed`.
+ */
+export function guardVerdict(guards: readonly TracedGuard[], at: number): { text: string; passed?: boolean } {
+  const guard = guards[at] as TracedGuard;
+  if (guard.threw) return { text: '✗ threw', passed: false };
+  const last = guards.findLast(({ transition }) => transition === guard.transition);
+  const whole = [guard, guards[at + 1]].find((each) => each?.condition === last?.condition);
+  if (!whole || whole.threw) return { text: String(guard.outcome) };
+  return { text: `${whole.outcome ? '✓' : '✗'} ${guard.outcome}`, passed: whole.outcome };
+}

@@ -19,6 +19,7 @@ import { previewOf } from '../values/shape.ts';
 import { actionsByResult } from './actions.ts';
 import { changeSummary, changeText, valuePathText } from './changes.ts';
 import { closestEventType } from './closest-event.ts';
+import { decidingCondition } from './guard-results.ts';
 import type { AppEvent } from './log.ts';
 import { exitedIn, routeOf, type StepRoute } from './microsteps.ts';
 import { decodeFieldName } from './values.ts';
@@ -278,12 +279,13 @@ function refusal({ refusals }: AppEvent, candidates: readonly PlacedTransition[]
     }))
     .filter(({ asked }) => asked.length > 0 || refusals.length === 0)
     .map(({ ref, name, asked }) => {
-      // A composed guard comes after its conditions, the last of which decided.
-      const reads = asked.findLast((guard) => guard.reads ?? guard.code)?.reads ?? [];
-      return { ref, name, reads: reads.slice(-MAX_NAMED) };
+      const part = decidingCondition(asked, asked.length - 1);
+      const reads = (part ?? asked.at(-1))?.reads ?? [];
+      return { ref, name, part, reads: reads.slice(-MAX_NAMED) };
     });
-  const sentences = guards.map(({ name, reads }) => {
+  const sentences = guards.map(({ name, part, reads }) => {
     const values = reads.map(({ path, value }) => `${valuePathText(path)} is ${previewOf(value, 40)}`);
+    if (part && !part.reads) values.push(`${part.condition} is ${part.outcome}`);
     return `The guard ${name} was false${values.length > 0 ? `: ${joinWithAnd(values)}` : ''}.`;
   });
   return {

@@ -29,8 +29,14 @@ export type TaggedValue =
       readonly name?: string;
       readonly entries: readonly (readonly [EncodedValue, EncodedValue] | OmittedValue)[];
     }
-  /** A set, a typed array or another iterable. `name` is its class. */
-  | { readonly $: 'list'; readonly name: string; readonly custom?: true; readonly items: readonly EncodedValue[] }
+  /** A set, a typed array or another iterable. `name` is its class. `extendsSet` marks a subclass of `Set`. */
+  | {
+      readonly $: 'list';
+      readonly name: string;
+      readonly custom?: true;
+      readonly extendsSet?: true;
+      readonly items: readonly EncodedValue[];
+    }
   | { readonly $: 'instance'; readonly name: string; readonly fields: EncodedFields }
   /** An error. Its `fields` include `cause`. */
   | {
@@ -72,7 +78,7 @@ export function decodeWith(value: unknown, part: (value: unknown) => unknown, lo
   if (value.$ === 'url' && URL.canParse(part(value.text) as string)) return new URL(value.text);
   if (value.$ === 'regexp') return new RegExp(value.text.replace(/^\/|\/\w*$/g, ''), value.text.split('/').at(-1));
   if (value.$ === 'map') return new Map(part(value.entries) as [unknown, unknown][]);
-  if (value.$ === 'list' && value.name === 'Set') return new Set(part(value.items) as unknown[]);
+  if (value.$ === 'list' && (value.name === 'Set' || value.extendsSet)) return new Set(part(value.items) as unknown[]);
   if (value.$ !== 'error') return lost(value);
   const builtIn = BUILT_IN_ERRORS.find(({ name }) => name === value.name);
   const error = new (builtIn ?? Error)(part(value.message) as string);
