@@ -1,4 +1,5 @@
 import { check } from '@synod/checker';
+import { describeUserCause, withUserCause } from '@synod/files/internal/modules';
 import {
   address,
   defineProtocol,
@@ -37,10 +38,13 @@ const { types, act } = rulesFor<{
 }>();
 
 /** After a timeout, `a` changes its password and sends it to `b`. */
-function specify(property: object, { accepts = true, crashes = 0, durable = [] as (keyof Context)[] } = {}) {
+function specify(
+  property: object,
+  { accepts = (): boolean => true, crashes = 0, drops = 0, durable = [] as (keyof Context)[] } = {},
+) {
   const machine = setup({
     types,
-    guards: { isWelcome: () => accepts, isClosing: () => false },
+    guards: { isWelcome: accepts, isClosing: () => false },
     actions: {
       logIn: act(() => ({ change: login('SEK2'), send: { to: B, message: { type: 'Login', password: 'SEK2' } } })),
     },
@@ -67,7 +71,9 @@ function specify(property: object, { accepts = true, crashes = 0, durable = [] a
     name: 'login',
     roles: { peer: defineProtocol({ name: 'peer', machine, messages, durable }) },
     properties: [{ name: 'P', source: 'a test', kind: 'always', ...property } as Property],
-    models: [{ name: 'm', about: 'One login.', nodes, configure: () => ({ members, requests, faults: { crashes } }) }],
+    models: [
+      { name: 'm', about: 'One login.', nodes, configure: () => ({ members, requests, faults: { crashes, drops } }) },
+    ],
     simulations: [
       { name: 's', about: 'One login.', configure: () => ({ members, requests: [{ ...start, atMs: 10 }] }) },
     ],
@@ -108,6 +114,14 @@ describe('credentials that no protocol declares', () => {
       }
     },
   );
+
+  it('are hidden in the causes of an error', () => {
+    const error = new Error(login('SEK').db, { cause: { password: 'SEK' } });
+    for (const text of [describeUserCause(error), String(withUserCause(error))]) {
+      expect(text).toContain(login('(secret)').db);
+      expect(text).not.toContain('SEK');
+    }
+  });
 
   it('are compared before they are hidden', () => {
     const isKept = (old: NodeView, now: NodeView) => contextOf(old).password === contextOf(now).password;
@@ -163,9 +177,40 @@ describe('the steps that matter', () => {
   );
 
   it('of a stuck run include a refused message, and no request without effect', () => {
-    const { why } = explain({ kind: 'eventually', holds: (all: NodeView[]) => !isClosed(all) }, { accepts: false });
+    const { why } = explain(
+      { kind: 'eventually', holds: (all: NodeView[]) => !isClosed(all) },
+      { accepts: () => false },
+    );
     expect(why).toContain('b receives Login from a, but the guard “isWelcome” refuses it.');
     expect(why).not.toContain('receives unhandled');
+  });
+});
+
+describe('a failed step', () => {
+  const accepts = () => {
+    throw new Error(login('SEK').db);
+  };
+
+  it('is listed with its error, after the step that sent its message', () => {
+    const property = { holds: () => true };
+    const { explanation } = narrateSimulation(specify(property, { accepts }), { seed: 1, seconds: 2, faults: [] });
+    for (const why of [explain(property, { accepts }).why, explanation?.join('\n')]) {
+      expect(why).toMatch(/steps that matter:.* a goes to sent.* b receives Login from a and fails with ".*postgres/s);
+      expect(why).not.toContain('SEK');
+    }
+  });
+});
+
+describe('a goal that is not reached', () => {
+  it('lists only the actor that it reads, and the step that sent a lost message', () => {
+    const { why } = explain({ kind: 'eventually', holds: (all: NodeView[]) => !isClosed(all) }, { drops: 1 });
+    expect(why).toContain('P is violated. b has state idle.');
+    expect(why).toMatch(/steps that matter:.* a goes to sent.* is lost/s);
+  });
+
+  it('lists all actors that it is about, though it stops reading at the first', () => {
+    const holds = (all: NodeView[]) => all.every(({ value }) => value === 'done');
+    expect(explain({ kind: 'eventually', holds }).why).toContain('a has state sent; b has state open.');
   });
 });
 

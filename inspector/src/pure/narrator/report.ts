@@ -3,12 +3,13 @@ import { RECORD_KIND_CODES } from '../system/read.ts';
 import type { ComparedValue, DescribedFact, Diagnosis, Verdicts } from '../system/verdicts.ts';
 import { formatTime } from '../time-text.ts';
 import { explainViolation, type ViolationExplanation } from './explanation.ts';
-import { describeInterruption, interruptionsOf } from './interruption.ts';
+import { interruptionsOf } from './interruption.ts';
 import { type NarratedLine, narratedSentenceOf } from './lines.ts';
 import type { Narrator } from './narrator.ts';
 import { withFullStop } from './phrases.ts';
 import {
-  describeRefusal,
+  describeCircumstance,
+  describeFailedStep,
   isRelevant,
   messageOf,
   previousStep,
@@ -174,8 +175,10 @@ class Reporter {
     // In a simulation, the disk may delay a message beyond later steps of its sender.
     if (unit !== 'step') return [];
     const isOfNode = (line: NarratedLine) => line.index < index && trace.node(line.index) === trace.node(index);
-    if (trace.kind(index) === 'crash') return [this.#lines.findLast(isOfNode)?.index].filter(this.#isKept);
-    const effects = [messageOf(this.#narrator, index), index].filter(this.#isKept);
+    const message = messageOf(this.#narrator, index);
+    if (trace.kind(index) === 'crash' && message === undefined)
+      return [this.#lines.findLast(isOfNode)?.index].filter(this.#isKept);
+    const effects = (trace.kind(index) === 'drop' ? [trace.link(index)] : [message, index]).filter(this.#isKept);
     return effects.map((effect) => previousStep(this.#narrator, effect)).filter(this.#isKept);
   }
 
@@ -239,15 +242,6 @@ class Reporter {
     );
   }
 
-  /** Describes a network fault, crash or guard that affected a step, unless the step's sentence mentions it. */
-  #circumstance(index: number, text: string): string {
-    const { trace, wording } = this.#narrator;
-    if (trace.kind(index) !== 'transition') return describeInterruption(this.#narrator, index);
-    return wording.isOnDuplicate(index) && !text.includes('a duplicate')
-      ? `, on a duplicate of ${trace.label(index)}`
-      : describeRefusal(this.#narrator, index);
-  }
-
   /** The record whose sentence stands for a record: itself if it is a step, or else the nearest at the same time. */
   #narrated = (index: number): number => {
     const { trace } = this.#narrator;
@@ -257,13 +251,19 @@ class Reporter {
 
   #step(index: number): ReportedStep {
     const { trace, wording } = this.#narrator;
+    const failure = describeFailedStep(this.#narrator, index);
+    if (failure) return { index, when: this.#when(index), text: truncateText(failure, MAX_SUMMARY) };
     const mutated = this.#diagnosis?.mutatedSteps.find(({ record }) => record === index);
     const line =
       trace.kind(index) === 'transition'
         ? wording.stepAt(index, mutated)
         : this.#lines.findLast((each) => each.index === index);
     const text = line ? narratedSentenceOf(line) : `${trace.node(index)}: ${trace.kind(index)} ${trace.label(index)}`;
-    return { index, when: this.#when(index), text: text.replace(/\.$/, () => `${this.#circumstance(index, text)}.`) };
+    return {
+      index,
+      when: this.#when(index),
+      text: text.replace(/\.$/, () => `${describeCircumstance(this.#narrator, index, text)}.`),
+    };
   }
 
   #deciding(): ReportedDecision | undefined {

@@ -1,5 +1,7 @@
+import { redactValue } from '@synod/protocol/internal';
 import { RECORD_KIND_CODES } from '../system/read.ts';
 import { sendsOfStep } from './effects.ts';
+import { describeInterruption } from './interruption.ts';
 import type { Narrator } from './narrator.ts';
 import { phrasebookOf } from './phrasebook.ts';
 import { joinWithAnd } from './phrases.ts';
@@ -11,10 +13,31 @@ const MAX_LISTED = 2;
 const isUnhandled = ({ trace }: Narrator, index: number): boolean =>
   trace.kind(index) === 'transition' && trace.taken(index).length === 0;
 
+/** The record of the arrival of a step's event; -1 if there is none. A step that throws is recorded as its actor's crash. */
+function arrivalOf({ trace, wording }: Narrator, index: number): number {
+  const { receive, deliver, transition } = RECORD_KIND_CODES;
+  if (trace.kind(index) === 'transition') return wording.before(index, receive);
+  const record = trace.peekRecord(index);
+  if (record.type !== 'crash' || !record.actor) return -1;
+  const delivery = wording.before(index, deliver);
+  return delivery > wording.before(index, transition) ? delivery : -1;
+}
+
 /** The `send` record of the message that a step received. */
-export function messageOf({ trace, wording }: Narrator, index: number): number | undefined {
-  const receive = trace.kind(index) === 'transition' ? wording.before(index, RECORD_KIND_CODES.receive) : -1;
-  return [receive < 0 ? -1 : trace.link(receive)].find((send) => send >= trace.first);
+export function messageOf(narrator: Narrator, index: number): number | undefined {
+  const [{ trace }, arrival] = [narrator, arrivalOf(narrator, index)];
+  return [arrival < 0 ? -1 : trace.link(arrival)].find((send) => send >= trace.first);
+}
+
+/** A sentence about a step that threw. Undefined for any other record, such as an injected crash. */
+export function describeFailedStep(narrator: Narrator, index: number): string | undefined {
+  const { trace, wording } = narrator;
+  const record = trace.peekRecord(index);
+  if (record.type !== 'crash' || !record.actor || !record.reason) return undefined;
+  const send = messageOf(narrator, index);
+  const trigger =
+    send === undefined ? '' : `receives ${trace.label(send)} from ${wording.named(trace.actor(send))} and `;
+  return `${wording.named(record.actor)} ${trigger}fails with "${redactValue(record.reason)}".`;
 }
 
 /** A request or timeout that causes no transition explains nothing, unless a guard refused it. */
@@ -59,7 +82,7 @@ export function unhandledMessages(narrator: Narrator, end: number): number[] {
 }
 
 /** A clause that names the guards which refused a step's event. Empty if the step took a transition or asked no guard. */
-export function describeRefusal({ trace, wording }: Narrator, index: number): string {
+function describeRefusal({ trace, wording }: Narrator, index: number): string {
   const record = trace.peekRecord(index);
   const chart = wording.actorOf(trace.actor(index))?.chart;
   if (!chart || record.type !== 'transition' || record.transitions.length > 0) return '';
@@ -72,4 +95,13 @@ export function describeRefusal({ trace, wording }: Narrator, index: number): st
   return names.length > 1
     ? `, but the guards ${joinWithAnd(names)} refuse it`
     : `, but the guard ${names[0]} refuses it`;
+}
+
+/** Describes a network fault, crash or guard that affected a step, unless the step's sentence mentions it. */
+export function describeCircumstance(narrator: Narrator, index: number, text: string): string {
+  const { trace, wording } = narrator;
+  if (trace.kind(index) !== 'transition') return describeInterruption(narrator, index);
+  return wording.isOnDuplicate(index) && !text.includes('a duplicate')
+    ? `, on a duplicate of ${trace.label(index)}`
+    : describeRefusal(narrator, index);
 }

@@ -50,6 +50,16 @@ function fieldsRead(views: readonly NodeView[], holds: (views: NodeView[]) => un
   return all;
 }
 
+/** Whether a predicate reads a view once the others of its role are holes in the list, which `every` and `filter` skip. */
+function isReadAlone(views: readonly NodeView[], at: number, holds: (views: NodeView[]) => unknown): boolean {
+  const reads = fieldsRead(views, (watched) => {
+    for (const [other, { role }] of views.entries())
+      if (other !== at && role === views[at]?.role) delete watched[other];
+    return holds(watched);
+  });
+  return Boolean(reads[at]?.size);
+}
+
 /** The evidence for a state property that does not hold at the end of a run. */
 export function evidenceOfState(
   property: Pick<Property, 'kind'> & Pick<StateProperty, 'holds' | 'evidence'>,
@@ -59,8 +69,9 @@ export function evidenceOfState(
   const reads = fieldsRead(views, (watched) => property.holds(watched));
   const isSafety = property.kind === 'always';
   const facts = views.flatMap((view, at) => {
-    // A goal stops reading at the first actor that has not reached it, but the others of its role matter as much.
-    const sources = reads.filter((_, other) => (isSafety ? other === at : views[other]?.role === view.role));
+    // A goal stops reading at the first actor that has not reached it, but the others of its role may matter as much.
+    const isInGoal = !isSafety && (reads[at]?.size || isReadAlone(views, at, (watched) => property.holds(watched)));
+    const sources = reads.filter((_, other) => (isInGoal ? views[other]?.role === view.role : other === at));
     const fields = new Set<Field>(sources.flatMap((each) => [...each]));
     if (reads.every(({ size }) => size === 0)) fields.add(STATE);
     const holdsWith = (other: NodeView) =>

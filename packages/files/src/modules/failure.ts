@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError, redactValue } from '@synod/protocol/internal';
 import { missingGlobalAdvice } from './dom.ts';
 
 const MISSING = ['MODULE_NOT_FOUND', 'ERR_MODULE_NOT_FOUND', 'ERR_PACKAGE_PATH_NOT_EXPORTED'];
@@ -83,8 +83,8 @@ const describeCauses = (error: unknown): string =>
 const COMPILER_PLACE = /^\s*((?:\/|[A-Za-z]:[\\/]).*:\d+):\d+$/m;
 
 function messageOf(error: unknown): string {
-  const text = error instanceof Error || typeof error === 'string' ? describeError(error) : inspect(error);
-  const lines = text.replace('ParseError: ', '').replace(COMPILER_PLACE, '').split('\n');
+  const text = error instanceof Error || typeof error === 'string' ? describeError(error) : inspect(redactValue(error));
+  const lines = redactValue(text).replace('ParseError: ', '').replace(COMPILER_PLACE, '').split('\n');
   return (
     lines
       .map((line) => line.trim())
