@@ -3,16 +3,12 @@ import { isSynodError } from '@synod/protocol';
 import { withPatchedGlobals } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
+import { RunPlanner } from '../conformance/planner.ts';
 import { shrinkMismatch } from '../conformance/shrink.ts';
 import { recordModelRun } from '../conformance/suite.ts';
-import { ModelSurvey } from '../conformance/survey.ts';
+import type { ModelSurvey } from '../conformance/survey.ts';
 import { findMismatch, type SystemMismatch } from '../conformance/system.ts';
-import { BiasedWalker } from '../conformance/walker.ts';
-import { runPaced } from '../explore/pace.ts';
 import { createImplementation, type PlayOptions } from '../play/play.ts';
-import { DEFAULT_BOUNDS, DEFAULT_SEARCH_WORK } from '../search/bounds.ts';
-import { searchForCoverage } from '../search/search.ts';
-import { runPhase } from '../search/slice.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
@@ -21,9 +17,6 @@ import type { ExploreControl, ExploreOptions, ExploreResult, PropertyFailure } f
 
 /** The deadline of the first attempt to shrink. Each failing candidate costs a whole deadline. */
 const QUICK_DEADLINE_MS = 100;
-
-/** The bounds of each of the two searches of the model that precede the runs. */
-const SURVEY_BOUNDS = { ...DEFAULT_BOUNDS, work: DEFAULT_SEARCH_WORK };
 
 const [RUNS_PER_TRANSITION, MIN_RUNS, MAX_RUNS] = [5, 100, 500];
 
@@ -41,18 +34,17 @@ export async function exploreSystem(
 ): Promise<Pick<ExploreResult, 'runs' | 'steps' | 'worlds' | 'failures' | 'notes' | 'complete' | 'transitions'>> {
   const { payloads, runs = defaultAdapterRuns(subject), length = 50, seed = 1, deadlineMs } = options;
   const coverage = new CoverageTracker(subject, ['transitions']);
-  const { survey, notes } = await runPaced(surveyModel(subject, payloads, signal), ({ worlds }) =>
-    onProgress?.({ runs: 0, of: runs, steps: 0, worlds, broken: 0 }),
-  );
+  const counts = { runs: 0, steps: 0, worlds: 0 };
+  const onSearch = (worlds: number) => onProgress?.({ ...counts, worlds, of: runs, broken: 0 });
+  const planner = new RunPlanner(subject, payloads, { seed, signal, onSearch });
+  const { survey, notes } = planner;
   let unusedAssertions: readonly string[] | undefined;
   const adapter: AnyAdapter = async () => {
     const system = await createImplementation(options.adapter, undefined);
     unusedAssertions ??= Object.keys((!system?.observe && system?.states) || {}).filter((key) => key !== '*');
     return system;
   };
-  const walker = new BiasedWalker(survey, seed);
   const worlds = new Set<string>();
-  const counts = { runs: 0, steps: 0, worlds: 0 };
   const failures: PropertyFailure[] = [];
   let blind: unknown;
   const attempt = async (path: ModelPath, timing: PlayOptions = deadlineMs === undefined ? {} : { deadlineMs }) => {
@@ -68,7 +60,7 @@ export async function exploreSystem(
   };
   const first = Number.parseInt(options.path || '0', 10);
   for (let run = 0; run < first + runs && failures.length === 0 && !signal?.aborted; run++) {
-    const path = withPatchedGlobals(() => walker.next(length));
+    const path = await planner.next(length);
     if (run < first) continue;
     blind = undefined;
     const found = await attempt(path);
@@ -129,15 +121,4 @@ async function shrinkAndConfirm(
   // The short deadline has mistaken a late answer for a failure.
   const again = await repeat(found);
   return again && shrinkMismatch(survey, again, attempt);
-}
-
-function* surveyModel(subject: TestSubject, payloads: Payloads, signal: AbortSignal | undefined) {
-  const survey = new ModelSurvey(subject, payloads, SURVEY_BOUNDS);
-  const coverage = new CoverageTracker(subject, ['transitions', 'guards']);
-  const { witnesses, worlds, ended } = yield* searchForCoverage(subject, payloads, coverage, SURVEY_BOUNDS, { signal });
-  const progress = () => ({ worlds: Math.max(worlds, survey.states.size) });
-  const stop = yield* runPhase(survey.explore(witnesses.values()), SURVEY_BOUNDS, progress, signal);
-  const note =
-    'Some steps of the model took too long and were skipped, so the same seed may give other runs next time.';
-  return { survey, notes: [ended, stop].includes('slow') ? [note] : [] };
 }
