@@ -95,7 +95,7 @@ function judgeLists(expected: Expectation, observed: Expectation): FieldMismatch
   );
 }
 
-function differs(field: string, expected: unknown, actual: unknown): FieldMismatch[] {
+export function differs(field: string, expected: unknown, actual: unknown): FieldMismatch[] {
   const looked = maskIgnoredValues(expected, actual);
   return canonical(expected) === canonical(looked) ? [] : [{ field, expected, actual: looked }];
 }

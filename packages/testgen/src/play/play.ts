@@ -184,7 +184,7 @@ function afterGuards(
 function applyAction(to: AnyImplementation, step: Stimulus): void | Promise<void> {
   if ('send' in step && step.to)
     return needed(to.sendTo, 'sendTo', `sends an event to the actor "${step.to}"`).call(to, step.to, step.send);
-  if ('send' in step) return needed(to.send, 'send', 'sends events').call(to, step.send);
+  if ('send' in step) return needed(to.send, 'send', 'sends events').call(to, step.send) as void | Promise<void>;
   if ('wait' in step && step.late)
     return needed(to.waitLate, 'waitLate', 'fires a timer late').call(to, step.wait, step.late);
   if ('wait' in step) return needed(to.wait, 'wait', 'lets time pass').call(to, step.wait);

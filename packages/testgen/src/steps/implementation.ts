@@ -1,5 +1,23 @@
-import type { EventObject } from 'xstate';
+import type { AnyEventObject, EventObject, MachineContext, StateValue } from 'xstate';
 import type { ActorPath, Expectation, GuardResults } from './test-case.ts';
+
+interface ModelState<Context> {
+  readonly state: StateValue;
+  readonly context: Context;
+}
+
+/** What the model does with an event. All ids in it are the model's. */
+export interface ModelStep<Context = MachineContext, Event = AnyEventObject> {
+  readonly event: Event;
+  /** Whether the model takes a transition. */
+  readonly accepted: boolean;
+  readonly before: ModelState<Context>;
+  readonly after: ModelState<Context>;
+  readonly emitted: readonly AnyEventObject[];
+}
+
+/** Names of fields, such as `id` or `orders.owner`: one list, or a list for each kind of id. */
+export type IdNames = readonly string[] | Readonly<Record<string, readonly string[]>>;
 
 /**
  * The system that a generated test drives: an XState machine or, through a custom adapter, a class, an HTTP service or a page. Only `start`
@@ -7,7 +25,14 @@ import type { ActorPath, Expectation, GuardResults } from './test-case.ts';
  */
 export interface Implementation {
   start(input: unknown): void | Promise<void>;
-  send?(event: EventObject): void | Promise<void>;
+  /** Its result is checked only if the implementation has `result`. */
+  send?(event: EventObject): unknown;
+  /** Returns what `send` should return, or throws what it should throw. `anything` matches any returned value. It must be pure. */
+  result?(step: ModelStep): unknown;
+  /** The fields that hold ids which the system makes. Each id is bound to the model's when first seen, and replaces it in later steps. */
+  readonly ids?: IdNames;
+  /** Turns a large number into a well-formed id that no record has. Default: imitates the ids seen so far. */
+  unknownId?(serial: number, kind: string): string | number | bigint;
   /** Sends an event straight to a child machine. */
   sendTo?(actor: ActorPath, event: EventObject): void | Promise<void>;
   /** Receives the results of the guards that the app provides later, before the start and before each step. */

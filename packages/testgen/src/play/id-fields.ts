@@ -1,0 +1,101 @@
+import { SynodError } from '@synod/protocol';
+import { isPlainObject } from '@synod/protocol/internal';
+import type { IdNames } from '../steps/implementation.ts';
+import type { Expectation, Stimulus } from '../steps/test-case.ts';
+import { anything } from '../values/instance.ts';
+
+export type Id = string | number | bigint;
+
+/** The keys that lead to a value. The items of a list or Set have the path of their collection. */
+export type ValuePath = readonly string[];
+
+export type IdReplacer = (id: Id, kind: string) => unknown;
+
+/** Empty text and negative numbers stand for "none". */
+export const isId = (value: unknown): value is Id =>
+  typeof value === 'string' ? value !== '' : (typeof value === 'number' || typeof value === 'bigint') && value >= 0;
+
+/** Identifies an id by its text, because a number becomes text as the key of a record. */
+export const keyOfId = (id: Id, kind: string): string => `${kind}\n${id}`;
+
+export const isKeyed = (value: unknown): value is object => value instanceof Map || isPlainObject(value);
+
+export const entriesOf = (value: object): [unknown, unknown][] =>
+  value instanceof Map ? [...value] : Object.entries(value);
+
+/** Finds the places that an adapter names in `ids`. */
+export class IdFields {
+  /** Longest first. */
+  readonly #patterns: readonly { readonly kind: string; readonly keys: ValuePath }[];
+
+  /** @throws SynodError `ADAPTER_INCOMPLETE`. */
+  constructor(names: IdNames = []) {
+    const kinds: [string, unknown][] = isPlainObject(names) ? Object.entries(names) : [['', names]];
+    this.#patterns = kinds
+      .flatMap(([kind, list]) => {
+        if (Array.isArray(list) && list.every((name) => typeof name === 'string' && name !== ''))
+          return list.map((name: string) => ({ kind, keys: name.split('.') }));
+        throw new SynodError(
+          'ADAPTER_INCOMPLETE',
+          'The adapter\'s "ids" is invalid; give a list of field names, or an object with a list for each kind of id.',
+        );
+      })
+      .sort((a, b) => b.keys.length - a.keys.length);
+  }
+
+  get isEmpty(): boolean {
+    return this.#patterns.length === 0;
+  }
+
+  /** Returns the kind of the ids at a path, or undefined if it holds none. */
+  kindAt(path: ValuePath): string | undefined {
+    return this.#patterns.find(
+      ({ keys }) =>
+        keys.length <= path.length && keys.every((key, at) => key === '*' || key === path.at(at - keys.length)),
+    )?.kind;
+  }
+
+  /** Replaces each id in a value. Parts without a change are shared. */
+  map<T>(value: T, path: ValuePath, replace: IdReplacer): T {
+    return this.isEmpty ? value : (this.#map(value, path, replace, []) as T);
+  }
+
+  /** The path of an event's field begins with the event's type. */
+  mapStimulus(stimulus: Stimulus, replace: IdReplacer): Stimulus {
+    if ('send' in stimulus)
+      return { ...stimulus, send: this.map(stimulus.send, stimulus.send.type.split('.'), replace) };
+    if ('relay' in stimulus)
+      return { ...stimulus, event: this.map(stimulus.event, stimulus.event.type.split('.'), replace) };
+    return 'wait' in stimulus ? stimulus : this.map(stimulus, [], replace);
+  }
+
+  #map(value: unknown, path: ValuePath, replace: IdReplacer, around: readonly object[]): unknown {
+    const kind = this.kindAt(path);
+    if (kind !== undefined && isId(value)) return replace(value, kind);
+    if (!hasParts(value) || around.includes(value)) return value;
+    const inside = [...around, value];
+    if (isList(value)) {
+      const items = [...value].map((item) => this.#map(item, path, replace, inside));
+      if ([...value].every((item, at) => Object.is(item, items[at]))) return value;
+      return value instanceof Set ? new Set(items) : items;
+    }
+    const hasIdKeys = kind !== undefined && isKeyed(value) && !isList(around.at(-1));
+    const before = entriesOf(value);
+    const after = before.map(([key, part]): [unknown, unknown] => [
+      hasIdKeys && isId(key) ? replace(key, kind) : key,
+      this.#map(part, [...path, String(key)], replace, inside),
+    ]);
+    if (after.every(([key, part], at) => key === before[at]?.[0] && Object.is(part, before[at]?.[1]))) return value;
+    if (value instanceof Map) return new Map(after);
+    return Object.setPrototypeOf(Object.fromEntries(after), Object.getPrototypeOf(value));
+  }
+}
+
+export const isList = (value: unknown): value is unknown[] | Set<unknown> =>
+  Array.isArray(value) || value instanceof Set;
+
+export const hasParts = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && value !== anything && !ArrayBuffer.isView(value);
+
+/** Omits the state, whose regions may be named like a field that holds ids. */
+export const dataOfExpectation = ({ state: _, ...data }: Expectation): Expectation => data;

@@ -1,0 +1,223 @@
+import { canonical } from '@synod/protocol/internal';
+import type { Implementation } from '../steps/implementation.ts';
+import type { Expectation, Stimulus } from '../steps/test-case.ts';
+import { maskIgnoredValues } from '../values/instance.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
+import {
+  dataOfExpectation,
+  entriesOf,
+  hasParts,
+  type Id,
+  IdFields,
+  isId,
+  isKeyed,
+  keyOfId,
+  type ValuePath,
+} from './id-fields.ts';
+
+interface Binding {
+  readonly kind: string;
+  readonly model: Id;
+  readonly system: Id;
+  /** `key`: seen only as the key of a record, so its type is unknown. `invented`: sent in place of an id that the system has not made. */
+  readonly origin: 'value' | 'key' | 'invented';
+}
+
+/** A value of the model beside that of the system. */
+interface Pair {
+  readonly expected: unknown;
+  readonly actual: unknown;
+  readonly path: ValuePath;
+  /** The expected values that contain this one. */
+  readonly around: readonly unknown[];
+}
+
+type IdOptions = Pick<Implementation, 'ids' | 'unknownId'>;
+
+/** Above the ids of a test database, and within a 32-bit column. */
+const FIRST_INVENTED = 2_000_000_000;
+const SAMPLE_UUID = '00000000-0000-4000-8000-000000000000';
+/** A message lists at most this many bindings. */
+const MAX_DESCRIBED = 12;
+
+/** An immutable one-to-one relation between the ids of a model and those of a system. Private methods change only new copies. */
+export class IdBindings {
+  readonly fields: IdFields;
+  readonly #options: IdOptions;
+  #byModel = new Map<string, Binding>();
+  #bySystem = new Map<string, Binding>();
+  /** The ids that the system gave to a second thing in the last `match`. */
+  readonly #reused = new Set<string>();
+
+  /** @throws SynodError `ADAPTER_INCOMPLETE` if `ids` is invalid. */
+  constructor(options: IdOptions, fields = new IdFields(options.ids)) {
+    this.#options = options;
+    this.fields = fields;
+  }
+
+  /** Equal for equal bindings. */
+  get key(): string {
+    return canonical([...this.#bySystem].map(([key, { model }]) => `${key}\n${model}`).sort());
+  }
+
+  has(id: Id, kind: string): boolean {
+    return this.#byModel.has(keyOfId(id, kind));
+  }
+
+  /** Gives a stimulus the system's ids. An unbound id becomes one that the system has not made. */
+  substitute(given: Stimulus): { readonly stimulus: Stimulus; readonly ids: IdBindings } {
+    if (this.fields.isEmpty) return { stimulus: given, ids: this };
+    const ids = this.#copy();
+    return { stimulus: this.fields.mapStimulus(given, (id, kind) => ids.#toSystem(id, kind)), ids };
+  }
+
+  /** Gives an expectation the system's ids, for `observe` and for assertions. */
+  forSystem(expected: Expectation): Expectation {
+    if (this.fields.isEmpty) return expected;
+    const ids = this.#copy();
+    return { ...expected, ...this.fields.map(dataOfExpectation(expected), [], (id, kind) => ids.#toSystem(id, kind)) };
+  }
+
+  /** Binds the new ids that stand at the same places, and gives `actual` the model's ids. Keep `ids` only if the values then agree. */
+  match<T>(expected: unknown, actual: T, path: ValuePath): { readonly actual: T; readonly ids: IdBindings } {
+    if (this.fields.isEmpty) return { actual, ids: this };
+    const ids = this.#copy();
+    return { actual: ids.#match({ expected, actual, path, around: [] }) as T, ids };
+  }
+
+  /** Like `match`. `expected` must have the whole context. */
+  matchObservation(expected: Expectation, observed: Expectation): { actual: Expectation; ids: IdBindings } {
+    if (this.fields.isEmpty) return { actual: observed, ids: this };
+    const { actual, ids } = this.match(expected, dataOfExpectation(observed), []);
+    return { actual: { ...observed, ...actual }, ids };
+  }
+
+  /** Returns a line for the message of a failure, or empty text. Of many ids, it prefers those that occur in `message`. */
+  describe(message = ''): string {
+    const words = new Set(message.split(/[^\w-]+/));
+    const rank = ({ model }: Binding) => (words.has(String(model)) ? 0 : 1);
+    const all = [...this.#byModel.values()];
+    if (all.length > MAX_DESCRIBED) all.sort((a, b) => rank(a) - rank(b));
+    const pairs = all.map(
+      ({ kind, model, system, origin }) =>
+        `${nameOf(model, kind)} = ${nameOf(system)}${origin === 'invented' ? ' (unknown to the system)' : ''}`,
+    );
+    if (pairs.length > MAX_DESCRIBED) pairs.splice(MAX_DESCRIBED, Infinity, `and ${all.length - MAX_DESCRIBED} more`);
+    return all.length === 0 ? '' : `\n  [${[...this.#reused, `ids, model = system: ${pairs.join(', ')}`].join('; ')}]`;
+  }
+
+  #copy(): IdBindings {
+    const copy = new IdBindings(this.#options, this.fields);
+    copy.#byModel = new Map(this.#byModel);
+    copy.#bySystem = new Map(this.#bySystem);
+    return copy;
+  }
+
+  #add(binding: Binding): Binding {
+    this.#byModel.set(keyOfId(binding.model, binding.kind), binding);
+    this.#bySystem.set(keyOfId(binding.system, binding.kind), binding);
+    return binding;
+  }
+
+  #toSystem(model: Id, kind: string): Id {
+    const { system, origin } = this.#byModel.get(keyOfId(model, kind)) ?? this.#invent(model, kind);
+    return origin === 'key' && typeof model === 'number' && `${Number(system)}` === system ? Number(system) : system;
+  }
+
+  #invent(model: Id, kind: string): Binding {
+    const seen = [...this.#byModel.values()].find((each) => each.kind === kind && each.origin !== 'invented');
+    const isNumeric = seen?.origin === 'key' && typeof model === 'number' && /^\d+$/.test(`${seen.system}`);
+    const sample = isNumeric ? model : (seen?.system ?? (Number.isNaN(Number(model)) ? SAMPLE_UUID : model));
+    let serial = FIRST_INVENTED + this.#bySystem.size;
+    while (this.#bySystem.has(keyOfId(idLike(sample, serial), kind))) serial++;
+    const system = this.#options.unknownId?.(serial, kind) ?? idLike(sample, serial);
+    return this.#add({ kind, model, system, origin: 'invented' });
+  }
+
+  #match(pair: Pair): unknown {
+    // Sets and keys have no order, so all other places bind their ids first.
+    const later: (() => void)[] = [];
+    this.#bindAll(pair, later);
+    for (const bind of later) bind();
+    return this.fields.map(
+      pair.actual,
+      pair.path,
+      (id, kind) => this.#bySystem.get(keyOfId(id, kind))?.model ?? `<the system's id ${id}>`,
+    );
+  }
+
+  #bindAll(pair: Pair, later: (() => void)[]): void {
+    const { expected, actual, path } = pair;
+    const kind = this.fields.kindAt(path);
+    if (kind !== undefined && isId(expected) && isId(actual))
+      this.#bind({ kind, model: expected, system: actual, origin: 'value' });
+    if (!hasParts(expected) || !hasParts(actual) || pair.around.includes(expected)) return;
+    const around = [...pair.around, expected];
+    const isItem = Array.isArray(pair.around.at(-1));
+    if (expected instanceof Set && actual instanceof Set) {
+      const alone = (items: Set<unknown>) => [...items].map((item) => [item]);
+      later.push(() => this.#bindUnordered(alone(expected), alone(actual), { path, around }));
+    } else if (kind !== undefined && !isItem && isKeyed(expected) && isKeyed(actual)) {
+      later.push(() => this.#bindKeyed(expected, actual, kind, { path, around }, later));
+    } else {
+      const parts = new Map(entriesOf(actual));
+      for (const [key, part] of entriesOf(expected)) {
+        const inner = Array.isArray(expected) ? path : [...path, String(key)];
+        this.#bindAll({ expected: part, actual: parts.get(key), path: inner, around }, later);
+      }
+    }
+  }
+
+  /** Pairs each new key with the first new key of the system that has an equal value, or else with the first one. */
+  #bindKeyed(expected: object, actual: object, kind: string, at: Place, later: (() => void)[]): void {
+    const origin = expected instanceof Map ? 'value' : 'key';
+    const idEntries = (of: object) => entriesOf(of).filter((entry): entry is [Id, unknown] => isId(entry[0]));
+    const entries = idEntries(actual);
+    const modelOf = (system: Id) => this.#bySystem.get(keyOfId(system, kind))?.model.toString();
+    const known = new Map(entries.map((entry) => [modelOf(entry[0]), entry]));
+    for (const [model, part] of idEntries(expected)) {
+      const pairWith = (other: unknown) => ({ ...at, expected: part, actual: other, path: [...at.path, `${model}`] });
+      let entry = known.get(`${model}`);
+      if (!entry) {
+        const free = entries.filter(([system]) => [undefined, `${model}`].includes(modelOf(system)));
+        entry = free.find(([, other]) => this.#fits(pairWith(other))) ?? free[0];
+      }
+      if (!entry) continue;
+      this.#bind({ kind, model, system: entry[0], origin });
+      this.#bindAll(pairWith(entry[1]), later);
+    }
+  }
+
+  #bindUnordered(items: readonly unknown[], others: unknown[], at: Place): void {
+    for (const expected of items) {
+      const index = others.findIndex((actual) => this.#fits({ ...at, expected, actual }));
+      if (index >= 0) this.#match({ ...at, expected, actual: others.splice(index, 1)[0] });
+    }
+  }
+
+  #fits(pair: Pair): boolean {
+    return canonical(pair.expected) === canonical(maskIgnoredValues(pair.expected, this.#copy().#match(pair)));
+  }
+
+  #bind(binding: Binding): void {
+    const { kind, model, system, origin } = binding;
+    const [known, owner] = [this.#byModel.get(keyOfId(model, kind)), this.#bySystem.get(keyOfId(system, kind))];
+    if (known && known.origin !== 'invented') {
+      if (known === owner && origin === 'value') this.#add(binding);
+    } else if (!owner) this.#add(binding);
+    else if (owner !== known)
+      this.#reused.add(
+        `the system uses the id ${nameOf(system)} for both ${nameOf(owner.model, kind)} and ${nameOf(model, kind)}`,
+      );
+  }
+}
+
+type Place = Pick<Pair, 'path' | 'around'>;
+
+const nameOf = (id: Id, kind = ''): string => `${kind} ${displayValueOnOneLine(id)}`.trimStart();
+
+/** Returns an id in the format of another. Long random ids, such as UUIDs, keep their length. */
+function idLike(sample: Id, serial: number): Id {
+  if (typeof sample === 'string') return sample.replace(/[\da-z]{10}$|\d{0,9}$/i, `${serial}`);
+  return typeof sample === 'bigint' ? BigInt(serial) : serial;
+}

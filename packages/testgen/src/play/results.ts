@@ -1,0 +1,99 @@
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import type { Implementation, ModelStep } from '../steps/implementation.ts';
+import type { SubjectState, SubjectStep } from '../steps/subject.ts';
+import type { AnyEvent } from '../steps/test-case.ts';
+import { deepCopy } from '../values/deep-copy.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
+import { differs, type FieldMismatch } from './compare.ts';
+import type { ValuePath } from './id-fields.ts';
+import type { IdBindings } from './ids.ts';
+
+/** What a call has returned or thrown. */
+export interface Outcome {
+  readonly threw: boolean;
+  readonly value: unknown;
+}
+
+/** The errors that JavaScript throws for mistakes in code. */
+const MISTAKES = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
+
+/** Also recognises the errors of another realm, as under Jest. */
+const isError = (value: unknown): value is Error =>
+  value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
+
+export async function outcomeOf(call: () => unknown): Promise<Outcome> {
+  try {
+    return { threw: false, value: await call() };
+  } catch (value) {
+    return { threw: true, value };
+  }
+}
+
+/** Builds the argument of `result` from a step of the model. */
+export const modelStepOf = (from: SubjectState, event: AnyEvent, taken: SubjectStep): ModelStep => ({
+  event,
+  accepted: taken.transitions.length > 0,
+  before: { state: from.value, context: Object(from.context) },
+  after: { state: taken.world.value, context: Object(taken.world.context) },
+  emitted: taken.seen.emitted ?? [],
+});
+
+export const pathOfResult = ({ type }: AnyEvent): ValuePath => [...type.split('.'), 'result'];
+
+/** Asks the adapter what `send` should do. @throws SynodError `ADAPTER_FAILED` for a mistake in `result`. */
+export function expectedOutcome(system: Pick<Implementation, 'result'>, step: ModelStep): Outcome {
+  let value: unknown;
+  try {
+    value = system.result?.(deepCopy(step));
+  } catch (cause) {
+    if (!isError(cause) || !MISTAKES.includes(cause.constructor.name)) return { threw: true, value: cause };
+    throw new SynodError(
+      'ADAPTER_FAILED',
+      `The adapter's "result" threw a ${cause.name} for ${displayValueOnOneLine(step.event)}: ${describeError(cause)}. Fix the function. If "send" should throw this error, return it.`,
+      { cause },
+    );
+  }
+  if (typeof Object(value).then !== 'function') return { threw: isError(value), value };
+  Promise.resolve(value).catch(() => {});
+  throw new SynodError('ADAPTER_FAILED', 'The adapter\'s "result" returned a promise; make it synchronous.');
+}
+
+/** Compares the outcome of `send` with the expected one. The returned `ids` are valid if there is no mismatch. */
+export function judgeOutcome(
+  event: AnyEvent,
+  expected: Outcome,
+  actual: Outcome,
+  known: IdBindings,
+): { readonly mismatch?: FieldMismatch & { readonly text: string }; readonly ids: IdBindings } {
+  const [wanted, got] = [expected.value, actual.value];
+  const failure = (ids: IdBindings, value = got) => {
+    const text = `result: expected ${describeOutcome(expected)}, received ${describeOutcome({ ...actual, value })}`;
+    return { ids, mismatch: { field: 'result', expected: wanted, actual: value, text } };
+  };
+  if (expected.threw !== actual.threw || (isError(wanted) && !isErrorLike(wanted, got))) return failure(known);
+  const [left, right] = isError(wanted) ? [fieldsOf(wanted, wanted), fieldsOf(wanted, got)] : [wanted, got];
+  const { ids, actual: translated } = known.match(left, right, pathOfResult(event));
+  if (differs('result', left, translated).length === 0) return { ids };
+  return failure(ids, isError(got) ? got : translated);
+}
+
+/** Compares classes by name, because a module may be loaded twice. */
+function isErrorLike(expected: Error, actual: unknown): boolean {
+  if (!isError(actual) || !String(actual.message).includes(expected.message)) return false;
+  for (let each = Object.getPrototypeOf(actual); each; each = Object.getPrototypeOf(each))
+    if (each.constructor?.name === expected.constructor.name) return true;
+  return false;
+}
+
+/** Reads the fields that an error has, such as `code`, from a value. */
+const fieldsOf = (error: Error, from: unknown): object =>
+  Object.fromEntries(Object.keys(error).map((key) => [key, Object(from)[key]]));
+
+export function describeOutcome({ threw, value }: Outcome): string {
+  const prefix = threw ? 'a thrown ' : '';
+  if (!isError(value)) return prefix + displayValueOnOneLine(value);
+  const fields = Object.keys(value).length > 0 ? ` with ${displayValueOnOneLine(fieldsOf(value, value))}` : '';
+  const cause = value.cause === undefined ? '' : ` (${describeError(value.cause)})`;
+  return `${prefix}${value.constructor.name} ${displayValueOnOneLine(value.message)}${fields}${cause}`;
+}
