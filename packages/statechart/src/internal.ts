@@ -79,6 +79,7 @@ export {
   type TransitionLocation,
 } from './open/rebuild.ts';
 export { silenced } from './open/silenced.ts';
+export { firstSnapshot, type StartingPoint } from './open/starting-point.ts';
 export * from './play/player.ts';
 export * from './play/steps.ts';
 export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryView } from './protocol-view.ts';

@@ -59,7 +59,7 @@ Exit status:
 
 const FLAG_GROUPS = {
   'The test file:': '--out --coverage --runner --adapter --check',
-  'Events and their values:': '--cases --values --seed --no-send-to-children',
+  'Events and their values:': '--cases --from --values --seed --no-send-to-children',
   'Limits:': '--max-worlds --max-depth --max-seconds --patience',
   'For a protocol:': '--role --cluster --model --nodes',
   'Browser globals:': '--dom --setup',
@@ -93,6 +93,7 @@ export function addGenerateCommand(program: Command): void {
     .option('--check', 'write nothing, and fail if the file would change')
     .option('--role <name>', 'role of the protocol', parseName)
     .addOption(casesOption)
+    .option('--from <file>', 'begin at a snapshot or { state, context }: a JSON file or MODULE#EXPORT', parseFilePath)
     .option('--seed <number>', 'seed for generated values, used if no cases are given', wholeNumber(0, 2 ** 32 - 1), 1)
     .option(
       '--max-worlds <count>',
@@ -135,7 +136,7 @@ export function addGenerateCommand(program: Command): void {
 type AllOptions = GenerateCommandOptions & ClusterCommandOptions & { readonly cluster?: boolean };
 
 /** The flags that `--cluster` forbids (`OF_ONE`), and the flags that require it (`OF_SEVERAL`). */
-const OF_ONE = ['coverage', 'role', 'cases', 'seed', 'values', 'patience', 'adapter', 'runner', 'maxSeconds'];
+const OF_ONE = ['coverage', 'role', 'cases', 'from', 'seed', 'values', 'patience', 'adapter', 'runner', 'maxSeconds'];
 const OF_SEVERAL = ['model', 'nodes'];
 
 function checkCombination({ cluster }: AllOptions, command: Command): void {

@@ -43,7 +43,7 @@ export const deadlineOption = new Option(
 
 const FLAG_GROUPS = {
   'What to check:': '--properties --real --no-round-trip --no-errors',
-  'Runs:': '--runs --length --cases --seed --path',
+  'Runs:': '--runs --length --cases --from --seed --path',
   'For a real page or service:': '--adapter --deadline',
   'Results:': '--save --no-save --json',
   'Browser globals:': '--dom --setup',
@@ -67,6 +67,7 @@ export function addPropertyCommand(program: Command): void {
     )
     .addOption(deadlineOption)
     .addOption(casesOption)
+    .option('--from <file>', 'begin at a snapshot or { state, context }: a JSON file or MODULE#EXPORT', parseFilePath)
     .option('--role <name>', 'role of the protocol', parseName)
     .option(
       '--runs <count>',

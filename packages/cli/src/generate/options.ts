@@ -8,6 +8,7 @@ export interface GenerateCommandOptions {
   readonly out?: string;
   readonly seed: number;
   readonly cases?: string;
+  readonly from?: string;
   readonly setup?: string;
   readonly dom?: boolean;
   readonly adapter?: string;

@@ -20,6 +20,7 @@ import {
 import type { GenerateCommandOptions } from './options.ts';
 import { formatGenerateReport, generateReportToJson } from './report.ts';
 import { loadMachineSource, type MachineSource } from './source.ts';
+import { loadStartingPoint } from './starting-point.ts';
 
 /** The default of `--values` for a protocol: how many payloads to try per event in each explored state. */
 export const PROTOCOL_VALUES_PER_EVENT = 12;
@@ -115,7 +116,8 @@ async function loadAndGenerate(
 }
 
 const generate = (source: MachineSource, options: GenerateCommandOptions, output: Output): Promise<GeneratedSuite> =>
-  interruptible((signal) => {
+  interruptible(async (signal) => {
+    const start = await loadStartingPoint(options.from);
     const status = createStatusLine(output);
     const { maxSeconds: seconds, maxWorlds, patience } = options;
     return generateTestsAsync(source.subject, {
@@ -130,6 +132,7 @@ const generate = (source: MachineSource, options: GenerateCommandOptions, output
         values: options.values ?? (source.isProtocol ? PROTOCOL_VALUES_PER_EVENT : DEFAULT_BOUNDS.values),
         ...(options.patience !== undefined && { patience: options.patience }),
       },
+      ...start,
       payloads: source.payloads,
       sendToChildren: options.sendToChildren,
       lateTimers: options.adapter === undefined,
@@ -161,6 +164,7 @@ const commandOf = (machine: string, options: GenerateCommandOptions): string =>
       ['--runner', options.runner],
       ['--coverage', options.coverage.join()],
       ['--cases', options.cases],
+      ['--from', options.from],
       ['--setup', options.setup],
       ['--seed', options.seed === 1 ? undefined : options.seed],
       ['--max-worlds', options.maxWorlds],

@@ -4,6 +4,7 @@ export interface PropertyCommandOptions {
   readonly adapter?: string;
   readonly deadline?: number;
   readonly cases?: string;
+  readonly from?: string;
   readonly setup?: string;
   readonly role?: string;
   readonly runs?: number;

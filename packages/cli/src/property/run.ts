@@ -13,6 +13,7 @@ import {
   savedRunOf,
   whyUnknown,
 } from '@synod/testgen/internal';
+import { loadStartingPoint } from '../generate/starting-point.ts';
 import { fileNameOf, saveMachineRun } from '../saved-runs/save.ts';
 import { VERDICT_EXIT, verdictLine } from '../verdict.ts';
 import { withAdapter } from './adapter.ts';
@@ -42,6 +43,7 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     ...(deadline !== undefined && { deadlineMs: deadline }),
     properties: source.properties,
     payloads: source.payloads,
+    ...(await loadStartingPoint(options.from)),
     ...(path !== undefined && { path: String(path) }),
   };
   const explored = await interruptible((signal) => {

@@ -7,6 +7,7 @@ import { isSynodError } from '../errors.ts';
 import type { MachineCompiler, PrepareMachine } from './instrumented.ts';
 import type { ActorTreeState, PureStepInput, PureStepResult, WholeAppOptions } from './open-world.ts';
 import { StepExecution } from './run.ts';
+import type { StartingPoint } from './starting-point.ts';
 import { PureActorSystem } from './system.ts';
 
 /** An XState v5 machine with its children and timers, as a pure function. No actor starts, no custom action runs, and time is virtual. */
@@ -17,7 +18,7 @@ export interface PureMachine {
    * @throws SynodError with the place in the chart: `GUARD_THREW`, `ACTION_THREW`, `CONTEXT_THREW`, `MACHINE_LOOPS`,
    * `IMPLEMENTATION_MISSING` (a guard or a delay), `ACTOR_MISSING` (an event's target), `SYSTEM_ID_TAKEN`, `DELAY_INVALID`.
    */
-  start(input: unknown, now?: number): PureStepResult;
+  start(input: unknown, now?: number, from?: StartingPoint): PureStepResult;
   /** Pure: equal arguments give equal results. @throws SynodError as `start`, `ACTOR_NOT_RUNNING` and `EVENT_INVALID`. */
   step(world: ActorTreeState, stimulus: PureStepInput): PureStepResult;
 }
@@ -78,9 +79,9 @@ export function createPureMachine(
   };
   return {
     machine,
-    start: (input, now = 0) =>
+    start: (input, now = 0, from) =>
       run({ ...EMPTY, now, ...(wholeApp?.keepsRemoved && { removed: new Map() }) }, (current) =>
-        current.start(machine, input),
+        current.start(machine, input, from),
       ),
     step: (world, stimulus) => run(world, (current) => current.apply(stimulus)),
   };

@@ -13,6 +13,7 @@ import type { InternedOutcomes } from './outcomes.ts';
 import { machineLabelOf, PureStepRecorder } from './record.ts';
 import { createRootRef, type SharedStepState } from './shared-state.ts';
 import { silenced } from './silenced.ts';
+import { firstSnapshot, type StartingPoint } from './starting-point.ts';
 import { ActorWorkQueue } from './work-queue.ts';
 
 /** XState removes the input from the snapshot of an actor that has ended. */
@@ -32,6 +33,7 @@ export class StepExecution implements ActionHost {
   #environment: VirtualEnvironment | undefined;
   readonly #queues = new Map<PureActorRef, ActorWorkQueue>();
   #events = 0;
+  #from: StartingPoint | undefined;
   readonly #record: PureStepRecorder;
 
   constructor(shared: SharedStepState<StepExecution>, world: ActorTreeState) {
@@ -50,7 +52,8 @@ export class StepExecution implements ActionHost {
     return this.#record.step(this.draft.finish(this.#environment?.drawn ?? this.#drawn));
   }
 
-  start(machine: AnyStateMachine, input: unknown): void {
+  start(machine: AnyStateMachine, input: unknown, from?: StartingPoint): void {
+    this.#from = from;
     const tellParent = (event: EventObject) => this.#shared.current.#record.told({ path: PARENT, event });
     const ref = createRootRef(this.#shared, machine, input, tellParent);
     this.adopt(ref);
@@ -203,13 +206,12 @@ export class StepExecution implements ActionHost {
 
   #initialise(ref: PureActorRef): void {
     const { logic, options } = ref;
-    const actor = this.draft.get(ref);
+    const [actor, scope] = [this.draft.get(ref), this.#shared.scopeOf(ref)];
     assert(actor, 'an actor is adopted before it has a state');
-    const scope = this.#shared.scopeOf(ref);
     let snapshot: State;
     if (actor.kind === 'machine') {
-      const own = this.#shared.instrumented(logic as AnyStateMachine).logic;
-      const made = this.#record.attempt(ref, () => own.getInitialSnapshot(scope, options.input));
+      const own = this.#shared.instrumented(logic as AnyStateMachine);
+      const made = this.#record.attempt(ref, () => firstSnapshot(own, scope, options.input, this.#from));
       if (made.failure && !parentOf(ref)) throw made.failure;
       if (made.failure) this.#queueOf(ref).startError = made.failure;
       snapshot = made.snapshot;

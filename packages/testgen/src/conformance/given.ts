@@ -6,6 +6,7 @@ import type { TypeShape } from '../payloads/types/shape.ts';
 import { payloadValidatorOf } from '../payloads/values.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
+import { splitInput } from '../values/guarded-input.ts';
 import { toPureStepInput } from '../world/subject.ts';
 
 /** The user's cases, schema and type for one payload. */
@@ -34,6 +35,7 @@ export class GivenValues {
   }
 
   allowsInput(input: unknown): boolean {
+    if (splitInput(input).from) return false;
     const options = this.#options;
     return this.#allows({ source: options?.inputs, schema: this.#schemas.input, type: options?.types?.input }, [input]);
   }

@@ -5,6 +5,7 @@ import { ConformanceSuite } from '../conformance/suite.ts';
 import { ModelSurvey } from '../conformance/survey.ts';
 import { withLateTimers } from '../explore/late-timers.ts';
 import { runPaced } from '../explore/pace.ts';
+import { type RunStart, startingFrom } from '../explore/starting-point.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { resolveSearchBounds, type SearchBounds } from '../search/bounds.ts';
 import type { ThrownError } from '../search/notes.ts';
@@ -22,6 +23,8 @@ import { toTestSubject } from '../world/subject.ts';
 export interface GenerateOptions {
   /** Default: `states`, `transitions`, `guards`, `regions`, `delays`, `sometimes`. For a separate system, use `ADAPTER_COVERAGE`. */
   readonly coverage?: readonly CoverageKind[];
+  /** Where the tests begin: a snapshot, or a state and fields of the context. Default: the initial state. */
+  readonly from?: RunStart;
   readonly bounds?: Partial<SearchBounds>;
   /** The seed for the values of events and actors. Default 1. */
   readonly seed?: number;
@@ -84,7 +87,8 @@ function* generating(
   const kinds = kindsOf(options.coverage ?? DEFAULT_COVERAGE);
   const bounds = resolveSearchBounds(options.bounds);
   const subject = toTestSubject(machine);
-  const payloads = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
+  const values = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
+  const payloads = startingFrom(options.from, subject, values);
   const coverage = new CoverageTracker(subject, kinds, options.sometimes);
   const timed = options.lateTimers ? withLateTimers(subject) : subject;
   const searched = yield* searchForCoverage(timed, payloads, coverage, bounds, options);

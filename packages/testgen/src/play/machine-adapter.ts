@@ -9,6 +9,7 @@ import {
   ParentStandIn,
   parentOf,
   pathOf,
+  type StartingPoint,
   setParentStandIn,
   standInLogic,
   takeActorStep,
@@ -35,7 +36,7 @@ import type { Adapter, Implementation } from '../steps/implementation.ts';
 import type { ActorPath, AnyEvent, Expectation, GuardResults } from '../steps/test-case.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
-import { withPlaceholderActors, withRecordedActions } from './stand-in.ts';
+import { startingAt, withPlaceholderActors, withRecordedActions } from './stand-in.ts';
 
 // Patch `node:crypto` before the test file imports its machine, because `uuid` captures its functions on load.
 withPatchedGlobals(() => {});
@@ -76,6 +77,8 @@ export class MachineRun implements Implementation {
   readonly #withClasses: <T>(value: T) => T;
   #guards: GuardResults | undefined;
   #lateMs = 0;
+  /** Set only while the machine starts. */
+  #from: StartingPoint | undefined;
   #root: AnyActorRef | undefined;
   /** Observations since the last call of `observe`. */
   #actions: NonNullable<Expectation['actions']>[number][] = [];
@@ -96,8 +99,10 @@ export class MachineRun implements Implementation {
     this.#guards = results;
   }
 
-  start(input: unknown): void {
+  start(input: unknown, from?: StartingPoint): void {
+    this.#from = this.#withClasses(from);
     this.step(() => this.#start(this.#withClasses(input)));
+    this.#from = undefined;
   }
 
   #start(input: unknown): void {
@@ -220,7 +225,7 @@ export class MachineRun implements Implementation {
     const prepared =
       isChild && isMachine(logic) ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic))) : logic;
     actor.logic = isMachine(prepared)
-      ? withRecordedActions(prepared, {
+      ? withRecordedActions(startingAt(this.#from, prepared), {
           runs: wholeApp?.runsAction ?? (() => runActions),
           isSilent: wholeApp !== undefined,
           prepare: (event) => (this.#options.hosted ? withTimerTimestamp(event, this.#lateMs) : event),

@@ -3,7 +3,7 @@ import type { AnyAdapter, AnyImplementation } from '../steps/implementation.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Expectation, GuardResults, Stimulus, TestCase, TestStep } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
-import { splitGuardedInput } from '../values/guarded-input.ts';
+import { splitInput } from '../values/guarded-input.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { ExpectationChecker } from './compare.ts';
@@ -166,8 +166,8 @@ export function applyStimulus(to: AnyImplementation, stimulus: Stimulus): void |
 
 /** Starts an implementation with a copy of a test's input. */
 export function startImplementation(to: AnyImplementation, given: unknown): void | Promise<void> {
-  const { input, guards } = splitGuardedInput(deepCopy(given));
-  return afterGuards(to, guards, () => to.start(input));
+  const { input, guards, from } = splitInput(deepCopy(given));
+  return afterGuards(to, guards, () => (from ? to.start(input, from) : to.start(input)));
 }
 
 /** Sets the results of the provided guards, then acts. It is synchronous if the implementation is. */

@@ -1,5 +1,12 @@
 import { supplyActors } from '@synod/protocol/internal';
-import { silenced, standInLogic, withExecutor, withRealEnvironment } from '@synod/statechart/internal';
+import {
+  firstSnapshot,
+  type StartingPoint,
+  silenced,
+  standInLogic,
+  withExecutor,
+  withRealEnvironment,
+} from '@synod/statechart/internal';
 import type { AnyActorLogic, AnyEventObject, AnyStateMachine, EventObject } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 
@@ -35,6 +42,14 @@ export function withRecordedActions(machine: AnyStateMachine, calls: ActionRecor
         ? { ...snapshot, status: 'error', error: event.data }
         : logic.transition(snapshot, calls.prepare(event), scope),
   };
+}
+
+/** Returns a machine that starts at its part of the root's starting point. */
+export function startingAt(from: StartingPoint | undefined, machine: AnyStateMachine): AnyStateMachine {
+  if (!from) return machine;
+  const getInitialSnapshot: AnyStateMachine['getInitialSnapshot'] = (scope, input) =>
+    firstSnapshot({ machine, logic: machine }, scope, input, from);
+  return Object.assign(Object.create(machine), { getInitialSnapshot });
 }
 
 const isDelayed = (params: unknown): boolean =>

@@ -1,13 +1,19 @@
 import { describeStimulus } from '../play/play.ts';
 import { describePropertyExplanation } from '../properties/explain.ts';
+import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { displayValue } from '../values/literal.ts';
 import type { ExploreResult, PropertyFailure } from './explored.ts';
 
+function describeStart(given: unknown): string {
+  const { from, input, guards } = splitInput(given);
+  const rest = guards ? withGuards(guards, input) : input;
+  return `start${from ? ` from ${displayValue(from)}` : ''}${rest === undefined ? '' : ` with ${displayValue(rest)}`}`;
+}
+
 /** Formats a failing run, with one line for each stimulus and its resulting state. */
 export function describeSteps({ input, steps }: Pick<PropertyFailure, 'input' | 'steps'>): readonly string[] {
-  const start = input === undefined ? 'start' : `start with ${displayValue(input)}`;
   return [
-    start,
+    describeStart(input),
     ...steps.map((step, index) => {
       const state = step.state === undefined ? '' : ` → ${displayValue(step.state)}`;
       const changed = step.context && Object.keys(step.context).length > 0 ? `, ${displayValue(step.context)}` : '';

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
 import { runPaced } from '../explore/pace.ts';
+import { startingFrom } from '../explore/starting-point.ts';
 import { possibleInputs } from '../explore/stimuli.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
@@ -29,8 +30,9 @@ export async function explore(
 ): Promise<ExploreResult> {
   const { runs = 100, seed = 1, errors = true } = options;
   const subject = options.adapter ? toTestSubject(machine) : toAppSubject(machine);
-  const payloads = options.payloads ?? createPayloads(subject.machine, { seed, ...options.values });
-  const { adapter, ...ofModel } = options;
+  const values = options.payloads ?? createPayloads(subject.machine, { seed, ...options.values });
+  const { adapter, from, ...ofModel } = options;
+  const payloads = startingFrom(from, subject, values);
   if (adapter) {
     const checksModel = options.properties?.length || options.errors || options.roundTrip || options.real;
     const model = await explore(

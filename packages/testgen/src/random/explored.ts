@@ -1,3 +1,4 @@
+import type { RunStart } from '../explore/starting-point.ts';
 import type { PayloadOptions } from '../payloads/options.ts';
 import type { MachineProperty, MachineViolation, PropertyExplanation } from '../properties/property.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
@@ -10,6 +11,8 @@ export interface ExploreOptions {
   readonly adapter?: AnyAdapter;
   /** Overrides the adapter's `deadlineMs`. */
   readonly deadlineMs?: number;
+  /** Where the runs begin: a snapshot, or a state and fields of the context. Default: the initial state. */
+  readonly from?: RunStart;
   readonly properties?: readonly MachineProperty[];
   /** The number of random runs. Default: 100; with an adapter, up to 500 for a large model. */
   readonly runs?: number;

@@ -4,7 +4,7 @@ import { withoutType } from '../payloads/events.ts';
 import type { GuardOutcome, Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
-import { splitGuardedInput, withGuards } from '../values/guarded-input.ts';
+import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { recordStubCalls } from '../values/returns.ts';
 import { stepOrError } from '../world/try-step.ts';
 import type { SearchBounds } from './bounds.ts';
@@ -155,8 +155,8 @@ export class NearMisses {
     for (const [at, stimulus] of [...stimuli.entries()].reverse())
       for (const other of variants.ofStimulus(stimulus).slice(0, MAX_VARIANTS))
         yield { input, stimuli: stimuli.with(at, other) };
-    const { guards, input: own } = splitGuardedInput(input);
-    for (const other of variants.ofInput(own).slice(0, MAX_VARIANTS))
+    const { guards, input: own, from } = splitInput(input);
+    for (const other of from ? [] : variants.ofInput(own).slice(0, MAX_VARIANTS))
       yield { input: guards ? withGuards(guards, other) : other, stimuli };
   }
 

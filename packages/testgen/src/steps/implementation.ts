@@ -1,3 +1,4 @@
+import type { StartingPoint } from '@synod/statechart/internal';
 import type { AnyEventObject, EventObject, MachineContext, StateValue } from 'xstate';
 import type { ActorPath, Expectation, GuardResults } from './test-case.ts';
 
@@ -24,7 +25,8 @@ export type IdNames = readonly string[] | Readonly<Record<string, readonly strin
  * and `observe` are required. A test that needs a missing method fails and names it.
  */
 export interface Implementation {
-  start(input: unknown): void | Promise<void>;
+  /** `from` has the state and the whole context, if the run has a starting point. */
+  start(input: unknown, from?: StartingPoint): void | Promise<void>;
   /** Its result is checked only if the implementation has `result`. */
   send?(event: EventObject): unknown;
   /** Returns what `send` should return, or throws what it should throw. `anything` matches any returned value. It must be pure. */

@@ -1,3 +1,5 @@
+import type { StartingPoint } from '@synod/statechart/internal';
+
 /** The results of guards that the app provides later, by name. */
 export type GuardResults = Readonly<Record<string, boolean>>;
 
@@ -11,4 +13,19 @@ export const withGuards = (guards: GuardResults, input?: unknown): unknown => ({
 export function splitGuardedInput(given: unknown): { readonly input: unknown; readonly guards?: GuardResults } {
   const { [GUARDS]: guards } = Object(given) as { readonly [GUARDS]?: GuardResults };
   return guards ? { guards, input: (given as { readonly input?: unknown }).input } : { input: given };
+}
+
+const FROM = 'synod.from';
+
+/** Adds a starting point to a test's input. `withGuards` may wrap the result. */
+export const withStartingPoint = (from: StartingPoint, input: unknown): unknown => ({
+  [FROM]: from,
+  ...(input !== undefined && { input }),
+});
+
+/** Splits a test's input into the machine's input, the results of guards, and the starting point. */
+export function splitInput(given: unknown): ReturnType<typeof splitGuardedInput> & { readonly from?: StartingPoint } {
+  const outer = splitGuardedInput(given);
+  const inner = Object(outer.input);
+  return Object.hasOwn(inner, FROM) ? { ...outer, from: inner[FROM], input: inner.input } : outer;
 }

@@ -18,6 +18,7 @@ import { constantsComparedBy, membersUsedBy } from '../code/used.ts';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';
 import type { GuardResults } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
+import { splitInput } from '../values/guarded-input.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { StateKeys } from './key.ts';
@@ -223,7 +224,10 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
 
   #run(before: LazySubjectState | undefined, input: TInput): PureStepResult {
     const [action, now] = [this.prepare(input), input.atMs];
-    if (action.kind === 'start') return this.#pure.start(action.input, now);
+    if (action.kind === 'start') {
+      const start = splitInput(action.input);
+      return this.#pure.start(start.input, now, start.from);
+    }
     const { open } = before as LazySubjectState;
     // With the same object, a step that changes nothing returns the same state, whose keys are known.
     const isSame = now === undefined || (now === open.now && !input.draw && !this.#repeats.hasTwins);

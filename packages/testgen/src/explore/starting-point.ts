@@ -1,0 +1,127 @@
+import { SynodError } from '@synod/protocol';
+import { describeError, invocationsOf, isMachine, isObject, snapshotOf } from '@synod/protocol/internal';
+import { activeStates, type StartingPoint } from '@synod/statechart/internal';
+import {
+  type AnyMachineSnapshot,
+  type AnyStateMachine,
+  pathToStateValue,
+  type Snapshot,
+  type StateValue,
+} from 'xstate';
+import type { Payloads, TestSubject } from '../steps/subject.ts';
+import { withStartingPoint } from '../values/guarded-input.ts';
+import { distinctByValue } from '../values/identity.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
+import type { LazySubjectState } from '../world/world.ts';
+
+/** A snapshot, live or persisted; or a state, fields that replace those of the initial context, or both. */
+export type RunStart = Snapshot<unknown> | { readonly state?: StateValue; readonly context?: object };
+
+/** The parts that live and persisted snapshots have in common. */
+interface AnySnapshot {
+  readonly status?: string;
+  readonly value?: StateValue;
+  readonly context?: object;
+  readonly historyValue?: Readonly<Record<string, readonly { readonly id: string }[]>>;
+  readonly children?: Readonly<Record<string, { readonly snapshot?: AnySnapshot; getSnapshot?(): AnySnapshot }>>;
+}
+
+const invalid = (problem: string): SynodError => new SynodError('START_INVALID', `The starting point ${problem}.`);
+
+/**
+ * Returns payloads whose runs begin at `from`. The starting point becomes part of each input, so tests and saved runs contain it.
+ * @throws SynodError `START_INVALID`, or the error that the machine throws when it starts.
+ */
+export function startingFrom<T extends Payloads>(from: RunStart | undefined, subject: TestSubject, payloads: T): T {
+  if (from === undefined) return payloads;
+  const { machine } = subject;
+  const snapshotAfter = (input: unknown) => snapshotOf((subject.start(input).world as LazySubjectState).open);
+  assertShape(from);
+  const pointFor = (input: unknown): StartingPoint => {
+    if ('status' in from) return pointOf(machine, from);
+    const initial = snapshotAfter(input);
+    rejectSpawned(initial, initial.children);
+    return pointOf(machine, { value: from.state ?? {}, context: { ...initial.context, ...from.context } });
+  };
+  const starts = payloads.inputs.map((input) => {
+    const point = pointFor(input);
+    // The adapter needs the state after eventless transitions. With placeholder guards, that state differs between runs.
+    if (subject.inputVariants) return { input, point };
+    const { status, value, context } = snapshotAfter(withStartingPoint(point, input));
+    if (status !== 'active') throw invalid('ends the machine at once; choose one from which it can take a step');
+    return { input, point: { ...point, state: value, context } };
+  });
+  const distinct = new Set(distinctByValue(starts.map(({ point }) => point)));
+  const inputs = starts.flatMap(({ point, input }) => (distinct.has(point) ? [withStartingPoint(point, input)] : []));
+  return { ...payloads, inputs };
+}
+
+const isRecord = (value: unknown): boolean => isObject(value) && !Array.isArray(value);
+
+function assertShape(from: RunStart): void {
+  const advice = 'give the snapshot of a machine, or { state, context }';
+  if (!isRecord(from)) throw invalid(`is ${displayValueOnOneLine(from)}; ${advice}`);
+  const unknown = Object.keys(from).find((key) => key !== 'state' && key !== 'context');
+  if (unknown !== undefined && !('status' in from && 'value' in from))
+    throw invalid(`has the unknown field "${unknown}"; ${advice}`);
+  const { context = {} } = from as AnySnapshot;
+  if (!isRecord(context)) throw invalid(`has the context ${displayValueOnOneLine(context)}; give an object`);
+}
+
+function pointOf(machine: AnyStateMachine, snapshot: AnySnapshot): StartingPoint {
+  const { resolved, history } = resolve(machine, snapshot);
+  const status = resolved.status === 'done' ? 'done' : (snapshot.status ?? 'active');
+  if (status !== 'active') throw invalid(`has the status "${status}"; choose one in which the machine is active`);
+  rejectSpawned(resolved, snapshot.children);
+  const invoked = activeStates(resolved).flatMap(({ invoke }) => invoke);
+  const children = invocationsOf(machine).flatMap(({ id, src, logic }) => {
+    if (!isMachine(logic) || !invoked.some((each) => each.id === id && each.src === src)) return [];
+    const child = snapshot.children?.[id];
+    const own = child?.getSnapshot?.() ?? child?.snapshot;
+    return own?.status === 'active' ? [[id, pointOf(logic, own)] as const] : [];
+  });
+  return {
+    state: resolved.value,
+    context: { ...snapshot.context },
+    ...(history.length > 0 && { history: Object.fromEntries(history) }),
+    ...(children.length > 0 && { children: Object.fromEntries(children) }),
+  };
+}
+
+/** Looks up the states of a snapshot. A string may also be a path, such as `paying.card`, or an id. */
+function resolve(machine: AnyStateMachine, { value = {}, historyValue }: AnySnapshot) {
+  try {
+    if (typeof value !== 'string' && !isRecord(value)) throw new Error(`${displayValueOnOneLine(value)} is no state`);
+    const pathOf = (name: string) => (name.startsWith('#') ? machine.getStateNodeById(name).path : name.split('.'));
+    const isPath = typeof value === 'string' && !Object.hasOwn(machine.states, value);
+    const resolved: AnyMachineSnapshot = machine.resolveState({
+      value: isPath ? pathToStateValue(pathOf(value)) : value,
+      context: {},
+    });
+    if (activeStates(resolved).some(({ type }) => type === 'history'))
+      throw new Error('a history state is never active');
+    if (!isPath && Object.keys(value).length > 0 && !includes(resolved.value, value))
+      throw new Error(`the states ${displayValueOnOneLine(value)} are never active together`);
+    const history = Object.entries(historyValue ?? {}).map(
+      ([key, states]) => [key, states.map(({ id }) => machine.getStateNodeById(id).id)] as const,
+    );
+    return { resolved, history };
+  } catch (error) {
+    throw invalid(`does not fit the machine ${machine.id}: ${describeError(error).replace(/\.$/, '')}`);
+  }
+}
+
+const childrenOf = (value: StateValue = {}) => (typeof value === 'string' ? { [value]: {} } : value);
+
+const includes = (whole: StateValue | undefined, part: StateValue | undefined): boolean =>
+  whole !== undefined &&
+  Object.entries(childrenOf(part)).every(([key, each]) => includes(childrenOf(whole)[key], each));
+
+function rejectSpawned(snapshot: AnyMachineSnapshot, children: object | undefined): void {
+  const invoked = activeStates(snapshot).flatMap(({ invoke }) => invoke.map(({ id }) => id));
+  const [spawned] = Object.entries(children ?? {}).find(([id, child]) => child && !invoked.includes(id)) ?? [];
+  if (spawned !== undefined)
+    throw invalid(
+      `has the spawned actor "${spawned}", which cannot be restarted; start before it is spawned, or invoke it`,
+    );
+}
