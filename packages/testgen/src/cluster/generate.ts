@@ -1,6 +1,7 @@
 import { type ActorStep, type ExploredRun, Explorer, type RunStep } from '@synod/checker/internal';
 import { type CheckConfiguration, isSynodError, type Specification } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal';
+import { realTime } from '../values/real-time.ts';
 import { type ClusterUnderTest, clusterOf, nodeCountOf } from './cluster.ts';
 import { minimumSetCover } from './cover.ts';
 import { dryRunCluster } from './dry-run.ts';
@@ -52,7 +53,7 @@ export async function generateClusterTestsAsync(
   let pass = passes.next();
   while (!pass.done) {
     options.onProgress?.(pass.value);
-    await new Promise<void>((resume) => setImmediate(resume));
+    await realTime.nextTurn();
     if (options.signal?.aborted) return undefined;
     pass = passes.next();
   }

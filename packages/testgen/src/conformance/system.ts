@@ -2,8 +2,11 @@ import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { StepFailed } from '../play/failure.ts';
 import { type PlayOptions, play, type UnnamedTestCase } from '../play/play.ts';
+import { LINGER_MS, UncaughtError, UncaughtGuard } from '../play/uncaught.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
+import { realTime } from '../values/real-time.ts';
+import { StepTimer } from './step-timer.ts';
 
 /** A run in which the system differs from its model. It ends with the step that shows the difference. */
 export interface SystemMismatch {
@@ -11,67 +14,78 @@ export interface SystemMismatch {
   readonly broken: MachineViolation;
   /** Whether the last step did not finish. */
   readonly hangs: boolean;
+  /** Whether the failure is an uncaught error or an unhandled rejection. */
+  readonly isUncaught?: boolean;
+  /** Set if the failure belongs to an earlier run than the one just played. */
+  readonly runsAgo?: number;
 }
 
-/** A step that takes this much longer than its deadline and its own wait counts as hanging. */
-const STEP_TIMEOUT_MS = 60_000;
 /** How long a system may take to stop after a step was abandoned. */
 const STOP_TIMEOUT_MS = 5_000;
 
 /**
- * Plays a run on a new instance of the system. A step that throws or hangs counts as a difference. An aborted run does not.
+ * Plays a run on a new instance of the system. A step that throws or hangs counts as a difference, and so does an uncaught error up to
+ * `lingerMs` after the run. An aborted run does not.
  * @throws SynodError `ADAPTER_FAILED` if the system does not start or stop, and the coded errors of `play`.
  */
 export async function findMismatch(
   adapter: AnyAdapter,
   test: UnnamedTestCase,
   options: PlayOptions,
+  lingerMs = LINGER_MS,
 ): Promise<SystemMismatch | undefined> {
+  if (options.signal?.aborted) return undefined;
   const controller = new AbortController();
-  const { signal } = controller;
   const abort = () => controller.abort();
-  let passed = -1;
-  let timer: NodeJS.Timeout | undefined;
-  const restartTimer = (ms: number, onTimeout: () => void) => {
-    clearTimeout(timer);
-    timer = setTimeout(onTimeout, Math.min(2 ** 31 - 1, ms));
-  };
-  const onPassed = (step: number) => {
-    passed = step;
-    const next = test.steps[step];
-    const ms = STEP_TIMEOUT_MS + (options.deadlineMs ?? 0) + (next && 'wait' in next ? next.wait : 0);
-    restartTimer(ms, () => controller.abort(new Error(`The step did not finish within ${ms} ms`)));
-  };
+  const guard = new UncaughtGuard((error) => controller.abort(error));
+  const timer = new StepTimer(test, options.deadlineMs ?? 0, (ms) =>
+    controller.abort(new Error(`The step did not finish within ${ms} ms`)),
+  );
   options.signal?.addEventListener('abort', abort);
-  try {
-    await new Promise((resolve, reject) => {
-      signal.addEventListener('abort', () => restartTimer(STOP_TIMEOUT_MS, () => reject(signal.reason)));
-      onPassed(-1);
-      play(adapter, test, { ...options, signal, onPassed }).then(resolve, reject);
-    });
-    return undefined;
-  } catch (error) {
-    // Ctrl-C also reaches a server that the adapter has started.
-    if (options.signal?.aborted) return undefined;
-    if (isSynodError(error) && error.code.startsWith('ADAPTER_')) throw error;
-    const isMismatch = error instanceof StepFailed;
-    if (!isMismatch && (passed < 0 || passed === test.steps.length))
-      throw adapterFailedError(passed < 0 ? 'start' : 'stop', error);
-    const hangs = signal.aborted;
-    const message = isMismatch ? differencesOf(error) : `${hangs ? '' : 'The adapter threw: '}${withCause(error)}`;
-    return {
-      test: { ...test, steps: test.steps.slice(0, passed + 1) },
-      broken: {
-        property: 'Conformance to the model',
-        kind: 'adapter',
-        message: message.replaceAll(/\s+/g, ' ').trim(),
-      },
-      hangs,
+  const [outcome] = await Promise.allSettled([playTimed(adapter, test, options, controller.signal, timer)]);
+  options.signal?.removeEventListener('abort', abort);
+  timer.close();
+  await guard.linger(lingerMs);
+  guard.close();
+  // Ctrl-C also reaches a server that the adapter has started.
+  if (options.signal?.aborted) return undefined;
+  if (guard.error) return mismatchOf(timer.played, guard.error);
+  if (outcome.status === 'fulfilled') return undefined;
+  const error: unknown = outcome.reason;
+  if (isSynodError(error) && error.code.startsWith('ADAPTER_')) throw error;
+  if (!(error instanceof StepFailed) && (timer.passed < 0 || timer.passed === test.steps.length))
+    throw adapterFailedError(timer.passed < 0 ? 'start' : 'stop', error);
+  return mismatchOf(timer.played, error, controller.signal.aborted);
+}
+
+/** Plays a run. After an abort, it waits only a short time for the system to stop. */
+function playTimed(
+  adapter: AnyAdapter,
+  test: UnnamedTestCase,
+  options: PlayOptions,
+  signal: AbortSignal,
+  timer: StepTimer,
+) {
+  let [cancel, onAbort] = [() => {}, () => {}];
+  return new Promise((resolve, reject) => {
+    onAbort = () => {
+      cancel = realTime.after(STOP_TIMEOUT_MS, () => reject(signal.reason));
     };
-  } finally {
-    clearTimeout(timer);
-    options.signal?.removeEventListener('abort', abort);
-  }
+    signal.addEventListener('abort', onAbort);
+    play(adapter, test, { ...options, signal, onPassed: timer.onPassed }).then(resolve, reject);
+  }).finally(() => {
+    signal.removeEventListener('abort', onAbort);
+    cancel();
+  });
+}
+
+/** Describes the error with which a run ended. */
+export function mismatchOf(test: UnnamedTestCase, error: unknown, hangs = false): SystemMismatch {
+  const isUncaught = error instanceof UncaughtError;
+  const prefix = hangs || isUncaught ? '' : 'The adapter threw: ';
+  const text = error instanceof StepFailed ? differencesOf(error) : prefix + withCause(error);
+  const message = text.replaceAll(/\s+/g, ' ').trim();
+  return { test, broken: { property: 'Conformance to the model', kind: 'adapter', message }, hangs, isUncaught };
 }
 
 /** Returns the message without its first line, which names the step. */

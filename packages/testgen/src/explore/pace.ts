@@ -1,5 +1,5 @@
-import { setImmediate } from 'node:timers/promises';
 import { withPatchedGlobals } from '@synod/protocol/internal';
+import { realTime } from '../values/real-time.ts';
 
 const YIELD_INTERVAL_MS = 50;
 
@@ -8,11 +8,11 @@ export async function runPaced<TProgress, TResult>(
   task: Iterator<TProgress, TResult>,
   onProgress?: (progress: TProgress) => void,
 ): Promise<TResult> {
-  for (; ; await setImmediate()) {
-    const end = performance.now() + YIELD_INTERVAL_MS;
+  for (; ; await realTime.nextTurn()) {
+    const end = realTime.now() + YIELD_INTERVAL_MS;
     const last = withPatchedGlobals(() => {
       let next = task.next();
-      while (!next.done && performance.now() < end) next = task.next();
+      while (!next.done && realTime.now() < end) next = task.next();
       return next;
     });
     if (last.done) return last.value;

@@ -9,6 +9,7 @@ import type { UncoveredTarget } from '../search/reasons.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { COVERAGE_KINDS, type CoverageKind } from '../targets/target.ts';
+import { realTime } from '../values/real-time.ts';
 import { createSubject, toTestSubject } from '../world/subject.ts';
 import { fieldsAffectedBy } from './affected.ts';
 import { assertTestsPass } from './assert-pass.ts';
@@ -111,7 +112,7 @@ export async function mutationScore(
     if (options.signal?.aborted) break;
     options.onProgress?.({ done, mutants: mutants.length });
     // Yield to the event loop, so that Ctrl-C and progress output work.
-    await new Promise((resolve) => setImmediate(resolve));
+    await realTime.nextTurn();
     withPatchedGlobals(() => tally.judge(mutant));
     done++;
   }

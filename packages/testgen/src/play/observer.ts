@@ -3,13 +3,11 @@ import { matchesState } from 'xstate';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
 import { displayValue } from '../values/literal.ts';
+import { realTime } from '../values/real-time.ts';
 import { ExpectationChecker, type FieldMismatch } from './compare.ts';
 import { StepFailed } from './failure.ts';
 
-// Keep the real clock, because a test may install fake timers for its system.
-const { setTimeout } = globalThis;
-const now = performance.now.bind(performance);
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+const { now, sleep } = realTime;
 
 const MAX_POLL_INTERVAL_MS = 50;
 

@@ -2,12 +2,10 @@ import type { EventEmitter } from 'node:events';
 import { hostGlobal, realTime } from '../values/real-time.ts';
 
 /** How long to wait for the timers and requests that a stopped system has left behind. */
-export const LINGER_MS = 100;
+export const LINGER_MS = 250;
 
 /** An error that nothing has caught, or a rejection that nothing has handled. `cause` is the original. */
-export class UncaughtError extends Error {
-  override readonly name = 'UncaughtError';
-}
+export class UncaughtError extends Error {}
 
 const MESSAGES = {
   uncaughtException: 'The system threw an uncaught error',

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
+import { RunSeries } from '../conformance/run-series.ts';
 import { runPaced } from '../explore/pace.ts';
 import { startingFrom } from '../explore/starting-point.ts';
 import { possibleInputs } from '../explore/stimuli.ts';
@@ -40,7 +41,9 @@ export async function explore(
       { errors: false, roundTrip: false, ...ofModel, payloads, runs: checksModel ? runs : 0 },
       control,
     );
-    const system = await exploreSystem(subject, { ...options, adapter, payloads }, control);
+    const system = await RunSeries.during((series) =>
+      exploreSystem(subject, { ...options, adapter, payloads }, control, series),
+    );
     const failures = [...system.failures, ...model.failures];
     return {
       ...model,

@@ -1,13 +1,13 @@
-import { setImmediate } from 'node:timers/promises';
 import { isSynodError } from '@synod/protocol';
 import { withPatchedGlobals } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
 import { RunPlanner } from '../conformance/planner.ts';
+import type { RunSeries } from '../conformance/run-series.ts';
 import { shrinkMismatch } from '../conformance/shrink.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import type { ModelSurvey } from '../conformance/survey.ts';
-import { findMismatch, type SystemMismatch } from '../conformance/system.ts';
+import type { SystemMismatch } from '../conformance/system.ts';
 import { createImplementation, type PlayOptions } from '../play/play.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import { stimulusOfStep } from '../steps/step.ts';
@@ -31,6 +31,7 @@ export async function exploreSystem(
   subject: TestSubject,
   options: ExploreOptions & { readonly adapter: AnyAdapter; readonly payloads: Payloads },
   { signal, onProgress }: ExploreControl,
+  series: RunSeries,
 ): Promise<Pick<ExploreResult, 'runs' | 'steps' | 'worlds' | 'failures' | 'notes' | 'complete' | 'transitions'>> {
   const { payloads, runs = defaultAdapterRuns(subject), length = 50, seed = 1, deadlineMs } = options;
   const coverage = new CoverageTracker(subject, ['transitions']);
@@ -47,11 +48,14 @@ export async function exploreSystem(
   const worlds = new Set<string>();
   const failures: PropertyFailure[] = [];
   let blind: unknown;
-  const attempt = async (path: ModelPath, timing: PlayOptions = deadlineMs === undefined ? {} : { deadlineMs }) => {
-    await setImmediate();
+  const attempt = async (
+    path: ModelPath,
+    timing: PlayOptions = deadlineMs === undefined ? {} : { deadlineMs },
+    isLast = false,
+  ) => {
     if (signal?.aborted) return undefined;
     const { test } = withPatchedGlobals(() => recordModelRun(subject, path.input, stimuliOfPath(path)));
-    return findMismatch(adapter, test, { ...timing, ...(signal && { signal }) }).catch((error: unknown) => {
+    return series.play(adapter, test, { ...timing, ...(signal && { signal }) }, isLast).catch((error: unknown) => {
       // An adapter with assertions for only some states may compare nothing in one run.
       if (!isSynodError(error, 'ADAPTER_SEES_NOTHING')) throw error;
       blind = error;
@@ -63,7 +67,7 @@ export async function exploreSystem(
     const path = await planner.next(length);
     if (run < first) continue;
     blind = undefined;
-    const found = await attempt(path);
+    const found = await attempt(path, undefined, run === first + runs - 1);
     if (signal?.aborted && !found) break;
     for (const { from, stimulus, taken } of blind ? [] : path.edges.slice(0, found?.test.steps.length)) {
       coverage.cover(coverage.take(new Map(), stimulus, taken).covers);
@@ -100,7 +104,7 @@ const toFailure = ({ broken, test }: SystemMismatch, original: SystemMismatch, r
   input: test.input,
   steps: test.steps,
   foundIn: original.test.steps.length,
-  path: String(run),
+  path: String(run - (original.runsAgo ?? 0)),
 });
 
 /** Returns undefined if the failure does not repeat. */

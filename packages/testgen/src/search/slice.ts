@@ -1,6 +1,7 @@
 import { createContext, Script } from 'node:vm';
 import { withRealEnvironment } from '@synod/statechart/internal';
 import { withContextRollback } from '../in-place/as-assign.ts';
+import { realTime } from '../values/real-time.ts';
 import { withGuardResults } from '../world/guard-stubs.ts';
 import { Budget } from '../world/work.ts';
 import type { SearchBounds } from './bounds.ts';
@@ -27,9 +28,9 @@ export function* runPhase<T>(
   const { seconds, work = 0 } = bounds;
   const limit = Math.min(seconds ?? Infinity, Math.max(MIN_UNIT_SECONDS, Math.ceil((seconds ?? 0) * UNIT_SHARE)));
   const slice = () => {
-    const end = performance.now() + SLICE_MS;
+    const end = realTime.now() + SLICE_MS;
     for (let count = 1; !budget.charge(() => units.next()).done; count++)
-      if (count === SLICE_UNITS || performance.now() >= end || budget.exceeded) return 'more';
+      if (count === SLICE_UNITS || realTime.now() >= end || budget.exceeded) return 'more';
     return 'done';
   };
   do {

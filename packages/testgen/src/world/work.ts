@@ -1,5 +1,6 @@
 import { type ActorTreeState, isObject, isPlain, type PureStepResult } from '@synod/protocol/internal';
 import { memoizeWeak } from '../values/memoize.ts';
+import { realTime } from '../values/real-time.ts';
 
 /** The costs of the parts of a step, in units of work. One unit is about one step of a small machine. */
 export const WORK = {
@@ -30,7 +31,7 @@ export class Budget {
 
   constructor({ work = Infinity, seconds = Infinity }: { readonly work?: number; readonly seconds?: number }) {
     this.#work = work;
-    this.#deadline = performance.now() + 1_000 * seconds;
+    this.#deadline = realTime.now() + 1_000 * seconds;
   }
 
   /** Runs a synchronous part of the search. Other searches may work between two calls. */
@@ -45,7 +46,7 @@ export class Budget {
 
   get exceeded(): 'work' | 'time' | undefined {
     if (this.spent >= this.#work) return 'work';
-    return performance.now() >= this.#deadline ? 'time' : undefined;
+    return realTime.now() >= this.#deadline ? 'time' : undefined;
   }
 }
 

@@ -22,6 +22,7 @@ import { searchMachine } from '../../src/app/check.ts';
 import type { AppOptions } from '../../src/app/options.ts';
 import { ValueSearch } from '../../src/app/value-search.ts';
 import type { TypeShape } from '../../src/payloads/types/shape.ts';
+import { realTime } from '../../src/values/real-time.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
 type Args = any;
@@ -319,7 +320,7 @@ describe('the search for other values', () => {
 
   it.each(['an abort', 'maxSeconds'])('stops at %s', async (cause) => {
     const controller = new AbortController();
-    const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+    const now = vi.spyOn(realTime, 'now').mockReturnValue(0);
     const { run } = ValueSearch.prototype;
     let trials = 0;
     vi.spyOn(ValueSearch.prototype, 'run').mockImplementation(function* (this: ValueSearch, ...args) {

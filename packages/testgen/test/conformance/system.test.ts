@@ -1,7 +1,8 @@
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createMachine } from 'xstate';
 import { explore, type MachineProperty, play, propertyTest } from '../../src/index.ts';
 import type { AnyAdapter } from '../../src/steps/implementation.ts';
+import { realTime } from '../../src/values/real-time.ts';
 
 const door = createMachine({
   initial: 'shut',
@@ -67,9 +68,12 @@ describe('random runs on a system', () => {
   });
 
   it('report the run in which a step hangs, and stop the system', async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    onTestFinished(() => void vi.useRealTimers());
-    const [stop, send] = [vi.fn(), () => new Promise(() => vi.advanceTimersByTime(60_000))];
+    const [now, after] = [vi.spyOn(realTime, 'now').mockReturnValue(0), vi.spyOn(realTime, 'after')];
+    const skipMinute = () => {
+      now.mockReturnValue(60_000);
+      after.mock.lastCall?.[1]();
+    };
+    const [stop, send] = [vi.fn(), () => new Promise(skipMinute)];
     const { failure } = await explore(door, { adapter: doorAdapter(Infinity, { send, stop }) });
     expect(failure).toMatchObject({ message: expect.stringContaining('did not finish within 60000 ms'), steps: [{}] });
     expect(stop).toHaveBeenCalledOnce();

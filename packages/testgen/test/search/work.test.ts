@@ -10,6 +10,7 @@ import {
   mutationScore,
   searchMachine,
 } from '../../src/index.ts';
+import { realTime } from '../../src/values/real-time.ts';
 
 /** Counts up to `most`, and copies a list of `size` numbers in each step. */
 const counter = (most: number, size = 0) =>
@@ -25,7 +26,7 @@ const counter = (most: number, size = 0) =>
 
 function jumpAnHourAtEachReading(): void {
   let now = 0;
-  vi.spyOn(performance, 'now').mockImplementation(() => (now += 3_600_000));
+  vi.spyOn(realTime, 'now').mockImplementation(() => (now += 3_600_000));
 }
 
 afterEach(() => void vi.restoreAllMocks());

@@ -1,0 +1,49 @@
+import type { UnnamedTestCase } from '../play/play.ts';
+import { realTime } from '../values/real-time.ts';
+
+/** A step that takes this much longer than its deadline and its own wait counts as hanging. */
+const STEP_TIMEOUT_MS = 60_000;
+
+/** Follows the steps of a run, and notices one that hangs. It sets no timer per step. */
+export class StepTimer {
+  /** The timer of the latest run. No timer fires during an endless loop, so the command reads this from an interrupt. */
+  static latest: StepTimer | undefined;
+  /** The last step that has passed; 0 is the start. */
+  passed = -1;
+  readonly #test: UnnamedTestCase;
+  readonly #leastMs: number;
+  #since = realTime.now();
+  #cancel = () => {};
+
+  constructor(test: UnnamedTestCase, deadlineMs: number, onHang: (limitMs: number) => void) {
+    this.#test = test;
+    this.#leastMs = STEP_TIMEOUT_MS + deadlineMs;
+    const check = () => {
+      const leftMs = this.#since + this.limitMs - realTime.now();
+      if (leftMs > 0) this.#cancel = realTime.after(Math.min(leftMs, this.#leastMs), check);
+      else onHang(this.limitMs);
+    };
+    check();
+    StepTimer.latest = this;
+  }
+
+  readonly onPassed = (step: number): void => {
+    this.passed = step;
+    this.#since = realTime.now();
+  };
+
+  /** How long the current step may take. */
+  get limitMs(): number {
+    const step = this.#test.steps[this.passed];
+    return this.#leastMs + (step && 'wait' in step ? step.wait : 0);
+  }
+
+  /** The run up to and including the current step. */
+  get played(): UnnamedTestCase {
+    return { ...this.#test, steps: this.#test.steps.slice(0, this.passed + 1) };
+  }
+
+  close(): void {
+    this.#cancel();
+  }
+}
