@@ -20,7 +20,7 @@ export { explore } from './random/explore.ts';
 export type { ExploreOptions, ExploreResult } from './random/explored.ts';
 export { propertyTest } from './random/property-test.ts';
 export { checkRun } from './saved/check-run.ts';
-export type { Adapter, AssertionAdapter } from './steps/implementation.ts';
+export type { Adapter, AssertionAdapter, ModelStep, ResultAdapter } from './steps/implementation.ts';
 export { ADAPTER_COVERAGE, type CoverageKind } from './targets/target.ts';
 export { checkUpgrade, type UpgradeOptions, type UpgradeReport } from './upgrade/upgrade.ts';
 export { createSubject } from './world/subject.ts';

@@ -2,6 +2,7 @@ import { canonical } from '@synod/protocol/internal';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
+import type { IdRenumberer } from './renumber.ts';
 import type { ModelSurvey } from './survey.ts';
 import type { SystemMismatch } from './system.ts';
 
@@ -13,11 +14,12 @@ export async function shrinkMismatch(
   survey: ModelSurvey,
   found: SystemMismatch,
   attempt: (path: ModelPath) => Promise<SystemMismatch | undefined>,
+  ids?: IdRenumberer,
 ): Promise<SystemMismatch> {
   const tried = new Set<string>();
   const shorten = async ({ test }: SystemMismatch): Promise<SystemMismatch | undefined> => {
     const start = survey.graph.start(test.input);
-    for (const path of start ? shorterRuns(survey, start, test.steps.map(stimulusOfStep)) : []) {
+    for (const path of start ? shorterRuns(survey, start, test.steps.map(stimulusOfStep), ids) : []) {
       const key = canonical([path.input, stimuliOfPath(path)]);
       if (path.edges.length >= test.steps.length || tried.has(key) || survey.mixer.hasDoubtfulFraction(path.edges))
         continue;
@@ -33,7 +35,12 @@ export async function shrinkMismatch(
 }
 
 /** Yields candidates, first those whose last step does the same in the model as the failing step, shortest first. */
-function* shorterRuns(survey: ModelSurvey, start: ModelPath, stimuli: readonly Stimulus[]): Generator<ModelPath> {
+function* shorterRuns(
+  survey: ModelSurvey,
+  start: ModelPath,
+  stimuli: readonly Stimulus[],
+  ids: IdRenumberer | undefined,
+): Generator<ModelPath> {
   const { graph } = survey;
   const { edges } = graph.follow(start, stimuli);
   const last = edges.at(-1);
@@ -58,7 +65,12 @@ function* shorterRuns(survey: ModelSurvey, start: ModelPath, stimuli: readonly S
     ),
   );
   const without = (size: number) =>
-    stimuli.slice(size).map((_, at) => graph.follow(start, stimuli.toSpliced(at, size)));
+    stimuli
+      .slice(size)
+      .flatMap((_, at) => [
+        ...(ids?.isNeeded ? [ids.without(start, edges, at, size)] : []),
+        graph.follow(start, stimuli.toSpliced(at, size)),
+      ]);
   for (const size of [16, 8, 6, 5, 4, 3, 2]) yield* alike(without(size));
   yield* without(1);
   // Replace two steps by one.

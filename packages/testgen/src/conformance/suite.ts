@@ -1,7 +1,7 @@
 import { canonical } from '@synod/protocol/internal';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import type { SearchStep } from '../search/run.ts';
-import { toTestStep } from '../steps/step.ts';
+import { toMarkedStep } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { candidateTestOf } from '../suite/candidates.ts';
@@ -25,7 +25,7 @@ export function recordModelRun(subject: TestSubject, input: unknown, stimuli: re
   const test = {
     ...(input !== undefined && { input }),
     start: start.seen,
-    steps: steps.map(({ stimulus, taken }) => toTestStep(stimulus, taken.seen)),
+    steps: steps.map(({ stimulus, taken }) => toMarkedStep(stimulus, taken)),
   };
   return { start, steps, test };
 }

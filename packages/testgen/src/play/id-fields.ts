@@ -30,7 +30,9 @@ export class IdFields {
 
   /** @throws SynodError `ADAPTER_INCOMPLETE`. */
   constructor(names: IdNames = []) {
-    const kinds: [string, unknown][] = isPlainObject(names) ? Object.entries(names) : [['', names]];
+    // An implementation may keep its own data under this name, such as a Map or a counter.
+    const flat = Array.isArray(names) || typeof names === 'string' ? names : [];
+    const kinds: [string, unknown][] = isPlainObject(names) ? Object.entries(names) : [['', flat]];
     this.#patterns = kinds
       .flatMap(([kind, list]) => {
         if (Array.isArray(list) && list.every((name) => typeof name === 'string' && name !== ''))

@@ -142,7 +142,7 @@ export class IdBindings {
     return this.fields.map(
       pair.actual,
       pair.path,
-      (id, kind) => this.#bySystem.get(keyOfId(id, kind))?.model ?? `<the system's id ${id}>`,
+      (id, kind) => this.#bySystem.get(keyOfId(id, kind))?.model ?? `<system id ${id}>`,
     );
   }
 
@@ -180,7 +180,7 @@ export class IdBindings {
       let entry = known.get(`${model}`);
       if (!entry) {
         const free = entries.filter(([system]) => [undefined, `${model}`].includes(modelOf(system)));
-        entry = free.find(([, other]) => this.#fits(pairWith(other))) ?? free[0];
+        entry = free.find(([system, other]) => this.#fits(pairWith(other), { kind, model, system, origin })) ?? free[0];
       }
       if (!entry) continue;
       this.#bind({ kind, model, system: entry[0], origin });
@@ -195,8 +195,10 @@ export class IdBindings {
     }
   }
 
-  #fits(pair: Pair): boolean {
-    return canonical(pair.expected) === canonical(maskIgnoredValues(pair.expected, this.#copy().#match(pair)));
+  #fits(pair: Pair, assumed?: Binding): boolean {
+    const trial = this.#copy();
+    if (assumed) trial.#bind(assumed);
+    return canonical(pair.expected) === canonical(maskIgnoredValues(pair.expected, trial.#match(pair)));
   }
 
   #bind(binding: Binding): void {

@@ -6,6 +6,7 @@ import { displayValue } from '../values/literal.ts';
 import { realTime } from '../values/real-time.ts';
 import { ExpectationChecker, type FieldMismatch } from './compare.ts';
 import { StepFailed } from './failure.ts';
+import { IdBindings } from './ids.ts';
 
 const { now, sleep } = realTime;
 
@@ -21,6 +22,8 @@ export class StepObserver {
   readonly checker = new ExpectationChecker();
   /** The accepted observation of each step. */
   readonly observations: Expectation[] = [];
+  /** An observation adds its bindings only if it is accepted. */
+  ids: IdBindings;
   readonly #system: AnyImplementation;
   readonly #deadlineMs: number;
   readonly #lag: SystemLag;
@@ -28,6 +31,7 @@ export class StepObserver {
 
   constructor(system: AnyImplementation, deadlineMs: number, lag: SystemLag) {
     this.#system = system;
+    this.ids = new IdBindings(system);
     this.#deadlineMs = deadlineMs;
     this.#lag = lag;
   }
@@ -40,20 +44,26 @@ export class StepObserver {
     const state = canonical(expected.state);
     if (settleMs > 0 && state === this.#expectedBefore && !this.#changesVisibleContext(expected)) await sleep(settleMs);
     this.#expectedBefore = state;
+    const forSystem = this.ids.forSystem(whole);
     const begun = now();
     let observed: Expectation | undefined;
     for (let interval = 1; ; interval = Math.min(2 * interval, MAX_POLL_INTERVAL_MS)) {
       const elapsed = now() - begun;
+      let { ids } = this;
       try {
-        const latest = this.#system.observe ? await this.#system.observe(whole) : {};
+        const latest = this.#system.observe ? await this.#system.observe(forSystem) : {};
         observed = observed ? accumulate(observed, Object(latest)) : latest;
-        const mismatches = this.checker.judge(expected, Object(observed));
+        const matched = ids.matchObservation(whole, Object(observed));
+        ids = matched.ids;
+        const mismatches = this.checker.judge(expected, matched.actual);
         if (mismatches.length > 0) throw mismatchError(mismatches, step, where());
-        await this.#assertStates(whole, step, where);
+        await this.#assertStates(forSystem, step, where);
         if (interval > 1 && step > 0) this.#lag.ms = elapsed;
+        this.ids = ids;
         this.observations.push(observed);
         return;
       } catch (error) {
+        if (error instanceof StepFailed) error.message += ids.describe(error.message);
         // Use the time before the observation, so that a pause of this process cannot end the wait with an old result.
         if (elapsed >= this.#deadlineMs) throw error;
       }
@@ -68,7 +78,7 @@ export class StepObserver {
   async #assertStates(expected: Expectation, step: number, where: () => string): Promise<void> {
     const { state } = expected;
     if (state === undefined || this.#system.observe) return;
-    const all = Object.entries(this.#system.states);
+    const all = Object.entries(this.#system.states ?? {});
     const active = all.filter(([key]) => matchesState(key, state));
     for (const [key, assertion] of active.length > 0 ? active : all.filter(([key]) => key === '*')) {
       try {

@@ -8,6 +8,8 @@ import { displayValueOnOneLine } from '../values/literal.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { ExpectationChecker } from './compare.ts';
 import { StepObserver, type SystemLag } from './observer.ts';
+import { StepPerformer } from './performer.ts';
+import { hasResults } from './results.ts';
 
 /** A test case without its name. */
 export type UnnamedTestCase = Omit<TestCase, 'name'>;
@@ -85,6 +87,7 @@ async function playSteps(
 ): Promise<void> {
   const observer = new StepObserver(implementation, deadlineMs, lag);
   const { checker, observations } = observer;
+  const performer = new StepPerformer(implementation, observer, start, applyStimulus);
   const check = async (expected: Expectation, step: number, where: () => string) => {
     signal?.throwIfAborted();
     await observer.check(expected, step, where);
@@ -96,24 +99,33 @@ async function playSteps(
   // Comparisons at the start do not count, because they check none of the steps.
   if (steps.length > 0) checker.compared = 0;
   for (const [index, step] of steps.entries()) {
-    await applyStimulus(implementation, step);
-    await check(expectationOf(step), index + 1, () => `Step ${index + 1}, ${describeStimulus(step)}`);
+    const where = () => `Step ${index + 1}, ${describeStimulus(step)}`;
+    await performer.perform(step, index + 1, where);
+    await check(expectationOf(step), index + 1, where);
   }
+  if (performer.compared > 0 && !implementation.observe) return;
   if (checker.compared === 0 && !implementation.observe)
     throw new SynodError(
       'ADAPTER_SEES_NOTHING',
-      'The test compared nothing, because the adapter has no assertion for any of its states; add them to "states".',
+      implementation.states
+        ? 'The test compared nothing, because the adapter has no assertion for any of its states; add them to "states".'
+        : 'The test compared nothing, because "result" checks none of its steps; check more results, or add "observe".',
     );
   if (checker.compared === 0 || observations.every(hasLostState)) throw seesNothingError(checker, observations.at(-1));
 }
 
 function assertComplete(implementation: AnyImplementation | undefined): asserts implementation {
-  if (typeof implementation?.start !== 'function' || !(implementation.observe || implementation.states))
+  if (
+    typeof implementation?.start !== 'function' ||
+    !(implementation.observe || implementation.states || hasResults(implementation))
+  )
     throw new SynodError(
       'ADAPTER_INCOMPLETE',
-      'An adapter must be a function that returns an object with "start", and with "observe" or "states".',
+      'An adapter must be a function that returns an object with "start", and with "observe", "states" or "result".',
     );
-  const id = implementation.observe ? undefined : Object.keys(implementation.states).find((key) => key.startsWith('#'));
+  const id = implementation.observe
+    ? undefined
+    : Object.keys(implementation.states ?? {}).find((key) => key.startsWith('#'));
   if (id !== undefined)
     throw new SynodError(
       'ADAPTER_INCOMPLETE',
@@ -150,7 +162,7 @@ function describeAction(stimulus: Stimulus): string {
 }
 
 /** Extracts a step's expectation. In a step, `output` belongs to the finishing actor and `result` to the machine. */
-function expectationOf({ result, ...step }: TestStep): Expectation {
+function expectationOf({ result, refused: _refused, ...step }: TestStep): Expectation {
   const { output: _, ...expected } = step as Stimulus & Expectation;
   return result === undefined ? expected : { ...expected, output: result };
 }

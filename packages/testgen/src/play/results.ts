@@ -22,6 +22,8 @@ const MISTAKES = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
 const isError = (value: unknown): value is Error =>
   value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 
+export const hasResults = (system: Pick<Implementation, 'result'>): boolean => typeof system.result === 'function';
+
 export async function outcomeOf(call: () => unknown): Promise<Outcome> {
   try {
     return { threw: false, value: await call() };

@@ -9,7 +9,7 @@ import { applyStimulus, type PlayOptions, startImplementation } from '../play/pl
 import { validateProperties } from '../properties/monitor.ts';
 import type { MachineViolation, PropertyExplanation } from '../properties/property.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
-import { stimulusOfStep } from '../steps/step.ts';
+import { stimulusOfStep, withoutMark } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import type { TestStep } from '../steps/test-case.ts';
 import { modelOf, toAppSubject } from '../world/subject.ts';
@@ -82,7 +82,9 @@ export async function replayOnSystem(
 }
 
 function compare(saved: readonly TestStep[], taken: readonly TestStep[], failing?: Pick<PropertyRun, 'steps'>) {
-  const differsAt = saved.findIndex((step, at) => canonical(step) !== canonical(taken[at])) + 1;
+  // The files of earlier releases do not mark refused events.
+  const keyOf = (step: TestStep | undefined) => canonical(step && withoutMark(step));
+  const differsAt = saved.findIndex((step, at) => keyOf(step) !== keyOf(taken[at])) + 1;
   return { sameFailure: failing?.steps.length === saved.length, ...(differsAt > 0 && { differsAt }) };
 }
 

@@ -3,6 +3,7 @@ import { withPatchedGlobals } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
 import { RunPlanner } from '../conformance/planner.ts';
+import { IdRenumberer } from '../conformance/renumber.ts';
 import type { RunSeries } from '../conformance/run-series.ts';
 import { shrinkMismatch } from '../conformance/shrink.ts';
 import { recordModelRun } from '../conformance/suite.ts';
@@ -40,9 +41,11 @@ export async function exploreSystem(
   const planner = new RunPlanner(subject, payloads, { seed, signal, onSearch });
   const { survey, notes } = planner;
   let unusedAssertions: readonly string[] | undefined;
+  let ids: IdRenumberer | undefined;
   const adapter: AnyAdapter = async () => {
     const system = await createImplementation(options.adapter, undefined);
     unusedAssertions ??= Object.keys((!system?.observe && system?.states) || {}).filter((key) => key !== '*');
+    ids ??= system && new IdRenumberer(survey.graph, system);
     return system;
   };
   const worlds = new Set<string>();
@@ -81,7 +84,7 @@ export async function exploreSystem(
     onProgress?.({ ...counts, of: runs, broken: found ? 1 : 0, ...(found && { shortening: found.broken.property }) });
     if (!found) continue;
     const quickMs = Math.min(QUICK_DEADLINE_MS, deadlineMs ?? Infinity);
-    const shrunk = await shrinkAndConfirm(survey, found, attempt, quickMs).catch((error: unknown) => {
+    const shrunk = await shrinkAndConfirm(survey, found, attempt, quickMs, ids).catch((error: unknown) => {
       if (!isSynodError(error, 'ADAPTER_FAILED')) throw error;
       notes.push(`The failing run was not shrunk. ${error.message}`);
       return found;
@@ -113,6 +116,7 @@ async function shrinkAndConfirm(
   found: SystemMismatch,
   attempt: (path: ModelPath, timing?: PlayOptions) => Promise<SystemMismatch | undefined>,
   deadlineMs: number,
+  ids: IdRenumberer | undefined,
 ): Promise<SystemMismatch | undefined> {
   // Each candidate that hangs would take another minute.
   if (found.hangs) return found;
@@ -120,9 +124,9 @@ async function shrinkAndConfirm(
     const start = survey.graph.start(test.input);
     return start && attempt(survey.graph.follow(start, test.steps.map(stimulusOfStep)));
   };
-  const quick = await repeat(await shrinkMismatch(survey, found, (path) => attempt(path, { deadlineMs })));
+  const quick = await repeat(await shrinkMismatch(survey, found, (path) => attempt(path, { deadlineMs }), ids));
   if (quick) return quick;
   // The short deadline has mistaken a late answer for a failure.
   const again = await repeat(found);
-  return again && shrinkMismatch(survey, again, attempt);
+  return again && shrinkMismatch(survey, again, attempt, ids);
 }

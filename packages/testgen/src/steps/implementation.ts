@@ -70,7 +70,14 @@ interface AssertingImplementation extends Omit<Implementation, 'observe'> {
   readonly observe?: undefined;
 }
 
-export type AnyImplementation = Implementation | AssertingImplementation;
+/** An implementation that is checked by its results alone. */
+interface ResultImplementation extends Omit<Implementation, 'observe'> {
+  result(step: ModelStep): unknown;
+  readonly observe?: undefined;
+  readonly states?: undefined;
+}
+
+export type AnyImplementation = Implementation | AssertingImplementation | ResultImplementation;
 
 /** Creates a fresh instance of the system under test, once per test. Under Playwright, `fixtures` has `page`, `context` and `request`. */
 export type Adapter<Fixtures = void> = (fixtures: Fixtures) => Implementation | Promise<Implementation>;
@@ -79,5 +86,10 @@ export type Adapter<Fixtures = void> = (fixtures: Fixtures) => Implementation | 
 export type AssertionAdapter<Fixtures = void> = (
   fixtures: Fixtures,
 ) => AssertingImplementation | Promise<AssertingImplementation>;
+
+/** An adapter with `result` in place of `observe`. */
+export type ResultAdapter<Fixtures = void> = (
+  fixtures: Fixtures,
+) => ResultImplementation | Promise<ResultImplementation>;
 
 export type AnyAdapter<Fixtures = void> = (fixtures: Fixtures) => AnyImplementation | Promise<AnyImplementation>;

@@ -1,4 +1,5 @@
 import { assert } from '@synod/protocol';
+import type { SubjectStep } from './subject.ts';
 import type { Expectation, Stimulus, TestStep } from './test-case.ts';
 
 /** Extracts the stimulus from a test step. */
@@ -23,3 +24,9 @@ export const toTestStep = (stimulus: Stimulus, { output, ...seen }: Expectation)
   ...seen,
   ...(output !== undefined && { result: output }),
 });
+
+/** Like `toTestStep`, but marks a refused event, which an adapter may treat differently. */
+export const toMarkedStep = (stimulus: Stimulus, { seen, transitions }: SubjectStep): TestStep =>
+  toTestStep({ ...stimulus, ...('send' in stimulus && transitions.length === 0 && { refused: true }) }, seen);
+
+export const withoutMark = ({ refused: _, ...step }: TestStep): TestStep => step;

@@ -30,7 +30,12 @@ export interface Expectation {
 }
 
 /** A step of a test. `result` is the machine's expected output, because `output` belongs to the actor that a `done` step finishes. */
-export type TestStep = Stimulus & Omit<Expectation, 'output'> & { readonly result?: unknown };
+export type TestStep = Stimulus &
+  Omit<Expectation, 'output'> & {
+    readonly result?: unknown;
+    /** Marks an event for which the model takes no transition. */
+    readonly refused?: boolean;
+  };
 
 /** A test as data: the machine's input and a list of steps. */
 export interface TestCase {

@@ -1,6 +1,6 @@
 import type { SearchStep } from '../search/run.ts';
 import type { CoverageSearchResult } from '../search/search.ts';
-import { toTestStep } from '../steps/step.ts';
+import { toMarkedStep } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import type { TestCase } from '../steps/test-case.ts';
 import { COVERAGE_KINDS, type CoverageKind, type CoverageTarget } from '../targets/target.ts';
@@ -57,7 +57,7 @@ export function buildTestSuite(
     name: names[at] ?? '',
     ...(origin.input !== undefined && { input: origin.input }),
     start: origin.taken.seen,
-    steps: splitter.split(origin.taken.world, steps).map(({ stimulus, taken }) => toTestStep(stimulus, taken.seen)),
+    steps: splitter.split(origin.taken.world, steps).map(({ stimulus, taken }) => toMarkedStep(stimulus, taken)),
     target,
     also: own.filter((each) => each !== target).sort(byKind),
   }));

@@ -1,4 +1,5 @@
 import { escapeText, layOutItems, stringLiteral } from '@synod/protocol/internal';
+import { withoutMark } from '../steps/step.ts';
 import type { TestCase, TestStep } from '../steps/test-case.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
 import { COVERAGE_KINDS } from '../targets/target.ts';
@@ -20,9 +21,9 @@ export interface WrittenFile {
 export function writeTests(contents: FileContents, options: FileOptions): WrittenFile {
   const runner = RUNNER_SYNTAX[options.runner ?? 'vitest'];
   const source = new TestSourceWriter();
-  const tests = contents.tests.filter(
-    (test) => source.test(test.name, (into) => dataOf(test, source, into)).length > 0,
-  );
+  const tests = contents.tests
+    .map((test) => (options.adapter ? test : { ...test, steps: test.steps.map(withoutMark) }))
+    .filter((test) => source.test(test.name, (into) => dataOf(test, source, into)).length > 0);
   const constants = new FileConstants(options.language !== 'javascript');
   const sharing = new TestSourceWriter(constants);
   for (const test of tests) dataOf(test, sharing, []);
