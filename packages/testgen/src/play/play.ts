@@ -9,6 +9,7 @@ import { memoizeWeak } from '../values/memoize.ts';
 import type { ExpectationChecker } from './compare.ts';
 import { StepObserver, type SystemLag } from './observer.ts';
 import { StepPerformer } from './performer.ts';
+import { isSkipped, refusalsOf, warnOfSkippedSteps } from './refusals.ts';
 import { hasResults } from './results.ts';
 
 /** A test case without its name. */
@@ -47,6 +48,10 @@ export async function play(
   let onAbort = () => {};
   try {
     assertComplete(implementation);
+    const refusals = refusalsOf(implementation);
+    // A caller that follows the steps makes its own report.
+    if (!options.onPassed && testCase.steps.some((step) => isSkipped(refusals, step)))
+      warnOfSkippedSteps(adapter, refusals);
     signal?.throwIfAborted();
     await new Promise((resolve, reject) => {
       onAbort = () => reject(signal?.reason);
@@ -73,7 +78,7 @@ export async function createImplementation(adapter: AnyAdapter<never>, fixtures:
     if (fixtures || adapter.length === 0 || !(cause instanceof TypeError)) throw cause;
     throw new SynodError(
       'ADAPTER_FAILED',
-      `The adapter has a parameter, but got no fixtures (${cause.message}); for a page, generate the tests with --runner playwright.`,
+      `The adapter has a parameter, but got no fixtures (${cause.message}); for a page, pass "fixtures" to propertyTest, or generate the tests with --runner playwright.`,
       { cause },
     );
   }
@@ -97,8 +102,12 @@ async function playSteps(
   await startImplementation(implementation, input);
   await check(start, 0, () => 'At the start');
   // Comparisons at the start do not count, because they check none of the steps.
-  if (steps.length > 0) checker.compared = 0;
+  if (!steps.every((step) => isSkipped(implementation.refusals, step))) checker.compared = 0;
   for (const [index, step] of steps.entries()) {
+    if (isSkipped(implementation.refusals, step)) {
+      onPassed?.(index + 1);
+      continue;
+    }
     const where = () => `Step ${index + 1}, ${describeStimulus(step)}`;
     await performer.perform(step, index + 1, where);
     await check(expectationOf(step), index + 1, where);

@@ -1,9 +1,22 @@
 import { SynodError } from '@synod/protocol';
-import type { AnyStateMachine } from 'xstate';
+import type { AnyStateMachine, EventFromLogic, SnapshotFrom } from 'xstate';
+import { createImplementation } from '../play/play.ts';
+import type { AnyAdapter } from '../steps/implementation.ts';
 import type { TestSubject } from '../steps/subject.ts';
+import { toTestSubject } from '../world/subject.ts';
 import { describeFailure, whyUnknown } from './describe.ts';
 import { explore } from './explore.ts';
 import type { ExploreOptions, ExploreResult } from './explored.ts';
+import { type GraphSuite, graphAdapter } from './graph-suite.ts';
+
+interface PropertyTestOptions<TMachine extends AnyStateMachine, Fixtures>
+  extends Omit<ExploreOptions, 'adapter'>,
+    GraphSuite<SnapshotFrom<TMachine>, EventFromLogic<TMachine>> {
+  /** A real system to compare with the machine after each step. `errors` and `roundTrip` then default to false. */
+  readonly adapter?: AnyAdapter<Fixtures>;
+  /** The test runner's fixtures, such as `{ page }`. The adapter receives the same ones in each run. */
+  readonly fixtures?: Fixtures;
+}
 
 /**
  * A property test for Vitest or any other runner. It explores the machine and throws if a property is violated.
@@ -14,11 +27,11 @@ import type { ExploreOptions, ExploreResult } from './explored.ts';
  * @throws Error listing each violated property with its steps, or an error from `explore`.
  * @throws SynodError `NOTHING_JUDGED` if no run took a step, or no run decided one of the properties.
  */
-export async function propertyTest(
-  machine: AnyStateMachine | TestSubject,
-  options: ExploreOptions = {},
+export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = void>(
+  machine: TMachine | TestSubject,
+  options: PropertyTestOptions<NoInfer<TMachine>, Fixtures> = {},
 ): Promise<ExploreResult> {
-  const explored = await explore(machine, options);
+  const explored = await explore(machine, withAdapter(machine, options as unknown as UntypedOptions));
   const { failures, seed } = explored;
   if (failures.length === 0) {
     const why = whyUnknown(explored);
@@ -27,4 +40,19 @@ export async function propertyTest(
   }
   const reports = failures.map((each) => [...describeFailure(each), `Seed ${seed}, path ${each.path}.`].join('\n'));
   throw new Error(reports.join('\n\n'));
+}
+
+type UntypedOptions = ExploreOptions & GraphSuite & { readonly fixtures?: object };
+
+/** Turns a suite, or an adapter with its fixtures, into an adapter without a parameter. */
+function withAdapter(machine: AnyStateMachine | TestSubject, options: UntypedOptions): ExploreOptions {
+  const { adapter, fixtures, events, states, start, stop } = options;
+  if ((events ?? states ?? start ?? stop) === undefined)
+    return adapter && fixtures ? { ...options, adapter: () => createImplementation(adapter, fixtures) } : options;
+  if (adapter)
+    throw new SynodError(
+      'ADAPTER_INCOMPLETE',
+      'Give either "adapter", or "events", "states", "start" and "stop", but not both.',
+    );
+  return { ...options, adapter: graphAdapter(toTestSubject(machine), options) };
 }

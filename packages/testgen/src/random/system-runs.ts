@@ -3,6 +3,7 @@ import { withPatchedGlobals } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
 import { RunPlanner } from '../conformance/planner.ts';
+import { Preconditions } from '../conformance/preconditions.ts';
 import { IdRenumberer } from '../conformance/renumber.ts';
 import type { RunSeries } from '../conformance/run-series.ts';
 import { shrinkMismatch } from '../conformance/shrink.ts';
@@ -40,13 +41,14 @@ export async function exploreSystem(
   const onSearch = (worlds: number) => onProgress?.({ ...counts, worlds, of: runs, broken: 0 });
   const planner = new RunPlanner(subject, payloads, { seed, signal, onSearch });
   const { survey, notes } = planner;
+  const preconditions = new Preconditions(subject.machine);
   let unusedAssertions: readonly string[] | undefined;
   let ids: IdRenumberer | undefined;
   const adapter: AnyAdapter = async () => {
     const system = await createImplementation(options.adapter, undefined);
     unusedAssertions ??= Object.keys((!system?.observe && system?.states) || {}).filter((key) => key !== '*');
     ids ??= system && new IdRenumberer(survey.graph, system);
-    return system;
+    return preconditions.learn(system);
   };
   const worlds = new Set<string>();
   const failures: PropertyFailure[] = [];
@@ -58,12 +60,14 @@ export async function exploreSystem(
   ) => {
     if (signal?.aborted) return undefined;
     const { test } = withPatchedGlobals(() => recordModelRun(subject, path.input, stimuliOfPath(path)));
-    return series.play(adapter, test, { ...timing, ...(signal && { signal }) }, isLast).catch((error: unknown) => {
-      // An adapter with assertions for only some states may compare nothing in one run.
-      if (!isSynodError(error, 'ADAPTER_SEES_NOTHING')) throw error;
-      blind = error;
-      return undefined;
-    });
+    return series
+      .play(adapter, test, { ...timing, ...(signal && { signal }) }, isLast)
+      .then(preconditions.asPlayed, (error: unknown) => {
+        // An adapter with assertions for only some states may compare nothing in one run.
+        if (!isSynodError(error, 'ADAPTER_SEES_NOTHING')) throw error;
+        blind = error;
+        return undefined;
+      });
   };
   const first = Number.parseInt(options.path || '0', 10);
   for (let run = 0; run < first + runs && failures.length === 0 && !signal?.aborted; run++) {
@@ -72,7 +76,9 @@ export async function exploreSystem(
     blind = undefined;
     const found = await attempt(path, undefined, run === first + runs - 1);
     if (signal?.aborted && !found) break;
-    for (const { from, stimulus, taken } of blind ? [] : path.edges.slice(0, found?.test.steps.length)) {
+    for (const { from, stimulus, taken } of blind
+      ? []
+      : path.edges.filter(preconditions.isSent).slice(0, found?.test.steps.length)) {
       coverage.cover(coverage.take(new Map(), stimulus, taken).covers);
       counts.worlds = worlds.add(taken.world.key).size;
       counts.steps++;
@@ -96,7 +102,7 @@ export async function exploreSystem(
   if (unusedAssertions?.length && failures.length === 0)
     notes.push(`The assertions for "${unusedAssertions.join('", "')}" never ran; check the names of these states.`);
   const transitions = { covered: coverage.coveredCount, total: coverage.targets.length };
-  return { ...counts, failures, notes, transitions, complete: !signal?.aborted };
+  return { ...counts, failures, notes: [...notes, ...preconditions.notes], transitions, complete: !signal?.aborted };
 }
 
 const NOT_REPEATED =

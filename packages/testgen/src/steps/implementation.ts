@@ -35,6 +35,8 @@ export interface Implementation {
   readonly ids?: IdNames;
   /** Turns a large number into a well-formed id that no record has. Default: imitates the ids seen so far. */
   unknownId?(serial: number, kind: string): string | number | bigint;
+  /** The events that are sent even where the model refuses them: all, none, or the listed types. Default: all. */
+  readonly refusals?: boolean | readonly string[];
   /** Sends an event straight to a child machine. */
   sendTo?(actor: ActorPath, event: EventObject): void | Promise<void>;
   /** Receives the results of the guards that the app provides later, before the start and before each step. */

@@ -25,8 +25,11 @@ export const toTestStep = (stimulus: Stimulus, { output, ...seen }: Expectation)
   ...(output !== undefined && { result: output }),
 });
 
+/** Whether the model refuses the event of a step. */
+export const isRefusal = (taken: SubjectStep): boolean => taken.transitions.length === 0 || taken.isForbidden === true;
+
 /** Like `toTestStep`, but marks a refused event, which an adapter may treat differently. */
-export const toMarkedStep = (stimulus: Stimulus, { seen, transitions }: SubjectStep): TestStep =>
-  toTestStep({ ...stimulus, ...('send' in stimulus && transitions.length === 0 && { refused: true }) }, seen);
+export const toMarkedStep = (stimulus: Stimulus, taken: SubjectStep): TestStep =>
+  toTestStep({ ...stimulus, ...('send' in stimulus && isRefusal(taken) && { refused: true }) }, taken.seen);
 
 export const withoutMark = ({ refused: _, ...step }: TestStep): TestStep => step;

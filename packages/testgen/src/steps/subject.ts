@@ -55,6 +55,8 @@ export interface SubjectStep {
   readonly world: SubjectState;
   /** The transitions taken by all machines in all microsteps, in order. */
   readonly transitions: readonly { readonly actor: ActorPath; readonly transition: TransitionRef }[];
+  /** Whether the transitions only forbid the event, as `on: { PAY: undefined }` does. */
+  readonly isForbidden?: boolean;
   readonly guards: readonly GuardOutcome[];
   /** The observable results of the step. */
   readonly seen: Expectation;

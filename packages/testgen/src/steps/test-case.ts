@@ -33,7 +33,7 @@ export interface Expectation {
 export type TestStep = Stimulus &
   Omit<Expectation, 'output'> & {
     readonly result?: unknown;
-    /** Marks an event for which the model takes no transition. */
+    /** Marks an event for which the model takes no transition, or which it forbids. */
     readonly refused?: boolean;
   };
 

@@ -3,6 +3,7 @@ import type { AnyMachineSnapshot, StateValue } from 'xstate';
 import type { ActorView, ArmedTimer, SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Expectation } from '../steps/test-case.ts';
 import { withActorPaths } from '../values/refs.ts';
+import { forbiddenTransitionsOf } from './forbidden.ts';
 import type { StateKeys } from './key.ts';
 import { maskedContextOf } from './masked.ts';
 import { observeStep, runningDescendants } from './observe.ts';
@@ -108,6 +109,14 @@ export class LazySubjectStep implements SubjectStep {
 
   get transitions(): SubjectStep['transitions'] {
     return this.result.transitions;
+  }
+
+  get isForbidden(): boolean {
+    const forbidden = forbiddenTransitionsOf(snapshotOf(this.result.world).machine);
+    const { transitions } = this.result;
+    return (
+      transitions.length > 0 && transitions.every(({ actor, transition }) => actor === '' && forbidden.has(transition))
+    );
   }
 
   get guards(): SubjectStep['guards'] {

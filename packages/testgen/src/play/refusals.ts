@@ -1,0 +1,43 @@
+import { SynodError } from '@synod/protocol';
+import type { AnyImplementation } from '../steps/implementation.ts';
+import type { TestStep } from '../steps/test-case.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
+
+export type Refusals = AnyImplementation['refusals'];
+
+/** @throws SynodError `ADAPTER_INCOMPLETE` if the member is malformed. */
+export function refusalsOf({ refusals = true }: AnyImplementation): Refusals {
+  if (typeof refusals === 'boolean' || (Array.isArray(refusals) && refusals.every((type) => typeof type === 'string')))
+    return refusals;
+  throw new SynodError(
+    'ADAPTER_INCOMPLETE',
+    `The adapter's "refusals" is ${displayValueOnOneLine(refusals)}; give false, or a list of event types.`,
+  );
+}
+
+/** Whether the system gets an event of this type even where the model refuses it. */
+export const sendsRefused = (refusals: Refusals, type: string): boolean =>
+  typeof refusals === 'object' ? refusals.includes(type) : refusals !== false;
+
+/** A refused event changes nothing in the model, so the later steps hold without it. */
+export const isSkipped = (refusals: Refusals, step: TestStep): boolean =>
+  step.refused === true && 'send' in step && !sendsRefused(refusals, step.send.type);
+
+/** Says which refusals are not tested, if any. */
+export function refusalNotes(refusals: Refusals = true): readonly string[] {
+  if (refusals === true) return [];
+  return refusals && refusals.length > 0
+    ? [
+        `Refusals were tested only for ${refusals.join(', ')}. Other events were sent only where the model accepts them.`,
+      ]
+    : ['Refusals were not tested: events were sent only where the model accepts them.'];
+}
+
+const warned = new WeakSet<object>();
+
+/** Warns once for each adapter, because a test of refusals passes although its steps are skipped. */
+export function warnOfSkippedSteps(adapter: object, refusals: Refusals): void {
+  // biome-ignore lint/suspicious/noConsole: test runners show the console beside the test
+  if (!warned.has(adapter)) console.warn(...refusalNotes(refusals));
+  warned.add(adapter);
+}
