@@ -18,26 +18,26 @@ interface KindedId {
 export class IdRenumberer {
   readonly #graph: ModelGraph;
   readonly #system: AnyImplementation;
-  readonly #fields: IdFields;
+  readonly fields: IdFields;
 
   constructor(graph: ModelGraph, system: AnyImplementation) {
     this.#graph = graph;
     this.#system = system;
-    this.#fields = new IdFields(system.ids);
+    this.fields = new IdFields(system.ids);
   }
 
   get isNeeded(): boolean {
-    return !this.#fields.isEmpty;
+    return !this.fields.isEmpty;
   }
 
   /** Follows `edges` without `size` steps from `at`, and without the steps that refer to what those have made. */
   without(start: ModelPath, edges: readonly ModelEdge[], at: number, size: number): ModelPath {
     const renamed = new Map<string, Id | undefined>();
-    const [madeBefore, madeNow] = [this.#tracker(), this.#tracker()];
+    const [madeBefore, madeNow] = [this.tracker(), this.tracker()];
     let path = start;
     for (const [index, original] of edges.entries()) {
       let isRemoved = index >= at && index < at + size;
-      const stimulus = this.#fields.mapStimulus(original.stimulus, (id, kind) => {
+      const stimulus = this.fields.mapStimulus(original.stimulus, (id, kind) => {
         const other = renamed.has(keyOfId(id, kind)) ? renamed.get(keyOfId(id, kind)) : id;
         isRemoved ||= other === undefined;
         // The key of a record has lost its type.
@@ -55,7 +55,7 @@ export class IdRenumberer {
   }
 
   /** Returns a function that takes the steps of a run in order, and lists the ids that each one shows first. */
-  #tracker(): (edge: ModelEdge) => KindedId[] {
+  tracker(): (edge: ModelEdge) => KindedId[] {
     const seen = new Set<string>();
     return (edge) => this.#shownBy(edge).filter(({ key }) => !seen.has(key) && seen.add(key));
   }
@@ -66,18 +66,18 @@ export class IdRenumberer {
     const found = new Map<string, KindedId>();
     const add = (id: Id, kind: string) => found.set(keyOfId(id, kind), { id, kind, key: keyOfId(id, kind) }) && id;
     const remove = (id: Id, kind: string) => found.delete(keyOfId(id, kind));
-    this.#fields.map(dataOfExpectation(taken.seen), [], add);
+    this.fields.map(dataOfExpectation(taken.seen), [], add);
     try {
       if (hasResults(this.#system) && 'send' in stimulus && !stimulus.to) {
         const { value } = expectedOutcome(this.#system, modelStepOf(from, stimulus.send, taken));
-        this.#fields.map(value, pathOfResult(stimulus.send), add);
+        this.fields.map(value, pathOfResult(stimulus.send), add);
       }
     } catch (error) {
       // A mistake in `result` is reported if the step is played.
       if (!isSynodError(error, 'ADAPTER_FAILED')) throw error;
     }
-    this.#fields.mapStimulus(stimulus, remove);
-    this.#fields.map(from.context, ['context'], remove);
+    this.fields.mapStimulus(stimulus, remove);
+    this.fields.map(from.context, ['context'], remove);
     return [...found.values()];
   });
 }

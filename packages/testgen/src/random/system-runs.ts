@@ -2,6 +2,7 @@ import { isSynodError } from '@synod/protocol';
 import { withPatchedGlobals } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
+import { withKnownIds } from '../conformance/known-ids.ts';
 import { RunPlanner } from '../conformance/planner.ts';
 import { Preconditions } from '../conformance/preconditions.ts';
 import { IdRenumberer } from '../conformance/renumber.ts';
@@ -71,8 +72,11 @@ export async function exploreSystem(
   };
   const first = Number.parseInt(options.path || '0', 10);
   for (let run = 0; run < first + runs && failures.length === 0 && !signal?.aborted; run++) {
-    const path = await planner.next(length);
+    const planned = await planner.next(length);
     if (run < first) continue;
+    // Only an instance of the system names its ids, and the skipped runs have made none.
+    if (!ids && run > 0) await attempt({ ...planned, edges: [] });
+    const path = withKnownIds(survey, planned, ids, { seed, run });
     blind = undefined;
     const found = await attempt(path, undefined, run === first + runs - 1);
     if (signal?.aborted && !found) break;
