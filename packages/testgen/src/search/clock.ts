@@ -9,7 +9,7 @@ const DAY = 24 * HOUR;
 const series = (length: number, of: (at: number) => number) => Array.from({ length }, (_, at) => of(at));
 
 /** The waits to try, in ascending order. They reach every hour of a day, every day of a month and every month of a year. */
-const WAITS = [
+export const WAITS = [
   ...series(16, (at) => 100 * 2 ** at),
   ...series(23, (at) => (at + 1) * HOUR),
   ...series(31, (at) => (at + 1) * DAY),

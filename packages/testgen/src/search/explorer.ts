@@ -184,7 +184,7 @@ export class CoverageExplorer {
     const taken = stepOrError(() => this.#subject.step(node.world, stimulus));
     const isCostly = isSynodError(taken)
       ? taken.cause instanceof EndlessDraws
-      : classifyStateGrowth(node.world, taken.world) === 'flood';
+      : classifyStateGrowth(node.world, taken.world, stimulus) === 'flood';
     if (isCostly) this.#costly.add(stepText(node.world, stimulus));
     if (isSynodError(taken)) return this.#noteError(taken, scriptOf(node, stimulus));
     if (isCostly) return undefined;

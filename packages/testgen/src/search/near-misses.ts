@@ -176,7 +176,9 @@ export class NearMisses {
         break;
       }
       if (this.isNew(taken)) return at;
-      if (classifyStateGrowth(world, taken.world) !== 'little') this.#steps += SLOW_STEP;
+      const growth = classifyStateGrowth(world, taken.world, stimulus);
+      if (growth !== 'little') this.#steps += SLOW_STEP;
+      if (world && growth === 'flood') break;
       world = taken.world;
       if (world.status !== 'active') break;
     }
