@@ -41,6 +41,9 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
     ...(transitions
       ? [`The runs on the system covered ${transitions.covered} of ${transitions.total} transitions.`]
       : []),
+    ...forTerminal(failures.length > 0 ? [] : (explored.unreachedBoundaries ?? [])).map(
+      (each) => `boundary not reached: ${each}`,
+    ),
     ...(given > 0 ? [`Properties that at least one run decided: ${explored.checked.length} of ${given}.`] : []),
     ...(given > 0 || transitions ? [] : ['No properties were given; only the built-in checks ran.']),
     ...forTerminal(remarks).map((remark) => paint('dim', remark, out)),

@@ -8,7 +8,7 @@ import { greedyCover } from '../targets/greedy-cover.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { effectOfEdge, outlastedTimers } from './features.ts';
-import { extendPath, isUnhandled, type ModelEdge, type ModelPath, stimulusKind } from './graph.ts';
+import { extendPath, isUnhandled, type ModelEdge, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
 import { BiasedWalker } from './walker.ts';
 
@@ -18,6 +18,8 @@ export interface CandidateRun {
   readonly targets: readonly CoverageTarget[];
   /** Default: a description of the steps. */
   readonly name?: string;
+  /** Whether the test is left out for a system that cannot wait. */
+  readonly isOptional?: boolean;
 }
 
 /** Yields the tests of one kind of coverage, the targets that it missed, and `undefined` between units of work. */
@@ -104,11 +106,13 @@ function* boundaries(survey: ModelSurvey): CandidateSearch {
         ? { target, code: 'guard', reason: 'no run was found in which it has this outcome' }
         : { target, code: 'unasked', reason: 'no step evaluated the comparison' };
   }
+  for (const { path, title } of survey.clock.runs)
+    yield { path, targets: [targetOf('boundaries', `${title} ${canonical(stimuliOfPath(path))}`, title)] };
   // Refused values change nothing, so all that follow the same steps share a test.
   const near = new Map<unknown, CandidateRun>();
   for (const [at, path] of survey.nearValues.entries()) {
     const edge = path.edges.at(-1) as ModelEdge;
-    const key = edge.isRefused ? edge.from.key : edge;
+    const key = edge.isRefused && !(edge.readsClock && survey.clock.hasLimits) ? edge.from.key : edge;
     const known = near.get(key);
     const target = targetOf('boundaries', `near ${at}`, `near a valid value: ${describeStimulus(edge.stimulus)}`);
     near.set(key, { path: known ? extendPath(known.path, edge) : path, targets: [...(known?.targets ?? []), target] });

@@ -1,12 +1,13 @@
 import { chartOf } from '@synod/protocol';
 import { assignmentOf, isMachine, mapGuardConditions, rebuildMachine } from '@synod/protocol/internal';
+import { enqueueCallbackOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { ChartIndex } from '../targets/chart-index.ts';
 import { transitionTitle } from '../targets/titles.ts';
 import { type ConditionListener, instrumentConditions, type SourceCondition } from './instrument.ts';
 
-/** A condition in the guard of one transition, or a comparison in an assignment. */
+/** A condition in the guard of one transition, or a comparison in an action. */
 export interface GuardComparison extends SourceCondition {
   readonly id: string;
   /** The transition, state or action that contains it. */
@@ -56,7 +57,7 @@ export function withComparisonListeners(
     const index = new ChartIndex(chartOf(logic));
     const actors = Object.entries(logic.implementations.actors).map(([name, each]) => [name, copyOf(each)]);
     const inAction = (action: unknown, title: string) =>
-      withAssignmentListeners(action, (condition) =>
+      withActionListeners(action, (condition) =>
         listen({ ...condition, id: `assign ${assignments++}`, title, isOptional: true }),
       );
     const actions = Object.entries(logic.implementations.actions).map(([name, each]) => [name, inAction(each, name)]);
@@ -88,10 +89,17 @@ export function withGuardListeners(
   return mapGuardConditions(machine, guard, (fn) => instrumentConditions(fn, (each) => listen(each, count++)));
 }
 
-/** Returns a copy of an `assign()` that reports its `<`, `<=`, `>` and `>=`. Other actions are returned unchanged. */
-function withAssignmentListeners(action: unknown, listen: (condition: SourceCondition) => ConditionListener): unknown {
-  const assignment = typeof action === 'function' ? assignmentOf(action) : undefined;
-  if (!assignment) return action;
+/** Returns a copy of an `assign`, `emit` or `enqueueActions` that reports its `<`, `<=`, `>` and `>=`. Other actions are unchanged. */
+function withActionListeners(action: unknown, listen: (condition: SourceCondition) => ConditionListener): unknown {
+  if (typeof action !== 'function') return action;
+  const { type, event } = Object(action);
+  const [create, code] =
+    type === 'xstate.emit'
+      ? [xstate.emit, typeof event === 'function' && event]
+      : type === 'xstate.enqueueActions'
+        ? [xstate.enqueueActions, enqueueCallbackOf(action)]
+        : [xstate.assign, assignmentOf(action)];
+  if (!code) return action;
   let count = 0;
   const listenToOrder = (condition: SourceCondition): ConditionListener => {
     if (!BOUNDARY_DISTANCES[condition.operator]) return (outcome) => outcome;
@@ -101,8 +109,8 @@ function withAssignmentListeners(action: unknown, listen: (condition: SourceCond
   const copyOf = (part: unknown) =>
     typeof part === 'function' ? instrumentConditions(part as () => unknown, listenToOrder) : part;
   const copy =
-    typeof assignment === 'function'
-      ? copyOf(assignment)
-      : Object.fromEntries(Object.entries(assignment).map(([field, part]) => [field, copyOf(part)]));
-  return count === 0 ? action : xstate.assign(copy as never);
+    typeof code === 'function'
+      ? copyOf(code)
+      : Object.fromEntries(Object.entries(code).map(([field, part]) => [field, copyOf(part)]));
+  return count === 0 ? action : (create as (code: unknown) => unknown)(copy);
 }

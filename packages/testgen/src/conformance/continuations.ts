@@ -68,6 +68,19 @@ export class ContinuationSource {
     ];
   }
 
+  /** Now and then, draws waits before a step that reads the clock. A wait alone changes nothing, so it would lose to other continuations. */
+  timed(path: ModelPath): readonly ModelPath[] {
+    const { graph, clock, eventTypes, longestDelayMs } = this.#survey;
+    // The waits for a model's delays already change its timestamps.
+    const share = clock.hasLimits ? 0.3 : longestDelayMs === 0 ? 0.1 : 0;
+    if (!clock.mayWait || !graph.readsClock || share === 0 || !this.#random.chance(share)) return [];
+    const earlier = this.oneOf(path.edges.filter(({ readsClock }) => readsClock)).map(({ stimulus }) => stimulus);
+    const valid = this.oneOf(eventTypes).flatMap((type) => this.oneOf(this.#survey.validEvents(type, path.world)));
+    return [...earlier, ...valid]
+      .flatMap((stimulus) => clock.continuations(path, stimulus, this.#random))
+      .filter(({ edges }) => !this.#survey.mixer.hasDoubtfulFraction(edges.slice(-1)));
+  }
+
   /** Continues like another run, from a point at which that had the same state value. */
   along(path: ModelPath, { edges }: Pick<ModelPath, 'edges'>): ModelPath {
     const value = `${JSON.stringify(path.world.value)} `;

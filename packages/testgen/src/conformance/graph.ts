@@ -1,7 +1,9 @@
+import { VirtualEnvironment } from '@synod/statechart/internal';
 import { stimulusKey } from '../explore/stimuli.ts';
 import { classifyStateGrowth } from '../search/growth.ts';
 import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
+import { orderedKey } from '../values/identity.ts';
 import { createSubject, toPureStepInput } from '../world/subject.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
 import {
@@ -17,6 +19,7 @@ export interface ModelEdge {
   readonly stimulus: Stimulus;
   readonly taken: SubjectStep;
   readonly comparisons: readonly ComparisonResult[];
+  readonly readsClock: boolean;
   /** Whether the step takes no transition. */
   readonly isRefused: boolean;
   /** Whether the step is refused by the last condition alone, so that a system without that check would accept it. */
@@ -62,6 +65,8 @@ const MAX_CACHED_STATES = 20_000;
 export class ModelGraph {
   readonly subject: TestSubject;
   readonly comparisons: GuardComparison[] = [];
+  /** Whether any step so far has read the clock. */
+  readsClock = false;
   /** Cached by object, because the key of a state omits the time, which a guard may read. */
   readonly #edges = new Map<SubjectState, Map<string, ModelEdge | undefined>>();
   readonly #starts = new Map<unknown, ModelPath | undefined>();
@@ -123,15 +128,21 @@ export class ModelGraph {
     const other = stepOrErrorCode(() => this.subject.step(from, stimulus));
     this.#inverted = undefined;
     return (
-      typeof other === 'string' || transitionsOf(other) !== transitionsOf(taken) || other.world.key !== taken.world.key
+      typeof other === 'string' ||
+      transitionsOf(other) !== transitionsOf(taken) ||
+      other.world.key !== taken.world.key ||
+      orderedKey(other.seen.emitted) !== orderedKey(taken.seen.emitted)
     );
   }
 
   #take(from: SubjectState, stimulus: Stimulus): ModelEdge | undefined {
     this.#results = [];
+    const { clockReads } = VirtualEnvironment;
     const taken = stepOrErrorCode(() => this.subject.step(from, stimulus));
+    const readsClock = VirtualEnvironment.clockReads > clockReads;
+    this.readsClock ||= readsClock;
     if (typeof taken === 'string' || taken.world.status === 'error') return undefined;
-    if (classifyStateGrowth(from, taken.world) === 'flood') return undefined;
+    if (classifyStateGrowth(from, taken.world, stimulus) === 'flood') return undefined;
     const comparisons = [...this.#results];
     const label = `${stimulusKind(stimulus, from)} ${transitionsOf(taken)}`;
     const conditions = new Set([
@@ -144,7 +155,7 @@ export class ModelGraph {
     const isNearMiss = isRefused && (last ? this.decides({ from, stimulus, taken }, last) : taken.guards.length > 0);
     const decision = `${label} ${[...conditions].sort().join()} ${isNearMiss}`;
     const behaviour = `${JSON.stringify(from.value)} ${decision}`;
-    return { from, stimulus, taken, comparisons, isRefused, isNearMiss, label, decision, behaviour };
+    return { from, stimulus, taken, comparisons, readsClock, isRefused, isNearMiss, label, decision, behaviour };
   }
 }
 

@@ -18,6 +18,8 @@ const SLOW_STEPS =
 interface PlannerOptions {
   readonly seed: number;
   readonly signal?: AbortSignal | undefined;
+  /** Whether the system has a `wait`. It is asked only if the model reads the clock. Default: no. */
+  readonly canWait?: () => Promise<boolean>;
   /** Called at intervals during a long search, with the number of states found. */
   readonly onSearch?: (worlds: number) => void;
 }
@@ -40,9 +42,19 @@ export class RunPlanner {
   /** Returns the next run. It exceeds `length` only if a behaviour cannot be reached in fewer steps. */
   async next(length: number): Promise<ModelPath> {
     await runPaced(this.#search, ({ worlds }) => this.#options.onSearch?.(worlds));
+    await this.#searchTime();
     const walker = this.#walker ?? new BiasedWalker(this.survey, this.#options.seed);
     this.#walker = walker;
     return withPatchedGlobals(() => walker.next(length));
+  }
+
+  async #searchTime(): Promise<void> {
+    const [{ survey }, { canWait, signal, onSearch }] = [this, this.#options];
+    if (!survey.graph.readsClock || survey.clock.mayWait || !(await canWait?.())) return;
+    await runPaced(
+      runPhase(survey.exploreWithWaits(), BOUNDS, () => survey.states.size, signal),
+      onSearch,
+    );
   }
 
   *#searchModel(subject: TestSubject, payloads: Payloads) {

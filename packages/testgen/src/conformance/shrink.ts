@@ -3,6 +3,7 @@ import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
 import type { IdRenumberer } from './renumber.ts';
+import { shrinkWaits } from './shrink-waits.ts';
 import type { ModelSurvey } from './survey.ts';
 import type { SystemMismatch } from './system.ts';
 
@@ -31,7 +32,7 @@ export async function shrinkMismatch(
   };
   let best = found;
   for (let next = await shorten(best); next; next = await shorten(best)) best = next;
-  return best;
+  return survey.graph.readsClock ? shrinkWaits(survey.graph, best, attempt) : best;
 }
 
 /** Yields candidates, first those whose last step does the same in the model as the failing step, shortest first. */

@@ -32,7 +32,7 @@ export function recordModelRun(subject: TestSubject, input: unknown, stimuli: re
 
 /** Collects the tests of refusals, boundaries and history. */
 export class ConformanceSuite {
-  readonly unreached: UncoveredTarget[] = [];
+  unreached: UncoveredTarget[] = [];
   readonly #candidates = new Map<string, CandidateRun>();
 
   /** Yields after each unit of work. */
@@ -42,6 +42,22 @@ export class ConformanceSuite {
         if (found && 'path' in found) this.#add(found);
         else if (found) this.unreached.push(found);
         yield;
+      }
+  }
+
+  /** Adds tests with waits if the model reads the clock. They are separate, so that an adapter without `wait` keeps all the others. */
+  *collectTimed(survey: ModelSurvey, kinds: readonly ConformanceKind[], seed: number): Generator<void> {
+    const { graph, clock } = survey;
+    if (!graph.readsClock || !kinds.includes('boundaries')) return;
+    yield* survey.exploreWithWaits();
+    const known = new Set(this.covered.map(({ id, title }) => id + title));
+    for (const kind of clock.hasLimits ? kinds : (['boundaries'] as const))
+      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed)) {
+        yield;
+        if (!found || !('path' in found) || !found.path.edges.some(({ stimulus }) => 'wait' in stimulus)) continue;
+        const targets = found.targets.filter(({ id, title }) => !known.has(id + title));
+        if (targets.length > 0) this.#add({ ...found, targets, isOptional: true });
+        this.unreached = this.unreached.filter(({ target }) => !targets.some(({ id }) => id === target.id));
       }
   }
 
@@ -55,8 +71,9 @@ export class ConformanceSuite {
     subject: TestSubject,
     coverage: CoverageTracker,
   ): readonly GeneratedTest[] {
-    const own = [...this.#candidates.values()].map(({ path, targets: [target, ...also], name }) => {
+    const own = [...this.#candidates.values()].map(({ path, targets: [target, ...also], name, isOptional }) => {
       const { start, steps, test } = recordModelRun(subject, path.input, stimuliOfPath(path));
+      if (isOptional) test.steps = test.steps.map((step) => ('wait' in step ? { ...step, optional: true } : step));
       coverage.cover([...candidateTestOf(coverage, { input: path.input, taken: start, covers: [] }, steps).covers]);
       return {
         name: name ?? nameOfTest(start.world, steps, coverage),

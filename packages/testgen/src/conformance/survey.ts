@@ -12,6 +12,7 @@ import { GivenValues } from './given.ts';
 import { extendPath, type ModelEdge, ModelGraph, type ModelPath } from './graph.ts';
 import { PayloadMixer } from './mixer.ts';
 import { runsWithFractions, runsWithOtherLimits, stepsWithNearValues } from './near-values.ts';
+import { TimeLimits } from './time-limits.ts';
 
 /** Each round explores the model, and then climbs to the boundaries, which may open further states. */
 const ROUNDS = 3;
@@ -30,6 +31,7 @@ export class ModelSurvey {
   readonly graph: ModelGraph;
   readonly given: GivenValues;
   readonly boundaries: BoundarySearch;
+  readonly clock: TimeLimits;
   readonly mixer: PayloadMixer;
   readonly starts: readonly ModelPath[];
   /** The event types that some state of the root machine handles. */
@@ -63,6 +65,7 @@ export class ModelSurvey {
     this.graph = new ModelGraph(subject);
     this.given = new GivenValues(subject, payloads);
     this.boundaries = new BoundarySearch(this.graph, this.given, bounds.depth);
+    this.clock = new TimeLimits(this.graph);
     this.mixer = new PayloadMixer(this.graph, this.given);
     this.starts = possibleInputs(subject, payloads).flatMap((input) => this.graph.start(input) ?? []);
     this.eventTypes = eventDescriptorsOf(subject.machine).filter((type) => !/^xstate\.|\*$/.test(type));
@@ -75,6 +78,7 @@ export class ModelSurvey {
     for (let round = 0; round < ROUNDS; round++) {
       for (const { world } of this.#search.nodes(Math.min(ROUND_STATES, this.#bounds.worlds)))
         yield this.#expand(this.states.get(world.key) as ModelPath);
+      yield* this.#exploreTime();
       for (const side of this.boundaries.sides) {
         yield this.boundaries.climb(side, (before, last, random) => [
           ...this.handledIn(before.world),
@@ -84,6 +88,7 @@ export class ModelSurvey {
           if (each) this.#recordAll(each.path.input, each.path.edges);
       }
     }
+    yield* this.#exploreTime();
     const labels = new Set<string>();
     for (const { input, edges } of this.behaviours.values()) {
       const edge = edges.at(-1) as ModelEdge;
@@ -101,6 +106,23 @@ export class ModelSurvey {
     const changes = [...this.effects.values()];
     const witnesses = this.boundaries.sides.flatMap(({ witness }) => witness?.path ?? []);
     this.dependencies = yield* findDependencies(this.graph, changes, [...new Set([...changes, ...witnesses])]);
+  }
+
+  /** Adds waits to what `explore` has found, and explores the states behind the time limits. */
+  *exploreWithWaits(): Generator<void> {
+    this.clock.mayWait = true;
+    yield* this.#exploreTime();
+    if (this.clock.hasLimits) yield* this.explore([]);
+  }
+
+  /** Finds the time limits of the steps that have read the clock so far. */
+  *#exploreTime(): Generator<void> {
+    const eventsAfter = ({ world }: ModelPath) =>
+      this.eventTypes.flatMap((type) => this.validEvents(type, world).slice(0, 2));
+    for (const paths of this.clock.explore(eventsAfter)) {
+      for (const { input, edges } of paths) this.#recordAll(input, edges);
+      yield;
+    }
   }
 
   /** Returns the stimuli for which a state has a transition, a timer or an actor. */
@@ -168,7 +190,7 @@ export class ModelSurvey {
       this.#accepted.set(stimulus.send.type, accepted);
       if (accepted.size < MAX_ACCEPTED || !this.behaviours.has(behaviour)) accepted.set(key, stimulus);
     }
-    if ('wait' in stimulus) this.longestDelayMs = Math.max(this.longestDelayMs, stimulus.wait);
+    if ('wait' in stimulus && !isRefused) this.longestDelayMs = Math.max(this.longestDelayMs, stimulus.wait);
     const usedIn = this.cases.get(key)?.edges.at(-1);
     if ((!usedIn || (usedIn.isRefused && !isRefused)) && this.given.hasCases(stimulus, from)) this.cases.set(key, path);
     if (!isRefused && !this.behaviours.has(behaviour)) {
@@ -179,6 +201,7 @@ export class ModelSurvey {
     if (!isRefused) keepShortest(this.effects, effectOfEdge(edge), path);
     this.#recordDelay(path, edge);
     this.boundaries.record(path);
+    this.clock.record(path);
     this.mixer.record(edge);
     this.#reach(path, `${behaviour} ${effectOfEdge(edge)}`);
     return path;

@@ -133,6 +133,8 @@ export class BiasedWalker {
   /** Starts with a run to a dependency or a goal that no run has reached, to a rare transition, or in an initial state. */
   #opening(maxLength: number): ModelPath {
     const random = this.#random;
+    const timed = this.#runs % 2 === 0 && this.#survey.clock.nextOpening();
+    if (timed) return timed;
     if (this.#dependencies.length > 0 && random.chance(0.35)) {
       const dependency = random.pick(this.#dependencies);
       return this.#varied(dependency.path, maxLength, (path) => showsDependency(path, dependency));
@@ -168,11 +170,16 @@ export class BiasedWalker {
   #isOver({ edges, world }: ModelPath): boolean {
     if (edges.length < FINAL_REFUSALS || !edges.slice(-FINAL_REFUSALS).every(({ isRefused }) => isRefused))
       return false;
-    return this.#survey.handledIn(world).every((each) => this.#survey.graph.step(world, each)?.isRefused !== false);
+    return this.#survey.handledIn(world).every((each) => {
+      const edge = this.#survey.graph.step(world, each);
+      return !edge || (edge.isRefused && !(edge.readsClock && this.#survey.clock.hasLimits));
+    });
   }
 
   #candidates(path: ModelPath): readonly ModelPath[] {
     const source = this.#continuations;
+    const timed = source.timed(path);
+    if (timed.length > 0) return timed;
     const value = `${JSON.stringify(path.world.value)} `;
     const unseenHere = [...this.#unseen.values()]
       .map(lastEdgeOf)

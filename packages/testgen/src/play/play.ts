@@ -8,6 +8,7 @@ import { displayValueOnOneLine } from '../values/literal.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { ExpectationChecker } from './compare.ts';
 import { StepObserver, type SystemLag } from './observer.ts';
+import { skipsOptionalWait } from './optional-wait.ts';
 import { StepPerformer } from './performer.ts';
 import { isSkipped, refusalsOf, warnOfSkippedSteps } from './refusals.ts';
 import { hasResults } from './results.ts';
@@ -101,6 +102,7 @@ async function playSteps(
   };
   await startImplementation(implementation, input);
   await check(start, 0, () => 'At the start');
+  if (skipsOptionalWait(lag, implementation, steps)) return;
   // Comparisons at the start do not count, because they check none of the steps.
   if (!steps.every((step) => isSkipped(implementation.refusals, step))) checker.compared = 0;
   for (const [index, step] of steps.entries()) {

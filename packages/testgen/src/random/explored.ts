@@ -68,6 +68,8 @@ export interface ExploreResult {
   readonly worlds: number;
   /** With an adapter: how many of the model's transitions the system has taken. */
   readonly transitions?: { readonly covered: number; readonly total: number };
+  /** With an adapter: the sides of comparisons and time limits that no step on the system has reached. */
+  readonly unreachedBoundaries?: readonly string[];
   /** The first of `failures`. */
   readonly failure?: PropertyFailure;
   /**

@@ -17,6 +17,7 @@ import { stimulusOfStep } from '../steps/step.ts';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
 import { CoverageTracker } from '../targets/tracker.ts';
 import type { ExploreControl, ExploreOptions, ExploreResult, PropertyFailure } from './explored.ts';
+import { SystemCoverage } from './system-coverage.ts';
 
 /** The deadline of the first attempt to shrink. Each failing candidate costs a whole deadline. */
 const QUICK_DEADLINE_MS = 100;
@@ -35,12 +36,15 @@ export async function exploreSystem(
   options: ExploreOptions & { readonly adapter: AnyAdapter; readonly payloads: Payloads },
   { signal, onProgress }: ExploreControl,
   series: RunSeries,
-): Promise<Pick<ExploreResult, 'runs' | 'steps' | 'worlds' | 'failures' | 'notes' | 'complete' | 'transitions'>> {
+): Promise<SystemCoverage['summary'] & Pick<ExploreResult, 'failures' | 'notes' | 'complete'>> {
   const { payloads, runs = defaultAdapterRuns(subject), length = 50, seed = 1, deadlineMs } = options;
-  const coverage = new CoverageTracker(subject, ['transitions']);
-  const counts = { runs: 0, steps: 0, worlds: 0 };
-  const onSearch = (worlds: number) => onProgress?.({ ...counts, worlds, of: runs, broken: 0 });
-  const planner = new RunPlanner(subject, payloads, { seed, signal, onSearch });
+  const onSearch = (worlds: number): void => onProgress?.({ ...counts, worlds, of: runs, broken: 0 });
+  let hasWait: boolean | undefined;
+  const canWait = async (): Promise<boolean> => {
+    if (hasWait === undefined && survey.starts[0]) await attempt(survey.starts[0]);
+    return hasWait === true;
+  };
+  const planner = new RunPlanner(subject, payloads, { seed, signal, onSearch, canWait });
   const { survey, notes } = planner;
   const preconditions = new Preconditions(subject.machine);
   let unusedAssertions: readonly string[] | undefined;
@@ -48,10 +52,12 @@ export async function exploreSystem(
   const adapter: AnyAdapter = async () => {
     const system = await createImplementation(options.adapter, undefined);
     unusedAssertions ??= Object.keys((!system?.observe && system?.states) || {}).filter((key) => key !== '*');
+    hasWait ??= Boolean(system?.wait);
     ids ??= system && new IdRenumberer(survey.graph, system);
     return preconditions.learn(system);
   };
-  const worlds = new Set<string>();
+  const coverage = new SystemCoverage(subject, survey);
+  const { counts } = coverage;
   const failures: PropertyFailure[] = [];
   let blind: unknown;
   const attempt = async (
@@ -80,17 +86,12 @@ export async function exploreSystem(
     blind = undefined;
     const found = await attempt(path, undefined, run === first + runs - 1);
     if (signal?.aborted && !found) break;
-    for (const { from, stimulus, taken } of blind
-      ? []
-      : path.edges.filter(preconditions.isSent).slice(0, found?.test.steps.length)) {
-      coverage.cover(coverage.take(new Map(), stimulus, taken).covers);
-      counts.worlds = worlds.add(taken.world.key).size;
-      counts.steps++;
+    const played = blind ? [] : path.edges.filter(preconditions.isSent).slice(0, found?.test.steps.length);
+    coverage.add(played);
+    for (const { from, taken } of played)
       unusedAssertions = unusedAssertions?.filter(
         (key) => ![from, taken.world].some(({ value }) => matchesState(key, value)),
       );
-    }
-    counts.runs++;
     onProgress?.({ ...counts, of: runs, broken: found ? 1 : 0, ...(found && { shortening: found.broken.property }) });
     if (!found) continue;
     const quickMs = Math.min(QUICK_DEADLINE_MS, deadlineMs ?? Infinity);
@@ -105,8 +106,8 @@ export async function exploreSystem(
   if (blind && counts.steps === 0 && failures.length === 0) throw blind;
   if (unusedAssertions?.length && failures.length === 0)
     notes.push(`The assertions for "${unusedAssertions.join('", "')}" never ran; check the names of these states.`);
-  const transitions = { covered: coverage.coveredCount, total: coverage.targets.length };
-  return { ...counts, failures, notes: [...notes, ...preconditions.notes], transitions, complete: !signal?.aborted };
+  notes.push(...preconditions.notes, ...(failures.length === 0 ? coverage.boundaries.notes : []));
+  return { ...coverage.summary, failures, notes, complete: !signal?.aborted };
 }
 
 const NOT_REPEATED =

@@ -33,6 +33,8 @@ export interface Expectation {
 export type TestStep = Stimulus &
   Omit<Expectation, 'output'> & {
     readonly result?: unknown;
+    /** Marks a wait. If the adapter has no `wait`, the test is left out with a warning. */
+    readonly optional?: boolean;
     /** Marks an event for which the model takes no transition, or which it forbids. */
     readonly refused?: boolean;
   };
