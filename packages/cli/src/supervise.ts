@@ -1,6 +1,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
 /** The environment variable that marks the supervised child process. */
@@ -9,6 +10,13 @@ const SUPERVISED = 'SYNOD_SUPERVISED';
 const PATIENCE_MS = 3_000;
 const MAIN = fileURLToPath(new URL('./main.js', import.meta.url));
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
+/** The pipe that tells the child of a signal. A second thread can read it while the main one is blocked. */
+const INTERRUPT_FD = 4;
+
+let hasSupervisor = false;
+
+/** The descriptor that gets data after Ctrl-C or SIGTERM, in the supervised child. */
+export const interruptPipe = (): number | undefined => (hasSupervisor ? INTERRUPT_FD : undefined);
 
 /**
  * Runs this command in a child process, and kills the child if it does not respond after Ctrl-C or SIGTERM: a machine may take for ever to
@@ -17,10 +25,14 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 export async function supervise(): Promise<void> {
   const child = fork(MAIN, process.argv.slice(2), {
     env: { ...process.env, [SUPERVISED]: 'yes' },
+    stdio: ['inherit', 'inherit', 'inherit', 'ipc', 'pipe'],
   });
+  // The child may close its end at any time.
+  const interrupts = (child.stdio[INTERRUPT_FD] as Writable).on('error', () => {});
   let deadline: NodeJS.Timeout | undefined;
   const onSignal = (signal: NodeJS.Signals) => {
     child.kill(signal);
+    interrupts.write(signal);
     if (deadline) return;
     deadline = setTimeout(() => {
       process.stderr.write('Stopped while the machine computed a step; nothing was written.\n');
@@ -35,6 +47,7 @@ export async function supervise(): Promise<void> {
   for (const signal of SIGNALS) process.on(signal, onSignal);
   const [status, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
   clearTimeout(deadline);
+  interrupts.destroy();
   process.exitCode = status ?? 128 + constants.signals[signal ?? 'SIGKILL'];
   for (const each of SIGNALS) process.off(each, onSignal);
 }
@@ -46,5 +59,6 @@ export function isSupervised(): boolean {
   process.on('message', () => process.send?.('yes'));
   process.on('disconnect', () => process.exit());
   process.channel.unref();
+  hasSupervisor = true;
   return true;
 }

@@ -16,6 +16,7 @@ export { filterActorActions, hookActorConstructor, relayFunctionOf } from './act
 export { EndlessDraws, VirtualEnvironment } from './ambient/environment.ts';
 export {
   inVirtualTime,
+  isInStep,
   loadInVirtualTime,
   withPatchedGlobals,
   withRealEnvironment,

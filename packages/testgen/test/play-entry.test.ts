@@ -20,6 +20,7 @@ const packagesOf = (urls: string): string[] =>
 it('the generated tests of a machine load neither runtime nor generator', () => {
   expect(packagesOf(loadedBy('@synod/testgen/play'))).toEqual([
     'acorn',
+    'fastest-levenshtein',
     'protocol',
     'statechart',
     'testgen',

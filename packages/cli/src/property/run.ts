@@ -15,9 +15,11 @@ import {
 } from '@synod/testgen/internal';
 import { loadStartingPoint } from '../generate/starting-point.ts';
 import { fileNameOf, saveMachineRun } from '../saved-runs/save.ts';
-import { VERDICT_EXIT, verdictLine } from '../verdict.ts';
+import { VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
 import { withAdapter } from './adapter.ts';
+import { blockedResult } from './blocked.ts';
 import { describeExploreResult } from './describe.ts';
+import { type LoopReporter, watchForLoops } from './loop-watch.ts';
 import type { PropertyCommandOptions } from './options.ts';
 import { loadPropertySource, type PropertySource } from './source.ts';
 
@@ -46,28 +48,58 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     ...(await loadStartingPoint(options.from)),
     ...(path !== undefined && { path: String(path) }),
   };
+  const context = { machine, source, options, output, begun };
   const explored = await interruptible((signal) => {
     const progress = createProgressBar(output, runs, 'runs');
-    const onProgress = ({ runs: done, worlds, steps, shortening }: ExploreProgress) =>
+    let latest: Partial<ExploreProgress> = {};
+    const onProgress = (current: ExploreProgress) => {
+      latest = current;
+      const { runs: done, worlds, steps, shortening } = current;
       progress.update(
         done,
         shortening === undefined
           ? `${formatCount(worlds)} worlds, ${formatCount(steps)} steps`
           : `looking for a short run that violates "${shortening}"`,
       );
+    };
+    const onLoop: LoopReporter = (blocked, complete) => {
+      progress.stop();
+      const result = blockedResult(blocked, latest, { seed, first: path ?? 0, complete });
+      return report(result, complete ? 'violated' : 'unknown', context);
+    };
     const run = (loaded?: AnyAdapter) =>
       explore(source.subject, { ...wanted, ...(loaded && { adapter: loaded }) }, { signal, onProgress });
-    return (adapter === undefined ? run() : withAdapter(adapter, run)).finally(progress.stop);
+    return (
+      adapter === undefined ? run() : withAdapter(adapter, (loaded) => watchForLoops(loaded, onLoop, run))
+    ).finally(progress.stop);
   });
+  await showModuleOutput();
+  const verdict = explored.failure ? 'violated' : explored.complete && !whyUnknown(explored) ? 'passed' : 'unknown';
+  return report(explored, verdict, context);
+}
+
+interface ReportContext {
+  readonly machine: string;
+  readonly source: PropertySource;
+  readonly options: PropertyCommandOptions;
+  readonly output: Output;
+  readonly begun: number;
+}
+
+/** Saves the failures, and prints the result. Returns the exit code. It is synchronous, because it also runs during an endless loop. */
+function report(
+  explored: ExploreResult,
+  verdict: Verdict,
+  { machine, source, options, output, begun }: ReportContext,
+): number {
+  const [{ seed }, { length }] = [explored, options];
   const wallSeconds = (performance.now() - begun) / 1_000;
   const replays = save(machine, source, explored, options, output);
   const failures = explored.failures.map((failure, at) => ({ ...failure, replay: replays[at] ?? null }));
-  const verdict = explored.failure ? 'violated' : explored.complete && !whyUnknown(explored) ? 'passed' : 'unknown';
   const bounds = [
     `${countWithNoun(explored.runs, 'random run')} of at most ${countWithNoun(length, 'step')}`,
     `seed ${seed}`,
   ];
-  await showModuleOutput();
   output.result(`${describeExploreResult(explored, wallSeconds)}\n${verdictLine(verdict, bounds)}`, {
     machine: source.subject.machine.id,
     module: machine,

@@ -86,3 +86,5 @@ export async function loadInVirtualTime<T>(
 
 /** Loads modules with virtual time and seeded random numbers: `const { machine } = await inVirtualTime(() => import('./machine.ts'))`. */
 export const inVirtualTime = async <T>(load: () => Promise<T>): Promise<T> => (await loadInVirtualTime(load)).value;
+
+export const isInStep = (): boolean => ambientState.step !== undefined;

@@ -1,3 +1,4 @@
+import { isInStep } from '@synod/statechart/internal';
 import type { UnnamedTestCase } from '../play/play.ts';
 import { realTime } from '../values/real-time.ts';
 
@@ -6,30 +7,41 @@ const STEP_TIMEOUT_MS = 60_000;
 
 /** Follows the steps of a run, and notices one that hangs. It sets no timer per step. */
 export class StepTimer {
-  /** The timer of the latest run. No timer fires during an endless loop, so the command reads this from an interrupt. */
-  static latest: StepTimer | undefined;
+  static #latest: StepTimer | undefined;
   /** The last step that has passed; 0 is the start. */
   passed = -1;
+  /** When the current step began. */
+  since = realTime.now();
   readonly #test: UnnamedTestCase;
   readonly #leastMs: number;
-  #since = realTime.now();
   #cancel = () => {};
+  #isClosed = false;
 
   constructor(test: UnnamedTestCase, deadlineMs: number, onHang: (limitMs: number) => void) {
     this.#test = test;
     this.#leastMs = STEP_TIMEOUT_MS + deadlineMs;
     const check = () => {
-      const leftMs = this.#since + this.limitMs - realTime.now();
+      const leftMs = this.since + this.limitMs - realTime.now();
       if (leftMs > 0) this.#cancel = realTime.after(Math.min(leftMs, this.#leastMs), check);
       else onHang(this.limitMs);
     };
     check();
-    StepTimer.latest = this;
+    StepTimer.#latest = this;
+  }
+
+  /**
+   * The timer of the latest run, unless the model is computing the next one. No timer fires during an endless loop, so the command
+   * reads this from an interrupt.
+   */
+  static get latest(): StepTimer | undefined {
+    const timer = StepTimer.#latest;
+    if (!timer) return undefined;
+    return timer.#isClosed && isInStep() ? undefined : timer;
   }
 
   readonly onPassed = (step: number): void => {
     this.passed = step;
-    this.#since = realTime.now();
+    this.since = realTime.now();
   };
 
   /** How long the current step may take. */
@@ -45,5 +57,6 @@ export class StepTimer {
 
   close(): void {
     this.#cancel();
+    this.#isClosed = true;
   }
 }

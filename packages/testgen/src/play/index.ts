@@ -7,9 +7,11 @@ export type { Expectation, Stimulus, TestCase, TestStep } from '../steps/test-ca
 export { withGuards } from '../values/guarded-input.ts';
 export { actor, anything, instance } from '../values/instance.ts';
 export { returns } from '../values/returns.ts';
+export { forModel } from './assertions.ts';
 export * from './deprecated.ts';
 export { StepFailed } from './failure.ts';
+export { play } from './guarded-play.ts';
 export type { MachineAdapterOptions } from './machine-adapter.ts';
 export { machineAdapter } from './machine-adapter.ts';
-export { type PlayOptions, play } from './play.ts';
+export type { PlayOptions } from './play.ts';
 export { machineOf } from './role.ts';

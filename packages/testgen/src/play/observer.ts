@@ -1,9 +1,9 @@
 import { canonical, describeError } from '@synod/protocol/internal';
-import { matchesState } from 'xstate';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
 import { displayValue } from '../values/literal.ts';
 import { realTime } from '../values/real-time.ts';
+import { assertionsIn } from './assertions.ts';
 import { ExpectationChecker, type FieldMismatch } from './compare.ts';
 import { StepFailed } from './failure.ts';
 import { IdBindings } from './ids.ts';
@@ -37,7 +37,7 @@ export class StepObserver {
   }
 
   /** @throws StepFailed, or the last error of `observe`. */
-  async check(expected: Expectation, step: number, where: () => string): Promise<void> {
+  async check(expected: Expectation, step: number, where: () => string, signal?: AbortSignal): Promise<void> {
     const whole = this.checker.withKnownContext(expected);
     // The old state would pass at once, even if a wrong change is on its way.
     const settleMs = this.#system.settleMs ?? Math.min(this.#deadlineMs, 2 * this.#lag.ms);
@@ -68,6 +68,7 @@ export class StepObserver {
         if (elapsed >= this.#deadlineMs) throw error;
       }
       await sleep(interval);
+      signal?.throwIfAborted();
     }
   }
 
@@ -77,15 +78,13 @@ export class StepObserver {
 
   async #assertStates(expected: Expectation, step: number, where: () => string): Promise<void> {
     const { state } = expected;
-    if (state === undefined || this.#system.observe) return;
-    const all = Object.entries(this.#system.states ?? {});
-    const active = all.filter(([key]) => matchesState(key, state));
-    for (const [key, assertion] of active.length > 0 ? active : all.filter(([key]) => key === '*')) {
+    if (state === undefined) return;
+    for (const [name, assertion] of assertionsIn(state, this.#system)) {
       try {
         if ((await assertion(expected)) === false) throw new Error('it returned false');
       } catch (cause) {
         const actual = describeError(cause);
-        const message = `${where()}:\n  the assertion of state "${key}" failed: ${actual}`;
+        const message = `${where()}:\n  ${name} failed: ${actual}`;
         throw Object.assign(new StepFailed(message, { step, field: 'state', expected: state, actual }), { cause });
       }
       this.checker.compared++;

@@ -6,6 +6,7 @@ import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput } from '../values/guarded-input.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { hasTestContext } from './assertions.ts';
 import type { ExpectationChecker } from './compare.ts';
 import { StepObserver, type SystemLag } from './observer.ts';
 import { skipsOptionalWait } from './optional-wait.ts';
@@ -32,13 +33,7 @@ const DEFAULT_DEADLINE_MS = 1_000;
 
 const lagOf = memoizeWeak((_: AnyAdapter<never>): SystemLag => ({ ms: 0 }));
 
-/**
- * Runs a test: starts the implementation, performs each step, and compares the observations with the expectations by value. It always stops
- * the implementation afterwards.
- * @throws StepFailed at the first mismatch that lasts until the deadline.
- * @throws SynodError `ADAPTER_INCOMPLETE` if a step needs a method that the implementation lacks, `ADAPTER_SEES_NOTHING` if the test
- * compared nothing.
- */
+/** The public `play` without its guard for uncaught errors. */
 export async function play(
   adapter: AnyAdapter<never>,
   testCase: UnnamedTestCase,
@@ -96,7 +91,7 @@ async function playSteps(
   const performer = new StepPerformer(implementation, observer, start, applyStimulus);
   const check = async (expected: Expectation, step: number, where: () => string) => {
     signal?.throwIfAborted();
-    await observer.check(expected, step, where);
+    await observer.check(expected, step, where, signal);
     signal?.throwIfAborted();
     onPassed?.(step);
   };
@@ -118,7 +113,7 @@ async function playSteps(
   if (checker.compared === 0 && !implementation.observe)
     throw new SynodError(
       'ADAPTER_SEES_NOTHING',
-      implementation.states
+      implementation.states || hasTestContext(implementation)
         ? 'The test compared nothing, because the adapter has no assertion for any of its states; add them to "states".'
         : 'The test compared nothing, because "result" checks none of its steps; check more results, or add "observe".',
     );
@@ -128,11 +123,11 @@ async function playSteps(
 function assertComplete(implementation: AnyImplementation | undefined): asserts implementation {
   if (
     typeof implementation?.start !== 'function' ||
-    !(implementation.observe || implementation.states || hasResults(implementation))
+    !(implementation.observe || implementation.states || hasResults(implementation) || hasTestContext(implementation))
   )
     throw new SynodError(
       'ADAPTER_INCOMPLETE',
-      'An adapter must be a function that returns an object with "start", and with "observe", "states" or "result".',
+      'An adapter must be a function that returns an object with "start", and with "observe", "states", "result" or "testContext".',
     );
   const id = implementation.observe
     ? undefined

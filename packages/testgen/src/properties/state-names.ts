@@ -1,6 +1,6 @@
-import { distance } from 'fastest-levenshtein';
 import type { AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
+import { describeUnknown } from '../values/unknown-name.ts';
 
 /** A property uses an unknown state or tag. The evaluator turns it into an error that names the property. */
 export class UnknownStateError extends Error {}
@@ -19,13 +19,6 @@ function namesIn(value: StateValue | undefined): readonly string[] {
     const names = namesIn(inner);
     return names.length > 0 ? names.map((name) => `${key}.${name}`) : key;
   });
-}
-
-/** Says that a name is not among the known ones, and suggests the closest. */
-function describeUnknown(what: string, unknown: string, known: readonly string[]): string {
-  const distanceTo = (name: string) => (name.endsWith(`.${unknown}`) ? 0 : distance(name, unknown));
-  const [closest] = known.toSorted((a, b) => distanceTo(a) - distanceTo(b));
-  return `there is no ${what} "${unknown}"${closest ? `; did you mean "${closest}"?` : '.'}`;
 }
 
 /** @throws UnknownStateError if the value names a state that none of the machines has. */

@@ -5,6 +5,7 @@ import { runPaced } from '../explore/pace.ts';
 import { startingFrom } from '../explore/starting-point.ts';
 import { possibleInputs } from '../explore/stimuli.ts';
 import { createPayloads } from '../payloads/create.ts';
+import { forModel, metaTestNotes, runsMetaTests } from '../play/assertions.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { TestSubject } from '../steps/subject.ts';
@@ -32,7 +33,9 @@ export async function explore(
   const { runs = 100, seed = 1, errors = true } = options;
   const subject = options.adapter ? toTestSubject(machine) : toAppSubject(machine);
   const values = options.payloads ?? createPayloads(subject.machine, { seed, ...options.values });
-  const { adapter, from, ...ofModel } = options;
+  const { adapter: given, from, ...ofModel } = options;
+  const adapter = given && forModel(given, subject.machine);
+  const unrun = metaTestNotes(subject.machine);
   const payloads = startingFrom(from, subject, values);
   if (adapter) {
     const checksModel = options.properties?.length || options.errors || options.roundTrip || options.real;
@@ -48,13 +51,14 @@ export async function explore(
     return {
       ...model,
       ...system,
-      notes: [...model.notes, ...system.notes],
+      notes: [...model.notes.filter((note) => !(unrun.includes(note) && runsMetaTests(adapter))), ...system.notes],
       failures,
       ...(failures[0] && { failure: failures[0] }),
     };
   }
   const settings = { subject, payloads, properties: validateProperties(options.properties ?? []), errors };
-  return runPaced(takeRuns(settings, { ...options, runs, seed }, control), control.onProgress);
+  const result = await runPaced(takeRuns(settings, { ...options, runs, seed }, control), control.onProgress);
+  return { ...result, notes: [...result.notes, ...unrun] };
 }
 
 function* takeRuns(

@@ -4,6 +4,7 @@ import type { RunInspector } from '../app/real-run.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import { findMismatch } from '../conformance/system.ts';
 import { createPayloads } from '../payloads/create.ts';
+import { forModel } from '../play/assertions.ts';
 import { MachineRun } from '../play/machine-adapter.ts';
 import { applyStimulus, type PlayOptions, startImplementation } from '../play/play.ts';
 import { validateProperties } from '../properties/monitor.ts';
@@ -77,7 +78,7 @@ export async function replayOnSystem(
   options: PlayOptions = {},
 ): Promise<PropertyReplayed> {
   const { test } = recordModelRun(subject, input, steps.map(stimulusOfStep));
-  const mismatch = await findMismatch(adapter, test, options);
+  const mismatch = await findMismatch(forModel(adapter, subject.machine), test, options);
   return { ...(mismatch && { broken: mismatch.broken }), ...compare(steps, test.steps, mismatch?.test) };
 }
 

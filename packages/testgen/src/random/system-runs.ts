@@ -105,7 +105,7 @@ export async function exploreSystem(
   }
   if (blind && counts.steps === 0 && failures.length === 0) throw blind;
   if (unusedAssertions?.length && failures.length === 0)
-    notes.push(`The assertions for "${unusedAssertions.join('", "')}" never ran; check the names of these states.`);
+    notes.push(`The assertions for "${unusedAssertions.join('", "')}" never ran, because no run reached these states.`);
   notes.push(...preconditions.notes, ...(failures.length === 0 ? coverage.boundaries.notes : []));
   return { ...coverage.summary, failures, notes, complete: !signal?.aborted };
 }

@@ -54,6 +54,8 @@ export interface Implementation {
    * nothing fails. `expected` has the whole context; use it to wait for a result, never as the result.
    */
   observe(expected?: Expectation): Expectation | Promise<Expectation>;
+  /** The first argument of each `meta.test` in the model, such as a page. Without this member, they do not run. */
+  readonly testContext?: unknown;
   /** How long to observe again while the result differs. Default: 1,000. */
   readonly deadlineMs?: number;
   /** How long to wait before checking that a step changed nothing. Default: twice the delay of the last late result. */
@@ -79,7 +81,18 @@ interface ResultImplementation extends Omit<Implementation, 'observe'> {
   readonly states?: undefined;
 }
 
-export type AnyImplementation = Implementation | AssertingImplementation | ResultImplementation;
+/** An implementation that is checked by the model's `meta.test` alone. */
+interface MetaTestImplementation extends Omit<Implementation, 'observe'> {
+  readonly testContext: unknown;
+  readonly observe?: undefined;
+  readonly states?: undefined;
+}
+
+export type AnyImplementation =
+  | Implementation
+  | MetaTestImplementation
+  | AssertingImplementation
+  | ResultImplementation;
 
 /** Creates a fresh instance of the system under test, once per test. Under Playwright, `fixtures` has `page`, `context` and `request`. */
 export type Adapter<Fixtures = void> = (fixtures: Fixtures) => Implementation | Promise<Implementation>;

@@ -87,12 +87,6 @@ describe('random runs on a system', () => {
     expect(stop).toHaveBeenCalledOnce();
   });
 
-  it('name the assertions that match no state', async () => {
-    const states = { shut() {}, opne: boom, '*'() {} };
-    const { notes } = await explore(door, { adapter: doorAdapter(Infinity, { observe: undefined, states }), runs: 1 });
-    expect(notes).toEqual([expect.stringContaining('assertions for "opne" never ran')]);
-  });
-
   it('say when a failure does not repeat', async () => {
     let instances = 0;
     const { failures, notes } = await explore(door, { adapter: () => doorAdapter(instances++ === 0 ? 0 : Infinity)() });
@@ -113,7 +107,8 @@ describe('random runs on a system', () => {
     ['ADAPTER_INCOMPLETE', { send: undefined }],
     ['ADAPTER_INCOMPLETE', { observe: undefined }],
     ['ADAPTER_SEES_NOTHING', { observe: () => ({}) }],
-    ['ADAPTER_SEES_NOTHING', { observe: undefined, states: { typo: boom } }],
+    ['ADAPTER_SEES_NOTHING', { observe: undefined, states: {} }],
+    ['ADAPTER_STATE_UNKNOWN', { observe: undefined, states: { typo: boom } }],
   ])('end with %s for the adapter %o', async (code, overrides) => {
     await expect(explore(door, { adapter: doorAdapter(Infinity, overrides), runs: 2 })).rejects.toMatchObject({ code });
   });
