@@ -3,6 +3,7 @@ import { truncateText } from '@synod/protocol/internal';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { ClientHistory, ClientOperation } from '../../../src/pure/system/verdicts.ts';
 import { formatExactTime } from '../../../src/pure/time-text.ts';
+import { timeUnit } from '../../state/narration.ts';
 import { goToRecord, cursorTime as now } from '../../state/store.ts';
 import { VerdictIcon } from './icon.tsx';
 import {
@@ -57,7 +58,7 @@ export function HistoryView({ history }: { history: ClientHistory }) {
       <p class="history-verdict">
         <VerdictIcon verdict={sign} /> {message ?? text}
       </p>
-      {verdict === 'no' && message && <p class="source">{text}</p>}
+      {verdict === 'no' && message && operations.some(({ stuck }) => stuck) && <p class="source">{text}</p>}
       <div class="history-tools">
         <Tool label="Earlier" text="‹" to={() => panTimeWindow(view.value, -0.5, lanes.whole)} view={view} />
         <Tool label="Later" text="›" to={() => panTimeWindow(view.value, 0.5, lanes.whole)} view={view} />
@@ -190,14 +191,16 @@ function Axis({
 }) {
   return (
     <g class="history-axis">
-      {timeWindowTicks(view, Math.max(2, Math.floor((width - MARGIN) / 110))).map((time) => (
-        <g key={time}>
-          <line x1={x(time)} x2={x(time)} y1={0} y2={height - AXIS} />
-          <text x={x(time)} y={height - 6}>
-            {formatExactTime(time)}
-          </text>
-        </g>
-      ))}
+      {timeWindowTicks(view, Math.max(2, Math.floor((width - MARGIN) / 110)))
+        .filter((time) => timeUnit.value === 'ms' || Number.isInteger(time))
+        .map((time) => (
+          <g key={time}>
+            <line x1={x(time)} x2={x(time)} y1={0} y2={height - AXIS} />
+            <text x={x(time)} y={height - 6}>
+              {timeText(time)}
+            </text>
+          </g>
+        ))}
     </g>
   );
 }
@@ -268,13 +271,15 @@ function titleOf(operation: ClientOperation): string {
   const { client, invokedAt, returnedAt, point, key, offends, stuck } = operation;
   return [
     `${client}: ${wordsOf(operation)}`,
-    `${formatExactTime(invokedAt)} to ${returnedAt === undefined ? 'no answer' : formatExactTime(returnedAt)}`,
+    `${timeText(invokedAt)} to ${returnedAt === undefined ? 'no answer' : timeText(returnedAt)}`,
     ...(point
       ? [
-          `may have taken effect at ${formatExactTime(point.at)}, as number ${point.order}${key === undefined ? '' : ` of key ${key}`}`,
+          `may have taken effect at ${timeText(point.at)}, as number ${point.order}${key === undefined ? '' : ` of key ${key}`}`,
         ]
       : []),
     ...(stuck ? ['no order of the operations explains this answer'] : []),
     ...(offends ? ['part of the smallest set of operations that no order explains'] : []),
   ].join('\n');
 }
+
+const timeText = (at: number): string => formatExactTime(at, timeUnit.value);

@@ -2,5 +2,6 @@
 
 export type { KeyAccess } from './accesses.ts';
 export { CONSISTENCY_LEVELS, type ConsistencyLevel, type ConsistencyVerdicts } from './consistency.ts';
+export { searchLinearizationsByKey } from './linearizable.ts';
 export type { Linearization } from './linearize.ts';
 export { describeOperation } from './operations.ts';

@@ -32,6 +32,7 @@ Examples:
   synod property ./checkout.ts --properties ./rules.ts#rules --runs 1000 --length 100 --seed 42
   synod property ./checkout.ts#checkoutMachine --real --json
   synod property ./model.ts --adapter ./adapter.ts
+  synod property ./model.ts --adapter ./adapter.ts --clients 3
   synod replay synod-property-checkout-42.json`;
 
 const LARGEST_SEED = 2 ** 31 - 1;
@@ -44,7 +45,7 @@ export const deadlineOption = new Option(
 const FLAG_GROUPS = {
   'What to check:': '--properties --real --no-round-trip --no-errors',
   'Runs:': '--runs --length --cases --from --seed --path',
-  'For a real page or service:': '--adapter --deadline',
+  'For a real page or service:': '--adapter --clients --deadline',
   'Results:': '--save --no-save --json',
   'Browser globals:': '--dom --setup',
 };
@@ -64,6 +65,11 @@ export function addPropertyCommand(program: Command): void {
       '--adapter <module>',
       'compare a real system with the machine; the default export is an Adapter',
       parseFilePath,
+    )
+    .option(
+      '--clients <count>',
+      'end each run with commands that 2 to 8 clients send at the same time, to find races',
+      wholeNumber(2, 8),
     )
     .addOption(deadlineOption)
     .addOption(casesOption)

@@ -2,8 +2,10 @@ import { forTerminal } from '@synod/terminal/escape';
 import { failureLine, formatCount, paint, successLine } from '@synod/terminal/output';
 import type { ExploreResult } from '@synod/testgen';
 import {
+  describeClientCoverage,
   describeFailure,
   describePropertyExplanation,
+  describeRace,
   describeSteps,
   type PropertyFailure,
   type PropertyReplayed,
@@ -44,6 +46,9 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
     ...forTerminal(failures.length > 0 ? [] : (explored.unreachedBoundaries ?? [])).map(
       (each) => `boundary not reached: ${each}`,
     ),
+    ...(explored.concurrency && failures.length === 0
+      ? forTerminal(describeClientCoverage(explored.concurrency, runs))
+      : []),
     ...(given > 0 ? [`Properties that at least one run decided: ${explored.checked.length} of ${given}.`] : []),
     ...(given > 0 || transitions ? [] : ['No properties were given; only the built-in checks ran.']),
     ...forTerminal(remarks).map((remark) => paint('dim', remark, out)),
@@ -64,7 +69,9 @@ function linesOf(failure: PropertyFailure): readonly string[] {
 
 /** The result of replaying a failure as text. */
 export function describePropertyReplay(file: SavedRun, replayed: PropertyReplayed): string {
-  const { broken, sameFailure, differsAt } = replayed;
+  const { broken, sameFailure, differsAt, race } = replayed;
+  // The message numbers the commands of the history that is drawn.
+  const { message } = (race && sameFailure && broken) || file.broken;
   const now = broken ? forTerminal(`${broken.property} is violated: ${broken.message}`) : 'no property is violated';
   return [
     paint(
@@ -73,7 +80,8 @@ export function describePropertyReplay(file: SavedRun, replayed: PropertyReplaye
       out,
     ),
     ...forTerminal(describeSteps(file as PropertyRun)).map((line) => `  ${line}`),
-    failureLine(forTerminal(`${file.broken.property} (${file.broken.kind}): ${file.broken.message}`)),
+    ...(race ? forTerminal(describeRace(race)) : []),
+    failureLine(forTerminal(`${file.broken.property} (${file.broken.kind}): ${message}`)),
     ...forTerminal(describePropertyExplanation(file.broken.property, replayed)),
     sameFailure
       ? successLine('The run repeats: it violates the same property again.')

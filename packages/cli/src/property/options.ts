@@ -2,6 +2,7 @@
 export interface PropertyCommandOptions {
   readonly properties?: string;
   readonly adapter?: string;
+  readonly clients?: number;
   readonly deadline?: number;
   readonly cases?: string;
   readonly from?: string;

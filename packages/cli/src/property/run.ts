@@ -43,6 +43,7 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     errors: errors && isApp,
     roundTrip: options.roundTrip && isApp,
     ...(deadline !== undefined && { deadlineMs: deadline }),
+    ...(options.clients !== undefined && { clients: options.clients }),
     properties: source.properties,
     payloads: source.payloads,
     ...(await loadStartingPoint(options.from)),
@@ -98,6 +99,7 @@ function report(
   const failures = explored.failures.map((failure, at) => ({ ...failure, replay: replays[at] ?? null }));
   const bounds = [
     `${countWithNoun(explored.runs, 'random run')} of at most ${countWithNoun(length, 'step')}`,
+    ...(options.clients ? [`${options.clients} clients`] : []),
     `seed ${seed}`,
   ];
   output.result(`${describeExploreResult(explored, wallSeconds)}\n${verdictLine(verdict, bounds)}`, {

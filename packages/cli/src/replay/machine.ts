@@ -1,6 +1,7 @@
 import { referenceOf } from '@synod/files/internal/modules';
 import { isPlainObject } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
+import { usageError } from '@synod/terminal/options';
 import { failureLine, type Output, successLine } from '@synod/terminal/output';
 import { loadAdapter } from '@synod/testgen';
 import {
@@ -54,6 +55,10 @@ export async function testOfMachineRun(
   { setup, adapter = file.adapter }: MachineReplayFlags,
   out: string | undefined,
 ): Promise<string> {
+  if (file.race)
+    throw usageError(
+      '--as-test cannot write a race of concurrent clients, which fails only sometimes; test the system with propertyTest(model, { adapter, clients }).',
+    );
   const globals = setup !== undefined && { setup: importPath(setup, out) };
   const machine = { ...relativeImportOf(subjects, out), ...globals, language: languageOf(out) };
   if (file.command === 'property' && adapter !== undefined) {

@@ -6,6 +6,7 @@ import { type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun } fro
 import type { InspectionEvent } from 'xstate';
 import { unlessThrown } from '../diagnosis/run-states.ts';
 import { loadMachineRun } from './machine-run.ts';
+import { recordRace } from './race-recording.ts';
 import type { PropertyFile } from './run-file.ts';
 
 /** Runs a saved run under XState, and records it for the inspector. Each deployed machine appears as a node. */
@@ -40,6 +41,8 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
   // The observer records a step that threw only after the current task.
   await setImmediate();
   noteStepsBefore(Infinity);
+  const race = file.race && recordRace(file.race, records, file.steps.length + 1);
+  if (race) lastStepAt = records.push(...race.notes);
   const { about, evidence } = (walked?.sameFailure ? walked : failure) ?? {};
   const deciding = failure && decidingStepOf(failure, records);
   const { property: name, message } = file.broken;
@@ -51,6 +54,7 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
     records,
     verdicts: {
       properties: [{ name, kind: 'always', verdict: 'violated', message, at, ...(about && { about }) }],
+      ...(race && { history: race.history }),
       diagnosis: { property: name, summary: evidence, deciding, facts: [], waits: [], mutatedSteps: [] },
     },
   } satisfies Recording;

@@ -17,10 +17,10 @@ interface KindedId {
  */
 export class IdRenumberer {
   readonly #graph: ModelGraph;
-  readonly #system: AnyImplementation;
+  readonly #system: Pick<AnyImplementation, 'result'>;
   readonly fields: IdFields;
 
-  constructor(graph: ModelGraph, system: AnyImplementation) {
+  constructor(graph: ModelGraph, system: Pick<AnyImplementation, 'ids' | 'result'>) {
     this.#graph = graph;
     this.#system = system;
     this.fields = new IdFields(system.ids);

@@ -47,8 +47,7 @@ export class RunSeries {
     const previousEnd = this.#recent.at(-1)?.endedAt ?? 0;
     this.#recent = this.#recent.filter(({ endedAt }) => endedAt >= previousEnd - LINGER_MS);
     this.#recent.push({ test, endedAt: realTime.now() });
-    if (isLast) await this.#drain(FINAL_WAIT_MS);
-    const { error } = this.#guard;
+    const error = await this.uncaught(isLast);
     if (!error || options.signal?.aborted) {
       if (outcome.status === 'rejected') throw outcome.reason;
       return outcome.value;
@@ -58,6 +57,12 @@ export class RunSeries {
       if (!isSynodError(failure, 'ADAPTER_FAILED')) throw failure;
     });
     return traced ?? mismatchOf(test, error);
+  }
+
+  /** Returns the first uncaught error of the series. After the last run, it first waits for background work. */
+  async uncaught(isLast: boolean): Promise<Error | undefined> {
+    if (isLast) await this.#drain(FINAL_WAIT_MS);
+    return this.#guard.error;
   }
 
   async #drain(leastMs: number): Promise<void> {

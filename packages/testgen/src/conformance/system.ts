@@ -5,6 +5,7 @@ import { type PlayOptions, play, type UnnamedTestCase } from '../play/play.ts';
 import { LINGER_MS, UncaughtError, UncaughtGuard } from '../play/uncaught.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
+import type { FailedRace } from '../steps/race.ts';
 import { realTime } from '../values/real-time.ts';
 import { StepTimer } from './step-timer.ts';
 
@@ -14,6 +15,8 @@ export interface SystemMismatch {
   readonly broken: MachineViolation;
   /** Whether the last step did not finish. */
   readonly hangs: boolean;
+  readonly error?: unknown;
+  readonly race?: FailedRace;
   /** Whether the failure is an uncaught error or an unhandled rejection. */
   readonly isUncaught?: boolean;
   /** Set if the failure belongs to an earlier run than the one just played. */
@@ -85,7 +88,7 @@ export function mismatchOf(test: UnnamedTestCase, error: unknown, hangs = false)
   const prefix = hangs || isUncaught ? '' : 'The adapter threw: ';
   const text = error instanceof StepFailed ? differencesOf(error) : prefix + withCause(error);
   const message = text.replaceAll(/\s+/g, ' ').trim();
-  return { test, broken: { property: 'Conformance to the model', kind: 'adapter', message }, hangs, isUncaught };
+  return { test, broken: { property: 'Conformance to the model', kind: 'adapter', message }, hangs, isUncaught, error };
 }
 
 /** Returns the message without its first line, which names the step. */

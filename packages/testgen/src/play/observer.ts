@@ -24,6 +24,8 @@ export class StepObserver {
   readonly observations: Expectation[] = [];
   /** An observation adds its bindings only if it is accepted. */
   ids: IdBindings;
+  /** Where the observations come from. Several observers may share one observation. */
+  source: Pick<AnyImplementation, 'observe'>;
   readonly #system: AnyImplementation;
   readonly #deadlineMs: number;
   readonly #lag: SystemLag;
@@ -31,6 +33,7 @@ export class StepObserver {
 
   constructor(system: AnyImplementation, deadlineMs: number, lag: SystemLag) {
     this.#system = system;
+    this.source = system;
     this.ids = new IdBindings(system);
     this.#deadlineMs = deadlineMs;
     this.#lag = lag;
@@ -51,7 +54,7 @@ export class StepObserver {
       const elapsed = now() - begun;
       let { ids } = this;
       try {
-        const latest = this.#system.observe ? await this.#system.observe(forSystem) : {};
+        const latest = this.source.observe ? await this.source.observe(forSystem) : {};
         observed = observed ? accumulate(observed, Object(latest)) : latest;
         const matched = ids.matchObservation(whole, Object(observed));
         ids = matched.ids;
@@ -93,7 +96,7 @@ export class StepObserver {
 }
 
 /** Joins two observations of one step. `observe` reports each action and event only once, and an omitted field keeps its value. */
-function accumulate(earlier: Expectation, later: Expectation): Expectation {
+export function accumulate(earlier: Expectation, later: Expectation): Expectation {
   const lists = (['actions', 'emitted', 'told'] as const).flatMap((field) =>
     earlier[field] ? [[field, [...earlier[field], ...(later[field] ?? [])]]] : [],
   );

@@ -32,7 +32,7 @@ export class StepPerformer {
   async perform(step: TestStep, number: number, where: () => string): Promise<unknown> {
     const [system, observer, before] = [this.#system, this.#observer, this.#model];
     if (!hasResults(system) && observer.ids.fields.isEmpty) return this.#apply(system, step);
-    this.#assertShown(stimulusOfStep(step), where);
+    assertIdsShown(observer.ids, before.context, stimulusOfStep(step), where);
     this.#model = advance(before, step);
     const { stimulus, ids } = observer.ids.substitute(stimulusOfStep(step));
     observer.ids = ids;
@@ -52,24 +52,28 @@ export class StepPerformer {
     this.compared++;
     return undefined;
   }
-
-  /** Without its id, a step would miss a record that exists, and the system would get the blame. */
-  #assertShown(stimulus: Stimulus, where: () => string): void {
-    const { ids } = this.#observer;
-    const unbound = new Set<string>();
-    ids.fields.mapStimulus(stimulus, (id, kind) => ids.has(id, kind) || unbound.add(keyOfId(id, kind)));
-    if (unbound.size === 0) return;
-    ids.fields.map(this.#model.context, ['context'], (id, kind) => {
-      if (!unbound.has(keyOfId(id, kind))) return id;
-      throw new SynodError(
-        'ADAPTER_INCOMPLETE',
-        `${where()}: the model holds the id ${displayValueOnOneLine(id)}, but the system has not shown its own. Return it from "send" and "result", or from "observe", in a field that "ids" names.`,
-      );
-    });
-  }
 }
 
 const advance = (from: ModelState, { state = from.state, context }: Expectation): ModelState => ({
   state,
   context: { ...from.context, ...context },
 });
+
+/** Without its id, a step would miss a record that exists, and the system would get the blame. */
+export function assertIdsShown(
+  ids: StepObserver['ids'],
+  context: unknown,
+  stimulus: Stimulus,
+  where: () => string,
+): void {
+  const unbound = new Set<string>();
+  ids.fields.mapStimulus(stimulus, (id, kind) => ids.has(id, kind) || unbound.add(keyOfId(id, kind)));
+  if (unbound.size === 0) return;
+  ids.fields.map(context, ['context'], (id, kind) => {
+    if (!unbound.has(keyOfId(id, kind))) return id;
+    throw new SynodError(
+      'ADAPTER_INCOMPLETE',
+      `${where()}: the model holds the id ${displayValueOnOneLine(id)}, but the system has not shown its own. Return it from "send" and "result", or from "observe", in a field that "ids" names.`,
+    );
+  });
+}

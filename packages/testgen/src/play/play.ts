@@ -29,6 +29,21 @@ export interface PlayOptions {
   readonly onPassed?: (step: number) => void;
 }
 
+/** A running system that has passed the steps of a test. */
+export interface PlayedSteps {
+  readonly system: AnyImplementation;
+  readonly ids: StepObserver['ids'];
+  readonly deadlineMs: number;
+  readonly lagMs: number;
+  /** Reports progress, so that the run does not count as hanging. */
+  readonly keepAlive: () => void;
+}
+
+interface InternalPlayOptions extends PlayOptions {
+  /** Continues the test before the system stops. It also decides whether enough was compared. */
+  readonly afterSteps?: (played: PlayedSteps) => Promise<void>;
+}
+
 const DEFAULT_DEADLINE_MS = 1_000;
 
 const lagOf = memoizeWeak((_: AnyAdapter<never>): SystemLag => ({ ms: 0 }));
@@ -83,7 +98,7 @@ export async function createImplementation(adapter: AnyAdapter<never>, fixtures:
 async function playSteps(
   implementation: AnyImplementation,
   { input, start = {}, steps }: UnnamedTestCase,
-  { deadlineMs = implementation.deadlineMs ?? DEFAULT_DEADLINE_MS, signal, onPassed }: PlayOptions,
+  { deadlineMs = implementation.deadlineMs ?? DEFAULT_DEADLINE_MS, signal, onPassed, afterSteps }: InternalPlayOptions,
   lag: SystemLag,
 ): Promise<void> {
   const observer = new StepObserver(implementation, deadlineMs, lag);
@@ -109,6 +124,12 @@ async function playSteps(
     await performer.perform(step, index + 1, where);
     await check(expectationOf(step), index + 1, where);
   }
+  const keepAlive = () => {
+    signal?.throwIfAborted();
+    onPassed?.(steps.length);
+  };
+  if (afterSteps)
+    return afterSteps({ system: implementation, ids: observer.ids, deadlineMs, lagMs: lag.ms, keepAlive });
   if (performer.compared > 0 && !implementation.observe) return;
   if (checker.compared === 0 && !implementation.observe)
     throw new SynodError(

@@ -1,3 +1,4 @@
+import { describeRace, whyUndecided } from '../concurrent/describe.ts';
 import { describeStimulus } from '../play/play.ts';
 import { describePropertyExplanation } from '../properties/explain.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
@@ -24,14 +25,17 @@ export function describeSteps({ input, steps }: Pick<PropertyFailure, 'input' | 
 
 /** Formats a failure: the violated property, the reason, and the steps. */
 export const describeFailure = (failure: PropertyFailure): readonly string[] => [
-  `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}: ${failure.message}`,
+  `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}${failure.race ? ` and ${failure.race.commands.length} concurrent commands` : ''}: ${failure.message}`,
   ...describeSteps(failure).map((line) => `  ${line}`),
+  ...(failure.race ? describeRace(failure.race) : []),
   ...describePropertyExplanation(failure.property, failure),
 ];
 
 /** Explains why an exploration without failures is inconclusive. Returns undefined if it passed. */
-export function whyUnknown({ steps, unchecked, complete, gaps }: ExploreResult): string | undefined {
+export function whyUnknown({ steps, unchecked, complete, gaps, concurrency }: ExploreResult): string | undefined {
   if (steps === 0 && !complete) return 'The runs were stopped before the first one had ended.';
+  const undecided = concurrency && whyUndecided(concurrency);
+  if (undecided) return undecided;
   if (steps === 0) return 'No run took a step; check the events that the machine accepts, and the options.';
   if (unchecked.length === 0) return undefined;
   if (gaps) return gaps.join('\n');

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
+import { validateClients } from '../concurrent/runs.ts';
 import { RunSeries } from '../conformance/run-series.ts';
 import { runPaced } from '../explore/pace.ts';
 import { startingFrom } from '../explore/starting-point.ts';
@@ -31,9 +32,10 @@ export async function explore(
   control: ExploreControl = {},
 ): Promise<ExploreResult> {
   const { runs = 100, seed = 1, errors = true } = options;
+  validateClients(options);
   const subject = options.adapter ? toTestSubject(machine) : toAppSubject(machine);
   const values = options.payloads ?? createPayloads(subject.machine, { seed, ...options.values });
-  const { adapter: given, from, ...ofModel } = options;
+  const { adapter: given, from, clients: _, ...ofModel } = options;
   const adapter = given && forModel(given, subject.machine);
   const unrun = metaTestNotes(subject.machine);
   const payloads = startingFrom(from, subject, values);

@@ -2,6 +2,7 @@ import type { RunStart } from '../explore/starting-point.ts';
 import type { PayloadOptions } from '../payloads/options.ts';
 import type { MachineProperty, MachineViolation, PropertyExplanation } from '../properties/property.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
+import type { ClientCoverage, FailedRace } from '../steps/race.ts';
 import type { Payloads } from '../steps/subject.ts';
 import type { TestStep } from '../steps/test-case.ts';
 
@@ -9,6 +10,8 @@ import type { TestStep } from '../steps/test-case.ts';
 export interface ExploreOptions {
   /** A real system to compare with the machine after each step. `errors` and `roundTrip` then default to false. */
   readonly adapter?: AnyAdapter;
+  /** With `adapter`: ends each run with commands that up to this many clients, 2 to 8, send at the same time. */
+  readonly clients?: number;
   /** Overrides the adapter's `deadlineMs`. */
   readonly deadlineMs?: number;
   /** Where the runs begin: a snapshot, or a state and fields of the context. Default: the initial state. */
@@ -53,6 +56,8 @@ export interface ExploreProgress {
 export interface PropertyFailure extends MachineViolation, PropertyExplanation {
   readonly input: unknown;
   readonly steps: readonly TestStep[];
+  /** With `clients`: the concurrent commands that follow `steps`, unless the failure needs none. */
+  readonly race?: FailedRace;
   /** The number of steps before shrinking. */
   readonly foundIn: number;
   /** The fast-check path of the failing run: its index, from 0. */
@@ -70,6 +75,8 @@ export interface ExploreResult {
   readonly transitions?: { readonly covered: number; readonly total: number };
   /** With an adapter: the sides of comparisons and time limits that no step on the system has reached. */
   readonly unreachedBoundaries?: readonly string[];
+  /** With `clients`: what the concurrent commands have covered. */
+  readonly concurrency?: ClientCoverage;
   /** The first of `failures`. */
   readonly failure?: PropertyFailure;
   /**

@@ -1,6 +1,7 @@
 import { canonical } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { RunInspector } from '../app/real-run.ts';
+import { replayRace } from '../concurrent/replay.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import { findMismatch } from '../conformance/system.ts';
 import { createPayloads } from '../payloads/create.ts';
@@ -20,7 +21,7 @@ import { replayStimuli } from './shrink.ts';
 import { PropertyWalk } from './walk.ts';
 
 /** The parts of a saved run that a replay needs. */
-export interface PropertyRun extends Pick<PropertyFailure, 'input' | 'steps'> {
+export interface PropertyRun extends Pick<PropertyFailure, 'input' | 'steps' | 'race'> {
   readonly broken: MachineViolation;
   readonly seed: number;
   readonly real: boolean;
@@ -29,7 +30,7 @@ export interface PropertyRun extends Pick<PropertyFailure, 'input' | 'steps'> {
 type ReplayOptions = Pick<ExploreOptions, 'properties' | 'values'>;
 
 /** The result of a replay. */
-export interface PropertyReplayed extends PropertyExplanation {
+export interface PropertyReplayed extends PropertyExplanation, Pick<PropertyFailure, 'race'> {
   /** The violation that the replay found, if any. */
   readonly broken?: MachineViolation;
   /** Whether the same property was violated after the same steps. */
@@ -74,11 +75,23 @@ export function replayProperty(
 export async function replayOnSystem(
   subject: TestSubject,
   adapter: AnyAdapter,
-  { input, steps }: Pick<PropertyRun, 'input' | 'steps'>,
+  { input, steps, race }: Pick<PropertyRun, 'input' | 'steps' | 'race'>,
   options: PlayOptions = {},
 ): Promise<PropertyReplayed> {
   const { test } = recordModelRun(subject, input, steps.map(stimulusOfStep));
-  const mismatch = await findMismatch(forModel(adapter, subject.machine), test, options);
+  const system = forModel(adapter, subject.machine);
+  if (race) {
+    const saved = { input, prefix: steps.map(stimulusOfStep), commands: race.commands };
+    const { failure, ...counts } = await replayRace(subject, system, saved, options);
+    const sameFailure = failure !== undefined && failure.calls.length > 0;
+    return {
+      ...(failure?.mismatch && { broken: failure.mismatch.broken }),
+      ...compare(steps, test.steps),
+      sameFailure,
+      race: { ...race, ...counts, ...(sameFailure && { history: failure.history }) },
+    };
+  }
+  const mismatch = await findMismatch(system, test, options);
   return { ...(mismatch && { broken: mismatch.broken }), ...compare(steps, test.steps, mismatch?.test) };
 }
 

@@ -1,6 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import { withPatchedGlobals } from '@synod/protocol/internal';
 import { matchesState } from 'xstate';
+import { ClientRuns } from '../concurrent/runs.ts';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
 import { withKnownIds } from '../conformance/known-ids.ts';
 import { RunPlanner } from '../conformance/planner.ts';
@@ -76,15 +77,18 @@ export async function exploreSystem(
         return undefined;
       });
   };
+  const clients = ClientRuns.of({ ...options, subject, adapter, signal }, survey, series);
   const first = Number.parseInt(options.path || '0', 10);
   for (let run = 0; run < first + runs && failures.length === 0 && !signal?.aborted; run++) {
     const planned = await planner.next(length);
-    if (run < first) continue;
     // Only an instance of the system names its ids, and the skipped runs have made none.
     if (!ids && run > 0) await attempt({ ...planned, edges: [] });
-    const path = withKnownIds(survey, planned, ids, { seed, run });
+    const wanted = withKnownIds(survey, planned, ids, { seed, run });
+    await clients?.plan(wanted);
+    if (run < first) continue;
     blind = undefined;
-    const found = await attempt(path, undefined, run === first + runs - 1);
+    const isLast = run === first + runs - 1;
+    const [path, found] = (await clients?.play(isLast)) ?? [wanted, await attempt(wanted, undefined, isLast)];
     if (signal?.aborted && !found) break;
     const played = blind ? [] : path.edges.filter(preconditions.isSent).slice(0, found?.test.steps.length);
     coverage.add(played);
@@ -95,7 +99,8 @@ export async function exploreSystem(
     onProgress?.({ ...counts, of: runs, broken: found ? 1 : 0, ...(found && { shortening: found.broken.property }) });
     if (!found) continue;
     const quickMs = Math.min(QUICK_DEADLINE_MS, deadlineMs ?? Infinity);
-    const shrunk = await shrinkAndConfirm(survey, found, attempt, quickMs, ids).catch((error: unknown) => {
+    const shrink = (mismatch: SystemMismatch) => shrinkAndConfirm(survey, mismatch, attempt, quickMs, ids);
+    const shrunk = await (clients?.shrink(found, shrink) ?? shrink(found)).catch((error: unknown) => {
       if (!isSynodError(error, 'ADAPTER_FAILED')) throw error;
       notes.push(`The failing run was not shrunk. ${error.message}`);
       return found;
@@ -107,16 +112,17 @@ export async function exploreSystem(
   if (unusedAssertions?.length && failures.length === 0)
     notes.push(`The assertions for "${unusedAssertions.join('", "')}" never ran, because no run reached these states.`);
   notes.push(...preconditions.notes, ...(failures.length === 0 ? coverage.boundaries.notes : []));
-  return { ...coverage.summary, failures, notes, complete: !signal?.aborted };
+  return { ...coverage.summary, failures, notes, ...clients?.summary(notes), complete: !signal?.aborted };
 }
 
 const NOT_REPEATED =
   'The failing run passed when it was repeated. The system may keep state between runs, or need a longer deadline.';
 
-const toFailure = ({ broken, test }: SystemMismatch, original: SystemMismatch, run: number): PropertyFailure => ({
+const toFailure = ({ broken, test, race }: SystemMismatch, original: SystemMismatch, run: number): PropertyFailure => ({
   ...broken,
   input: test.input,
   steps: test.steps,
+  ...(race && { race }),
   foundIn: original.test.steps.length,
   path: String(run - (original.runsAgo ?? 0)),
 });

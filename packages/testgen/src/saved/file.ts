@@ -5,6 +5,7 @@ import * as v from 'valibot';
 import type { AppOptions } from '../app/options.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { APP_STEP_SCHEMA, type AppStep } from '../steps/app-step.ts';
+import { type FailedRace, MAX_CLIENTS } from '../steps/race.ts';
 import { decodeReplayValue, encodeReplayValue } from '../values/encode.ts';
 
 const SAVED_RUN_VERSION = 2;
@@ -45,13 +46,14 @@ export interface SavedRun extends Origin {
   readonly input: unknown;
   /** A step may also have the observations of a `TestStep`. */
   readonly steps: readonly AppStep[];
+  readonly race?: FailedRace;
 }
 
-type Failure = MachineViolation & Pick<SavedRun, 'steps'> & Partial<Pick<SavedRun, 'input' | 'path'>>;
+type Failure = MachineViolation & Pick<SavedRun, 'steps'> & Partial<Pick<SavedRun, 'input' | 'path' | 'race'>>;
 
 export const savedRunOf = (
   origin: Origin,
-  { property, kind, message, place, input, steps, path = '' }: Failure,
+  { property, kind, message, place, input, steps, race, path = '' }: Failure,
 ): SavedRun => ({
   format: 'synod-property-replay',
   version: SAVED_RUN_VERSION,
@@ -60,6 +62,7 @@ export const savedRunOf = (
   broken: { property, kind, message, ...(place !== undefined && { place }) },
   input,
   steps,
+  ...(race && { race }),
 });
 
 /** Encodes a run as JSON, with one step per line. @throws SynodError `VALUE_UNWRITABLE`. */
@@ -82,6 +85,34 @@ const STIMULUS = v.pipe(
   ),
   APP_STEP_SCHEMA,
 );
+
+const upTo = (max: number) => v.pipe(v.number(), v.minValue(0), v.maxValue(max));
+const COMMAND = v.strictObject({
+  client: v.pipe(upTo(MAX_CLIENTS - 1), v.integer()),
+  send: v.looseObject({ type: text }),
+  delayMs: v.optional(upTo(60_000)),
+  ticks: v.optional(upTo(1_000)),
+});
+const OPERATION = v.strictObject({
+  client: text,
+  operation: v.number(),
+  input: v.unknown(),
+  output: v.optional(text),
+  invokedAt: v.number(),
+  returnedAt: count,
+  outcome: v.picklist(['returned', 'unknown']),
+});
+const RACE = v.strictObject({
+  commands: v.pipe(v.array(COMMAND), v.minLength(1)),
+  history: v.array(
+    v.pipe(
+      OPERATION,
+      v.check(({ invokedAt, returnedAt = Infinity }) => invokedAt < returnedAt, 'a call must begin before it ends'),
+    ),
+  ),
+  repeats: v.number(),
+  failed: v.number(),
+});
 
 const schemaOf = (command: unknown) =>
   v.strictObject({
@@ -106,6 +137,7 @@ const schemaOf = (command: unknown) =>
       place: v.optional(text),
     }),
     input: v.optional(v.unknown()),
+    race: v.optional(RACE),
     steps: v.array(command === 'property' ? STIMULUS : APP_STEP_SCHEMA),
   });
 

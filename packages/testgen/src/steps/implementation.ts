@@ -27,8 +27,8 @@ export type IdNames = readonly string[] | Readonly<Record<string, readonly strin
 export interface Implementation {
   /** `from` has the state and the whole context, if the run has a starting point. */
   start(input: unknown, from?: StartingPoint): void | Promise<void>;
-  /** Its result is checked only if the implementation has `result`. */
-  send?(event: EventObject): unknown;
+  /** Its result is checked only if the implementation has `result`. A concurrent command comes with the number of its `client`, from 0. */
+  send?(event: EventObject, client?: number): unknown;
   /** Returns what `send` should return, or throws what it should throw. `anything` matches any returned value. It must be pure. */
   result?(step: ModelStep): unknown;
   /** The fields that hold ids which the system makes. Each id is bound to the model's when first seen, and replaces it in later steps. */

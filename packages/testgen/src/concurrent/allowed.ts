@@ -1,0 +1,62 @@
+import { type ModelGraph, type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
+import type { PayloadMixer } from '../conformance/mixer.ts';
+import { IdFields, keyOfId } from '../play/id-fields.ts';
+import { sendsRefused } from '../play/refusals.ts';
+import type { AnyImplementation } from '../steps/implementation.ts';
+import type { ClientCommand } from '../steps/race.ts';
+import type { SubjectState } from '../steps/subject.ts';
+
+/** Maximum partial orders of one set of commands. It bounds the work of judging a run. */
+const MAX_ORDERS = 600;
+
+/** The members of an implementation that limit which commands may be sent. */
+export type CommandRules = Pick<AnyImplementation, 'refusals' | 'ids'>;
+
+/** Why commands may not be sent together. */
+export type Obstacle = 'model' | 'refusal' | 'id' | 'size';
+
+/** The system may take commands in any order, so each order must be a valid sequential test. Returns undefined if it is. */
+export function findObstacle(
+  { graph, mixer }: { readonly graph: ModelGraph; readonly mixer?: PayloadMixer },
+  start: SubjectState,
+  commands: readonly ClientCommand[],
+  { refusals, ids }: CommandRules,
+): Obstacle | undefined {
+  const fields = new IdFields(ids);
+  const idsIn = ({ context }: SubjectState) => collectIds((visit) => fields.map({ context }, [], visit));
+  const used = commands.map(({ send }) => collectIds((visit) => fields.mapStimulus({ send }, visit)));
+  const orders = new Map([['', { world: start, left: [...commands.keys()] }]]);
+  for (const { world, left } of orders.values())
+    for (const at of left) {
+      const { client, send } = commands[at] as ClientCommand;
+      if (left.some((other) => other < at && commands[other]?.client === client)) continue;
+      const edge = graph.step(world, { send });
+      if (!edge || mixer?.hasDoubtfulFraction([edge])) return 'model';
+      if (edge.isRefused && !sendsRefused(refusals, send.type)) return 'refusal';
+      const rest = left.filter((other) => other !== at);
+      const wanted = rest.flatMap((other) => used[other] ?? []);
+      // No client can know the system's id of a thing that another command is still making.
+      if (wanted.some((id) => !idsIn(world).includes(id) && idsIn(edge.taken.world).includes(id))) return 'id';
+      orders.set(`${rest} ${edge.taken.world.key}`, { world: edge.taken.world, left: rest });
+      if (orders.size > MAX_ORDERS) return 'size';
+    }
+  return undefined;
+}
+
+function collectIds(walk: (visit: Parameters<IdFields['mapStimulus']>[1]) => unknown): readonly string[] {
+  const found: string[] = [];
+  walk((id, kind) => {
+    found.push(keyOfId(id, kind));
+    return id;
+  });
+  return found;
+}
+
+/** Removes the refused events that the adapter does not want. */
+export function sendablePath(graph: ModelGraph, path: ModelPath, { refusals }: CommandRules): ModelPath {
+  const edges = path.edges.filter(
+    ({ isRefused, stimulus }) => !isRefused || !('send' in stimulus) || sendsRefused(refusals, stimulus.send.type),
+  );
+  const start = edges.length < path.edges.length && graph.start(path.input);
+  return start ? graph.follow(start, stimuliOfPath({ edges })) : path;
+}

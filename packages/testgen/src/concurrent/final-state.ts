@@ -1,0 +1,102 @@
+import { canonical } from '@synod/protocol/internal';
+import { StepFailed } from '../play/failure.ts';
+import { accumulate, StepObserver } from '../play/observer.ts';
+import type { AnyImplementation } from '../steps/implementation.ts';
+import type { Expectation } from '../steps/test-case.ts';
+import { realTime } from '../values/real-time.ts';
+import { withActorPaths } from '../values/refs.ts';
+import { EFFECTS, type Order } from './orders.ts';
+
+const MAX_POLL_INTERVAL_MS = 50;
+
+/** The order that the system's state fits, or else the nearest one with its `error`. */
+export interface FinalState {
+  readonly order: Order;
+  readonly error?: unknown;
+  readonly fits: boolean;
+  /** Whether any value was compared. */
+  readonly compared?: boolean;
+  /** How long the system took to show this state. */
+  readonly lagMs?: number;
+}
+
+/** Compares the system's state after concurrent commands with each order that explains their results. */
+export class FinalObserver {
+  readonly #system: AnyImplementation;
+  readonly #onObserve: () => void;
+  observed: Expectation | undefined;
+
+  constructor(system: AnyImplementation, onObserve: () => void) {
+    this.#system = system;
+    this.#onObserve = onObserve;
+  }
+
+  /** Observes until an order fits or the deadline passes. `orders` must not be empty. */
+  async settle(orders: readonly Order[], deadlineMs: number): Promise<FinalState> {
+    const begun = realTime.now();
+    for (let interval = 1; ; interval = Math.min(2 * interval, MAX_POLL_INTERVAL_MS)) {
+      const elapsed = realTime.now() - begun;
+      const found = await this.#compareAll(orders);
+      if (found.fits) return interval === 1 ? found : { ...found, lagMs: elapsed };
+      if (elapsed >= deadlineMs) return found;
+      await realTime.sleep(interval);
+    }
+  }
+
+  /** One observation usually serves all orders. But `observe` may use its argument to decide what to read, so each order then gets its own. */
+  async #compareAll(orders: readonly Order[]): Promise<FinalState> {
+    const results: FinalState[] = [];
+    for (const [at, order] of [...orders, ...(this.#system.observe ? orders.slice(1) : [])].entries()) {
+      this.#onObserve();
+      const result = await this.#compare(order, at === 0 || at >= orders.length || !this.observed);
+      if (result.fits && result.compared) return result;
+      results.push(result);
+    }
+    const distance = ({ fits, error }: FinalState) =>
+      fits ? -1 : error instanceof StepFailed ? error.field.split(', ').length : 0;
+    return results.reduce((best, each) => (distance(each) < distance(best) ? each : best));
+  }
+
+  async #compare(order: Order, observesAgain: boolean): Promise<FinalState> {
+    const [system, expected] = [this.#system, expectationAfter(order)];
+    const observe = async (wanted?: Expectation) => {
+      if (observesAgain) this.observed = accumulate(this.observed ?? {}, Object(await system.observe?.(wanted)));
+      return withEffectsAsIn(order.ids.forSystem(expected), this.observed ?? {});
+    };
+    const observer = new StepObserver(system, 0, { ms: 0 });
+    if (system.observe) observer.source = { observe };
+    observer.ids = order.ids;
+    try {
+      await observer.check(expected, 1, () => 'At the end');
+      return { order, fits: true, compared: observer.checker.compared > 0 };
+    } catch (error) {
+      return { order, fits: false, error };
+    }
+  }
+}
+
+const expectationAfter = ({ world, seen }: Order): Expectation => ({
+  state: world.value,
+  status: world.status,
+  output: withActorPaths(world.output),
+  context: Object(withActorPaths(world.context)),
+  actors: world.actors.slice(1).map(({ path }) => ({ path })),
+  ...Object.fromEntries(EFFECTS.map((field) => [field, seen.flatMap<unknown>((each) => each[field] ?? [])])),
+});
+
+/** Sorts the observed effects into the expected order. A system may send its mails in another order than it commits. */
+function withEffectsAsIn(expected: Expectation, observed: Expectation): Expectation {
+  const lists = EFFECTS.filter((field) => Array.isArray(observed[field])).map((field) => {
+    const left: unknown[] = [...(observed[field] ?? [])];
+    const take = (wanted: unknown, keyOf: (effect: unknown) => unknown) => {
+      const at = left.findIndex((each) => keyOf(each) === keyOf(wanted));
+      return at < 0 ? undefined : left.splice(at, 1);
+    };
+    const wanted: readonly unknown[] = expected[field] ?? [];
+    const equal = wanted.map((each) => take(each, canonical));
+    // An effect with a new id equals none, so it is paired by its type.
+    const sorted = equal.flatMap((found, at) => found ?? take(wanted[at], (each) => Object(each).type) ?? []);
+    return [field, [...sorted, ...left]];
+  });
+  return { ...observed, ...Object.fromEntries(lists) };
+}

@@ -1,0 +1,151 @@
+import type { Operation } from '@synod/checker/history';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { withPatchedGlobals } from '@synod/protocol/internal';
+import { recordModelRun } from '../conformance/suite.ts';
+import { findMismatch, mismatchOf, type SystemMismatch } from '../conformance/system.ts';
+import { StepFailed } from '../play/failure.ts';
+import { assertIdsShown } from '../play/performer.ts';
+import { describeStimulus, type PlayedSteps, type PlayOptions } from '../play/play.ts';
+import { hasResults } from '../play/results.ts';
+import { LINGER_MS } from '../play/uncaught.ts';
+import type { AnyAdapter } from '../steps/implementation.ts';
+import type { ClientCommand } from '../steps/race.ts';
+import type { SubjectState, TestSubject } from '../steps/subject.ts';
+import type { AnyEvent, Stimulus } from '../steps/test-case.ts';
+import { deepCopy } from '../values/deep-copy.ts';
+import { realTime } from '../values/real-time.ts';
+import type { CommandRules } from './allowed.ts';
+import { describeMisfit, describeNearest, historyOf } from './describe.ts';
+import { FinalObserver } from './final-state.ts';
+import { findOrders, type Order } from './orders.ts';
+import { type Call, CallLog, isTimeout } from './send.ts';
+
+/** Sequential steps, followed by concurrent commands. */
+export interface Race {
+  readonly input: unknown;
+  readonly prefix: readonly Stimulus[];
+  readonly commands: readonly ClientCommand[];
+}
+
+export interface RaceResult {
+  readonly race: Race;
+  /** The sequential steps with their expectations. */
+  readonly test: SystemMismatch['test'];
+  readonly mismatch?: SystemMismatch;
+  /** Empty if the run ended before its commands. */
+  readonly calls: readonly Call[];
+  readonly history: readonly Operation[];
+  /** An order that fits all that was compared. Absent if nothing was. */
+  readonly order?: Order;
+  /** Whether a sequential step or the final observation has timed out. */
+  readonly timedOut?: boolean;
+}
+
+/** What is known of the concurrent part of a run. It is read also if the run is abandoned. */
+interface Progress {
+  log?: CallLog;
+  isSending?: boolean;
+  hasResults?: boolean;
+  observation?: Pick<Operation, 'invokedAt' | 'returnedAt' | 'output'>;
+  order?: Order;
+  timedOut?: boolean;
+  message?: string;
+}
+
+/** The least deadline of the final observation in a quick run. */
+const QUICK_DEADLINE_MS = 5;
+
+/** Plays races on new instances of a system, and judges them. */
+export class RacePlayer {
+  /** Known after the first run. */
+  rules: CommandRules = {};
+  /** Whether each run waits for uncaught errors of its background work. */
+  lingers = false;
+  readonly #subject: TestSubject;
+  readonly #adapter: AnyAdapter;
+  readonly #options: PlayOptions;
+  /** The longest time that the system has taken to show a result. */
+  #lagMs = 0;
+
+  constructor(subject: TestSubject, adapter: AnyAdapter, options: PlayOptions) {
+    this.#subject = subject;
+    this.#adapter = adapter;
+    this.#options = options;
+  }
+
+  get isAborted(): boolean {
+    return this.#options.signal?.aborted === true;
+  }
+
+  /** A quick run waits only a short time for a final state that fits, so its failure needs a confirmation. */
+  async play(race: Race, isQuick = false): Promise<RaceResult> {
+    const { test, start, steps } = withPatchedGlobals(() => recordModelRun(this.#subject, race.input, race.prefix));
+    const { world } = steps.at(-1)?.taken ?? start;
+    const progress: Progress = {};
+    const afterSteps = async (played: PlayedSteps) => {
+      this.rules = played.system;
+      this.#lagMs = Math.max(this.#lagMs, played.lagMs);
+      const deadlineMs = Math.min(played.deadlineMs, isQuick ? QUICK_DEADLINE_MS + 3 * this.#lagMs : Infinity);
+      if (race.commands.length > 0) await this.#race(world, race.commands, { ...played, deadlineMs }, progress);
+    };
+    const options = { ...this.#options, afterSteps };
+    const failure = (message: string, hangs = false): SystemMismatch => {
+      return { test, hangs, broken: { property: 'Conformance to the model', kind: 'adapter', message } };
+    };
+    const found = await findMismatch(this.#adapter, test, options, this.lingers ? LINGER_MS : 0).catch((error) => {
+      if (!isSynodError(error, 'ADAPTER_FAILED')) throw error;
+      if (progress.isSending) return failure('A command did not finish within a minute.', true);
+      // A system that has failed may also fail to stop.
+      if (!progress.message) throw isSynodError(error.cause) ? error.cause : error;
+      return undefined;
+    });
+    const { log, message, order, timedOut = false } = progress;
+    const calls = log?.calls ?? [];
+    const result = { race, test, calls, history: historyOf(calls, progress.hasResults, progress.observation) };
+    if (this.isAborted) return result;
+    if (found && !found.isUncaught && isTimeoutOfRequest(found.error)) return { ...result, timedOut: true };
+    const mismatch = found ?? (message && failure(message));
+    return { ...result, timedOut, ...(mismatch ? { mismatch } : order && { order }) };
+  }
+
+  async #race(world: SubjectState, commands: readonly ClientCommand[], played: PlayedSteps, progress: Progress) {
+    const { system, deadlineMs, keepAlive } = played;
+    if (!system.send)
+      throw new SynodError('ADAPTER_INCOMPLETE', 'Clients send events, but the adapter has no method "send"; add it.');
+    let { ids } = played;
+    const events = commands.map(({ send }) => {
+      assertIdsShown(ids, world.context, { send }, () => `The concurrent command ${describeStimulus({ send })}`);
+      const substituted = ids.substitute({ send });
+      ids = substituted.ids;
+      return deepCopy((substituted.stimulus as { readonly send: AnyEvent }).send);
+    });
+    await system.setGuards?.({});
+    const log = new CallLog();
+    Object.assign(progress, { log, isSending: true, hasResults: hasResults(system) });
+    await log.sendAll(commands, (command) =>
+      system.send?.(events[commands.indexOf(command)] as AnyEvent, command.client),
+    );
+    progress.isSending = false;
+    const { orders, misfit } = findOrders(this.#subject, system, { world, ids }, log.calls);
+    if (misfit && orders.length === 0) {
+      progress.message = describeMisfit(misfit, log.calls);
+      return;
+    }
+    // The state after only some of the commands might fit by chance.
+    const settleMs = system.settleMs ?? Math.min(deadlineMs, 2 * played.lagMs);
+    if (settleMs > 0) await realTime.sleep(settleMs);
+    const [observer, invokedAt] = [new FinalObserver(system, keepAlive), log.now()];
+    const { order, fits, compared, error, lagMs = 0 } = await observer.settle(orders, deadlineMs);
+    this.#lagMs = Math.max(this.#lagMs, lagMs);
+    if (fits) Object.assign(progress, (compared || order.comparesResults) && { order });
+    else if (isTimeoutOfRequest(error)) progress.timedOut = true;
+    else {
+      progress.observation = { invokedAt, returnedAt: log.now(), output: observer.observed };
+      progress.message = describeNearest(order, log.calls, mismatchOf({ steps: [] }, error).broken.message);
+    }
+  }
+}
+
+/** An assertion that has waited in vain is a failure, whatever its error is called. */
+const isTimeoutOfRequest = (error: unknown): boolean =>
+  error instanceof StepFailed ? error.field === 'result' && isTimeout(error.cause) : isTimeout(error);

@@ -1,0 +1,31 @@
+import { SynodError } from '@synod/protocol';
+import { ModelGraph } from '../conformance/graph.ts';
+import type { PlayOptions } from '../play/play.ts';
+import type { AnyAdapter } from '../steps/implementation.ts';
+import type { TestSubject } from '../steps/subject.ts';
+import { findObstacle } from './allowed.ts';
+import { whyUndecided } from './describe.ts';
+import { type Race, RacePlayer } from './player.ts';
+import { REPEATS, repeatRace } from './shrink.ts';
+import { RaceTally } from './tally.ts';
+
+/** A race that passes is repeated this often in all. One that fails in 5 % of its runs is then missed in under 1 % of the replays. */
+const MAX_REPEATS = 100;
+
+/** Repeats a saved race with the current model. @throws SynodError `NOTHING_JUDGED` if the repeats say nothing. */
+export async function replayRace(subject: TestSubject, adapter: AnyAdapter, race: Race, options: PlayOptions) {
+  const player = new RacePlayer(subject, adapter, options);
+  const graph = new ModelGraph(subject);
+  const start = graph.start(race.input);
+  if (!start || findObstacle({ graph }, graph.follow(start, race.prefix).world, race.commands, {}))
+    throw new SynodError('NOTHING_JUDGED', 'The model cannot take the saved commands any more; test the system again.');
+  const tally = new RaceTally();
+  for (let before = 0; before < MAX_REPEATS; before += REPEATS) {
+    const { failure, failed, repeats, results } = await repeatRace(player, race, REPEATS);
+    if (failure) return { failure, failed, repeats: before + repeats };
+    for (const result of results) tally.add(result);
+  }
+  const why = whyUndecided(tally);
+  if (why) throw new SynodError('NOTHING_JUDGED', why);
+  return { failure: undefined, failed: 0, repeats: MAX_REPEATS };
+}

@@ -1,0 +1,118 @@
+import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
+import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
+import { IdRenumberer } from '../conformance/renumber.ts';
+import type { ModelSurvey } from '../conformance/survey.ts';
+import { stimulusOfStep } from '../steps/step.ts';
+import type { AnyEvent } from '../steps/test-case.ts';
+import { realTime } from '../values/real-time.ts';
+import { findObstacle, sendablePath } from './allowed.ts';
+import type { Race, RacePlayer, RaceResult } from './player.ts';
+
+/** How often a failing run is repeated to measure how often it fails. */
+export const REPEATS = 20;
+/** The limits of shrinking, in runs of the system and in time. */
+const [MAX_RUNS, MAX_MS] = [600, 20_000];
+/** Repeats of one race end after this time. */
+const MAX_REPEAT_MS = 10_000;
+
+/** Repeats a race, and counts its failures. `failure` is the first, for which the system had its whole deadline. */
+export async function repeatRace(player: RacePlayer, race: Race, times: number, maxMs = Infinity) {
+  const results: RaceResult[] = [];
+  const end = realTime.now() + maxMs;
+  let failure: RaceResult | undefined;
+  while (results.length < times && !results.at(-1)?.mismatch?.hangs && realTime.now() < end) {
+    const result = await player.play(race, failure !== undefined);
+    if (player.isAborted) break;
+    results.push(result);
+    if (result.mismatch) failure ??= result;
+  }
+  return { failure, results, repeats: results.length, failed: results.filter(({ mismatch }) => mismatch).length };
+}
+
+/** Shrinks a failing race, and repeats the result. A race fails only sometimes, so each candidate gets several runs. */
+export async function shrinkRace(survey: ModelSurvey, player: RacePlayer, found: RaceResult) {
+  if (found.calls.length === 0) return { failure: found, repeats: 0, failed: 0 };
+  const original = await repeatRace(player, played(found), REPEATS / 2, MAX_REPEAT_MS);
+  // A candidate that fails as often as the original is then missed about once in 20 times.
+  const tries = Math.min(REPEATS, Math.ceil((3 * original.repeats) / Math.max(1, original.failed)));
+  const [tried, end] = [new Set<string>(), realTime.now() + MAX_MS];
+  let runs = 0;
+  const shorten = async (race: Race): Promise<Race | undefined> => {
+    for (const candidate of withPatchedGlobals(() => smallerRaces(survey, player, race))) {
+      if (tried.size === tried.add(canonical(candidate)).size) continue;
+      for (let left = candidate.commands.length > 0 ? tries : 1; left > 0; left--) {
+        if (++runs > MAX_RUNS || realTime.now() > end || player.isAborted) return undefined;
+        const result = await player.play(candidate, true);
+        if (result.mismatch) return played(result);
+      }
+    }
+    return undefined;
+  };
+  const smaller: Race[] = [];
+  for (let next = await shorten(played(found)); next; next = await shorten(next)) smaller.unshift(next);
+  // The smallest candidate may have failed by rare luck, or only for its short deadline.
+  for (const race of [...smaller.slice(0, 2), played(found)]) {
+    const repeated = await repeatRace(player, race, race.commands.length > 0 ? REPEATS : 1, MAX_REPEAT_MS);
+    if (repeated.failure) return { ...repeated, failure: repeated.failure };
+  }
+  return { ...original, failure: found };
+}
+
+/** The part of a race that was played before it failed. */
+const played = ({ race, calls, mismatch }: RaceResult): Race =>
+  calls.length > 0 ? race : { ...race, prefix: mismatch?.test.steps.map(stimulusOfStep) ?? [], commands: [] };
+
+/** Lists smaller races. Those in which the model decides the commands as before come first. */
+function smallerRaces(survey: ModelSurvey, { rules }: RacePlayer, race: Race): readonly Race[] {
+  const { graph, mixer, states } = survey;
+  const { input, prefix, commands } = race;
+  const start = graph.start(input);
+  if (!start || commands.length === 0) return [];
+  const { world, edges } = graph.follow(start, prefix);
+  const sent = commands.map(({ send }) => ({ send }));
+  const known = states.get(world.key);
+  const prefixes = [
+    [],
+    ...(known && known.input === input ? [stimuliOfPath(known)] : []),
+    stimuliOfPath({ edges: edges.filter(({ from, taken }) => from.key !== taken.world.key) }),
+    ...[32, 16, 8, 4, 3, 2, 1].flatMap((size) =>
+      prefix.flatMap((_, at) => (size <= 3 || at % size === 0 ? [prefix.toSpliced(at, size)] : [])),
+    ),
+  ].filter(({ length }) => length < prefix.length);
+  const labelsAfter = (steps: Race['prefix']) =>
+    canonical(
+      graph
+        .follow(start, [...steps, ...sent])
+        .edges.slice(-sent.length)
+        .map(({ label }) => label),
+    );
+  const labels = labelsAfter(prefix);
+  const alike = prefixes.filter((each) => labelsAfter(each) === labels);
+  const fewer = commands.length > 2 ? commands.map((_, at) => commands.toSpliced(at, 1)) : [];
+  const changes: readonly Partial<Race>[] = [
+    // A failure that needs no concurrency is easier to understand without it.
+    ...[sent, sent.toReversed()].map((steps) => ({ prefix: [...prefix, ...steps], commands: [] })),
+    ...alike.slice(0, 3).map((each) => ({ prefix: each })),
+    ...fewer.map((each) => ({ commands: each })),
+    ...fewer.map((each, at) => ({ prefix: [...prefix, ...sent.slice(at, at + 1)], commands: each })),
+    ...renumbered(new IdRenumberer(graph, rules), start, graph.follow(start, [...prefix, ...sent]), race),
+    ...[...alike, ...prefixes].map((each) => ({ prefix: each })),
+    { commands: commands.map(({ client, send }) => ({ client, send })) },
+  ];
+  return changes.flatMap((change) => {
+    const path = sendablePath(graph, graph.follow(start, change.prefix ?? prefix), rules);
+    const next = { ...race, ...change, prefix: stimuliOfPath(path) };
+    const isValid = !mixer.hasDoubtfulFraction(path.edges) && !findObstacle(survey, path.world, next.commands, rules);
+    return isValid && canonical(next) !== canonical(race) ? [next] : [];
+  });
+}
+
+/** Removes each step of the prefix, and gives the later steps and the commands the ids that the model then makes. */
+function renumbered(ids: IdRenumberer, start: ModelPath, { edges }: ModelPath, { prefix, commands }: Race) {
+  return (ids.isNeeded ? prefix : []).flatMap((_, at): Partial<Race>[] => {
+    const steps = stimuliOfPath(ids.without(start, edges, at, 1));
+    const events = steps.splice(-commands.length).map((step) => ('send' in step ? step.send : undefined));
+    if (commands.some(({ send }, index) => send.type !== events[index]?.type)) return [];
+    return [{ prefix: steps, commands: commands.map((each, index) => ({ ...each, send: events[index] as AnyEvent })) }];
+  });
+}
