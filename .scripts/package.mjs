@@ -120,6 +120,10 @@ export async function mergedManifest() {
     bin: { synod: `./${command.to}/${command.manifest.bin.synod}` },
     files: [OUT],
     exports: { ...sorted(exported), './package.json': './package.json' },
+    // TypeScript ignores `exports` under the resolution `node10`, which projects with ts-jest use.
+    typesVersions: {
+      '*': sorted(exported.flatMap(([path, to]) => (to?.types ? [[path.slice(2) || 'index', [to.types]]] : []))),
+    },
     imports: Object.assign({}, ...all.map(({ to, manifest: { imports = {} } }) => located(imports, to))),
     dependencies: sorted(
       needed.map(([name, version]) => [name, version === 'catalog:' ? versions.get(name) : version]),

@@ -12,3 +12,9 @@ export const escapeLine = (text: string): string => text.replace(CONTROLS, escap
 /** Escapes control characters except line feeds and tabs. Strings in JSON and JavaScript keep their values. */
 export const escapeText = (text: string): string =>
   text.replace(CONTROLS, (sign) => (sign === '\n' || sign === '\t' ? sign : escapeOf(sign)));
+
+/** The signs of pragmas that compilers and test runners find in the middle of a comment, or even in a string. */
+const PRAGMA_SIGNS = /@(?=(?:vitest|jest)-environment|module-tag|jsx|flow\b)|(?<=source(?:Mapping)?URL)=/g;
+
+/** Like `escapeText`, for generated code. No text in the result is a pragma, unless it begins a comment. */
+export const escapeSource = (text: string): string => escapeText(text).replace(PRAGMA_SIGNS, escapeOf);

@@ -81,7 +81,7 @@ export { keyWithoutCredentials, withoutCredentials } from './credentials-in-text
 export { type Equality, firstDifference } from './difference.ts';
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
 export { toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
-export { escapeLine, escapeText } from './escape.ts';
+export { escapeLine, escapeSource, escapeText } from './escape.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
 export { redactRecord, withoutSecrets } from './hide-secrets.ts';
 export { LINEARIZABILITY } from './history.ts';

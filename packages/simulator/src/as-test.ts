@@ -1,4 +1,4 @@
-import { escapeText, sourceOf, stringLiteral } from '@synod/protocol/internal';
+import { escapeSource, sourceOf, stringLiteral } from '@synod/protocol/internal';
 import { optionsOfReplay, type ReplayFile } from './replay.ts';
 
 export interface AsTestOptions {
@@ -20,11 +20,11 @@ export function asTest(file: ReplayFile, { module = `@synod/machines/${file.prot
   const expectation = !mustFail
     ? `expect(violations).toEqual([]);`
     : `expect(violations.map(({ property }) => property)).toContain(${stringLiteral(property)});`;
-  return escapeText(`import { simulate } from '@synod/simulator/run';
+  return escapeSource(`import { simulate } from '@synod/simulator/run';
 import { expect, it } from 'vitest';
 import { specification } from ${stringLiteral(module)};
 
-${violation ? `// ${oneLine(violation.message)} At ${violation.atMs} ms of simulated time.\n` : ''}it(${stringLiteral(oneLine(title))}, () => {
+${violation ? `// At ${violation.atMs} ms of simulated time: ${oneLine(violation.message)}\n` : ''}it(${stringLiteral(oneLine(title))}, () => {
   const { violations } = simulate(specification, ${sourceOf(JSON.parse(JSON.stringify(optionsOfReplay(file))), 2, 49)});
   ${expectation}
 });

@@ -15,7 +15,7 @@ import {
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from '../specifications.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { describeFileChange, uncoveredTargetLines } from './report.ts';
-import { commandLine, hasTests, languageOf, printGenerated, relativeImportOf, writeGenerated } from './run.ts';
+import { commandLine, destinationOf, hasTests, printGenerated, relativeImportOf, writeGenerated } from './run.ts';
 
 /** The options of `synod generate --cluster`. */
 export interface ClusterCommandOptions
@@ -50,7 +50,7 @@ export async function runGenerateCluster(
   const written = writeClusterTests(generated, {
     module,
     title: specification.title,
-    language: languageOf(options.out),
+    ...destinationOf(options.out),
     command: commandOf(name, options),
   });
   const changed = await writeGenerated(written, options);

@@ -78,7 +78,7 @@ export function fileFormatOf({
   out,
 }: Partial<GenerateCommandOptions>): Partial<FileOptions> {
   if (out?.endsWith('.cjs')) throw usageError('A generated file is an ES module; let --out end in .mjs, .js or .ts.');
-  const format = { runner, language: languageOf(out) };
+  const format = { runner, ...destinationOf(out) };
   if (adapter === undefined) return format;
   const { file, name = 'default' } = referenceOf(adapter);
   if (!statSync(file, { throwIfNoEntry: false })?.isFile())
@@ -90,9 +90,11 @@ export function fileFormatOf({
   return { ...format, adapter: { module: importPath(file, out), name } };
 }
 
-/** The language of a generated file, by its extension. */
-export const languageOf = (out = ''): 'javascript' | 'typescript' =>
-  /\.m?jsx?$/i.test(out) ? 'javascript' : 'typescript';
+/** The path and the language of a generated file. A file on stdout counts as TypeScript in the working directory. */
+export const destinationOf = (file = 'generated.test.ts'): Required<Pick<FileOptions, 'file' | 'language'>> => ({
+  file,
+  language: /\.m?jsx?$/i.test(file) ? 'javascript' : 'typescript',
+});
 
 /** Searches for tests. If the machine turns out to need a DOM and the project has one, searches again with it. */
 async function loadAndGenerate(

@@ -13,7 +13,7 @@ import {
   writeSystemTest,
 } from '@synod/testgen/internal';
 import { loadCases } from '../generate/cases.ts';
-import { fileFormatOf, importPath, languageOf, relativeImportOf } from '../generate/run.ts';
+import { destinationOf, fileFormatOf, importPath, relativeImportOf } from '../generate/run.ts';
 import { withAdapter } from '../property/adapter.ts';
 import { describePropertyReplay } from '../property/describe.ts';
 import type { MachineRun } from '../saved-runs/machine-run.ts';
@@ -60,7 +60,7 @@ export async function testOfMachineRun(
       '--as-test cannot write a race of concurrent clients, which fails only sometimes; test the system with propertyTest(model, { adapter, clients }).',
     );
   const globals = setup !== undefined && { setup: importPath(setup, out) };
-  const machine = { ...relativeImportOf(subjects, out), ...globals, language: languageOf(out) };
+  const machine = { ...relativeImportOf(subjects, out), ...globals, ...destinationOf(out) };
   if (file.command === 'property' && adapter !== undefined) {
     const runner = (await loadAdapter(adapter)).length > 0 ? 'playwright' : 'vitest';
     return writeSystemTest(subject, file as PropertyRun, {

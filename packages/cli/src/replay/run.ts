@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { writeText } from '@synod/files/internal';
+import { syntaxOfFile } from '@synod/files/internal/modules';
 import type { NarratedStory } from '@synod/inspector/internal';
 import { isSynodError } from '@synod/protocol';
 import { asTest, type ReplayFile, replay } from '@synod/simulator';
@@ -39,7 +40,7 @@ export async function runReplay(path: string, options: ReplayOptions, output: Ou
     const loaded = await loadMachineRun(run, options.module);
     if (!options.asTest) return (await replayMachineRun(loaded, options, output)) ? EXIT.ok : EXIT.failed;
     writeTest(await testOfMachineRun(loaded, options, out), out, output);
-  } else if (options.asTest) writeTest(testOf(run, options), out, output);
+  } else if (options.asTest) writeTest(testOf(run, options, out), out, output);
   else return showRun(run, options, output);
   return EXIT.ok;
 }
@@ -146,14 +147,14 @@ async function showCounterexample(
   return repeats === false ? EXIT.failed : EXIT.ok;
 }
 
-function testOf(run: RunFile, { module }: ReplayOptions): string {
+function testOf(run: RunFile, { module }: ReplayOptions, out: string | undefined): string {
   if (run.kind === 'counterexample')
     throw usageError(
       `--as-test requires a replay file, and this is a counterexample; run "${run.file.command}" to find it again.`,
     );
   if (run.kind === 'trace')
     throw usageError('--as-test requires a replay file, and this is a trace, which cannot be run again.');
-  return asTest(run.file, module === undefined ? {} : { module: resolve(module) });
+  return asTest(run.file, module === undefined ? {} : { module: syntaxOfFile(out).specifierOf(resolve(module)) });
 }
 
 function writeTest(test: string, file: string | undefined, output: Output): void {

@@ -4,4 +4,5 @@ export { type BundlerFeatures, bundlerFeatures, compileModule, importedFile } fr
 export { installDom, installDomFor, isDomInstalled, missingGlobalAdvice, withDomIfNeeded } from './dom.ts';
 export { describeUserCause, isLibrary, userPlaceOf, withUserCause } from './failure.ts';
 export { exportOf, loadExport, loadModule, loadWithVariable, type ModuleExports } from './module.ts';
-export { type ExportReference, referenceOf } from './reference.ts';
+export { type ExportReference, referenceOf, referenceText } from './reference.ts';
+export { type FileSyntax, syntaxOfFile } from './syntax.ts';

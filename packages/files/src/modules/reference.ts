@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
 /** A module, and an export of it. */
 export interface ExportReference {
@@ -17,3 +18,7 @@ export function referenceOf(text: string, from = process.cwd()): ExportReference
     ? { file: whole, name: undefined }
     : { file: resolve(from, text.slice(0, at)), name: text.slice(at + 1) };
 }
+
+/** Converts a URL to a path that ends in its `#name`. */
+export const referenceText = (from: string | URL): string =>
+  typeof from === 'string' ? from : `${fileURLToPath(from)}${decodeURIComponent(from.hash)}`;

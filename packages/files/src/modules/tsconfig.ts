@@ -8,6 +8,7 @@ export interface TsProject {
   readonly candidates: (specifier: string) => readonly string[];
   /** The path of the project's configuration. */
   readonly tsconfig: string | undefined;
+  readonly compilerOptions: TsConfigResult['config']['compilerOptions'];
   /** The package that provides the JSX runtime. Undefined if it is not installed. */
   readonly jsxSource: string | undefined;
 }
@@ -28,6 +29,7 @@ function readProject(file: string): TsProject {
   const { jsxImportSource = 'react' } = tsconfig?.config.compilerOptions ?? {};
   return {
     tsconfig: tsconfig?.path,
+    compilerOptions: tsconfig?.config.compilerOptions,
     candidates: (tsconfig && createPathsMatcher(tsconfig)) ?? (() => []),
     jsxSource: isInstalled(`${jsxImportSource}/jsx-runtime`, file) ? jsxImportSource : undefined,
   };

@@ -1,8 +1,10 @@
+import { syntaxOfFile } from '@synod/files/internal/modules';
 import { type Address, nodeOf } from '@synod/protocol';
-import { escapeText, layOutItems, stringLiteral } from '@synod/protocol/internal';
+import { layOutItems, stringLiteral } from '@synod/protocol/internal';
 import type { UnwritableValue } from '../values/literal.ts';
 import type { OmittedTest } from '../write/contents.ts';
-import { coverageSummary, formatUncovered, formatUnwritable, headerComment, wrapComment } from '../write/header.ts';
+import { finishFile } from '../write/finish.ts';
+import { coverageSummary, formatUncovered, formatUnwritable, lineComment, withHeader } from '../write/header.ts';
 import { formatImports } from '../write/imports.ts';
 import type { FileOptions } from '../write/options.ts';
 import { stepLiteral, TestSourceWriter } from '../write/steps.ts';
@@ -10,7 +12,7 @@ import type { ClusterStart, ClusterStep, GeneratedClusterTest } from './case.ts'
 import type { GeneratedCluster } from './generated.ts';
 import { CLUSTER_TARGET_KINDS } from './targets.ts';
 
-export interface ClusterFileOptions extends Pick<FileOptions, 'language'> {
+export interface ClusterFileOptions extends Pick<FileOptions, 'language' | 'file'> {
   /** The module that exports `specification`, such as `synod/machines/raft`. */
   readonly module: string;
   /** The specification's title, used in test names. */
@@ -39,42 +41,43 @@ export function writeClusterTests(generated: GeneratedCluster, options: ClusterF
   });
   const tested = { from: options.module, text: '{ specification }' };
   const parts = [
-    headerOf(generated, source.leftOut, options.command),
     formatImports(
       'play-cluster',
       options.language === 'javascript' ? [] : ['ClusterStart'],
       ['clusterOf', 'playCluster'],
       [{ from: 'vitest', text: '{ describe, it }' }, tested],
       source,
+      syntaxOfFile(options.file),
     ),
     blocks.join('\n'),
   ];
-  return { source: escapeText(parts.join('\n')), leftOut: source.leftOut };
+  const text = withHeader(
+    parts.join('\n'),
+    options.command,
+    coverageSummary(generated.coverage),
+    notesOf(generated, source.leftOut),
+  );
+  return { source: finishFile(text, options), leftOut: source.leftOut };
 }
 
-function headerOf(generated: GeneratedCluster, leftOut: readonly OmittedTest[], command: string | undefined): string {
-  const { coverage, unreached, models, choice, tests } = generated;
+function notesOf(generated: GeneratedCluster, leftOut: readonly OmittedTest[]): readonly string[] {
+  const { unreached, models, choice, tests } = generated;
   const least =
     choice.atLeast === tests.length ? 'the fewest that do' : `no fewer than ${choice.atLeast} of them would do`;
   const worlds = models.map(
     ({ model, nodes, timing, worlds: seen, complete }) =>
       `${model} of ${nodes}${timing === 'any' ? ' with any timer at any time' : ''} (${seen} worlds${complete ? ', all there are' : ''})`,
   );
-  return headerComment(command, [
-    wrapComment(
-      `Covered: ${coverageSummary(coverage)}. ${tests.length} of ${choice.candidates} traces: ${least}.`,
-      ' ',
-    ),
-    wrapComment(`Explored: ${worlds.join('; ')}.`, ' '),
+  return [
+    `Selected: ${tests.length} of ${choice.candidates} traces, ${least}.`,
+    `Explored: ${worlds.join('; ')}.`,
     ...formatUncovered(CLUSTER_TARGET_KINDS, unreached, ({ target, text }) => `${target.id}: ${text}`, {
       most: 40,
       report: 'synod generate --cluster --json',
     }),
-    ...generated.leftOut.map(({ model, text }) => wrapComment(`Not explored: ${model}. ${text}`, ' ')),
-    ...leftOut.map(({ name, unwritable }) =>
-      wrapComment(`Not written: ${name}, for ${formatUnwritable(unwritable)}.`, ' '),
-    ),
-  ]);
+    ...generated.leftOut.map(({ model, text }) => `Not explored: ${model}. ${text}`),
+    ...leftOut.map(({ name, unwritable }) => `Not written: ${name}, for ${formatUnwritable(unwritable)}.`),
+  ];
 }
 
 function groupText(
@@ -98,11 +101,12 @@ function testText(test: GeneratedClusterTest, source: TestSourceWriter, unwritab
   const steps = test.steps.map((step) => {
     const route = 'deliver' in step ? routes.of(step.deliver) : 'drop' in step ? routes.of(step.drop) : undefined;
     routes.note(step, routes.takerOf(step));
-    const remark = route === undefined ? '' : `        // ${route}${'drop' in step ? ' is lost' : ''}\n`;
+    const remark =
+      route === undefined ? '' : `        ${lineComment(`${'drop' in step ? 'Loses' : 'Delivers'} ${route}`)}`;
     return `${remark}        ${stepLiteral(step, source, 8, 8, unwritable)},\n`;
   });
   return [
-    ...coversOf(test).map((text) => wrapComment(text, '  // ')),
+    ...coversOf(test).map((text) => `  ${lineComment(text)}`),
     `  it(${stringLiteral(test.name)}, async () => {\n`,
     `    await playCluster(cluster, {\n      start,\n      steps: [\n${steps.join('')}      ],\n    });\n`,
     '  });\n',

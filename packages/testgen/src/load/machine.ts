@@ -1,4 +1,3 @@
-import { fileURLToPath } from 'node:url';
 import { readJson } from '@synod/files/internal';
 import {
   exportOf,
@@ -8,6 +7,7 @@ import {
   loadWithVariable,
   type ModuleExports,
   referenceOf,
+  referenceText,
   withDomIfNeeded,
 } from '@synod/files/internal/modules';
 import { JSON_DEPTHS, parseJson } from '@synod/files/internal/text';
@@ -92,9 +92,6 @@ export async function loadAdapter(from: string | URL): Promise<AnyAdapter<unknow
     `The adapter ${from} is not a function; export one that returns the implementation.`,
   );
 }
-
-const referenceText = (from: string | URL): string =>
-  typeof from === 'string' ? from : `${fileURLToPath(from)}${decodeURIComponent(from.hash)}`;
 
 /** Whether a module exports a machine and no specification of a protocol. @throws SynodError if the module cannot be loaded. */
 export async function exportsMachine(path: string): Promise<boolean> {

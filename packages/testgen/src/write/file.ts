@@ -1,12 +1,12 @@
-import { escapeText, layOutItems, stringLiteral } from '@synod/protocol/internal';
+import { layOutItems, stringLiteral } from '@synod/protocol/internal';
 import { withoutMark } from '../steps/step.ts';
 import type { TestCase, TestStep } from '../steps/test-case.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
-import { COVERAGE_KINDS } from '../targets/target.ts';
 import { type ConstantCandidate, FileConstants } from '../values/constants.ts';
 import type { UnwritableValue } from '../values/literal.ts';
 import type { FileContents, OmittedTest } from './contents.ts';
-import { testFileHeader, wrapComment } from './header.ts';
+import { finishFile } from './finish.ts';
+import { coverageSummary, notesOnGaps, withHeader } from './header.ts';
 import type { FileOptions } from './options.ts';
 import { FilePreamble } from './preamble.ts';
 import { formatPendingTest, formatTest, RUNNER_SYNTAX, type RunnerSyntax, timeoutOfTest } from './runners.ts';
@@ -28,27 +28,27 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
   const sharing = new TestSourceWriter(constants);
   for (const test of tests) dataOf(test, sharing, []);
   constants.assignNames();
-  const blocks = tests.map((test) => blockOf(test, dataOf(test, sharing, []), runner, options));
-  const body = [...[...constants.declarations.values()].map((text) => `${text}\n`), ...blocks].join('\n');
+  const data = tests.map((test) => dataOf(test, sharing, []));
+  const declarations = [...constants.declarations.values()].map((text) => `${text}\n`);
   // Assets need mocks only if a test may expect their empty text.
-  const preamble = new FilePreamble(body.includes("''") ? options : { ...options, empty: [] }, source);
-  const code = `${preamble.format([runner.describe, runner.it], [...constants.types])}\n${body}`;
-  const header = testFileHeader(contents, source, options.command, preamble.note);
-  return {
-    source: escapeText(`${header}\n${tests.length === 0 ? formatPendingTest(runner) : code}`),
-    leftOut: source.leftOut,
-  };
+  const hasEmpty = [...declarations, ...data].some((text) => text.includes("''"));
+  // The helpers of omitted tests would be unused imports.
+  for (const helper of source.helpers) if (!sharing.helpers.has(helper)) source.helpers.delete(helper);
+  const preamble = new FilePreamble(hasEmpty ? options : { ...options, empty: [] }, source);
+  const blocks = tests.map((test, at) => blockOf(test, `${preamble.use('adapter')}, ${data[at]}`, runner, options));
+  const code =
+    tests.length === 0
+      ? formatPendingTest(runner)
+      : [preamble.format([runner.describe, runner.it], [...constants.types]), ...declarations, ...blocks].join('\n');
+  const covered = coverageSummary(contents.coverage) || 'nothing, since the machine has none of what was asked for';
+  const notes = [...(preamble.note ? [preamble.note] : []), ...notesOnGaps(contents, source)];
+  return { source: finishFile(withHeader(code, options.command, covered, notes), options), leftOut: source.leftOut };
 }
 
-function blockOf(test: GeneratedTest, data: string, runner: RunnerSyntax, { adapter }: FileOptions): string {
-  const also = COVERAGE_KINDS.flatMap((kind) => {
-    const titles = test.also.filter((target) => target.kind === kind).map(({ title }) => title);
-    return titles.length === 0 ? [] : [`${kind} ${titles.join('; ')}`];
-  });
+function blockOf(test: GeneratedTest, args: string, runner: RunnerSyntax, { adapter }: FileOptions): string {
   return [
     `${runner.describe}(${stringLiteral(`${test.target.kind}: ${test.target.title}`)}, () => {\n`,
-    ...also.map((text) => wrapComment(`Also ${text}.`, '  // ')),
-    formatTest(runner, stringLiteral(test.name), data, adapter && timeoutOfTest(test)),
+    formatTest(runner, stringLiteral(test.name), args, adapter && timeoutOfTest(test)),
     '});\n',
   ].join('');
 }

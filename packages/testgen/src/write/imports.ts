@@ -1,3 +1,4 @@
+import type { FileSyntax } from '@synod/files/internal/modules';
 import { stringLiteral } from '@synod/protocol/internal';
 import type { TestSourceWriter } from './steps.ts';
 
@@ -7,6 +8,16 @@ export interface ImportClause {
   readonly text: string;
 }
 
+/** Formats a statement that imports `module`. `format` gets the specifier as a string literal. */
+export const importing = (
+  module: string,
+  syntax: FileSyntax,
+  format: (specifier: string) => string,
+  isDynamic = false,
+): string =>
+  (syntax.isUntyped(module) ? '// @ts-ignore: the module has no types.\n' : '') +
+  format(stringLiteral(syntax.specifierOf(module, isDynamic)));
+
 /** Formats the imports of a generated file. `types`, `values` and the helpers come from `entry`. */
 export function formatImports(
   entry: 'play' | 'play-cluster',
@@ -14,6 +25,7 @@ export function formatImports(
   values: readonly string[],
   others: readonly ImportClause[],
   { helpers }: TestSourceWriter,
+  syntax: FileSyntax,
 ): string {
   const own = [...helpers].filter((helper) => helper !== 'Sequence' && helper !== 'immutable');
   const names = [...types, ...values, ...own]
@@ -33,5 +45,5 @@ export function formatImports(
     const isJoined = merged.at(-1)?.from === from && merged.at(-1)?.text.endsWith(' }') && text.startsWith('{');
     merged.push({ from, text: isJoined ? `${merged.pop()?.text.slice(0, -2)},${text.slice(1)}` : text });
   }
-  return merged.map(({ from, text }) => `import ${text} from ${stringLiteral(from)};\n`).join('');
+  return merged.map(({ from, text }) => importing(from, syntax, (path) => `import ${text} from ${path};\n`)).join('');
 }

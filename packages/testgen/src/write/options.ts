@@ -21,6 +21,8 @@ export interface MachineImport {
 
 /** The options of `writeTests`. */
 export interface FileOptions extends MachineImport {
+  /** The path of the generated file. The file then follows the `tsconfig.json` that applies there. */
+  readonly file?: string;
   /** Default: `vitest`. */
   readonly runner?: TestRunner;
   /** Default: `typescript`. */

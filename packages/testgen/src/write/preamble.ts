@@ -1,12 +1,13 @@
+import { type FileSyntax, syntaxOfFile } from '@synod/files/internal/modules';
 import { stringLiteral } from '@synod/protocol/internal';
-import { formatImports, type ImportClause } from './imports.ts';
+import { formatImports, type ImportClause, importing } from './imports.ts';
 import type { FileOptions } from './options.ts';
 import { RUNNER_SYNTAX } from './runners.ts';
 import type { TestSourceWriter } from './steps.ts';
 
 /** The names that a generated file may declare or import for itself. Its constants end in a digit. */
 const TAKEN =
-  /^(default|adapter|args|play|describe|it|test|vi|input|start|actor|instance|machineAdapter|toMachine|.*\d)$/;
+  /^(default|adapter|args|loading|play|describe|it|test|vi|input|start|actor|instance|machineAdapter|toMachine|.*\d)$/;
 
 /** The code between the header of a generated file and its tests, which defines `adapter`. */
 export class FilePreamble {
@@ -22,12 +23,16 @@ export class FilePreamble {
   note: string | undefined;
   readonly #options: FileOptions;
   readonly #source: TestSourceWriter;
+  readonly #syntax: FileSyntax;
+  /** The constants that the tests get from the promise `loading`. */
+  readonly #awaited = new Set<string>();
 
   /** With `machineName`, the code defines the machine under that name, instead of `adapter`. */
   constructor(options: FileOptions, source: TestSourceWriter, machineName?: string) {
     this.#options = options;
     this.setup = options.setup;
     this.#source = source;
+    this.#syntax = syntaxOfFile(options.file);
     if (!machineName) this.fromPlay.push('play');
     if (machineName) this.statements.push(`const ${machineName} = ${this.#machine(source)};`);
     else if (options.adapter) this.#customAdapter(options.adapter);
@@ -43,16 +48,41 @@ export class FilePreamble {
       ...this.fromLoad.map((name) => ({ from: '@synod/testgen/load', text: `{ ${name} }` })),
       ...this.imports,
     ];
-    const setup = this.setup === undefined ? [] : [`import ${stringLiteral(this.setup)};`];
-    return [...setup, formatImports('play', types, this.fromPlay, imports, this.#source), ...this.statements].join(
-      '\n',
-    );
+    // Node needs the real name of a file, which `tsc` accepts in an import without names.
+    const spelt = (path: string) => (this.#options.runner === 'node' ? path : this.#syntax.specifierOf(path));
+    const setup = this.setup === undefined ? [] : [`import ${stringLiteral(spelt(this.setup))};`];
+    const head = [...setup, formatImports('play', types, this.fromPlay, imports, this.#source, this.#syntax)];
+    if (this.#awaited.size === 0) return [...head, ...this.statements].join('\n');
+    const isMock = (text: string) => text.includes('\nvi.mock(');
+    const body = [...this.statements.filter((text) => !isMock(text)), `return { ${[...this.#awaited].join(', ')} };`];
+    const loading = `const loading = (async () => {\n${body.join('\n').replaceAll(/^(?=.)/gm, '  ')}\n})();\n`;
+    return [...head, ...this.statements.filter(isMock), loading].join('\n');
+  }
+
+  /** Returns the expression by which a test reads a constant of the statements. In CommonJS, those that wait run in a function. */
+  use(name: string): string {
+    if (!this.#syntax.isCommonJs || !this.statements.some((text) => /\bawait /.test(text))) return name;
+    this.#awaited.add(name);
+    return `(await loading).${name}`;
+  }
+
+  /** Formats a statement with an `import()`. */
+  importing(module: string, format: (specifier: string) => string): string {
+    return importing(module, this.#syntax, format, true);
+  }
+
+  /** Returns an expression for the URL of a path that is relative to the file. */
+  url(path: string): string {
+    if (!this.#syntax.isCommonJs) return `new URL(${stringLiteral(path)}, import.meta.url)`;
+    if (!this.imports.some(({ from }) => from === 'node:url'))
+      this.#import('node:url', 'pathToFileURL', 'pathToFileURL');
+    return `new URL(${stringLiteral(path)}, pathToFileURL(__filename))`;
   }
 
   #customAdapter({ module, name }: NonNullable<FileOptions['adapter']>): void {
     if (this.#options.runner === 'node' && !/\.[cm]?js$/i.test(module))
       this.statements.push(
-        `const adapter = await ${this.#call('loadAdapter', url(`${module}#${name}`), this.fromLoad)};\n`,
+        `const adapter = await ${this.#call('loadAdapter', this.url(`${module}#${name}`), this.fromLoad)};\n`,
       );
     else this.#import(module, name, 'adapter');
   }
@@ -82,14 +112,15 @@ export class FilePreamble {
       return this.#call('machineOf', `specification, ${stringLiteral(role)}`);
     }
     if (needsDom) {
-      this.statements.push(`await ${this.#call('installDom', url(module), this.fromLoad)};\n`);
-      if (this.setup !== undefined) this.statements.push(`await import(${stringLiteral(this.setup)});\n`);
+      this.statements.push(`await ${this.#call('installDom', this.url(module), this.fromLoad)};\n`);
+      if (this.setup !== undefined)
+        this.statements.push(this.importing(this.setup, (path) => `await import(${path});\n`));
       this.setup = undefined;
     }
     const args = recipe?.args && (recipe.args.length === 0 ? '[]' : 'args');
     if (args === 'args') this.statements.push(`const args = ${source.handed(recipe?.args, args, 0, 12, [])};\n`);
     if (needsLoader(this.#options)) {
-      const given = `${url(`${module}#${name}`)}${args ? `, ${args}` : ''}`;
+      const given = `${this.url(`${module}#${name}`)}${args ? `, ${args}` : ''}`;
       this.statements.push(`const { machine } = await ${this.#call('loadMachine', given, this.fromLoad)};\n`);
       return 'machine';
     }
@@ -105,23 +136,20 @@ export class FilePreamble {
       this.note = `Imports follow ${tsconfigs.join(' and ')}. ${PATH_SETTINGS[runner]}`;
     if (runner === 'vitest' && empty.length > 0) {
       this.fromRunner.push('vi');
-      this.statements.push(
-        '// Empty in these tests, whatever a bundler makes of them.',
-        empty.map((path) => `vi.mock(${stringLiteral(path)}, () => ({ default: '' }));\n`).join(''),
-      );
+      const mocks = empty.map((path) => `vi.mock(${stringLiteral(path)}, () => ({ default: '' }));\n`);
+      this.statements.push(`// Empty in these tests, whatever a bundler makes of them.\n${mocks.join('')}`);
     }
     const local = TAKEN.test(name) ? 'machine' : name;
     if (inVirtualTime)
       this.statements.push('// The module asks for the time, the time zone or random numbers as it is loaded.');
     if (inVirtualTime || needsDom) {
-      const loaded = this.#call('inVirtualTime', `() => import(${stringLiteral(module)})`);
-      this.statements.push(`const { ${name === local ? name : `${name}: ${local}`} } = await ${loaded};\n`);
+      const load = (path: string) => this.#call('inVirtualTime', `() => import(${path})`);
+      const named = name === local ? name : `${name}: ${local}`;
+      this.statements.push(this.importing(module, (path) => `const { ${named} } = await ${load(path)};\n`));
     } else this.#import(module, name, local);
     return local;
   }
 }
-
-const url = (path: string): string => `new URL(${stringLiteral(path)}, import.meta.url)`;
 
 const PATH_SETTINGS: Readonly<Record<string, string>> = {
   vitest: 'Vitest must know them, too: with resolve.alias, or resolve.tsconfigPaths of Vite 8.',

@@ -43,20 +43,20 @@ export const timeoutOfTest = ({ steps }: Pick<TestCase, 'steps'>): number =>
     steps.reduce((sum, step) => sum + STEP_MS + ('wait' in step ? Math.ceil(step.wait) : 0), START_MS),
   );
 
-/** Formats a test that plays `data`. A test has a timeout, and gets fixtures, only if it uses a custom adapter. */
-export function formatTest({ it, fixtures, timeout }: RunnerSyntax, title: string, data: string, ms?: number): string {
+/** Formats a test that calls `play` with `args`. A test has a timeout, and gets fixtures, only if it uses a custom adapter. */
+export function formatTest({ it, fixtures, timeout }: RunnerSyntax, title: string, args: string, ms?: number): string {
   const where = ms === undefined ? undefined : timeout;
   const taken = (where && fixtures) ?? '';
   return [
     `  ${it}(${title}, ${where === 'options' ? `{ timeout: ${ms} }, ` : ''}async (${taken}) => {\n`,
     where === 'call' ? `    test.setTimeout(${ms});\n` : '',
-    `    await play(adapter, ${data}${taken && `, { fixtures: ${taken} }`});\n`,
+    `    await play(${args}${taken && `, { fixtures: ${taken} }`});\n`,
     `  }${where === 'last' ? `, ${ms}` : ''});\n`,
   ].join('');
 }
 
 /** Formats a pending test, because most runners fail a file without tests. */
 export function formatPendingTest({ it, module }: RunnerSyntax): string {
-  const title = "'has no tests yet; the comment above says why'";
+  const title = "'has no tests yet; the comments in this file say why'";
   return `import { ${it} } from '${module}';\n\n${it === 'test' ? `test.fixme(${title}, () => {})` : `it.todo(${title})`};\n`;
 }

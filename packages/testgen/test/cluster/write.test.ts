@@ -24,8 +24,8 @@ describe('a generated cluster test file', () => {
     expect(source).toContain("import { specification } from '@synod/machines/raft';");
     expect(source).toContain('  // Covers transitions: server raft');
     expect(source).toContain('  // Covers sometimes: A leader is elected.\n');
-    expect(source).toMatch(/\/\/ RequestVote: raft@n1 → raft@n2\n +\{\n? +deliver: 1,/);
-    expect(source).toContain(' * - server TimeoutNow in raft.follower: No TimeoutNow comes to a server');
+    expect(source).toMatch(/\/\/ Delivers RequestVote: raft@n1 → raft@n2\n +\{\n? +deliver: 1,/);
+    expect(source).toContain('// - server TimeoutNow in raft.follower: No TimeoutNow comes to a server');
     expect(source).not.toMatch(/undefined|\[object/);
   });
 

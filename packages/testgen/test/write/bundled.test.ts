@@ -11,8 +11,8 @@ it('a file without tests explains why and has an it.todo, since Vitest fails an 
     { ...start({ logo: '' }), tests: [], coverage: [] },
     { module: './page.ts', name: 'page' },
   );
-  expect(source).toContain(' * Covered: nothing, since');
-  expect(source).toMatch(/\*\/\nimport \{ it \} from 'vitest';\n\nit\.todo\('.*'\);\n$/);
+  expect(source).toContain('// Covered: nothing, since');
+  expect(source).toMatch(/\nimport \{ it \} from 'vitest';\n\nit\.todo\('.*'\);\n$/);
 });
 
 it('a generated file mocks its image imports and names its tsconfig', () => {
@@ -20,7 +20,7 @@ it('a generated file mocks its image imports and names its tsconfig', () => {
   const { source } = writeTests(start({ logo: '' }), options);
   expect(source).toContain("import { describe, it, vi } from 'vitest';\n");
   expect(source).toContain("\nvi.mock('./logo.svg', () => ({ default: '' }));\n");
-  expect(source).toContain(' * Imports follow ../tsconfig.json.');
+  expect(source).toContain('// Imports follow ../tsconfig.json.');
   expect(writeTests(start({ logo: 'Synod' }), options).source).not.toMatch(/\bvi\b/);
 });
 

@@ -51,3 +51,31 @@ it('a file for Node compiles an adapter in TypeScript, which Node 20 cannot impo
   const source = written({ runner: 'node', language: 'javascript', adapter: { module: './api.ts', name: 'default' } });
   expect(source).toContain("const adapter = await loadAdapter(new URL('./api.ts#default', import.meta.url));");
 });
+
+// These are in parts, because Vitest would obey them in this file too.
+const PRAGMAS = [
+  ['@vitest', '-environment jsdom'],
+  ['@jest', '-environment jsdom'],
+  ['@jsx', 'ImportSource x'],
+  ['//# sourceMapping', 'URL=x'],
+].map((parts) => parts.join(''));
+
+it.each(['*/5 * * * *', 'a\nb(', 'a\rb(', 'a\u2028b(', 'a\u2029b(', '@ts-expect-error '.repeat(20), ...PRAGMAS])(
+  'text %# stays text in the command, in the notes and in values',
+  (text) => {
+    const machine = createMachine({ context: { text }, initial: 'a', states: { a: {}, [text]: {} } });
+    const options = { module: './m.js', name: 'm', language: 'javascript', command: `synod ${text}` } as const;
+    const { source } = writeTests(generateTests(machine), options);
+    const [comments, values]: [string[], unknown[]] = [[], []];
+    parse(source, {
+      ecmaVersion: 'latest',
+      sourceType: 'module',
+      onComment: (_, comment) => comments.push(comment.trim().split(' ')[0] ?? ''),
+      onToken: (token) => values.push(Object(token).value),
+    });
+    expect(comments).toEqual(['Generated', 'Covered:', 'See', 'To', 'Not', '-']);
+    expect(values).toContain(text);
+    expect(PRAGMAS.filter((pragma) => source.includes(pragma))).toEqual([]);
+    expect(source.split('\n')[4]).toMatch(/^import /);
+  },
+);

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { referenceOf } from '@synod/files/internal/modules';
+import { referenceOf, referenceText } from '@synod/files/internal/modules';
 import { describeError } from '@synod/protocol/internal';
 import type { Checker, Program, Type } from 'typescript/sync';
 import type { AnyStateMachine } from 'xstate';
@@ -20,8 +20,8 @@ const JSDOC = /@(type|typedef|param|satisfies|import)\b/;
  * `./checkout.ts#checkoutMachine`. If the types cannot be read, it explains why in `notes` instead of throwing. If `machine` is given, it
  * also reads the types of the functions and methods that the machine uses.
  */
-export async function loadTypes(text: string, machine?: AnyStateMachine): Promise<MachineTypes> {
-  const { file, name } = referenceOf(text);
+export async function loadTypes(from: string | URL, machine?: AnyStateMachine): Promise<MachineTypes> {
+  const { file, name } = referenceOf(referenceText(from));
   const found = new Found();
   try {
     await withProgram(file, async (compiler, program) => {
