@@ -3,6 +3,7 @@ import { isSynodError } from '@synod/protocol';
 import { VirtualEnvironment } from '@synod/statechart/internal';
 import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
 import type { MachineViolation } from '../properties/property.ts';
+import { classifyStateGrowth } from '../search/growth.ts';
 import { type AppStep, causeOf, isEventStep, type StepCause } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices, ignoredEvents } from './choices.ts';
@@ -48,7 +49,14 @@ export const violationKey = ({ property, place = '' }: MachineViolation): string
 /** Takes a step. If the machine cannot be run that way, records the reason as a gap and returns `unknown`. */
 export function tryAppStep(app: App, state: AppState, step: AppStep): AppTransition | undefined | 'unknown' {
   try {
-    return takeAppStep(app, state, step);
+    const taken = takeAppStep(app, state, step);
+    const floods = taken?.members.some(({ member, world }) => {
+      const before = state.worlds.get(member);
+      return before && world && classifyStateGrowth(before, world, step) === 'flood';
+    });
+    if (!floods || taken?.violations.length) return taken;
+    app.gaps.add('A step was left out: it adds more than 100,000 items or characters to a context; limit the size.');
+    return 'unknown';
   } catch (error) {
     if (!isSynodError(error) || /^(PROPERTY_|CHECK_OPTIONS|CONTEXT_MUTATED)/.test(error.code)) throw error;
     const advice = missingGlobalAdvice(error);

@@ -1,6 +1,5 @@
 import { isObject, isPlain } from '@synod/protocol/internal';
 import type { SubjectState } from '../steps/subject.ts';
-import type { Stimulus } from '../steps/test-case.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
 /** A step that adds more values or characters than this to the contexts is too large for a test. */
@@ -19,7 +18,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export function classifyStateGrowth(
   before: SubjectState | undefined,
   after: SubjectState,
-  stimulus?: Stimulus,
+  stimulus?: object,
 ): 'little' | 'much' | 'flood' {
   const { were, are } = changedFields(before, after);
   const { values, characters } = sizeOf(are);

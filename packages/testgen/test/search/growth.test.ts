@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { assign, createMachine, sendTo } from 'xstate';
+import { searchMachine } from '../../src/app/check.ts';
 import { createPayloads, generateTests } from '../../src/index.ts';
 
 function doubling<T>(first: T, double: (value: T) => T, sizeOf: (value: T) => number) {
@@ -47,6 +48,13 @@ it.each([
 ])('stops doubling %s', (_, { machine, seen }) => {
   expect(generateTests(machine, { bounds: { worlds: 100 } }).tests).not.toEqual([]);
   expect(seen.largest).toBeLessThan(1e6);
+});
+
+it('leaves such a step out of a check, and says so', async () => {
+  expect(await searchMachine(text().machine, {})).toMatchObject({
+    verdict: 'unknown',
+    gaps: expect.arrayContaining([expect.stringContaining('more than 100,000 items or characters')]),
+  });
 });
 
 it('stores a long text that is given as a case', () => {
