@@ -56,7 +56,9 @@ export class TimeLimits {
     const known = this.#situations.get(decision) ?? new Set();
     this.#situations.set(decision, known);
     if (known.size >= (readsClock && this.#probes < MAX_PROBES ? MAX_PROBES_PER_DECISION : 1)) return;
-    const previous = path.edges.at(-2);
+    const previous = path.edges[path.edges.lastIndexOf(reader) - 1];
+    // A probe would only find the rest of a known wait.
+    if (known.size > 0 && previous && 'wait' in previous.stimulus && previous.isRefused) return;
     const situation = comparisons.map(({ distance }) => distance).join() || (previous?.label ?? '');
     if (known.size === known.add(situation).size) return;
     this.#probes++;
@@ -95,7 +97,11 @@ export class TimeLimits {
     if ('wait' in stimulus || !this.#graph.step(path.world, stimulus)?.readsClock) return [];
     const probe = new TimeProbe(this.#graph, this.#graph.follow(path, [stimulus]));
     const lengths = [...this.#lengths.values()].flatMap((each) => [...each]);
-    const usual = this.hasLimits ? random.pick(lengths) : TICK_MS;
+    // A long wait is slow if a timer repeats.
+    const usual = Math.min(
+      this.hasLimits ? random.pick(lengths) : TICK_MS,
+      20 * Math.ceil(path.world.timers[0]?.dueMs || Infinity),
+    );
     const limits = this.hasLimits ? probe.decisions(random.integer(1, 2), [usual, Math.max(...lengths)]) : [];
     const ms = limits.at(-1)?.ms ?? usual;
     const waits =
