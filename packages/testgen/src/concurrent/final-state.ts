@@ -61,7 +61,8 @@ export class FinalObserver {
     const [system, expected] = [this.#system, expectationAfter(order)];
     const observe = async (wanted?: Expectation) => {
       if (observesAgain) this.observed = accumulate(this.observed ?? {}, Object(await system.observe?.(wanted)));
-      return withEffectsAsIn(order.ids.forSystem(expected), this.observed ?? {});
+      const { ids } = order.ids.matchObservation(expected, { context: this.observed?.context ?? {} });
+      return withEffectsAsIn(ids.forSystem(expected), this.observed ?? {});
     };
     const observer = new StepObserver(system, 0, { ms: 0 });
     if (system.observe) observer.source = { observe };
@@ -99,4 +100,15 @@ function withEffectsAsIn(expected: Expectation, observed: Expectation): Expectat
     return [field, [...sorted, ...left]];
   });
   return { ...observed, ...Object.fromEntries(lists) };
+}
+
+/** Whether the adapter may be unable to look up a thing, because the command that made it has timed out without returning its id. */
+export function lacksId({ observe }: AnyImplementation, { calls, ids, world }: Order): boolean {
+  if (observe?.length === 0 || calls.every(({ outcome }) => outcome)) return false;
+  let isComplete = true;
+  ids.fields.map(world.context, ['context'], (id, kind) => {
+    isComplete &&= ids.has(id, kind);
+    return id;
+  });
+  return !isComplete;
 }

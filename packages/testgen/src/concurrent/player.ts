@@ -16,7 +16,7 @@ import { deepCopy } from '../values/deep-copy.ts';
 import { realTime } from '../values/real-time.ts';
 import type { CommandRules } from './allowed.ts';
 import { describeMisfit, describeNearest, historyOf } from './describe.ts';
-import { FinalObserver } from './final-state.ts';
+import { FinalObserver, lacksId } from './final-state.ts';
 import { findOrders, type Order } from './orders.ts';
 import { type Call, CallLog, isTimeout } from './send.ts';
 
@@ -139,7 +139,7 @@ export class RacePlayer {
     this.#lagMs = Math.max(this.#lagMs, lagMs);
     if (fits) Object.assign(progress, (compared || order.comparesResults) && { order });
     else if (isTimeoutOfRequest(error)) progress.timedOut = true;
-    else {
+    else if (!orders.some((each) => lacksId(system, each))) {
       progress.observation = { invokedAt, returnedAt: log.now(), output: observer.observed };
       progress.message = describeNearest(order, log.calls, mismatchOf({ steps: [] }, error).broken.message);
     }

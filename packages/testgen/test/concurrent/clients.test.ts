@@ -33,6 +33,28 @@ describe('concurrent clients of a system with ids', () => {
     },
   );
 
+  it('does not blame the system for an id that was lost in a timeout', { tags: ['exhaustive'] }, async () => {
+    const adapter = (): AnyImplementation => {
+      const { observe, ...system } = hallSystem();
+      const seatIn = ({ bookings }: Record<string, unknown>, event: object) =>
+        (bookings as { seat: string }[]).find(({ seat }) => seat === Object(event).seat);
+      return {
+        ...system,
+        async send(event, client) {
+          const booking = await system.send(event, client);
+          if (client === 2) throw timeout();
+          return booking && seatIn(observe().context, event);
+        },
+        result: ({ accepted, after, event }) => accepted && seatIn(after.context, event),
+        states: { '*': ({ context }) => expect(observe().context).toEqual(context) },
+      };
+    };
+    const onlyBookings = { events: { ...values.events, CANCEL: [{ id: 9 }] } };
+    const { failure, concurrency } = await explore(hall, { ...options, values: onlyBookings, runs: 25, adapter });
+    expect(failure).toBeUndefined();
+    expect(concurrency?.timeouts).toBeGreaterThan(0);
+  });
+
   it('sends no command that the model may refuse, if the adapter says so', { tags: ['exhaustive'] }, async () => {
     const adapter = (): AnyImplementation => ({ ...hallSystem(), refusals: false, result: () => true });
     const { notes } = await propertyTest(hall, { ...options, adapter });
