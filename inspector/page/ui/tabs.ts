@@ -8,7 +8,7 @@ const MAX_TABS: Readonly<Record<PaneName, number>> = { middle: 4, side: 3 };
 /** The views that can have a tab, most useful first. No view is listed for both panes. */
 type Preferred = Readonly<Record<PaneName, readonly string[]>>;
 
-const APP: Preferred = { middle: ['charts', 'state', 'spacetime'], side: ['why', 'events', 'story'] };
+const APP: Preferred = { middle: ['clients', 'charts', 'state', 'spacetime'], side: ['why', 'events', 'story'] };
 const CLUSTER: Preferred = {
   middle: ['members', 'entities', 'ring', 'charts', 'spacetime', 'logs', 'quorums', 'calls', 'topology'],
   side: ['why', 'story', 'events', 'state'],

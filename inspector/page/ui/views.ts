@@ -24,7 +24,7 @@ import { StateView } from '../views/state/state-view.tsx';
 import { StatisticsView } from '../views/statistics/statistics-view.tsx';
 import { StoryPanel } from '../views/story/story-view.tsx';
 import { TopologyView } from '../views/topology/topology.tsx';
-import { VerdictsView } from '../views/verdicts/verdicts.tsx';
+import { ClientsView, VerdictsView } from '../views/verdicts/verdicts.tsx';
 import { WhyView } from '../views/why/why-view.tsx';
 import { ChartsView } from './charts.tsx';
 import { MembersView } from './members.tsx';
@@ -95,6 +95,13 @@ const APP_VIEWS: readonly PaneView[] = [
   },
   { id: 'events', title: 'Events', panes: ['side'], component: AppEventList },
   { id: 'story', title: 'Story', panes: ['side'], component: StoryPanel },
+  {
+    id: 'clients',
+    title: 'Clients',
+    panes: ['middle'],
+    component: ClientsView,
+    isOffered: () => verdicts.value?.history !== undefined,
+  },
   { id: 'charts', title: 'Chart', panes: ['middle'], component: AppChart, picture: chartPicture },
   { id: 'state', title: 'State', panes: ['middle'], component: StateView },
   { id: 'spacetime', title: 'Sequence', panes: ['middle'], component: SpaceTimeView, picture: spacetimePicture },

@@ -219,7 +219,7 @@ function Operation({
   if (stop < MARGIN) return null;
   const width = Math.max(3, stop - left);
   const [top, middle] = [row * ROW + 5, row * ROW + ROW / 2];
-  const text = wordsOf(operation);
+  const text = wordsOfOperation(operation);
   const space = Math.floor((width - 14) / LETTER);
   const classes = ['operation', outcome, offends && 'offends', stuck && 'stuck'].filter(Boolean).join(' ');
   const go = () => goToRecord((records[1] ?? records[0]) + 1);
@@ -262,7 +262,7 @@ function Operation({
 /** A cross at the end of an interval. */
 const crossAt = (x: number, y: number): string => `M${x - 5} ${y - 5} l10 10 m0 -10 l-10 10`;
 
-function wordsOf({ input, output, outcome }: ClientOperation): string {
+export function wordsOfOperation({ input, output, outcome }: ClientOperation): string {
   if (outcome === 'unknown') return `${input} → ?`;
   return outcome === 'failed' ? `${input} failed` : `${input} → ${output}`;
 }
@@ -270,7 +270,7 @@ function wordsOf({ input, output, outcome }: ClientOperation): string {
 function titleOf(operation: ClientOperation): string {
   const { client, invokedAt, returnedAt, point, key, offends, stuck } = operation;
   return [
-    `${client}: ${wordsOf(operation)}`,
+    `${client}: ${wordsOfOperation(operation)}`,
     `${timeText(invokedAt)} to ${returnedAt === undefined ? 'no answer' : timeText(returnedAt)}`,
     ...(point
       ? [

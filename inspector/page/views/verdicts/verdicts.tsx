@@ -2,7 +2,7 @@ import { shortenTimerNames } from '../../../src/pure/store/record-text.ts';
 import type { DescribedStep, JudgedProperty, Verdicts } from '../../../src/pure/system/verdicts.ts';
 import { cursor, goToStep, storedRecordRange } from '../../state/store.ts';
 import { verdicts } from '../../state/verdicts.ts';
-import { HistoryView } from './history.tsx';
+import { HistoryView, wordsOfOperation } from './history.tsx';
 import { VerdictIcon } from './icon.tsx';
 import { adjacentStepEnd, propertySegments, propertyStatusAt, STATUS_LABELS, stepAt } from './status.ts';
 
@@ -16,6 +16,22 @@ export function VerdictsView() {
       {properties.length > 0 && <Properties properties={properties} />}
       {steps.length > 0 && <Steps steps={steps} {...circleOf(known)} />}
       {history && <HistoryView history={history} />}
+    </div>
+  );
+}
+
+/** The concurrent commands of a test of a real system. A list repeats the labels that the intervals cut off. */
+export function ClientsView() {
+  const history = verdicts.value?.history;
+  if (!history) return null;
+  return (
+    <div class="verdicts-view">
+      <HistoryView history={history} />
+      <ul aria-label="Commands and their results">
+        {history.operations.map((operation) => (
+          <li key={operation.records[0]}>{wordsOfOperation(operation)}</li>
+        ))}
+      </ul>
     </div>
   );
 }

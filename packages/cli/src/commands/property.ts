@@ -77,7 +77,7 @@ export function addPropertyCommand(program: Command): void {
     .option('--role <name>', 'role of the protocol', parseName)
     .option(
       '--runs <count>',
-      'number of runs; default: 100, with --adapter up to 500 for a large model',
+      'number of runs; default: 100, with --adapter up to 500 for a large model, with --clients three times as many',
       wholeNumber(1, 10_000_000),
     )
     .option('--length <steps>', 'maximum length of a run in steps', wholeNumber(1, 100_000), 50)

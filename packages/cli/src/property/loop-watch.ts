@@ -57,7 +57,13 @@ export async function watchForLoops<T>(
     unhook();
     const message = `The step blocked the process for ${Math.floor(ms / 1_000)} s, probably in an endless loop${interruptedPlace()}`;
     const { broken, test } = mismatchOf(timer.played, new Error(message), true);
-    const failure = { ...broken, input: test.input, steps: test.steps, foundIn: test.steps.length };
+    const failure = {
+      ...broken,
+      input: test.input,
+      steps: test.steps,
+      foundIn: test.steps.length,
+      ...(timer.race && { race: timer.race() }),
+    };
     reportAndExit(
       () => report(failure, ms >= timer.limitMs),
       () => system?.stop?.(),

@@ -30,7 +30,7 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
   const seed = options.seed ?? randomInt(LARGEST_SEED);
   const source = await loadPropertySource(machine, seed, options);
   const { length, real = false, errors, path, adapter, deadline } = options;
-  const runs = options.runs ?? (adapter === undefined ? 100 : defaultAdapterRuns(source.subject));
+  const runs = options.runs ?? (adapter === undefined ? 100 : defaultAdapterRuns(source.subject, options.clients));
   output.remark(
     `${forTerminal(source.subject.machine.id, process.stderr)}: ${runs} runs of at most ${length} steps, seed ${seed}`,
   );

@@ -4,6 +4,7 @@ import { IdFields, keyOfId } from '../play/id-fields.ts';
 import { sendsRefused } from '../play/refusals.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { ClientCommand } from '../steps/race.ts';
+import { isRefusal } from '../steps/step.ts';
 import type { SubjectState } from '../steps/subject.ts';
 
 /** Maximum partial orders of one set of commands. It bounds the work of judging a run. */
@@ -32,7 +33,7 @@ export function findObstacle(
       if (left.some((other) => other < at && commands[other]?.client === client)) continue;
       const edge = graph.step(world, { send });
       if (!edge || mixer?.hasDoubtfulFraction([edge])) return 'model';
-      if (edge.isRefused && !sendsRefused(refusals, send.type)) return 'refusal';
+      if (isRefusal(edge.taken) && !sendsRefused(refusals, send.type)) return 'refusal';
       const rest = left.filter((other) => other !== at);
       const wanted = rest.flatMap((other) => used[other] ?? []);
       // No client can know the system's id of a thing that another command is still making.
@@ -55,7 +56,7 @@ function collectIds(walk: (visit: Parameters<IdFields['mapStimulus']>[1]) => unk
 /** Removes the refused events that the adapter does not want. */
 export function sendablePath(graph: ModelGraph, path: ModelPath, { refusals }: CommandRules): ModelPath {
   const edges = path.edges.filter(
-    ({ isRefused, stimulus }) => !isRefused || !('send' in stimulus) || sendsRefused(refusals, stimulus.send.type),
+    ({ taken, stimulus }) => !isRefusal(taken) || !('send' in stimulus) || sendsRefused(refusals, stimulus.send.type),
   );
   const start = edges.length < path.edges.length && graph.start(path.input);
   return start ? graph.follow(start, stimuliOfPath({ edges })) : path;

@@ -14,7 +14,7 @@ const [STATES, PAIRS] = [5, 14];
 const MAX_TICKS = 8;
 
 /** How strongly a pair of commands is preferred, by the way in which they conflict. */
-const WEIGHTS = { decide: 8, overwrite: 4, shareField: 4, bothChange: 2, oneChanges: 0.5, none: 0.01 };
+const WEIGHTS = { decide: 8, overwrite: 4, shareField: 4, bothChange: 2, oneChanges: 2, none: 0.01 };
 
 /** Two commands at the end of a run. Both edges start in its last state. */
 interface Pair {
@@ -126,7 +126,7 @@ export class ConflictChooser {
     );
     const coarse = `${kind} ${both('label')} ${stimulusKey(a.stimulus) === stimulusKey(b.stimulus)}`;
     return {
-      weight: WEIGHTS[kind] * (a.isRefused || b.isRefused ? 0.3 : 1),
+      weight: WEIGHTS[kind] * (a.isRefused || b.isRefused ? (kind === 'decide' ? 0.3 : 0.05) : 1),
       features: [coarse, `${coarse} fields ${equalFields}`, `${coarse} ${both('behaviour')}`],
     };
   }

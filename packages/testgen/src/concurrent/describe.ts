@@ -1,4 +1,5 @@
 import { drawHistory, type Operation } from '@synod/checker/history';
+import { redactValue } from '@synod/protocol/internal';
 import { describeOutcome } from '../play/results.ts';
 import type { ClientCoverage, FailedRace } from '../steps/race.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
@@ -37,13 +38,14 @@ export function historyOf(
 ): readonly Operation[] {
   const history = calls.map(
     ({ command, outcome, ...times }, operation): Operation => ({
-      ...{ client: `client ${command.client}`, operation, input: command.send, ...times },
+      ...{ client: `client ${command.client}`, operation, input: redactValue(command.send), ...times },
       outcome: outcome ? 'returned' : 'unknown',
-      ...(outcome && (showsResults || outcome.threw) && { output: describeOutcome(outcome) }),
+      ...(outcome &&
+        (showsResults || outcome.threw) && { output: describeOutcome(outcome.threw ? outcome : redactValue(outcome)) }),
     }),
   );
   if (!observation) return history;
-  const output = observation.output === undefined ? 'fails' : displayValueOnOneLine(observation.output);
+  const output = observation.output === undefined ? 'fails' : displayValueOnOneLine(redactValue(observation.output));
   return [
     ...history,
     { ...observation, client: 'observer', operation: calls.length, input: 'observe', output, outcome: 'returned' },
@@ -63,7 +65,12 @@ export function describeRace({ history, repeats, failed }: FailedRace): readonly
   });
   return [
     '  then, at the same time:',
-    ...[...lines, ...drawHistory(bars, { width: Infinity }).split('\n')].map((line) => `    ${line}`),
+    ...[
+      ...lines,
+      ...drawHistory(bars, { width: Infinity })
+        .replace(/^time {3}/m, 'ms     ')
+        .split('\n'),
+    ].map((line) => `    ${line}`),
     ...(repeats > 0 ? [`The run failed in ${failed} of ${repeats} repeats.`] : []),
   ];
 }

@@ -1,6 +1,7 @@
 import type { Operation } from '@synod/checker/history';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { withPatchedGlobals } from '@synod/protocol/internal';
+import { StepTimer } from '../conformance/step-timer.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import { findMismatch, mismatchOf, type SystemMismatch } from '../conformance/system.ts';
 import { StepFailed } from '../play/failure.ts';
@@ -122,6 +123,13 @@ export class RacePlayer {
     await system.setGuards?.({});
     const log = new CallLog();
     Object.assign(progress, { log, isSending: true, hasResults: hasResults(system) });
+    if (StepTimer.latest)
+      StepTimer.latest.race = () => ({
+        commands,
+        history: historyOf(log.calls, progress.hasResults, undefined),
+        repeats: 0,
+        failed: 0,
+      });
     await log.sendAll(commands, (command) =>
       system.send?.(events[commands.indexOf(command)] as AnyEvent, command.client),
     );

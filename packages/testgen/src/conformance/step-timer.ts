@@ -1,5 +1,6 @@
 import { isInStep } from '@synod/statechart/internal';
 import type { UnnamedTestCase } from '../play/play.ts';
+import type { FailedRace } from '../steps/race.ts';
 import { realTime } from '../values/real-time.ts';
 
 /** A step that takes this much longer than its deadline and its own wait counts as hanging. */
@@ -10,6 +11,8 @@ export class StepTimer {
   static #latest: StepTimer | undefined;
   /** The last step that has passed; 0 is the start. */
   passed = -1;
+  /** Describes the concurrent commands that follow the steps, once they have begun. */
+  race: (() => FailedRace) | undefined;
   /** When the current step began. */
   since = realTime.now();
   readonly #test: UnnamedTestCase;

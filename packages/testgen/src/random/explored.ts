@@ -17,7 +17,7 @@ export interface ExploreOptions {
   /** Where the runs begin: a snapshot, or a state and fields of the context. Default: the initial state. */
   readonly from?: RunStart;
   readonly properties?: readonly MachineProperty[];
-  /** The number of random runs. Default: 100; with an adapter, up to 500 for a large model. */
+  /** The number of random runs. Default: 100; with an adapter, up to 500 for a large model; with `clients`, three times as many. */
   readonly runs?: number;
   /** Maximum steps per run. Default: 50. */
   readonly length?: number;

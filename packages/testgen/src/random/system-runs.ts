@@ -24,11 +24,13 @@ import { SystemCoverage } from './system-coverage.ts';
 const QUICK_DEADLINE_MS = 100;
 
 const [RUNS_PER_TRANSITION, MIN_RUNS, MAX_RUNS] = [5, 100, 500];
+/** With concurrent clients there are this many times more runs, because each is short and tries only one race. */
+const CLIENT_RUNS = 3;
 
 /** The number of runs with an adapter, unless the user gives one. It grows with the model. */
-export function defaultAdapterRuns(subject: TestSubject): number {
+export function defaultAdapterRuns(subject: TestSubject, clients?: number): number {
   const transitions = new CoverageTracker(subject, ['transitions']).targets.length;
-  return Math.min(MAX_RUNS, Math.max(MIN_RUNS, RUNS_PER_TRANSITION * transitions));
+  return (clients ? CLIENT_RUNS : 1) * Math.min(MAX_RUNS, Math.max(MIN_RUNS, RUNS_PER_TRANSITION * transitions));
 }
 
 /** Compares a real system with its model on biased random runs, and shrinks the first run in which they differ. */
@@ -38,7 +40,7 @@ export async function exploreSystem(
   { signal, onProgress }: ExploreControl,
   series: RunSeries,
 ): Promise<SystemCoverage['summary'] & Pick<ExploreResult, 'failures' | 'notes' | 'complete'>> {
-  const { payloads, runs = defaultAdapterRuns(subject), length = 50, seed = 1, deadlineMs } = options;
+  const { payloads, runs = defaultAdapterRuns(subject, options.clients), length = 50, seed = 1, deadlineMs } = options;
   const onSearch = (worlds: number): void => onProgress?.({ ...counts, worlds, of: runs, broken: 0 });
   let hasWait: boolean | undefined;
   const canWait = async (): Promise<boolean> => {
@@ -82,7 +84,7 @@ export async function exploreSystem(
   for (let run = 0; run < first + runs && failures.length === 0 && !signal?.aborted; run++) {
     const planned = await planner.next(length);
     // Only an instance of the system names its ids, and the skipped runs have made none.
-    if (!ids && run > 0) await attempt({ ...planned, edges: [] });
+    if (!ids && (run > 0 || clients)) await attempt({ ...planned, edges: [] });
     const wanted = withKnownIds(survey, planned, ids, { seed, run });
     await clients?.plan(wanted);
     if (run < first) continue;

@@ -14,7 +14,7 @@ const timeout = () => new DOMException('Too slow', 'TimeoutError');
 describe('concurrent clients of a system with ids', () => {
   const options = { clients: 3, runs: 60, length: 6, values };
 
-  it('passes a correct system, and says what overlapped', async () => {
+  it('passes a correct system, and says what overlapped', { tags: ['exhaustive'] }, async () => {
     const { concurrency } = await propertyTest(hall, { ...options, adapter: () => hallSystem() });
     expect(concurrency).toMatchObject({ clients: 3, neverOverlapped: [], comparesResults: true, timeouts: 0 });
     expect(concurrency?.decided).toBeGreaterThan(25);
