@@ -47,9 +47,9 @@ export function startingFrom<T extends Payloads>(from: RunStart | undefined, sub
     const point = pointFor(input);
     // The adapter needs the state after eventless transitions. With placeholder guards, that state differs between runs.
     if (subject.inputVariants) return { input, point };
-    const { status, value, context } = snapshotAfter(withStartingPoint(point, input));
+    const { status, value, context, historyValue } = snapshotAfter(withStartingPoint(point, input));
     if (status !== 'active') throw invalid('ends the machine at once; choose one from which it can take a step');
-    return { input, point: { ...point, state: value, context } };
+    return { input, point: { ...point, ...pointOf(machine, { value, context, historyValue }) } };
   });
   const distinct = new Set(distinctByValue(starts.map(({ point }) => point)));
   const inputs = starts.flatMap(({ point, input }) => (distinct.has(point) ? [withStartingPoint(point, input)] : []));

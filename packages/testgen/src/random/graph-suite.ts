@@ -27,7 +27,7 @@ const incomplete = (message: string): SynodError => new SynodError('ADAPTER_INCO
 
 /**
  * Turns a suite into an adapter. The adapter follows each run on the model, because the suite's functions take snapshots.
- * @throws SynodError `ADAPTER_INCOMPLETE`.
+ * @throws SynodError `ADAPTER_INCOMPLETE`, `ADAPTER_STATE_UNKNOWN`.
  */
 export function graphAdapter(subject: TestSubject, suite: GraphSuite): AnyAdapter {
   assertSuite(suite);
@@ -94,6 +94,6 @@ function pathsOfId(machine: AnyStateMachine, id: string): readonly string[] {
     // The root has no path, but one of its children is always active.
     return Object.keys(states).length > 0 ? Object.keys(states).map(escaped) : ['*'];
   } catch {
-    throw incomplete(`There is an assertion for "${id}", but the model has no state with this id.`);
+    throw new SynodError('ADAPTER_STATE_UNKNOWN', `An assertion can never run, because no state has the id "${id}".`);
   }
 }

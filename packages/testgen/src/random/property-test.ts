@@ -13,7 +13,7 @@ interface PropertyTestOptions<TMachine extends AnyStateMachine, Fixtures>
   extends Omit<ExploreOptions, 'adapter'>,
     GraphSuite<SnapshotFrom<TMachine>, EventFromLogic<TMachine>> {
   /** A real system to compare with the machine after each step. `errors` and `roundTrip` then default to false. */
-  readonly adapter?: AnyAdapter<Fixtures>;
+  readonly adapter?: AnyAdapter<NoInfer<Fixtures>>;
   /** The test runner's fixtures, such as `{ page }`. The adapter receives the same ones in each run. */
   readonly fixtures?: Fixtures;
 }

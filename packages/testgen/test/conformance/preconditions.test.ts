@@ -161,12 +161,17 @@ describe('propertyTest', () => {
     ['add a function "start"', { states: { open: start } }],
     ['"events" is a list', { start, states: {}, events: [{ type: 'OPEN' }] }],
     ['"states" must be an object', { start, events: {} }],
-    ['"#lost"', { start, states: { '#lost': start } }],
     ['not both', { states: {}, adapter: start }],
   ])('rejects a suite with the message %s', async (text, options) => {
     const error = { code: 'ADAPTER_INCOMPLETE', message: expect.stringContaining(text) };
     await expect(propertyTest(dialog, options as never)).rejects.toMatchObject(error);
   });
+
+  it.each(['lost', '#lost'])('rejects an assertion for the unknown state %s', (key) =>
+    expect(propertyTest(dialog, { start, states: { [key]: start } })).rejects.toMatchObject({
+      code: 'ADAPTER_STATE_UNKNOWN',
+    }),
+  );
 
   it('passes fixtures to the adapter', async () => {
     const page = createPage(true);

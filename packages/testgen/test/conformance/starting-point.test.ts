@@ -3,6 +3,7 @@ import { assign, createActor, createMachine, fromPromise, spawnChild } from 'xst
 import {
   ADAPTER_COVERAGE,
   type Adapter,
+  createPayloads,
   createSubject,
   explore,
   generateTests,
@@ -77,6 +78,26 @@ describe('a starting point', () => {
 
   it('takes the eventless transitions that its context enables', async () => {
     expect(await testsFrom({ context: { tries: 9 } })).toMatchObject([{ start: { state: 'locked' } }]);
+  });
+
+  it('completes parallel states, starts named delays, and keeps the input', async () => {
+    const machine = createMachine(
+      {
+        context: ({ input }: { input: { ms: number } }) => input,
+        type: 'parallel',
+        states: {
+          lamp: { initial: 'off', states: { off: {}, on: { after: { glow: 'off' } } } },
+          door: { initial: 'shut', states: { shut: {} } },
+        },
+      },
+      { delays: { glow: ({ context }) => context.ms } },
+    );
+    const payloads = createPayloads(machine, { inputs: [{ ms: 30 }] });
+    const { tests } = generateTests(machine, { from: { state: 'lamp.on' }, payloads });
+    expect(tests).toMatchObject([
+      { start: { state: { lamp: 'on', door: 'shut' } }, steps: [{ wait: 29 }, { wait: 1 }] },
+    ]);
+    for (const test of tests) await play(machineAdapter(machine), test);
   });
 
   it('keeps the history of a snapshot', async () => {
