@@ -7,11 +7,16 @@ import { deepCopy } from '../values/deep-copy.ts';
 import { withStartingPoint } from '../values/guarded-input.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
+/** A method also accepts functions with a narrower parameter. In `xstate/graph`, the event of `{ type: 'A' | 'B' }` has the type `never`. */
+interface Executor<Step> {
+  execute(step: Step): unknown;
+}
+
 /** The argument of `path.test` in `xstate/graph`, with functions to run around each run. */
 export interface GraphSuite<TSnapshot = AnyMachineSnapshot, TEvent extends EventObject = EventObject> {
   /** Performs each type of event on the system. `state` is the model's snapshot after the event. */
   readonly events?: {
-    readonly [Type in TEvent['type']]?: (step: { event: TEvent & { type: Type }; state: TSnapshot }) => unknown;
+    readonly [Type in TEvent['type']]?: Executor<{ event: TEvent & { type: Type }; state: TSnapshot }>['execute'];
   };
   /** Assertions by path or `#id`, which throw if the system is not in that state. `*` runs if no other one does. */
   readonly states?: Readonly<Record<string, (state: TSnapshot) => unknown>>;
