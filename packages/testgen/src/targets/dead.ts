@@ -19,14 +19,14 @@ export interface DeadChartParts {
   readonly transitions: ReadonlyMap<TransitionRef, string>;
 }
 
-/** Finds the unreachable parts of a chart. The analysis is conservative: it never reports a reachable part. */
-export function findDeadChartParts(index: ChartIndex): DeadChartParts {
+/** Finds the unreachable parts of a chart. The analysis is conservative: it never reports a reachable part. `known` lists states that are reached. */
+export function findDeadChartParts(index: ChartIndex, known: readonly string[] = []): DeadChartParts {
   const dead = new Map<TransitionRef, string>();
   for (const [ref, indexed] of index.transitions) {
     const reason = shadowed(index, indexed);
     if (reason !== undefined) dead.set(ref, reason);
   }
-  const reachable = reachableStates(index, dead);
+  const reachable = reachableStates(index, dead, known);
   for (const [ref, { source, transition }] of index.transitions) {
     if (dead.has(ref)) continue;
     if (!reachable.has(source.state.id)) dead.set(ref, `no path of the chart leads to ${relativeStateName(source)}`);
@@ -55,8 +55,12 @@ export function isDeadTarget(target: CoverageTarget, { states, transitions }: De
   }
 }
 
-function reachableStates(index: ChartIndex, dead: ReadonlyMap<TransitionRef, string>): ReadonlySet<string> {
-  const reached = new Set(defaultEntryStates(index.root).map(({ state }) => state.id));
+function reachableStates(
+  index: ChartIndex,
+  dead: ReadonlyMap<TransitionRef, string>,
+  known: readonly string[],
+): ReadonlySet<string> {
+  const reached = new Set([...defaultEntryStates(index.root).map(({ state }) => state.id), ...known]);
   for (let before = -1; before < reached.size; ) {
     before = reached.size;
     for (const [ref, { transition, source }] of index.transitions) {

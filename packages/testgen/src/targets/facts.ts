@@ -18,7 +18,7 @@ export interface ChartAnalysis {
     readonly byText: Map<string, ActiveStateTargets>;
   };
   readonly taken: Map<TransitionRef, CoveredTargets>;
-  readonly dead: DeadChartParts;
+  dead: DeadChartParts;
   readonly regions: readonly Extract<CoverageTarget, { kind: 'regions' }>[];
 }
 

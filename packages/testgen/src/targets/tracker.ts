@@ -4,7 +4,7 @@ import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts
 import type { ActorPath, Stimulus } from '../steps/test-case.ts';
 import { type ChartIndex, type IndexedTransition, selfAndAncestors } from './chart-index.ts';
 import { guardConditionsAt } from './conditions.ts';
-import { type DeadChartParts, isDeadTarget } from './dead.ts';
+import { type DeadChartParts, findDeadChartParts, isDeadTarget } from './dead.ts';
 import { observedEffects } from './effects.ts';
 import {
   type ActiveStateTargets,
@@ -127,6 +127,19 @@ export class CoverageTracker {
     return this.#charts.get(actor)?.index;
   }
 
+  /** A starting point may be in a state that no path of the chart leads to. */
+  #reviveFrom(start: SubjectState): void {
+    for (const { facts, value } of this.#machines(start)) {
+      const { actor, index, dead } = facts;
+      const active = [...index.active(value)];
+      if (!active.some((id) => dead.states.has(id))) continue;
+      const alive = [...index.states.keys()].filter((id) => !dead.states.has(id));
+      facts.dead = findDeadChartParts(index, [...alive, ...active]);
+      for (const target of this.#targets.values())
+        if (target.actor === actor && !isDeadTarget(target, facts.dead)) this.#dead.delete(target.id);
+    }
+  }
+
   /** Returns all targets that a step covers, including already covered ones, and the updated history for pair coverage. */
   take(
     trail: TransitionPredecessors,
@@ -134,6 +147,7 @@ export class CoverageTracker {
     taken: SubjectStep,
   ): { readonly trail: TransitionPredecessors; readonly covers: readonly string[] } {
     const { transitions, guards, world } = taken;
+    if (!stimulus) this.#reviveFrom(world);
     const parts: (readonly string[])[] = [];
     // If no transition was taken, the active states are unchanged.
     if (!stimulus || transitions.length > 0)
