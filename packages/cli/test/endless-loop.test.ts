@@ -32,4 +32,5 @@ it('an endless loop of microtasks fails after a minute, and its saved run repeat
     steps: [{}, {}],
   });
   expect(found.code).toBe(1);
+  expect(JSON.parse((await run('replay', 'loop.json')).out)).toMatchObject({ repeats: true });
 });

@@ -66,8 +66,16 @@ describe('synod generate', () => {
     await writeFile(adapter, "throw new Error('started');");
     const flags = [DOOR, ...CASES, '--adapter', adapter, '--runner', 'node', '--max-worlds', '20', '--out', file];
     expect((await generate(...flags)).json.coverage).toHaveProperty('refusals');
-    expect(await readFile(file, 'utf8')).toContain("import adapter from './page.mjs';");
+    expect(await readFile(file, 'utf8')).toMatch(/import system from '.\/page.mjs';.*forModel\(system, \['/s);
     expect((await generate(...flags, '--check')).code).toBe(0);
+  });
+
+  it('names meta.test, and ties an adapter to the model that has it', { tags: 'exhaustive' }, async () => {
+    const model = join(await emptyDirectory(), 'form.mjs');
+    await writeFile(model, "export const form = { initial: 'open', states: { open: { meta: { test() {} } } } };");
+    const { out, err } = await synod('generate', model, '--adapter', model);
+    expect(err).toContain('The meta.test of "open" runs only with an adapter with "testContext".');
+    expect(out).toContain('forModel(system, toMachine(form))');
   });
 
   it('without --out, prints the tests to stdout and the summary to stderr', async () => {

@@ -23,7 +23,7 @@ export { killedBy, recordTests } from './mutation/killed.ts';
 export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';
 export type { PayloadSource } from './payloads/create.ts';
-export { metaTestNotes } from './play/assertions.ts';
+export { metaTestNotes, statePathsOf } from './play/assertions.ts';
 export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { applyStimulus, describeStimulus } from './play/play.ts';

@@ -15,6 +15,8 @@ import {
   DEFAULT_BOUNDS,
   DEFAULT_SEARCH_WORK,
   type MachineImport,
+  metaTestNotes,
+  statePathsOf,
   type WrittenFile,
 } from '@synod/testgen/internal';
 import type { GenerateCommandOptions } from './options.ts';
@@ -34,9 +36,11 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
     output.remark('The search was stopped before its end, so the file was not compared.');
     return EXIT.unknown;
   }
+  const metaTests = metaTestNotes(source.subject.machine, 'runs only with');
   const written = writeTests(generated, {
     ...relativeImportOf(source.subjects, options.out),
     ...format,
+    model: metaTests.length > 0 ? 'import' : statePathsOf(source.subject.machine),
     command: commandOf(machine, options),
     ...(options.setup !== undefined && { setup: importPath(options.setup, options.out) }),
     empty: [...bundlerFeatures.empty].map((file) => importPath(file, options.out)).sort(),
@@ -53,7 +57,8 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
     changed,
   };
   printGenerated(written, options, output, formatGenerateReport(report, options), generateReportToJson(report));
-  for (const note of [...source.notes, ...missingIn(generated)]) output.remark(forTerminal(note, process.stderr));
+  for (const note of [...source.notes, ...metaTests, ...missingIn(generated)])
+    output.remark(forTerminal(note, process.stderr));
   if (generated.ended === 'aborted') return EXIT.unknown;
   if (failing.length > 0 || (options.check === true && changed)) return EXIT.failed;
   if (generated.thrown.length > 0 && !source.isProtocol) return EXIT.failed;

@@ -2,10 +2,12 @@ import { referenceOf } from '@synod/files/internal/modules';
 import { isPlainObject } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
-import { failureLine, type Output, successLine } from '@synod/terminal/output';
+import { EXIT, failureLine, type Output, successLine } from '@synod/terminal/output';
 import { loadAdapter } from '@synod/testgen';
 import {
+  type AnyAdapter,
   describeAppFailure,
+  type PropertyReplayed,
   type PropertyRun,
   replayOnSystem,
   stimulusOfStep,
@@ -16,6 +18,7 @@ import { loadCases } from '../generate/cases.ts';
 import { destinationOf, fileFormatOf, importPath, relativeImportOf } from '../generate/run.ts';
 import { withAdapter } from '../property/adapter.ts';
 import { describePropertyReplay } from '../property/describe.ts';
+import { type LoopReporter, watchForLoops } from '../property/loop-watch.ts';
 import type { MachineRun } from '../saved-runs/machine-run.ts';
 
 export interface MachineReplayFlags {
@@ -32,12 +35,18 @@ export async function replayMachineRun(
 ): Promise<boolean> {
   if (file.command === 'property') {
     const limit = deadline === undefined ? {} : { deadlineMs: deadline };
-    const replayed = adapter
-      ? await withAdapter(adapter, (loaded) => replayOnSystem(subject, loaded, file as PropertyRun, limit))
-      : walk();
-    const repeats = replayed.sameFailure && replayed.differsAt === undefined;
-    output.result(describePropertyReplay(file, replayed), { ...file, repeats, ...replayed });
-    return repeats;
+    const report = (replayed: PropertyReplayed) => {
+      const repeats = replayed.sameFailure && replayed.differsAt === undefined;
+      output.result(describePropertyReplay(file, replayed), { ...file, repeats, ...replayed });
+      return repeats;
+    };
+    if (!adapter) return report(walk());
+    const onLoop: LoopReporter = ({ property, kind, message, steps }) =>
+      report({ broken: { property, kind, message }, sameFailure: steps.length === file.steps.length })
+        ? EXIT.ok
+        : EXIT.failed;
+    const replay = (watched: AnyAdapter) => replayOnSystem(subject, watched, file as PropertyRun, limit);
+    return report(await withAdapter(adapter, (loaded) => watchForLoops(loaded, onLoop, replay)));
   }
   const failure = search() ?? null;
   const repeats = failure?.property === file.broken.property;

@@ -76,7 +76,7 @@ export function writeSystemTest(model: TestSubject, { input, steps }: PropertyRu
   const { test } = recordModelRun(model, input, steps.map(stimulusOfStep));
   const [runner, source] = [RUNNER_SYNTAX[options.runner ?? 'vitest'], new TestSourceWriter()];
   const data = written((unwritable) => dataOf(test, source, unwritable));
-  const preamble = new FilePreamble(options, source);
+  const preamble = new FilePreamble({ ...options, model: 'import' }, source);
   const body = formatTest(
     runner,
     "'behaves like its model'",

@@ -27,8 +27,10 @@ export interface FileOptions extends MachineImport {
   readonly runner?: TestRunner;
   /** Default: `typescript`. */
   readonly language?: 'typescript' | 'javascript';
-  /** The export that is the tests' `Adapter`. With it, the file does not import the machine. */
+  /** The export that is the tests' `Adapter`. With it, the file imports the machine only if `model` says so. */
   readonly adapter?: Pick<MachineImport, 'module' | 'name'>;
+  /** What `forModel` ties the adapter to: the paths of the model's states, or the imported model. */
+  readonly model?: readonly string[] | 'import';
   /** The command that generates the file again. */
   readonly command?: string;
   /** A module to import before the machine's: `./setup.ts`. */

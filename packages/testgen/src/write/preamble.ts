@@ -7,7 +7,7 @@ import type { TestSourceWriter } from './steps.ts';
 
 /** The names that a generated file may declare or import for itself. Its constants end in a digit. */
 const TAKEN =
-  /^(default|adapter|args|loading|play|describe|it|test|vi|input|start|actor|instance|machineAdapter|toMachine|.*\d)$/;
+  /^(default|adapter|system|forModel|args|loading|play|describe|it|test|vi|input|start|actor|instance|machineAdapter|toMachine|.*\d)$/;
 
 /** The code between the header of a generated file and its tests, which defines `adapter`. */
 export class FilePreamble {
@@ -80,11 +80,16 @@ export class FilePreamble {
   }
 
   #customAdapter({ module, name }: NonNullable<FileOptions['adapter']>): void {
+    const { model } = this.#options;
+    const local = model ? 'system' : 'adapter';
     if (this.#options.runner === 'node' && !/\.[cm]?js$/i.test(module))
       this.statements.push(
-        `const adapter = await ${this.#call('loadAdapter', this.url(`${module}#${name}`), this.fromLoad)};\n`,
+        `const ${local} = await ${this.#call('loadAdapter', this.url(`${module}#${name}`), this.fromLoad)};\n`,
       );
-    else this.#import(module, name, 'adapter');
+    else this.#import(module, name, local);
+    if (!model) return;
+    const tied = model === 'import' ? this.#machine(this.#source) : this.#source.handed(model, 'states', 0, 35, []);
+    this.statements.push(`const adapter = ${this.#call('forModel', `system, ${tied}`)};\n`);
   }
 
   #adapt(machine: string): void {
