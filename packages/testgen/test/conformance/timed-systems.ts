@@ -85,6 +85,27 @@ const feePerHour: TimedSystem = {
   create: stored((then, now) => 1 + Math.trunc(Math.max(0, now - then) / 3.6e6)),
 };
 
+const entriesModel = createMachine({
+  types: {} as { context: { entries: { key: string; until: number }[] }; events: AnyEventObject },
+  context: { entries: [] },
+  on: {
+    SET: {
+      guard: ({ event }) => typeof event.key === 'string' && Number.isInteger(event.ttl) && event.ttl > 0,
+      actions: assign({
+        entries: ({ context, event }) => [
+          ...context.entries.filter(({ key }) => key !== event.key),
+          { key: event.key, until: Date.now() + 1_000 * event.ttl },
+        ],
+      }),
+    },
+    GET: {
+      actions: emit(({ context, event }) =>
+        answer(context.entries.some(({ key, until }) => key === event.key && Date.now() < until)),
+      ),
+    },
+  },
+});
+
 const lifetimePerEntry: TimedSystem = {
   values: {
     events: {
@@ -95,25 +116,7 @@ const lifetimePerEntry: TimedSystem = {
       GET: [{ key: 'a' }, { key: 'b' }],
     },
   },
-  model: createMachine({
-    context: { entries: [] as { key: string; until: number }[] },
-    on: {
-      SET: {
-        guard: ({ event }) => typeof event.key === 'string' && Number.isInteger(event.ttl) && event.ttl > 0,
-        actions: assign({
-          entries: ({ context, event }) => [
-            ...context.entries.filter(({ key }) => key !== event.key),
-            { key: event.key, until: Date.now() + 1_000 * event.ttl },
-          ],
-        }),
-      },
-      GET: {
-        actions: emit(({ context, event }) =>
-          answer(context.entries.some(({ key, until }) => key === event.key && Date.now() < until)),
-        ),
-      },
-    },
-  }),
+  model: entriesModel,
   create({ lateMs, refreshes }) {
     const entries = new Map<string, { at: number; ttl: number }>();
     return ({ type, key, ttl }, now) => {
