@@ -12,6 +12,8 @@ import type { AnyEvent, Stimulus } from '../steps/test-case.ts';
 const [STATES, PAIRS] = [5, 14];
 /** Maximum microtasks before a command. They shift commands against each other in a system that does no I/O. */
 const MAX_TICKS = 8;
+/** How often a client repeats a read, to see the middle of a slower command. */
+const REPEATED_READS = 3;
 
 /** How strongly a pair of commands is preferred, by the way in which they conflict. */
 const WEIGHTS = { decide: 8, overwrite: 4, shareField: 4, bothChange: 2, oneChanges: 2, none: 0.01 };
@@ -29,6 +31,7 @@ type IsAllowed = (world: SubjectState, commands: readonly ClientCommand[]) => bo
 
 const eventOf = ({ stimulus }: ModelEdge) => (stimulus as { readonly send: AnyEvent }).send;
 const changesState = ({ from, taken }: ModelEdge): boolean => from.key !== taken.world.key;
+const isRead = (edge: ModelEdge): boolean => !edge.isRefused && !changesState(edge);
 const isCommand = (stimulus: Stimulus): boolean => 'send' in stimulus && !stimulus.to && !stimulus.guards;
 
 /** Chooses where to cut a run, and which commands to send there. It prefers the conflicts that earlier runs have tried least. */
@@ -46,8 +49,8 @@ export class ConflictChooser {
     this.#isAllowed = isAllowed;
   }
 
-  /** `commandMs` is the usual duration of a command. Returns undefined if it finds no two commands that may be sent together. */
-  choose(path: ModelPath, commandMs: number) {
+  /** `durationOf` estimates milliseconds. Returns undefined if it finds no two commands that may be sent together. */
+  choose(path: ModelPath, durationOf: (event: AnyEvent) => number) {
     const random = this.#random;
     const cuts = random.shuffle([...path.edges.keys(), path.edges.length]).slice(0, STATES);
     const pairs = [...new Set([...cuts, random.integer(0, Math.min(2, path.edges.length))])]
@@ -58,14 +61,28 @@ export class ConflictChooser {
     if (!best) return undefined;
     for (const feature of best.features) this.#counts.set(feature, (this.#counts.get(feature) ?? 0) + 1);
     const commands = commandsOf(best);
-    // A further command may overwrite the evidence of a race, so some runs have only the pair.
-    const clients = [...Array(random.chance(0.25) ? 2 : this.#clients).keys()];
-    const sendAgain = random.chance(0.3) ? random.shuffle(clients).slice(0, 2) : [];
-    for (const client of [...clients.slice(2), ...sendAgain]) {
-      const next = { client, send: eventOf(random.pick(random.chance(0.4) ? best.edges : best.pool)) };
+    for (const [client, edge] of this.#furtherCommands(best)) {
+      const next = { client, send: eventOf(edge) };
       if (this.#isAllowed(best.prefix.world, [...commands, next])) commands.push(next);
     }
-    return { prefix: best.prefix, commands: this.#withOffsets(commands, commandMs) };
+    const longestMs = Math.max(...best.edges.map((edge) => durationOf(eventOf(edge))));
+    return { prefix: best.prefix, commands: this.#withOffsets(commands, longestMs) };
+  }
+
+  #furtherCommands({ edges, pool }: Pair): readonly (readonly [client: number, edge: ModelEdge])[] {
+    const random = this.#random;
+    // A further command may overwrite the evidence of a race, so some runs have only two clients.
+    const clients = [...Array(random.chance(0.25) ? 2 : this.#clients).keys()];
+    const reads = pool.filter(isRead);
+    const draw = () => random.pick(reads.length > 0 && random.chance(0.3) ? reads : random.chance(0.4) ? edges : pool);
+    const first = clients.map((client) => [client, edges[client] ?? draw()] as const);
+    const readers = first.filter(([, edge]) => isRead(edge)).slice(0, 2);
+    const sendAgain = readers.length === 0 && random.chance(0.3) ? random.shuffle(clients).slice(0, 2) : [];
+    return [
+      ...first.slice(2),
+      ...Array.from({ length: REPEATED_READS }, () => readers).flat(),
+      ...sendAgain.map((client) => [client, draw()] as const),
+    ];
   }
 
   #withOffsets(commands: readonly ClientCommand[], commandMs: number): readonly ClientCommand[] {
@@ -75,8 +92,8 @@ export class ConflictChooser {
     const offset = () =>
       inTicks
         ? { ticks: random.integer(1, MAX_TICKS) }
-        : { delayMs: Number((commandMs * random.next() ** 2).toFixed(2)) };
-    return commands.map((command, at) => (at === 0 ? command : { ...command, ...offset() }));
+        : { delayMs: Number((commandMs * random.next() ** random.integer(1, 2)).toFixed(2)) };
+    return commands.map((command, at) => (at === 0 || at !== command.client ? command : { ...command, ...offset() }));
   }
 
   #pairsAt(path: ModelPath, at: number): readonly Pair[] {

@@ -94,7 +94,7 @@ export class ClientRuns {
     if (!this.#planned) await this.#player.play({ input, prefix: [], commands: [] });
     this.#planned = withPatchedGlobals(() => {
       const path = sendablePath(this.#survey.graph, planned, this.#player.rules);
-      const { prefix = path, commands = [] } = this.#chooser.choose(path, this.#tally.commandMs) ?? {};
+      const { prefix = path, commands = [] } = this.#chooser.choose(path, this.#tally.durationOf) ?? {};
       return { input, prefix: stimuliOfPath(prefix), commands };
     });
   }

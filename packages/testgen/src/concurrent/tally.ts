@@ -11,17 +11,22 @@ export class RaceTally {
   readonly #pairs = new Map<string, readonly [string, string]>();
   #commands = 0;
   #comparesResults = false;
-  #durations: readonly number[] = [];
+  readonly #durations = new Map<string, readonly number[]>();
 
-  /** The median duration of recent commands. */
-  get commandMs(): number {
-    return this.#durations.toSorted((a, b) => a - b)[this.#durations.length >> 1] ?? 0;
-  }
+  /** The median duration of the recent commands of a type, in milliseconds. */
+  readonly durationOf = ({ type }: { readonly type: string }): number => {
+    const recent = this.#durations.get(type) ?? [];
+    return recent.toSorted((a, b) => a - b)[recent.length >> 1] ?? 0;
+  };
 
   add({ race, calls, order, mismatch, timedOut }: RaceResult): void {
-    const durations = calls.flatMap(({ invokedAt, returnedAt }) => (returnedAt ? returnedAt - invokedAt : []));
-    this.#durations = [...this.#durations, ...durations].slice(-50);
-    const [overlaps, timeouts] = [overlapsOf(calls), calls.length - durations.length + (timedOut ? 1 : 0)];
+    let timeouts = timedOut ? 1 : 0;
+    for (const { command, invokedAt, returnedAt } of calls) {
+      const { type } = command.send;
+      if (returnedAt === undefined) timeouts++;
+      else this.#durations.set(type, [...(this.#durations.get(type) ?? []), returnedAt - invokedAt].slice(-15));
+    }
+    const overlaps = overlapsOf(calls);
     this.timeouts += timeouts;
     if (overlaps.length > 0 && (order || mismatch)) {
       this.decided++;

@@ -135,6 +135,26 @@ describe('concurrent clients', () => {
     }
   });
 
+  it('finds a write that a read sees half done, late in the command', async () => {
+    const readable = createMachine({ ...counter.config, on: { READ: {} } });
+    const options = counting((system) => {
+      let isTorn = false;
+      return {
+        async send({ type }) {
+          for (let left = type === 'READ' ? 4 : 12; left > 0; left--) await undefined;
+          if (type === 'READ') return isTorn ? -1 : system.count;
+          isTorn = true;
+          for (let left = 5; left > 0; left--) await undefined;
+          isTorn = false;
+          system.add();
+          return system.count;
+        },
+        result: ({ after }) => after.context.count,
+      };
+    });
+    await expect(propertyTest(readable, options)).rejects.toThrow("{ type: 'READ' } → -1");
+  });
+
   it('accepts effects in any order, but not twice', async () => {
     const reporting = (change: <T>(events: T[]) => T[]) =>
       counting((system) => {
