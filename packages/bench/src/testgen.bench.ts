@@ -12,6 +12,7 @@ import { measureXStateGraph, scoreOfSimplePaths } from './testgen/theirs.ts';
 // For tests of all transitions: time to generate them and the mutants that they kill. Also the mutants that the best tests of each tool kill,
 // and states explored per second of CPU time. Each measurement runs in a separate process.
 // A second table compares the speed of `check`. A third counts the planted bugs that each tool finds in the systems of packages/examples.
+// A fourth compares the CPU time of passing steps on in-memory libraries with fast-check's.
 
 const values = parseArgumentsOrExit({
   name: 'testgen',
@@ -22,10 +23,10 @@ const values = parseArgumentsOrExit({
     patience: { type: 'string', is: 'NUMBER', default: '30', about: 'time limit per process, in seconds' },
     only: {
       type: 'string',
-      is: ['machines', 'check', 'bugs'],
+      is: ['machines', 'check', 'bugs', 'steps'],
       about: 'print only this table; with --json, the default is machines',
     },
-    seeds: { type: 'string', is: 'NUMBER', default: '1', about: 'number of seeds for the planted bugs' },
+    seeds: { type: 'string', is: 'NUMBER', default: '1', about: 'number of seeds for the bugs and the steps' },
     json: JSON_OPTION,
     by: { type: 'string' },
   },
@@ -62,6 +63,12 @@ if (values.only === 'bugs' || !(values.only || values.machine || values.json)) {
   const { comparePlantedBugs, describePlantedBugs } = await import('./testgen/planted/compare.ts');
   const rows = await comparePlantedBugs(Number(values.seeds), (text) => process.stderr.write(`${text}\n`));
   process.stdout.write(values.json ? `${JSON.stringify(rows)}\n` : `\n${describePlantedBugs(rows)}\n`);
+}
+
+if (values.only === 'steps' || !(values.only || values.machine || values.json)) {
+  const { compareStepCosts, describeStepCosts } = await import('./testgen/libraries/compare.ts');
+  const rows = compareStepCosts(Number(values.seeds));
+  process.stdout.write(values.json ? `${JSON.stringify(rows)}\n` : `\n${describeStepCosts(rows)}\n`);
 }
 
 async function measure(
