@@ -94,7 +94,8 @@ export class ContinuationSource {
     const { graph, boundaries, mixer } = this.#survey;
     let path = from;
     for (const earlier of edges) {
-      const isAlike = (edge: ModelEdge | undefined) => edge && effectOfEdge(edge) === effectOfEdge(earlier);
+      const isAlike = (edge: ModelEdge | undefined) =>
+        edge?.label === earlier.label && effectOfEdge(edge) === effectOfEdge(earlier);
       let edge = graph.step(path.world, earlier.stimulus);
       for (let left = REPAIRS; left > 0 && !isAlike(edge); left--) {
         const nudged = left % 2 === 0 && edge?.comparisons.length && boundaries.nudge(edge, this.#random);

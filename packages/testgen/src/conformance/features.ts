@@ -140,11 +140,17 @@ export function addStepFeatures(
   for (const { field, value } of choices) add(8 * share, effect, hash(`${field} ${value}`));
   for (const each of references) add(8 * share, effect, each);
   for (const each of [...classes, ...distances]) add(2 * share, effect, each);
-  for (const [index, earlier] of traits.entries()) {
+  const effects = new Set<number>();
+  for (let index = 0; index < traits.length; index++) {
+    const earlier = traits[index] as (typeof traits)[number];
     const other = before[index] as ModelEdge;
-    if (!other.isRefused) for (const step of [behaviour, effect]) add(0.3 * share, step, SINCE, earlier.effect);
+    if (!other.isRefused && !effects.has(earlier.effect)) {
+      effects.add(earlier.effect);
+      for (const step of [behaviour, effect]) add(0.3 * share, step, SINCE, earlier.effect);
+    }
     // A refused event may have an effect that shows only in a later step.
-    else if (!edge.isRefused) add(index > lastMove || !isUnhandled(other) ? 0.5 : 0.1, label, DESPITE, earlier.label);
+    if (other.isRefused && !edge.isRefused)
+      add(index > lastMove || !isUnhandled(other) ? 0.5 : 0.1, label, DESPITE, earlier.label);
     if (earlier.ids.some((id) => ids.includes(id))) add(share, effect, REUSES, earlier.effect);
   }
   if ('wait' in edge.stimulus)

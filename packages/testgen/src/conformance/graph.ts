@@ -101,7 +101,7 @@ export class ModelGraph {
     const known = this.#edges.get(from) ?? new Map<string, ModelEdge | undefined>();
     this.#edges.set(from, known);
     const key = stimulusKey(stimulus);
-    if (!known.has(key)) known.set(key, this.#take(from, stimulus));
+    if (!known.has(key)) known.set(key, this.take(from, stimulus));
     return known.get(key);
   }
 
@@ -135,7 +135,8 @@ export class ModelGraph {
     );
   }
 
-  #take(from: SubjectState, stimulus: Stimulus): ModelEdge | undefined {
+  /** Like `step`, without the cache. */
+  take(from: SubjectState, stimulus: Stimulus): ModelEdge | undefined {
     this.#results = [];
     const { clockReads } = VirtualEnvironment;
     const taken = stepOrErrorCode(() => this.subject.step(from, stimulus));

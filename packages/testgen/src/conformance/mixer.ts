@@ -76,9 +76,11 @@ export class PayloadMixer {
 
   #valueFor({ field, name, value }: ValuePart, { edges }: ModelPath, random: RandomStream): unknown {
     const known = (random.chance(0.8) ? this.#accepted : this.#tried).get(field) ?? [value];
-    const earlier = (random.chance(0.3) ? edges : [])
-      .flatMap(({ stimulus }) => partsOfPayload(stimulus))
-      .filter((part) => part.name === name && typeof part.value === typeof value && typeof value !== 'object');
+    const earlier: ValuePart[] = [];
+    if (random.chance(0.3) && typeof value !== 'object')
+      for (const { stimulus } of edges)
+        for (const part of partsOfPayload(stimulus))
+          if (part.name === name && typeof part.value === typeof value) earlier.push(part);
     if (earlier.length > 0) return random.pick(earlier).value;
     if (random.chance(0.4)) return random.pick(known);
     if (typeof value === 'string') return similarText(value, random);

@@ -19,25 +19,32 @@ const MAX_DEPTH = 5;
 export const PAYLOAD_KEYS: readonly unknown[] = ['send', 'output', 'event', 'value'];
 
 /** Lists the parts of a value, outermost first. */
-export const partsOfValue = memoizeWeak((root: object): readonly ValuePart[] => {
+export const partsOfValue = memoizeWeak(listParts);
+
+function listParts(root: object): readonly ValuePart[] {
   const parts: ValuePart[] = [{ keys: [], field: '', name: '', value: root }];
   for (const { keys, field, name, value } of parts) {
     const entries = Array.isArray(value) ? value.entries() : isPlainObject(value) ? Object.entries(value) : [];
     for (const [key, part] of entries) {
       if (parts.length > MAX_PARTS || keys.length === MAX_DEPTH) break;
-      const names = typeof key === 'number' ? { field: `${field}.*`, name } : { field: `${field}.${key}`, name: key };
-      parts.push({ keys: [...keys, key], ...names, value: part });
+      const isIndex = typeof key === 'number';
+      parts.push({
+        keys: [...keys, key],
+        field: `${field}.${isIndex ? '*' : key}`,
+        name: isIndex ? name : key,
+        value: part,
+      });
     }
   }
   return parts.filter(({ value }) => !isPlainObject(value));
-});
+}
 
 /** Lists the parts of a stimulus's payload. Their fields begin with the event's type or the actor's path. */
 export const partsOfPayload = memoizeWeak((stimulus: Stimulus): readonly ValuePart[] => {
-  const all = partsOfValue(stimulus).filter(({ keys }) => keys[0] !== 'guards');
+  const all = listParts(stimulus).filter(({ keys }) => keys[0] !== 'guards');
   const isPayload = ({ keys }: ValuePart) => PAYLOAD_KEYS.includes(keys[0]) && keys[1] !== 'type';
   const owner = all.flatMap((part) => (!isPayload(part) && typeof part.value === 'string' ? part.value : [])).join();
-  return all.filter(isPayload).map((part) => ({ ...part, field: owner + part.field }));
+  return all.filter(isPayload).map(({ keys, field, name, value }) => ({ keys, field: owner + field, name, value }));
 });
 
 /** Returns a copy of `root` in which the part at `keys` is replaced. */

@@ -18,6 +18,8 @@ import { TimeLimits } from './time-limits.ts';
 const ROUNDS = 3;
 /** Maximum states to expand in a round. */
 const ROUND_STATES = 300;
+/** How many states in a row may show nothing new before a round ends early. */
+const patienceFor = (behaviours: number): number => Math.max(20, behaviours ** 2 / 3);
 /** Maximum accepted events to remember for each type. */
 const MAX_ACCEPTED = 12;
 const MAX_ELSEWHERE = 4;
@@ -58,6 +60,8 @@ export class ModelSurvey {
   readonly #targets = new Map<string, Map<string, string>>();
   readonly #delays = new Map<string, readonly number[]>();
   readonly #ahead = new Map<string, number>();
+  /** How many states have been expanded since the last new behaviour or effect. */
+  #idleStates = 0;
 
   constructor(subject: TestSubject, payloads: Payloads, bounds: SearchBounds) {
     this.#payloads = payloads;
@@ -71,13 +75,18 @@ export class ModelSurvey {
     this.eventTypes = eventDescriptorsOf(subject.machine).filter((type) => !/^xstate\.|\*$/.test(type));
   }
 
-  /** Explores from the initial states and from the runs of a coverage search. Yields after each unit of work. */
-  *explore(known: Iterable<SearchNode>): Generator<void> {
+  /**
+   * Explores from the initial states and from the runs of a coverage search. Yields after each unit of work. With `endsEarly`, it expands
+   * states only while they show something new.
+   */
+  *explore(known: Iterable<SearchNode>, { endsEarly = false } = {}): Generator<void> {
     for (const start of this.starts) this.#reach(start, '');
     for (const run of known) this.#recordAll(run.origin.input, stepsTo(run));
     for (let round = 0; round < ROUNDS; round++) {
-      for (const { world } of this.#search.nodes(Math.min(ROUND_STATES, this.#bounds.worlds)))
+      for (const { world } of this.#search.nodes(Math.min(ROUND_STATES, this.#bounds.worlds))) {
         yield this.#expand(this.states.get(world.key) as ModelPath);
+        if (endsEarly && ++this.#idleStates > patienceFor(this.behaviours.size)) break;
+      }
       yield* this.#exploreTime();
       for (const side of this.boundaries.sides) {
         yield this.boundaries.climb(side, (before, last, random) => [
@@ -109,10 +118,10 @@ export class ModelSurvey {
   }
 
   /** Adds waits to what `explore` has found, and explores the states behind the time limits. */
-  *exploreWithWaits(): Generator<void> {
+  *exploreWithWaits({ endsEarly = false } = {}): Generator<void> {
     this.clock.mayWait = true;
     yield* this.#exploreTime();
-    if (this.clock.hasLimits) yield* this.explore([]);
+    if (this.clock.hasLimits) yield* this.explore([], { endsEarly });
   }
 
   /** Finds the time limits of the steps that have read the clock so far. */
@@ -142,7 +151,7 @@ export class ModelSurvey {
     return accepted ? [...accepted.values()] : this.#payloads.events(type, world, 1).map((send) => ({ send }));
   }
 
-  /** Counts the known transitions that can still be taken from a state value, whatever the context. Call it after `explore`. */
+  /** Counts the known transitions that can still be taken from a state value, whatever the context. */
   transitionsAhead(world: SubjectState): number {
     const start = JSON.stringify(world.value);
     // The survey may not have expanded every combination of parallel states.
@@ -196,7 +205,9 @@ export class ModelSurvey {
     if (!isRefused && !this.behaviours.has(behaviour)) {
       const [source, target] = [JSON.stringify(from.value), JSON.stringify(path.world.value)];
       this.#targets.set(source, (this.#targets.get(source) ?? new Map()).set(edge.label, target));
+      this.#ahead.clear();
     }
+    if (!this.behaviours.has(behaviour) || !(isRefused || this.effects.has(effectOfEdge(edge)))) this.#idleStates = 0;
     keepShortest(this.behaviours, behaviour, path);
     if (!isRefused) keepShortest(this.effects, effectOfEdge(edge), path);
     this.#recordDelay(path, edge);

@@ -6,8 +6,9 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { ContinuationSource, withoutRefusals } from './continuations.ts';
 import type { StepDependency } from './dependencies.ts';
 import { addStepFeatures, effectOfEdge, type StepFeatures } from './features.ts';
-import { isUnhandled, lastEdgeOf, type ModelEdge, type ModelPath } from './graph.ts';
+import { extendPath, isUnhandled, lastEdgeOf, type ModelEdge, type ModelPath } from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
+import { SwarmSteps } from './swarm.ts';
 
 /** One in this many runs repeats single steps often, to fill lists and to exhaust counters that only the system has. */
 const REPEATING_RUNS = 3;
@@ -44,9 +45,11 @@ function showsDependency({ edges }: ModelPath, { path, cause, isTimed }: StepDep
 export class BiasedWalker {
   readonly #survey: ModelSurvey;
   readonly #random: RandomStream;
-  readonly #goals: readonly ModelPath[];
+  #goals: readonly ModelPath[] = [];
   /** The goals whose last step no run has taken. */
-  readonly #unseen: Map<string, ModelPath>;
+  #unseen = new Map<string, ModelPath>();
+  /** The last steps of the goals that the runs have reached, by `exactStep`. */
+  readonly #seen = new Set<string>();
   readonly #continuations: ContinuationSource;
   /** How often the runs have shown each feature. */
   readonly #counts = new Map<number, number>();
@@ -55,13 +58,19 @@ export class BiasedWalker {
   /** How often the runs have taken a step with each label. */
   readonly #uses = new Map<string, number>();
   /** The dependencies that no run has shown. */
-  #dependencies: readonly StepDependency[];
+  #dependencies: readonly StepDependency[] = [];
   #runs = 0;
 
   constructor(survey: ModelSurvey, seed: number) {
     this.#survey = survey;
     this.#random = streamOf(seed, 'walks');
     this.#continuations = new ContinuationSource(survey, this.#random);
+    this.updateGoals();
+  }
+
+  /** Reads the goals from the survey. Call it when the survey has grown. */
+  updateGoals(): void {
+    const survey = this.#survey;
     this.#dependencies = survey.dependencies;
     const decisions = new Map<string, ModelPath>();
     for (const path of survey.behaviours.values()) keepShortest(decisions, lastEdgeOf(path).decision, path);
@@ -73,6 +82,7 @@ export class BiasedWalker {
       ...survey.boundaries.sides.flatMap(({ witness }) => witness?.path ?? []),
     ];
     this.#unseen = new Map(this.#goals.map((goal) => [exactStep(lastEdgeOf(goal)), goal]));
+    for (const step of this.#seen) this.#unseen.delete(step);
   }
 
   /** Returns the next run. It exceeds `length` only if a behaviour cannot be reached in fewer steps. */
@@ -89,6 +99,30 @@ export class BiasedWalker {
     return path;
   }
 
+  /** Like `next`, but many times faster. The run goes straight to a goal, and continues with steps that are not rated. */
+  nextUnrated(length: number): ModelPath {
+    const { starts, clock } = this.#survey;
+    const source = this.#continuations;
+    const missing = [...this.#unseen.values(), ...this.#dependencies.map(({ path }) => path)];
+    const goals = missing.length > 0 ? missing : this.#random.chance(0.5) ? this.#goals : starts;
+    const opening = (this.#random.chance(0.5) && clock.nextOpening()) || source.oneOf(goals)[0];
+    if (!opening) return this.next(length);
+    const swarm = new SwarmSteps(this.#survey, this.#random, length);
+    const movesAfter = (last: ModelPath) => {
+      const at = last.edges.length;
+      if (at >= length) return [];
+      const timed = source.timed(last).filter(({ edges }) => edges.length > at && edges.length <= length);
+      if (timed.length > 0) return source.oneOf(timed);
+      const edge = swarm.after(last);
+      return edge ? [extendPath(last, edge)] : this.#advance(last, length);
+    };
+    let path = opening;
+    for (const next of walk(path, length, movesAfter)) path = next;
+    if (this.#unseen.size > 0) for (const edge of path.edges) this.#unseen.delete(exactStep(edge));
+    this.#dependencies = this.#dependencies.filter((each) => each.path !== opening);
+    return path;
+  }
+
   /** Takes the best of several continuations, if the run can go on. Prefers those that repeat the effect of `wanted`. */
   *#advance(path: ModelPath, length: number, wanted?: ModelEdge): Generator<ModelPath> {
     const from = path.edges.length;
@@ -97,7 +131,7 @@ export class BiasedWalker {
     for (const { edges: all } of [...this.#candidates(path), ...(wanted ? this.#repetitions(path, wanted) : [])]) {
       if (all.length === from || this.#survey.mixer.hasDoubtfulFraction(all.slice(from))) continue;
       const edges = all.slice(0, length);
-      const next = { ...path, edges, world: (edges.at(-1) as ModelEdge).taken.world };
+      const next = { input: path.input, edges, world: (edges.at(-1) as ModelEdge).taken.world };
       let score = this.#score(edges, from) * this.#random.between(0.3, 1);
       if (wanted) {
         const added = edges.slice(from);
@@ -218,7 +252,7 @@ export class BiasedWalker {
 
   #count({ edges }: ModelPath, from: number): void {
     for (const edge of edges.slice(from)) {
-      this.#unseen.delete(exactStep(edge));
+      if (this.#unseen.delete(exactStep(edge))) this.#seen.add(exactStep(edge));
       this.#uses.set(edge.label, (this.#uses.get(edge.label) ?? 0) + 1);
     }
     for (let at = from; at < edges.length; at++) {

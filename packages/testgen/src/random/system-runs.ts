@@ -100,6 +100,8 @@ export async function exploreSystem(
       );
     onProgress?.({ ...counts, of: runs, broken: found ? 1 : 0, ...(found && { shortening: found.broken.property }) });
     if (!found) continue;
+    // Shrinking uses the shortest runs that the search knows.
+    if (!found.hangs) await planner.search();
     const quickMs = Math.min(QUICK_DEADLINE_MS, deadlineMs ?? Infinity);
     const shrink = (mismatch: SystemMismatch) => shrinkAndConfirm(survey, mismatch, attempt, quickMs, ids);
     const shrunk = await (clients?.shrink(found, shrink) ?? shrink(found)).catch((error: unknown) => {
@@ -113,7 +115,7 @@ export async function exploreSystem(
   if (blind && counts.steps === 0 && failures.length === 0) throw blind;
   if (unusedAssertions?.length && failures.length === 0)
     notes.push(`The assertions for "${unusedAssertions.join('", "')}" never ran, because no run reached these states.`);
-  notes.push(...preconditions.notes, ...(failures.length === 0 ? coverage.boundaries.notes : []));
+  notes.push(...preconditions.notes, ...(failures.length === 0 ? [...planner.gaps, ...coverage.boundaries.notes] : []));
   return { ...coverage.summary, failures, notes, ...clients?.summary(notes), complete: !signal?.aborted };
 }
 

@@ -21,10 +21,10 @@ export function* searchForCoverage(
   {
     sendToChildren = false,
     signal,
-  }: { readonly sendToChildren?: boolean; readonly signal?: AbortSignal | undefined } = {},
+    budget = new Budget(bounds),
+  }: { readonly sendToChildren?: boolean; readonly signal?: AbortSignal | undefined; readonly budget?: Budget } = {},
 ): Generator<SearchProgress, CoverageSearchResult> {
   const explorer = new CoverageExplorer(subject, payloads, coverage, bounds);
-  const budget = new Budget(bounds);
   explorer.start();
   const run = () => runPhase(explorer.turns(sendToChildren), bounds, () => explorer.progress, signal, budget);
   const first = yield* run();

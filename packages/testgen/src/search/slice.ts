@@ -30,7 +30,8 @@ export function* runPhase<T>(
   const slice = () => {
     const end = realTime.now() + SLICE_MS;
     for (let count = 1; !budget.charge(() => units.next()).done; count++)
-      if (count === SLICE_UNITS || realTime.now() >= end || budget.exceeded) return 'more';
+      if (count === SLICE_UNITS || budget.partsUntilPause <= 0 || realTime.now() >= end || budget.exceeded)
+        return 'more';
     return 'done';
   };
   do {

@@ -26,6 +26,8 @@ export function addWork(units: number): void {
 export class Budget {
   spent = 0;
   steps = 0;
+  /** A phase yields when this count reaches 0, so that its caller can pause it at the same point on any computer. */
+  partsUntilPause = Infinity;
   readonly #work: number;
   readonly #deadline: number;
 
@@ -36,6 +38,7 @@ export class Budget {
 
   /** Runs a synchronous part of the search. Other searches may work between two calls. */
   charge<T>(part: () => T): T {
+    this.partsUntilPause--;
     current = this.#work < Infinity ? this : undefined;
     try {
       return part();
