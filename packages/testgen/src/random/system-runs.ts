@@ -41,7 +41,8 @@ export async function exploreSystem(
   series: RunSeries,
 ): Promise<SystemCoverage['summary'] & Pick<ExploreResult, 'failures' | 'notes' | 'complete'>> {
   const { payloads, runs = defaultAdapterRuns(subject, options.clients), length = 50, seed = 1, deadlineMs } = options;
-  const onSearch = (worlds: number): void => onProgress?.({ ...counts, worlds, of: runs, broken: 0 });
+  const onSearch = (worlds: number): void =>
+    onProgress?.({ ...counts, worlds: counts.worlds || worlds, of: runs, broken: 0 });
   let hasWait: boolean | undefined;
   const canWait = async (): Promise<boolean> => {
     if (hasWait === undefined && survey.starts[0]) await attempt(survey.starts[0]);
