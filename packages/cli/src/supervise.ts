@@ -8,6 +8,9 @@ import { fileURLToPath } from 'node:url';
 const SUPERVISED = 'SYNOD_SUPERVISED';
 /** How long the child may take to answer a ping, in milliseconds. */
 const PATIENCE_MS = 3_000;
+/** The same for a child that reports an endless loop itself. */
+const LONG_PATIENCE_MS = 15_000;
+const BE_PATIENT = 'Be patient';
 const MAIN = fileURLToPath(new URL('./main.js', import.meta.url));
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 /** The pipe that tells the child of a signal. A second thread can read it while the main one is blocked. */
@@ -17,6 +20,11 @@ let hasSupervisor = false;
 
 /** The descriptor that gets data after Ctrl-C or SIGTERM, in the supervised child. */
 export const interruptPipe = (): number | undefined => (hasSupervisor ? INTERRUPT_FD : undefined);
+
+/** Gives the supervised child more time after a signal. */
+export function askForPatience(): void {
+  if (hasSupervisor) process.send?.(BE_PATIENT);
+}
 
 /**
  * Runs this command in a child process, and kills the child if it does not respond after Ctrl-C or SIGTERM: a machine may take for ever to
@@ -30,6 +38,7 @@ export async function supervise(): Promise<void> {
   // The child may close its end at any time.
   const interrupts = (child.stdio[INTERRUPT_FD] as Writable).on('error', () => {});
   let deadline: NodeJS.Timeout | undefined;
+  let patienceMs = PATIENCE_MS;
   const onSignal = (signal: NodeJS.Signals) => {
     child.kill(signal);
     interrupts.write(signal);
@@ -37,10 +46,11 @@ export async function supervise(): Promise<void> {
     deadline = setTimeout(() => {
       process.stderr.write('Stopped while the machine computed a step; nothing was written.\n');
       child.kill('SIGKILL');
-    }, PATIENCE_MS);
+    }, patienceMs);
     child.send('Are you there?', () => {});
   };
-  child.on('message', () => {
+  child.on('message', (message) => {
+    if (message === BE_PATIENT) patienceMs = LONG_PATIENCE_MS;
     clearTimeout(deadline);
     deadline = undefined;
   });

@@ -7,7 +7,7 @@ import { describeError } from '@synod/protocol/internal';
 import { EXIT } from '@synod/terminal/output';
 import { exitCommand, writeErr } from '@synod/terminal/stdout';
 import { type AnyAdapter, mismatchOf, type PropertyFailure, realTime, StepTimer } from '@synod/testgen/internal';
-import { interruptPipe } from '../supervise.ts';
+import { askForPatience, interruptPipe } from '../supervise.ts';
 
 const BEAT_MS = 250;
 /** After Ctrl-C, a step that has blocked the process for this long is reported. */
@@ -41,6 +41,8 @@ export async function watchForLoops<T>(
 ): Promise<T> {
   // A breakpoint also blocks the process.
   if (!process.features.inspector || process.getBuiltinModule('node:inspector').url()) return work(adapter);
+  // A busy computer may need several seconds for the report.
+  askForPatience();
   let system: Awaited<ReturnType<AnyAdapter>> | undefined;
   let lastBeat = realTime.now();
   const missedBeats = new Int32Array(new SharedArrayBuffer(4));
