@@ -32,7 +32,7 @@ export class CallLog {
   async sendAll(commands: readonly ClientCommand[], send: (command: ClientCommand) => unknown): Promise<void> {
     const sendOwn = async (client: number) => {
       for (const command of commands.filter((each) => each.client === client)) {
-        if (command.delayMs) await pause(command.delayMs);
+        if (command.delayMs !== undefined) await pause(command.delayMs);
         for (let left = command.ticks ?? 0; left > 0; left--) await undefined;
         const call: Call = { command, invokedAt: this.now() };
         this.calls.push(call);
@@ -57,7 +57,8 @@ export class CallLog {
 async function pause(ms: number): Promise<void> {
   const end = realTime.now() + ms;
   if (ms >= 2) await realTime.sleep(ms - 1);
-  while (realTime.now() < end) await realTime.nextTurn();
+  do await realTime.nextTurn();
+  while (realTime.now() < end);
 }
 
 /** Returns the pairs of answered calls that were running at the same time. */
