@@ -27,6 +27,7 @@ export { metaTestNotes, statePathsOf } from './play/assertions.ts';
 export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { applyStimulus, describeStimulus } from './play/play.ts';
+export { differsOnlyInLayout } from './previous/file.ts';
 export { describePropertyExplanation } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';
 export type { PropertyExplanation } from './properties/property.ts';

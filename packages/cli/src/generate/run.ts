@@ -3,6 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { installDomFor, missingGlobalAdvice, referenceOf } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
+import { escapeLine, escapeSource } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
@@ -14,6 +15,7 @@ import {
   bundlerFeatures,
   DEFAULT_BOUNDS,
   DEFAULT_SEARCH_WORK,
+  differsOnlyInLayout,
   type MachineImport,
   metaTestNotes,
   statePathsOf,
@@ -30,7 +32,9 @@ export const PROTOCOL_VALUES_PER_EVENT = 12;
 /** Generates and writes tests. Returns the exit code. */
 export async function runGenerate(machine: string, options: GenerateCommandOptions, output: Output): Promise<number> {
   const format = fileFormatOf(options);
-  const { source, generated } = await loadAndGenerate(machine, options, output);
+  const command = commandOf(machine, options);
+  const previous = await previousFile(options.out, command);
+  const { source, generated } = await loadAndGenerate(machine, { ...options, previous }, output);
   const isStopped = ['aborted', 'time', 'slow'].includes(generated.ended);
   if (isStopped && options.check === true) {
     output.remark('The search was stopped before its end, so the file was not compared.');
@@ -41,12 +45,14 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
     ...relativeImportOf(source.subjects, options.out),
     ...format,
     model: metaTests.length > 0 ? 'import' : statePathsOf(source.subject.machine),
-    command: commandOf(machine, options),
+    command,
+    previous,
     ...(options.setup !== undefined && { setup: importPath(options.setup, options.out) }),
     empty: [...bundlerFeatures.empty].map((file) => importPath(file, options.out)).sort(),
     tsconfigs: [...bundlerFeatures.tsconfigs].map((file) => importPath(file, options.out)).sort(),
   });
-  const changed = await writeGenerated(written, options);
+  const isAccepted = options.check === true && differsOnlyInLayout(previous ?? '', written.source);
+  const changed = !isAccepted && (await writeGenerated(written, options));
   const failing = source.isProtocol ? [] : await failingTests(source.subject, generated.tests);
   const report = {
     machine,
@@ -63,6 +69,14 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
   if (failing.length > 0 || (options.check === true && changed)) return EXIT.failed;
   if (generated.thrown.length > 0 && !source.isProtocol) return EXIT.failed;
   return hasTests(generated.tests, written.leftOut, output) ? EXIT.ok : EXIT.unknown;
+}
+
+type SearchOptions = GenerateCommandOptions & Pick<FileOptions, 'previous'>;
+
+/** Reads the file `out`, if the same command has generated it. Other flags, such as a new seed, ask for other tests. */
+async function previousFile(out: string | undefined, command: string): Promise<string | undefined> {
+  const text = out === undefined ? '' : await readFile(out, 'utf8').catch(() => '');
+  return /synod generate .*/.exec(text)?.[0] === escapeSource(escapeLine(command)) ? text : undefined;
 }
 
 /** Whether a generated file has any test. If not, says so. */
@@ -104,7 +118,7 @@ export const destinationOf = (file = 'generated.test.ts'): Required<Pick<FileOpt
 /** Searches for tests. If the machine turns out to need a DOM and the project has one, searches again with it. */
 async function loadAndGenerate(
   machine: string,
-  options: GenerateCommandOptions,
+  options: SearchOptions,
   output: Output,
 ): Promise<{ readonly source: MachineSource; readonly generated: GeneratedSuite }> {
   const source = await loadMachineSource(machine, options);
@@ -122,7 +136,7 @@ async function loadAndGenerate(
   return loadAndGenerate(machine, options, output);
 }
 
-const generate = (source: MachineSource, options: GenerateCommandOptions, output: Output): Promise<GeneratedSuite> =>
+const generate = (source: MachineSource, options: SearchOptions, output: Output): Promise<GeneratedSuite> =>
   interruptible(async (signal) => {
     const start = await loadStartingPoint(options.from);
     const status = createStatusLine(output);
@@ -140,6 +154,7 @@ const generate = (source: MachineSource, options: GenerateCommandOptions, output
         ...(options.patience !== undefined && { patience: options.patience }),
       },
       ...start,
+      previous: options.previous,
       payloads: source.payloads,
       sendToChildren: options.sendToChildren,
       lateTimers: options.adapter === undefined,

@@ -1,11 +1,14 @@
 import { chartOf } from '@synod/protocol';
 import { canonical, truncateText } from '@synod/protocol/internal';
+import { stimulusKey } from '../explore/stimuli.ts';
 import { describeStimulus } from '../play/play.ts';
+import { headingOf, type PreviousTest } from '../previous/file.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import { stateValueTitle } from '../suite/name.ts';
 import { ChartIndex, relativeStateName } from '../targets/chart-index.ts';
 import { greedyCover } from '../targets/greedy-cover.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
+import { structuralKey } from '../values/identity.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { effectOfEdge, outlastedTimers } from './features.ts';
 import { extendPath, isUnhandled, type ModelEdge, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
@@ -16,6 +19,8 @@ import { BiasedWalker } from './walker.ts';
 export interface CandidateRun {
   readonly path: ModelPath;
   readonly targets: readonly CoverageTarget[];
+  /** The target that the test is named after. Default: the first. */
+  readonly target?: CoverageTarget;
   /** Default: a description of the steps. */
   readonly name?: string;
   /** Whether the test is left out for a system that cannot wait. */
@@ -24,6 +29,12 @@ export interface CandidateRun {
 
 /** Yields the tests of one kind of coverage, the targets that it missed, and `undefined` between units of work. */
 type CandidateSearch = Generator<CandidateRun | UncoveredTarget | undefined>;
+
+/** The tests of the file that is being replaced, and the runs that have become tests so far. */
+interface KnownRuns {
+  readonly previous: readonly PreviousTest[];
+  readonly chosen: ReadonlyMap<string, CandidateRun>;
+}
 
 const targetOf = (kind: ConformanceKind, id: string, title: string): CoverageTarget => ({
   kind,
@@ -142,23 +153,59 @@ const HISTORY_LENGTH = 40;
 const HISTORY_REPETITIONS = 4;
 
 /** Takes each step after different earlier transitions, and several times in one run. The targets are those that biased runs reach. */
-function* history(survey: ModelSurvey, seed: number): CandidateSearch {
+function* history(survey: ModelSurvey, seed: number, { previous, chosen }: KnownRuns): CandidateSearch {
   for (const [at, { path, cause, isTimed }] of survey.dependencies.entries()) {
     const title = `${titleOf(path.edges.at(-1) as ModelEdge)}, ${isTimed ? 'after a wait and' : 'with data from'} ${titleOf(cause)}`;
     yield { path, targets: [targetOf('history', `dependency ${at}`, title)] };
   }
   const walker = new BiasedWalker(survey, seed);
-  const runs: { readonly path: ModelPath; readonly bySteps: readonly (readonly CoverageTarget[])[] }[] = [];
-  for (; runs.length < HISTORY_RUNS; yield) {
-    const path = walker.next(HISTORY_LENGTH);
-    runs.push({ path, bySteps: path.edges.map((edge, at) => historyTargets(edge, path.edges.slice(0, at))) });
-  }
-  const covered = new Set<string>();
-  for (const chosen of greedyCover(runs.map(({ bySteps }) => new Set(bySteps.flat().map(({ id }) => id))))) {
-    const { path, bySteps } = runs[chosen] as (typeof runs)[number];
-    const fresh = bySteps.map((targets) => targets.filter(({ id }) => !covered.has(id) && covered.add(id)));
+  const runs: HistoryRun[] = [];
+  for (; runs.length < HISTORY_RUNS; yield) runs.push(historyRunOf(walker.next(HISTORY_LENGTH)));
+  const idsOf = ({ bySteps }: HistoryRun) => bySteps.flat().map(({ id }) => id);
+  const open = new Set(runs.flatMap(idsOf));
+  const claim = (targets: readonly CoverageTarget[]) => targets.filter(({ id }) => open.delete(id));
+  // Any change of the model changes all random runs, so the previous ones stay, and new ones cover only the rest.
+  const others = previous.length === 0 ? [] : [...chosen.values()];
+  for (const { path, bySteps, target } of validRuns(survey, previous, runs))
+    yield { path, target, targets: claim(bySteps.flat()) };
+  for (const { path } of others) yield { path, targets: claim(historyRunOf(path).bySteps.flat()) };
+  for (const at of greedyCover(runs.map((run) => new Set(idsOf(run).filter((id) => open.has(id)))))) {
+    const { path, bySteps } = runs[at] as HistoryRun;
+    const fresh = bySteps.map(claim);
     const edges = path.edges.slice(0, fresh.findLastIndex((targets) => targets.length > 0) + 1);
     yield { path: { ...path, edges }, targets: fresh.flat().reverse() };
+  }
+}
+
+interface HistoryRun {
+  readonly path: ModelPath;
+  readonly bySteps: readonly (readonly CoverageTarget[])[];
+}
+
+const historyRunOf = (path: ModelPath): HistoryRun => ({
+  path,
+  bySteps: path.edges.map((edge, at) => historyTargets(edge, path.edges.slice(0, at))),
+});
+
+/** Yields the previous runs that still end in their target, and whose values the cases, schemas and types allow. */
+function* validRuns(
+  { graph, given, eventTypes }: ModelSurvey,
+  previous: readonly PreviousTest[],
+  fresh: readonly HistoryRun[],
+) {
+  const inputs = new Set(fresh.map(({ path }) => structuralKey(path.input)));
+  const used = new Set(fresh.flatMap(({ path }) => path.edges.map(({ stimulus }) => stimulusKey(stimulus))));
+  const isAllowed = ({ stimulus, from, isRefused }: ModelEdge) => {
+    const isUnknown = isRefused && 'send' in stimulus && !eventTypes.includes(stimulus.send.type);
+    return used.has(stimulusKey(stimulus)) || (!isUnknown && given.allows(stimulus, from));
+  };
+  for (const { heading, input, stimuli } of previous) {
+    const start = heading.startsWith('history: ') && inputs.has(structuralKey(input)) && graph.start(input);
+    const path = start && graph.follow(start, stimuli);
+    if (!path || path.edges.length < stimuli.length || !path.edges.every(isAllowed)) continue;
+    const run = historyRunOf(path);
+    const target = run.bySteps.at(-1)?.find((each) => headingOf(each) === heading);
+    if (target) yield { ...run, target };
   }
 }
 
@@ -181,7 +228,7 @@ function historyTargets(edge: ModelEdge, before: readonly ModelEdge[]): readonly
 }
 
 export const CANDIDATE_RUNS_BY_COVERAGE: Readonly<
-  Record<ConformanceKind, (survey: ModelSurvey, seed: number) => CandidateSearch>
+  Record<ConformanceKind, (survey: ModelSurvey, seed: number, known: KnownRuns) => CandidateSearch>
 > = {
   refusals,
   boundaries,

@@ -1,4 +1,5 @@
 import { canonical } from '@synod/protocol/internal';
+import type { PreviousTest } from '../previous/file.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import type { SearchStep } from '../search/run.ts';
 import { toMarkedStep } from '../steps/step.ts';
@@ -15,12 +16,13 @@ import { stimuliOfPath } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 
 /** Runs stimuli on a model, and returns them as a test. Skips the stimuli that are not possible or make the model throw. */
-export function recordModelRun(subject: TestSubject, input: unknown, stimuli: readonly Stimulus[]) {
+export function recordModelRun(subject: TestSubject, input: unknown, stimuli: readonly Stimulus[], mayFail = false) {
   const start = subject.start(input);
   const steps: SearchStep[] = [];
   for (const stimulus of stimuli) {
     const taken = stepOrErrorCode(() => subject.step((steps.at(-1)?.taken ?? start).world, stimulus));
-    if (typeof taken !== 'string' && taken.world.status !== 'error') steps.push({ stimulus, taken, covers: [] });
+    if (typeof taken !== 'string' && (mayFail || taken.world.status !== 'error'))
+      steps.push({ stimulus, taken, covers: [] });
   }
   const test = {
     ...(input !== undefined && { input }),
@@ -36,9 +38,14 @@ export class ConformanceSuite {
   readonly #candidates = new Map<string, CandidateRun>();
 
   /** Yields after each unit of work. */
-  *collect(survey: ModelSurvey, kinds: readonly ConformanceKind[], seed: number): Generator<void> {
+  *collect(
+    survey: ModelSurvey,
+    kinds: readonly ConformanceKind[],
+    seed: number,
+    previous: readonly PreviousTest[] = [],
+  ): Generator<void> {
     for (const kind of kinds)
-      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed)) {
+      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed, { previous, chosen: this.#candidates })) {
         if (found && 'path' in found) this.#add(found);
         else if (found) this.unreached.push(found);
         yield;
@@ -52,7 +59,7 @@ export class ConformanceSuite {
     yield* survey.exploreWithWaits();
     const known = new Set(this.covered.map(({ id, title }) => id + title));
     for (const kind of clock.hasLimits ? kinds : (['boundaries'] as const))
-      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed)) {
+      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed, { previous: [], chosen: this.#candidates })) {
         yield;
         if (!found || !('path' in found) || !found.path.edges.some(({ stimulus }) => 'wait' in stimulus)) continue;
         const targets = found.targets.filter(({ id, title }) => !known.has(id + title));
@@ -71,17 +78,19 @@ export class ConformanceSuite {
     subject: TestSubject,
     coverage: CoverageTracker,
   ): readonly GeneratedTest[] {
-    const own = [...this.#candidates.values()].map(({ path, targets: [target, ...also], name, isOptional }) => {
-      const { start, steps, test } = recordModelRun(subject, path.input, stimuliOfPath(path));
-      if (isOptional) test.steps = test.steps.map((step) => ('wait' in step ? { ...step, optional: true } : step));
-      coverage.cover([...candidateTestOf(coverage, { input: path.input, taken: start, covers: [] }, steps).covers]);
-      return {
-        name: name ?? nameOfTest(start.world, steps, coverage),
-        detail: lastPayloadText(steps),
-        // A test of history covers hundreds of targets, too many to list.
-        test: { ...test, target: target as CoverageTarget, also: also.filter(({ kind }) => kind !== 'history') },
-      };
-    });
+    const own = [...this.#candidates.values()].map(
+      ({ path, targets: [first, ...also], target = first, name, isOptional }) => {
+        const { start, steps, test } = recordModelRun(subject, path.input, stimuliOfPath(path));
+        if (isOptional) test.steps = test.steps.map((step) => ('wait' in step ? { ...step, optional: true } : step));
+        coverage.cover([...candidateTestOf(coverage, { input: path.input, taken: start, covers: [] }, steps).covers]);
+        return {
+          name: name ?? nameOfTest(start.world, steps, coverage),
+          detail: lastPayloadText(steps),
+          // A test of history covers hundreds of targets, too many to list.
+          test: { ...test, target: target as CoverageTarget, also: also.filter(({ kind }) => kind !== 'history') },
+        };
+      },
+    );
     const names = uniqueTestNames([...others.map(({ name }) => ({ name, detail: '' })), ...own]).slice(others.length);
     return [...others, ...own.map(({ test }, at) => ({ name: names[at] ?? '', ...test }))];
   }

@@ -7,6 +7,7 @@ import { withLateTimers } from '../explore/late-timers.ts';
 import { runPaced } from '../explore/pace.ts';
 import { type RunStart, startingFrom } from '../explore/starting-point.ts';
 import { createPayloads } from '../payloads/create.ts';
+import { readPreviousFile } from '../previous/file.ts';
 import { resolveSearchBounds, type SearchBounds } from '../search/bounds.ts';
 import type { ThrownError } from '../search/notes.ts';
 import { explainUncovered, type UncoveredTarget } from '../search/reasons.ts';
@@ -18,6 +19,7 @@ import type { CoverageCount } from '../targets/count.ts';
 import { CONFORMANCE_KINDS, COVERAGE_KINDS, type CoverageKind, DEFAULT_COVERAGE } from '../targets/target.ts';
 import { CoverageTracker, type ReachabilityGoal } from '../targets/tracker.ts';
 import { toTestSubject } from '../world/subject.ts';
+import { keepPreviousTests } from './keep.ts';
 
 /** The options of `generateTests`. */
 export interface GenerateOptions {
@@ -39,6 +41,8 @@ export interface GenerateOptions {
   readonly sendToChildren?: boolean;
   /** Whether tests may fire a timer late, if that changes the result of a guard. The adapter then needs `waitLate`. Default false. */
   readonly lateTimers?: boolean;
+  /** The text of the file that these tests replace. Its tests are kept while they are valid. Give it to `writeTests` too. */
+  readonly previous?: string | undefined;
 }
 
 /** Generated tests with their coverage. */
@@ -92,6 +96,7 @@ function* generating(
   const coverage = new CoverageTracker(subject, kinds, options.sometimes);
   const timed = options.lateTimers ? withLateTimers(subject) : subject;
   const searched = yield* searchForCoverage(timed, payloads, coverage, bounds, options);
+  const previous = readPreviousFile(options.previous).tests;
   let { ended } = searched;
   const conformance = new ConformanceSuite();
   const wanted = CONFORMANCE_KINDS.filter((kind) => kinds.includes(kind));
@@ -100,14 +105,16 @@ function* generating(
     const progress = { worlds: searched.worlds, covered: coverage.coveredCount, targets: coverage.targets.length };
     const phases = [
       survey.explore(searched.witnesses.values()),
-      conformance.collect(survey, wanted, options.seed ?? 1),
+      conformance.collect(survey, wanted, options.seed ?? 1, previous),
       conformance.collectTimed(survey, wanted, options.seed ?? 1),
     ];
     // Each phase has the limits to itself, so that a long search leaves time for these tests.
     for (const work of phases)
       if (ended !== 'aborted') ended = (yield* runPhase(work, bounds, () => progress, options.signal)) ?? ended;
   }
-  const tests = conformance.appendTo(buildTestSuite(subject, coverage, searched), subject, coverage);
+  const fresh = buildTestSuite(subject, coverage, searched);
+  const kept = keepPreviousTests(previous, fresh, { subject, payloads, coverage, values: bounds.values });
+  const tests = conformance.appendTo(kept, subject, coverage);
   return {
     tests,
     coverage: countsOf(coverage, conformance, kinds),

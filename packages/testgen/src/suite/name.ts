@@ -111,10 +111,11 @@ export function uniqueTestNames(
   const detailed = names.map(({ name, detail }) =>
     (plain.get(name) ?? 0) > 1 && detail !== '' ? `${name} (${detail})` : name,
   );
-  const used = new Map<string, number>();
+  const used = new Set<string>();
   return detailed.map((name) => {
-    const times = (used.get(name) ?? 0) + 1;
-    used.set(name, times);
-    return times === 1 ? name : `${name}, ${times}`;
+    let unique = name;
+    for (let times = 2; used.has(unique); times++) unique = `${name}, ${times}`;
+    used.add(unique);
+    return unique;
   });
 }

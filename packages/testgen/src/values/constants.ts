@@ -1,3 +1,5 @@
+import { escapeSource } from '@synod/protocol/internal';
+
 /** A value of a generated file that may become a constant. */
 export interface ConstantCandidate {
   /** The value's source code without constants. Values with the same text share a constant. */
@@ -56,20 +58,44 @@ export class FileConstants {
     this.#inline.add(text);
   }
 
-  /** Ends the counting. Names are numbered, so none is a keyword. */
-  assignNames(): void {
-    const chosen = [...this.#uses].filter(
-      ([text, { word, count }]) => count > 1 && !this.#inline.has(text) && isWorthAName(text, word, count),
-    );
-    const numbers = new Map<string, number>();
+  /**
+   * Ends the counting. Names are numbered, so none is a keyword. `previous` has the values of the file that is being replaced, by
+   * `constantKey`. They keep their names, or stay in place if they had none.
+   */
+  assignNames(previous: ReadonlyMap<string, string | undefined>): void {
     this.#names = new Map();
-    for (const [text, { word }] of chosen) {
-      numbers.set(word, (numbers.get(word) ?? 0) + 1);
-      const isOnly = TEST_FIELDS.includes(word) && chosen.filter(([, uses]) => uses.word === word).length === 1;
-      this.#names.set(text, isOnly ? word : `${word}${numbers.get(word)}`);
+    const taken = new Set<string>();
+    const chosen: { readonly text: string; readonly word: string }[] = [];
+    for (const [text, { word, count }] of this.#uses) {
+      if (this.#inline.has(text)) continue;
+      const key = constantKey(text);
+      const name = previous.get(key);
+      if (name !== undefined) {
+        this.#names.set(text, name);
+        taken.add(name);
+      } else if (!previous.has(key) && count > 1 && isWorthAName(text, word, count)) chosen.push({ text, word });
+    }
+    for (const { text, word } of chosen) {
+      const isOnly = TEST_FIELDS.includes(word) && chosen.filter((each) => each.word === word).length === 1;
+      let name = isOnly ? word : `${word}1`;
+      for (let number = 2; taken.has(name); number++) name = `${word}${number}`;
+      this.#names.set(text, name);
+      taken.add(name);
     }
   }
 }
+
+/** Joins the lines of a value's source code. */
+export const onOneLine = (text: string): string =>
+  text
+    .replaceAll(/,\n\s*\}/g, ' }')
+    .replaceAll(/,\n\s*([\])])/g, '$1')
+    .replaceAll(/([[(])\n\s*/g, '$1')
+    .replaceAll(/\n\s*/g, ' ');
+
+/** Identifies a value by its source code, however a file lays it out or escapes it. */
+export const constantKey = (text: string): string =>
+  escapeSource(onOneLine(text)).replaceAll(/BigInt\('(\d+)'\)/g, '$1n');
 
 const isWorthAName = ({ length }: string, word: string, count: number): boolean =>
   TEST_FIELDS.includes(word) ? length >= MIN_FIELD_LENGTH : length >= MIN_LENGTH && (count - 1) * length >= MIN_SAVED;

@@ -7,7 +7,7 @@ import {
   stringLiteral,
 } from '@synod/protocol/internal';
 import { ActorStandIn } from '@synod/statechart/internal';
-import type { FileConstants } from './constants.ts';
+import { type FileConstants, onOneLine } from './constants.ts';
 import { splitGuardedInput } from './guarded-input.ts';
 import { anything, instance } from './instance.ts';
 import { isStub } from './returns.ts';
@@ -68,12 +68,7 @@ function keepRepeatedPartsInline(payload: unknown, constants: FileConstants): vo
 export const displayValue = (value: unknown): string => literal(value, { expected: true }).text;
 
 /** Formats a value for messages, on a single line. */
-export const displayValueOnOneLine = (value: unknown): string =>
-  displayValue(value)
-    .replaceAll(/,\n\s*\}/g, ' }')
-    .replaceAll(/,\n\s*([\])])/g, '$1')
-    .replaceAll(/([[(])\n\s*/g, '$1')
-    .replaceAll(/\n\s*/g, ' ');
+export const displayValueOnOneLine = (value: unknown): string => onOneLine(displayValue(value));
 
 /** Adds constants, and the helpers of generated tests. */
 class Writer extends LiteralWriter {

@@ -1,4 +1,5 @@
 import { layOutItems, stringLiteral } from '@synod/protocol/internal';
+import { headingOf, readPreviousFile } from '../previous/file.ts';
 import { withoutMark } from '../steps/step.ts';
 import type { TestCase, TestStep } from '../steps/test-case.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
@@ -27,7 +28,7 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
   const constants = new FileConstants(options.language !== 'javascript');
   const sharing = new TestSourceWriter(constants);
   for (const test of tests) dataOf(test, sharing, []);
-  constants.assignNames();
+  constants.assignNames(readPreviousFile(options.previous).names);
   const data = tests.map((test) => dataOf(test, sharing, []));
   const declarations = [...constants.declarations.values()].map((text) => `${text}\n`);
   // Assets need mocks only if a test may expect their empty text.
@@ -47,7 +48,7 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
 
 function blockOf(test: GeneratedTest, args: string, runner: RunnerSyntax, { adapter }: FileOptions): string {
   return [
-    `${runner.describe}(${stringLiteral(`${test.target.kind}: ${test.target.title}`)}, () => {\n`,
+    `${runner.describe}(${stringLiteral(headingOf(test.target))}, () => {\n`,
     formatTest(runner, stringLiteral(test.name), args, adapter && timeoutOfTest(test)),
     '});\n',
   ].join('');

@@ -23,6 +23,8 @@ export interface MachineImport {
 export interface FileOptions extends MachineImport {
   /** The path of the generated file. The file then follows the `tsconfig.json` that applies there. */
   readonly file?: string;
+  /** The text of the file that this one replaces. Its constants keep their names. */
+  readonly previous?: string | undefined;
   /** Default: `vitest`. */
   readonly runner?: TestRunner;
   /** Default: `typescript`. */

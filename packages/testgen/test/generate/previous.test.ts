@@ -1,0 +1,95 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import type { AnyStateMachine } from 'xstate';
+import {
+  ADAPTER_COVERAGE,
+  createPayloads,
+  createSubject,
+  failingTests,
+  type GenerateOptions,
+  generateTests,
+  writeTests,
+} from '../../src/index.ts';
+import { differsOnlyInLayout, readPreviousFile } from '../../src/previous/file.ts';
+import { actor } from '../../src/values/instance.ts';
+import { returns } from '../../src/values/returns.ts';
+import { article } from './article.ts';
+
+function generate(machine: AnyStateMachine, options: GenerateOptions = {}, text: unknown = 'long '.repeat(30)) {
+  const payloads = createPayloads(machine, { events: { SUBMIT: [{ text }] } });
+  const suite = generateTests(machine, { ...options, payloads });
+  return { ...suite, ...writeTests(suite, { module: './article.ts', name: 'article', previous: options.previous }) };
+}
+
+/** The constants and tests of a file. */
+const blocksOf = (source: string) => source.trim().split('\n\n').slice(1);
+
+describe.each([
+  ['without an adapter', {}, []],
+  ['with an adapter', { coverage: ADAPTER_COVERAGE }, ['exhaustive']],
+] as const)('generating a file again, %s', (_, options, tags) => {
+  it('keeps the tests that a new transition does not concern, and covers as much', { tags: [...tags] }, async () => {
+    const previous = generate(article(), options).source;
+    expect(generate(article(), { ...options, previous }).source).toBe(previous);
+    const changed = article({ draft: { SKIP: 'accepted' } });
+    const [fresh, next] = [generate(changed, options), generate(changed, { ...options, previous })];
+    // The other states now refuse SKIP.
+    const lostIn = (source: string) =>
+      blocksOf(previous).filter((block) => !source.includes(block) && !block.startsWith("describe('refusals"));
+    expect(lostIn(fresh.source)).not.toEqual([]);
+    expect(lostIn(next.source)).toEqual([]);
+    expect(next.source).toContain("{ send: { type: 'SKIP' }, state: 'accepted' }");
+    expect(next.coverage).toEqual(fresh.coverage);
+    expect(await failingTests(createSubject(changed), next.tests)).toEqual([]);
+    expect(generate(changed, { ...options, previous: next.source }).source).toBe(next.source);
+  });
+
+  it('drops cases and events that no longer exist', { tags: [...tags] }, () => {
+    const previous = generate(article({ draft: { SKIP: 'accepted' } }), options, 'outdated').source;
+    expect(generate(article(), { ...options, previous }).source).not.toMatch(/outdated|SKIP/);
+  });
+});
+
+it.each([{ limit: 500 }, { limit: 2000 }, { review: { REJECT: 'public' } }])(
+  'replaces the tests that %j outdates',
+  (change) => {
+    const previous = generate(article()).source;
+    expect(generate(article(change), { previous }).source).toBe(generate(article(change)).source);
+  },
+);
+
+it('reads the values of a file back', () => {
+  const text = [
+    new Map([[-1n, new Set([new Date(5)])]]),
+    /a/g,
+    Number.NaN,
+    -Infinity,
+    undefined,
+    null,
+    '\u202e',
+    new Uint8Array([1]),
+    Object.assign(new TypeError('x'), { code: 1 }),
+    { 'a-b': returns(1) },
+    actor('parent'),
+  ];
+  const { source } = generate(article(), {}, text);
+  expect(readPreviousFile(source).tests[0]?.stimuli[0]).toEqual({ send: { type: 'SUBMIT', text } });
+  expect(generate(article(), { previous: source }, text).source).toBe(source);
+});
+
+it.each(['\n<<<<<<< HEAD\n', "String('gone')"])('replaces a file with %j in it', (edit) => {
+  const { source } = generate(article());
+  const previous = source.replace("'gone'", edit);
+  expect(readPreviousFile(previous).tests).toEqual([]);
+  expect(generate(article(), { previous }).source).toBe(source);
+});
+
+it('a file of a release is up to date until a step or an expectation changes', () => {
+  const previous = readFileSync(new URL('./released.generated.test.ts', import.meta.url), 'utf8');
+  const isCurrent = (machine: AnyStateMachine) => differsOnlyInLayout(previous, generate(machine, { previous }).source);
+  expect([article(), article({ limit: 5 }), article({ draft: { SKIP: 'gone' } })].map(isCurrent)).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
