@@ -193,6 +193,21 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     });
   });
 
+  it.runIf(isRelease)('generates tests that ts-jest type-checks and runs in CommonJS', async () => {
+    const folder = await emptyDirectory();
+    const jest = { preset: 'ts-jest/presets/js-with-ts', transformIgnorePatterns: ['/node_modules/(?!synod/)'] };
+    const modules = { module: 'commonjs', moduleResolution: 'node10', esModuleInterop: true };
+    const compilerOptions = { ...modules, target: 'es2019', strict: true, skipLibCheck: true };
+    const lamp = "export default { initial: 'off', states: { off: { on: { PRESS: 'on' } }, on: {} } };";
+    await writeFile(join(folder, 'package.json'), JSON.stringify({ jest }));
+    await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+    await writeFile(join(folder, 'lamp.ts'), lamp);
+    const tools = ['xstate@5', 'jest@29', 'ts-jest@29', 'typescript@5'];
+    await runInCleanShell(folder, 'npm', 'install', await packTarball(), ...tools);
+    await runInCleanShell(folder, 'npx', 'synod', 'generate', 'lamp.ts', '--runner', 'jest', '--out', 'lamp.test.ts');
+    expect(JSON.parse(await runInCleanShell(folder, 'npx', 'jest', '--json'))).toMatchObject({ numPassedTests: 1 });
+  });
+
   it('gets a package that passes publint and arethetypeswrong', async () => {
     const file = await packTarball();
     const folder = await emptyDirectory();

@@ -25,6 +25,7 @@ export interface CandidateRun {
   readonly name?: string;
   /** Whether the test is left out for a system that cannot wait. */
   readonly isOptional?: boolean;
+  readonly isRandom?: boolean;
 }
 
 /** Yields the tests of one kind of coverage, the targets that it missed, and `undefined` between units of work. */
@@ -161,21 +162,32 @@ function* history(survey: ModelSurvey, seed: number, { previous, chosen }: Known
   const walker = new BiasedWalker(survey, seed);
   const runs: HistoryRun[] = [];
   for (; runs.length < HISTORY_RUNS; yield) runs.push(historyRunOf(walker.next(HISTORY_LENGTH)));
-  const idsOf = ({ bySteps }: HistoryRun) => bySteps.flat().map(({ id }) => id);
-  const open = new Set(runs.flatMap(idsOf));
-  const claim = (targets: readonly CoverageTarget[]) => targets.filter(({ id }) => open.delete(id));
+  const fresh = coveringRuns(runs, new Set(runs.flatMap(idsOf)));
+  if (previous.length === 0) return yield* fresh;
   // Any change of the model changes all random runs, so the previous ones stay, and new ones cover only the rest.
-  const others = previous.length === 0 ? [] : [...chosen.values()];
-  for (const { path, bySteps, target } of validRuns(survey, previous, runs))
-    yield { path, target, targets: claim(bySteps.flat()) };
-  for (const { path } of others) yield { path, targets: claim(historyRunOf(path).bySteps.flat()) };
-  for (const at of greedyCover(runs.map((run) => new Set(idsOf(run).filter((id) => open.has(id)))))) {
-    const { path, bySteps } = runs[at] as HistoryRun;
-    const fresh = bySteps.map(claim);
-    const edges = path.edges.slice(0, fresh.findLastIndex((targets) => targets.length > 0) + 1);
-    yield { path: { ...path, edges }, targets: fresh.flat().reverse() };
-  }
+  const open = new Map(fresh.flatMap(({ targets }) => targets).map((target) => [target.id, target]));
+  const others = [...chosen.values()];
+  for (const run of [...validRuns(survey, previous, runs), ...others]) yield claimTargets(run, open);
+  for (const run of coveringRuns(runs, new Set(open.keys()))) yield claimTargets(run, open);
 }
+
+/** Selects few runs that cover the targets `open`. Each ends at its last new target. */
+const coveringRuns = (runs: readonly HistoryRun[], open: Set<string>): readonly CandidateRun[] =>
+  greedyCover(runs.map((run) => new Set(idsOf(run).filter((id) => open.has(id))))).map((at) => {
+    const { path, bySteps } = runs[at] as HistoryRun;
+    const fresh = bySteps.map((targets) => targets.filter(({ id }) => open.delete(id)));
+    const edges = path.edges.slice(0, fresh.findLastIndex((targets) => targets.length > 0) + 1);
+    return { path: { ...path, edges }, targets: fresh.flat().reverse(), isRandom: true };
+  });
+
+/** Credits a run with the targets of history in `open` that it covers, and removes them from `open`. */
+export function claimTargets(run: CandidateRun, open: Map<string, CoverageTarget>): CandidateRun {
+  const targets = [...new Set(idsOf(historyRunOf(run.path)))].flatMap((id) => open.get(id) ?? []);
+  for (const { id } of targets) open.delete(id);
+  return { ...run, target: run.targets[0] as CoverageTarget, targets };
+}
+
+const idsOf = ({ bySteps }: HistoryRun): readonly string[] => bySteps.flat().map(({ id }) => id);
 
 interface HistoryRun {
   readonly path: ModelPath;
@@ -187,12 +199,12 @@ const historyRunOf = (path: ModelPath): HistoryRun => ({
   bySteps: path.edges.map((edge, at) => historyTargets(edge, path.edges.slice(0, at))),
 });
 
-/** Yields the previous runs that still end in their target, and whose values the cases, schemas and types allow. */
-function* validRuns(
+/** Yields the previous runs that still reach their target, and whose values the cases, schemas and types allow. */
+export function* validRuns(
   { graph, given, eventTypes }: ModelSurvey,
   previous: readonly PreviousTest[],
-  fresh: readonly HistoryRun[],
-) {
+  fresh: readonly Pick<CandidateRun, 'path'>[],
+): Generator<CandidateRun> {
   const inputs = new Set(fresh.map(({ path }) => structuralKey(path.input)));
   const used = new Set(fresh.flatMap(({ path }) => path.edges.map(({ stimulus }) => stimulusKey(stimulus))));
   const isAllowed = ({ stimulus, from, isRefused }: ModelEdge) => {
@@ -203,9 +215,9 @@ function* validRuns(
     const start = heading.startsWith('history: ') && inputs.has(structuralKey(input)) && graph.start(input);
     const path = start && graph.follow(start, stimuli);
     if (!path || path.edges.length < stimuli.length || !path.edges.every(isAllowed)) continue;
-    const run = historyRunOf(path);
-    const target = run.bySteps.at(-1)?.find((each) => headingOf(each) === heading);
-    if (target) yield { ...run, target };
+    const { bySteps } = historyRunOf(path);
+    const target = bySteps.flat().find((each) => headingOf(each) === heading);
+    if (target) yield { path, targets: [target] };
   }
 }
 

@@ -11,7 +11,7 @@ import type { GeneratedTest } from '../suite/suite.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
-import { CANDIDATE_RUNS_BY_COVERAGE, type CandidateRun } from './candidate-runs.ts';
+import { CANDIDATE_RUNS_BY_COVERAGE, type CandidateRun, claimTargets, validRuns } from './candidate-runs.ts';
 import { stimuliOfPath } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 
@@ -32,6 +32,8 @@ export function recordModelRun(subject: TestSubject, input: unknown, stimuli: re
   return { start, steps, test };
 }
 
+const isTimed = ({ steps }: PreviousTest): boolean => steps.some(({ optional }) => optional);
+
 /** Collects the tests of refusals, boundaries and history. */
 export class ConformanceSuite {
   unreached: UncoveredTarget[] = [];
@@ -44,8 +46,9 @@ export class ConformanceSuite {
     seed: number,
     previous: readonly PreviousTest[] = [],
   ): Generator<void> {
+    const known = { previous: previous.filter((test) => !isTimed(test)), chosen: this.#candidates };
     for (const kind of kinds)
-      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed, { previous, chosen: this.#candidates })) {
+      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed, known)) {
         if (found && 'path' in found) this.#add(found);
         else if (found) this.unreached.push(found);
         yield;
@@ -53,19 +56,31 @@ export class ConformanceSuite {
   }
 
   /** Adds tests with waits if the model reads the clock. They are separate, so that an adapter without `wait` keeps all the others. */
-  *collectTimed(survey: ModelSurvey, kinds: readonly ConformanceKind[], seed: number): Generator<void> {
+  *collectTimed(
+    survey: ModelSurvey,
+    kinds: readonly ConformanceKind[],
+    seed: number,
+    previous: readonly PreviousTest[] = [],
+  ): Generator<void> {
     const { graph, clock } = survey;
     if (!graph.readsClock || !kinds.includes('boundaries')) return;
     yield* survey.exploreWithWaits();
     const known = new Set(this.covered.map(({ id, title }) => id + title));
+    const random: CandidateRun[] = [];
     for (const kind of clock.hasLimits ? kinds : (['boundaries'] as const))
       for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed, { previous: [], chosen: this.#candidates })) {
         yield;
         if (!found || !('path' in found) || !found.path.edges.some(({ stimulus }) => 'wait' in stimulus)) continue;
         const targets = found.targets.filter(({ id, title }) => !known.has(id + title));
-        if (targets.length > 0) this.#add({ ...found, targets, isOptional: true });
+        if (targets.length === 0) continue;
+        if (found.isRandom) random.push({ ...found, targets });
+        else this.#add({ ...found, targets, isOptional: true });
         this.unreached = this.unreached.filter(({ target }) => !targets.some(({ id }) => id === target.id));
       }
+    const open = new Map(random.flatMap(({ targets }) => targets).map((target) => [target.id, target]));
+    const add = (run: CandidateRun) => this.#add({ ...claimTargets(run, open), isOptional: true });
+    for (const run of validRuns(survey, previous.filter(isTimed), random)) add(run);
+    for (const run of random) if (run.targets.some(({ id }) => open.has(id))) add(run);
   }
 
   get covered(): readonly CoverageTarget[] {

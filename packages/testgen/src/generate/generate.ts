@@ -106,7 +106,7 @@ function* generating(
     const phases = [
       survey.explore(searched.witnesses.values()),
       conformance.collect(survey, wanted, options.seed ?? 1, previous),
-      conformance.collectTimed(survey, wanted, options.seed ?? 1),
+      conformance.collectTimed(survey, wanted, options.seed ?? 1, previous),
     ];
     // Each phase has the limits to itself, so that a long search leaves time for these tests.
     for (const work of phases)

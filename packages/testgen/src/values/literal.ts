@@ -115,7 +115,7 @@ class Writer extends LiteralWriter {
     if (isStub(value)) return this.#call('returns', [value.result, value.except], at);
     if (value instanceof ActorStandIn) return this.#call('actor', [value.id, value.context], at);
     if (typeof value === 'function') return this.#not(at, value.name ? `the function ${value.name}` : 'a function');
-    if (typeof value !== 'symbol') return this.#instance(value, at);
+    if (typeof value !== 'symbol') return this.instance(value, at);
     const key = Symbol.keyFor(value);
     return key === undefined ? this.#not(at, `the symbol ${String(value)}`) : this.call('Symbol.for', [key], at);
   }
@@ -135,8 +135,8 @@ class Writer extends LiteralWriter {
     return this.#expected ? this.#helper('anything') : 'undefined';
   }
 
-  /** Formats a class instance as an expression that is equal to it by value. */
-  #instance(value: object, at: LiteralPosition): string {
+  /** Formats a class instance as an expression that is equal to it by value. ts-jest miscompiles `super` in a `#method`. */
+  private instance(value: object, at: LiteralPosition): string {
     const name = value.constructor?.name ?? '';
     const flags = value as Readonly<Record<string, unknown>> & Iterable<[unknown, unknown]>;
     // Immutable.js maps and sets are compared by content, so native ones can represent them.

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { AnyStateMachine } from 'xstate';
+import { type AnyStateMachine, assign, createMachine } from 'xstate';
 import {
   ADAPTER_COVERAGE,
   createPayloads,
@@ -92,4 +92,29 @@ it('a file of a release is up to date until a step or an expectation changes', (
     false,
     false,
   ]);
+});
+
+it('keeps the tests of history whose waits are optional', { tags: 'exhaustive' }, () => {
+  const offer = (on = {}) =>
+    createMachine({
+      context: () => ({ until: Date.now() + 5000, isLate: false }),
+      initial: 'open',
+      states: {
+        open: {
+          on: {
+            SUBMIT: { actions: assign({ isLate: ({ context }) => Date.now() > context.until }), target: 'taken' },
+            END: 'over',
+          },
+        },
+        taken: { on },
+        over: {},
+      },
+    });
+  const again = (on: object, previous = '') => generate(offer(on), { coverage: ADAPTER_COVERAGE, previous }).source;
+  const timed = (source: string) => blocksOf(source).filter((block) => /^describe\('history.*optional/s.test(block));
+  const previous = again({});
+  const next = again({ LEAVE: 'over' }, previous);
+  expect(timed(previous)).not.toEqual([]);
+  expect(timed(next)).toEqual(expect.arrayContaining(timed(previous)));
+  expect(again({ LEAVE: 'over' }, next)).toBe(next);
 });
