@@ -967,6 +967,12 @@ importers:
       '@synod/testgen':
         specifier: workspace:^
         version: link:../testgen
+      '@types/pg':
+        specifier: 'catalog:'
+        version: 8.23.1
+      pg:
+        specifier: 'catalog:'
+        version: 8.23.1
       playwright-core:
         specifier: 'catalog:'
         version: 1.65.1
