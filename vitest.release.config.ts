@@ -6,6 +6,7 @@ import config, { NO_TESTS, RELEASE_ONLY } from './vitest.config.ts';
 const LONGER = [
   'inspector/test/export/{long,mermaid.browser}.test.ts',
   'packages/cli/test/{install,validate}.test.ts',
+  'packages/examples/test/box-office.postgres.test.ts',
   'packages/testgen/test/{generate/roles,mutation/roles}.test.ts',
   'packages/validator/test/simulated.test.ts',
 ];
