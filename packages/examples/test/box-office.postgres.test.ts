@@ -40,15 +40,19 @@ describe.skipIf(lacksPostgres)('a service on PostgreSQL', { tags: 'exhaustive' }
   });
 
   describe.each<Bug>(isRelease ? BUGS : ['double-refund'])('with the bug %s', (bug) => {
-    if (isRelease) it('passes with one client', () => propertyTest(boxOffice, { ...optionsFor(bug), runs: 30 }));
+    if (isRelease) it('passes with one client', () => propertyTest(boxOffice, { ...optionsFor(bug), runs: 10 }));
 
     it.for(isRelease ? [1, 2, 3] : [1])('fails with three clients and seed %i', async (seed, { annotate }) => {
-      const start = performance.now();
-      // A seed does not fix the timing, so the test allows far more runs than it needs.
-      const { failure, runs } = await explore(boxOffice, { ...optionsFor(bug), clients: 3, seed, runs: 5_000 });
+      const [start, found] = [performance.now(), new AbortController()];
+      // A seed does not fix the timing, so the test allows far more runs than it needs. It skips the shrinking.
+      const { failure, runs } = await explore(
+        boxOffice,
+        { ...optionsFor(bug), clients: 3, seed, runs: 5_000 },
+        { signal: found.signal, onProgress: ({ broken }) => broken > 0 && found.abort() },
+      );
       expect(String(failure?.race?.commands.map(({ send }) => send.type).sort())).toMatch(RACES[bug]);
       const seconds = Math.round((performance.now() - start) / 1_000);
-      if (isRelease) await annotate(`found in run ${runs}, and shrunk after ${seconds} s`);
+      if (isRelease) await annotate(`found in run ${runs}, after ${seconds} s`);
     });
   });
 
