@@ -33,16 +33,16 @@ describe.skipIf(lacksPostgres)('a service on PostgreSQL', { tags: 'exhaustive' }
   });
 
   it('raises no alarm with three clients if it is correct', async ({ annotate }) => {
-    const runs = isRelease ? 1_000 : 15;
+    const runs = isRelease ? 1_000 : 10;
     const { concurrency } = await propertyTest(boxOffice, { ...optionsFor(), clients: 3, runs });
     expect(concurrency).toMatchObject({ comparesResults: true, timeouts: 0 });
     if (isRelease) await annotate(`commands overlapped in ${concurrency?.decided} of ${runs} runs`);
   });
 
-  describe.each<Bug>(isRelease ? BUGS : ['double-refund'])('with the bug %s', (bug) => {
+  describe.each<Bug>(isRelease ? BUGS : ['lost-update'])('with the bug %s', (bug) => {
     if (isRelease) it('passes with one client', () => propertyTest(boxOffice, { ...optionsFor(bug), runs: 10 }));
 
-    it.for(isRelease ? [1, 2, 3] : [1])('fails with three clients and seed %i', async (seed, { annotate }) => {
+    it.for(isRelease ? [1, 2, 3] : [3])('fails with three clients and seed %i', async (seed, { annotate }) => {
       const [start, found] = [performance.now(), new AbortController()];
       // A seed does not fix the timing, so the test allows far more runs than it needs. It skips the shrinking.
       const { failure, runs } = await explore(
