@@ -9,21 +9,21 @@ import type { SubjectState } from '../steps/subject.ts';
 import type { AnyEvent, Stimulus } from '../steps/test-case.ts';
 
 /** How many states of a run, and how many pairs of commands in each, are rated. */
-const [STATES, PAIRS] = [5, 14];
+const [STATES, PAIRS] = [5, 20];
 /** Maximum microtasks before a command. They shift commands against each other in a system that does no I/O. */
 const MAX_TICKS = 8;
 /** How often a client repeats a read, to see the middle of a slower command. */
 const REPEATED_READS = 3;
 
 /** How strongly a pair of commands is preferred, by the way in which they conflict. */
-const WEIGHTS = { decide: 8, overwrite: 4, shareField: 4, bothChange: 2, oneChanges: 2, none: 0.01 };
+const WEIGHTS = { decide: 8, overwrite: 4, shareField: 4, bothChange: 2, oneChanges: 3, none: 0.01 };
 
 /** Two commands at the end of a run. Both edges start in its last state. */
 interface Pair {
   readonly prefix: ModelPath;
   readonly pool: readonly ModelEdge[];
   readonly edges: readonly ModelEdge[];
-  readonly features: readonly string[];
+  readonly features: readonly (readonly [name: string, share: number])[];
   readonly score: number;
 }
 
@@ -59,7 +59,7 @@ export class ConflictChooser {
     const commandsOf = ({ edges }: Pair) => edges.map((edge, client) => ({ client, send: eventOf(edge) }));
     const best = pairs.find((pair) => this.#isAllowed(pair.prefix.world, commandsOf(pair)));
     if (!best) return undefined;
-    for (const feature of best.features) this.#counts.set(feature, (this.#counts.get(feature) ?? 0) + 1);
+    for (const [feature] of best.features) this.#counts.set(feature, (this.#counts.get(feature) ?? 0) + 1);
     const commands = commandsOf(best);
     for (const [client, edge] of this.#furtherCommands(best)) {
       const next = { client, send: eventOf(edge) };
@@ -103,12 +103,14 @@ export class ConflictChooser {
     const changing = pool.filter(changesState);
     return Array.from({ length: Math.min(PAIRS, 2 * pool.length ** 2) }).flatMap(() => {
       const first = random.pick(changing.length > 0 ? changing : pool);
+      const sameType = changing.filter((edge) => edge !== first && edge.label === first.label);
+      const others = sameType.length > 0 && random.chance(0.4) ? sameType : pool;
       const similar = () => this.#edgesOf(prefix, [this.#survey.mixer.vary(first.stimulus, prefix, random)]);
-      const [second = first] = random.chance(0.15) ? [] : random.chance(0.25) ? similar() : [random.pick(pool)];
+      const [second = first] = random.chance(0.15) ? [] : random.chance(0.25) ? similar() : [random.pick(others)];
       const conflict = this.#conflictOf(first, second);
       if (!conflict) return [];
       const { weight, features } = conflict;
-      const rarity = features.reduce((sum, each, rank) => sum + 3 ** -rank / (1 + (this.#counts.get(each) ?? 0)), 0);
+      const rarity = features.reduce((sum, [each, share]) => sum + share / (1 + (this.#counts.get(each) ?? 0)), 0);
       // Each step of the prefix costs a request.
       const score = (weight * rarity * random.between(0.5, 1)) / (1 + at / 25);
       return { prefix, pool, edges: random.shuffle([first, second]), features, score };
@@ -119,7 +121,7 @@ export class ConflictChooser {
   #poolOf(prefix: ModelPath, near: readonly ModelEdge[]): readonly ModelEdge[] {
     const [survey, random] = [this.#survey, this.#random];
     const valid = survey.eventTypes.flatMap((type) =>
-      random.shuffle(survey.validEvents(type, prefix.world)).slice(0, 3),
+      random.shuffle(survey.validEvents(type, prefix.world)).slice(0, 8),
     );
     const edges = this.#edgesOf(prefix, [...near.map(({ stimulus }) => stimulus), ...valid]);
     const compared = random.shuffle(edges.filter(({ comparisons }) => comparisons.length > 0)).slice(0, 3);
@@ -139,12 +141,18 @@ export class ConflictChooser {
     const kind = kindOfConflict(a, b, lateA, lateB);
     const both = (part: 'label' | 'behaviour') => [`${a[part]}>${lateA[part]}`, `${b[part]}>${lateB[part]}`].sort();
     const equalFields = partsOfPayload(a.stimulus).flatMap(({ name, value }) =>
-      partsOfPayload(b.stimulus).flatMap((other) => (other.value === value ? `${name}=${other.name}` : [])),
+      partsOfPayload(b.stimulus).flatMap((other) => (other.value === value ? [name, other.name].sort().join() : [])),
     );
     const coarse = `${kind} ${both('label')} ${stimulusKey(a.stimulus) === stimulusKey(b.stimulus)}`;
+    // Two commands of one type run the same code, so they race if only that code lacks a lock.
+    const weight = WEIGHTS[kind] * (a.label === b.label ? 1.5 : 1);
     return {
-      weight: WEIGHTS[kind] * (a.isRefused || b.isRefused ? (kind === 'decide' ? 0.3 : 0.05) : 1),
-      features: [coarse, `${coarse} fields ${equalFields}`, `${coarse} ${both('behaviour')}`],
+      weight: weight * (a.isRefused || b.isRefused ? (kind === 'decide' ? 0.3 : 0.05) : 1),
+      features: [
+        [coarse, 0.3],
+        [`${coarse} fields ${equalFields.sort()}`, 1],
+        [`${coarse} ${both('behaviour')}`, 0.3],
+      ] as const,
     };
   }
 }
