@@ -95,6 +95,7 @@ function smallerRaces(survey: ModelSurvey, { rules }: RacePlayer, race: Race): r
     ...alike.slice(0, 3).map((each) => ({ prefix: each })),
     ...fewer.map((each) => ({ commands: each })),
     ...fewer.map((each, at) => ({ prefix: [...prefix, ...sent.slice(at, at + 1)], commands: each })),
+    ...pairsOf(race),
     ...renumbered(new IdRenumberer(graph, rules), start, graph.follow(start, [...prefix, ...sent]), race),
     ...[...alike, ...prefixes].map((each) => ({ prefix: each })),
     { commands: commands.map(({ client, send }) => ({ client, send })) },
@@ -114,5 +115,15 @@ function renumbered(ids: IdRenumberer, start: ModelPath, { edges }: ModelPath, {
     const events = steps.splice(-commands.length).map((step) => ('send' in step ? step.send : undefined));
     if (commands.some(({ send }, index) => send.type !== events[index]?.type)) return [];
     return [{ prefix: steps, commands: commands.map((each, index) => ({ ...each, send: events[index] as AnyEvent })) }];
+  });
+}
+
+/** Starts each pair of commands together. The others may have served only to delay one of the two, or to prepare their state. */
+function pairsOf({ prefix, commands }: Race): readonly Partial<Race>[] {
+  const pairs = commands.flatMap((a) => commands.flatMap((b) => (a.client === b.client ? [] : [[a, b]])));
+  return (commands.length > 2 ? pairs : []).flatMap((pair) => {
+    const together = pair.map(({ send }, client) => ({ client, send }));
+    const others = commands.filter((each) => !pair.includes(each)).map(({ send }) => ({ send }));
+    return [{ commands: together }, { prefix: [...prefix, ...others], commands: together }];
   });
 }
