@@ -122,15 +122,13 @@ it('hides default and listed names in bodies, entries, keys and errors', async (
   const fields = { email: 'ZZZ', cookie: 'ZZZ', page: '1', ...paths };
   const form = String(new URLSearchParams(fields));
   const touched = ['password', 'email'];
-  actor
-    .start()
-    .send({
-      type: 'GET',
-      touched,
-      fields,
-      query: new URLSearchParams(fields),
-      all: [JSON.stringify(fields), form, Object.entries(fields), { [form]: 1 }],
-    });
+  actor.start().send({
+    type: 'GET',
+    touched,
+    fields,
+    query: new URLSearchParams(fields),
+    all: [JSON.stringify(fields), form, Object.entries(fields), { [form]: 1 }],
+  });
   await nextTurn();
   expect(all('receive')).toMatchObject([{ event: { touched } }]);
   expect(all('crash')).toHaveLength(1);

@@ -19,11 +19,11 @@ const adapter: Adapter = () => {
       server = await serve(createBookingService(database));
     },
     send: ({ type, ...body }: BookingEvent) => call('POST', `${server?.url}/${type.toLowerCase()}`, body),
-    result({ event, accepted, before }) {
+    expectedResult({ event, accepted, before }) {
       if (!accepted) return { status: 409 };
       return event.type === 'BOOK' ? { status: 201, id: before.context.nextId } : { status: 200 };
     },
-    ids: ['id'],
+    idFields: ['id'],
     async observe() {
       const { state, bookings } = await call('GET', `${server?.url}/sale`);
       return { state: String(state), context: { bookings } };

@@ -15,13 +15,13 @@ export function createAdapter(database: Database, bug?: Bug): Adapter {
         server = await serve(createBoxOffice(database, bug));
       },
       send,
-      result({ event, accepted, before }) {
+      expectedResult({ event, accepted, before }) {
         const { credit, bookings, nextId } = before.context;
         if (event.type === 'LIST') return { status: 200, credit, bookings };
         if (!accepted) return { status: 409 };
         return event.type === 'BOOK' ? { status: 201, id: nextId } : { status: 200 };
       },
-      ids: ['id'],
+      idFields: ['id'],
       async observe() {
         const { credit, bookings } = await send({ type: 'LIST' });
         return { context: { credit, bookings } };

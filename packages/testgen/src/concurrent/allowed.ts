@@ -11,7 +11,7 @@ import type { SubjectState } from '../steps/subject.ts';
 const MAX_ORDERS = 600;
 
 /** The members of an implementation that limit which commands may be sent. */
-export type CommandRules = Pick<AnyImplementation, 'refusals' | 'ids'>;
+export type CommandRules = Pick<AnyImplementation, 'refusals' | 'idFields'>;
 
 /** Why commands may not be sent together. */
 export type Obstacle = 'model' | 'refusal' | 'id' | 'size';
@@ -21,9 +21,9 @@ export function findObstacle(
   { graph, mixer }: { readonly graph: ModelGraph; readonly mixer?: PayloadMixer },
   start: SubjectState,
   commands: readonly ClientCommand[],
-  { refusals, ids }: CommandRules,
+  { refusals, idFields }: CommandRules,
 ): Obstacle | undefined {
-  const fields = new IdFields(ids);
+  const fields = new IdFields(idFields);
   const idsIn = ({ context }: SubjectState) => collectIds((visit) => fields.map({ context }, [], visit));
   const used = commands.map(({ send }) => collectIds((visit) => fields.mapStimulus({ send }, visit)));
   const orders = new Map([['', { world: start, left: [...commands.keys()] }]]);

@@ -17,7 +17,7 @@ export const UNDECIDED = {
 const ADVICE: Readonly<Record<string, string>> = {
   [UNDECIDED.noCommands]: 'Check the events of the model, and the adapter\'s "refusals".',
   [UNDECIDED.noOverlap]: '"send" must return a promise that resolves when its command has taken effect.',
-  [UNDECIDED.blind]: 'Give the adapter "result", or cover more with "observe" or "states".',
+  [UNDECIDED.blind]: 'Give the adapter "expectedResult", or cover more with "observe" or "states".',
   [UNDECIDED.timeout]: 'Check that the system answers, or raise the timeout.',
 };
 
@@ -81,7 +81,7 @@ export function describeClientCoverage(coverage: ClientCoverage, runs: number): 
     `Commands of up to ${clients} clients overlapped and were judged in ${decided} of ${runs} runs. Commands: ${commands}. Pairs of event types: ${pairs.length}.`,
     ...(comparesResults
       ? []
-      : ['No results of commands were compared. With "result", the adapter would show more races.']),
+      : ['No results of commands were compared. With "expectedResult", the adapter would show more races.']),
     ...(neverOverlapped.length > 0
       ? [`These events never overlapped with another: ${neverOverlapped.join(', ')}.`]
       : []),

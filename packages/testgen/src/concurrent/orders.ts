@@ -39,7 +39,7 @@ const OBSERVE = -1;
  */
 export function findOrders(
   subject: TestSubject,
-  system: Pick<AnyImplementation, 'result'>,
+  system: Pick<AnyImplementation, 'expectedResult'>,
   start: Pick<Order, 'world' | 'ids'>,
   calls: readonly Call[],
 ): { readonly orders: readonly Order[]; readonly misfit: Misfit | undefined } {
@@ -84,7 +84,7 @@ const operationOf = ({ invokedAt, returnedAt }: Omit<Call, 'command'>, input: nu
 /** Returns the longer order, or says why the call's result does not fit. */
 function extend(
   subject: TestSubject,
-  system: Pick<AnyImplementation, 'result'>,
+  system: Pick<AnyImplementation, 'expectedResult'>,
   order: Order,
   call: Call,
 ): Order | string {

@@ -10,7 +10,7 @@ const REPLACED = 0.8;
 
 /**
  * Replaces most unknown ids by ids that the run has made. Payloads are inferred from the model's code, so an id that
- * only `result` reads would rarely name a record. Every second run keeps its planned states, so that it still reaches its goals.
+ * only `expectedResult` reads would rarely name a record. Every second run keeps its planned states, so that it still reaches its goals.
  */
 export function withKnownIds(
   { graph, given }: ModelSurvey,

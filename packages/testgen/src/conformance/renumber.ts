@@ -17,13 +17,13 @@ interface KindedId {
  */
 export class IdRenumberer {
   readonly #graph: ModelGraph;
-  readonly #system: Pick<AnyImplementation, 'result'>;
+  readonly #system: Pick<AnyImplementation, 'expectedResult'>;
   readonly fields: IdFields;
 
-  constructor(graph: ModelGraph, system: Pick<AnyImplementation, 'ids' | 'result'>) {
+  constructor(graph: ModelGraph, system: Pick<AnyImplementation, 'idFields' | 'expectedResult'>) {
     this.#graph = graph;
     this.#system = system;
-    this.fields = new IdFields(system.ids);
+    this.fields = new IdFields(system.idFields);
   }
 
   get isNeeded(): boolean {
@@ -73,7 +73,7 @@ export class IdRenumberer {
         this.fields.map(value, pathOfResult(stimulus.send), add);
       }
     } catch (error) {
-      // A mistake in `result` is reported if the step is played.
+      // A mistake in `expectedResult` is reported if the step is played.
       if (!isSynodError(error, 'ADAPTER_FAILED')) throw error;
     }
     this.fields.mapStimulus(stimulus, remove);

@@ -23,23 +23,21 @@ export const isKeyed = (value: unknown): value is object => value instanceof Map
 export const entriesOf = (value: object): [unknown, unknown][] =>
   value instanceof Map ? [...value] : Object.entries(value);
 
-/** Finds the places that an adapter names in `ids`. */
+/** Finds the places that an adapter names in `idFields`. */
 export class IdFields {
   /** Longest first. */
   readonly #patterns: readonly { readonly kind: string; readonly keys: ValuePath }[];
 
   /** @throws SynodError `ADAPTER_INCOMPLETE`. */
   constructor(names: IdNames = []) {
-    // An implementation may keep its own data under this name, such as a Map or a counter.
-    const flat = Array.isArray(names) || typeof names === 'string' ? names : [];
-    const kinds: [string, unknown][] = isPlainObject(names) ? Object.entries(names) : [['', flat]];
+    const kinds: [string, unknown][] = isPlainObject(names) ? Object.entries(names) : [['', names]];
     this.#patterns = kinds
       .flatMap(([kind, list]) => {
         if (Array.isArray(list) && list.every((name) => typeof name === 'string' && name !== ''))
           return list.map((name: string) => ({ kind, keys: name.split('.') }));
         throw new SynodError(
           'ADAPTER_INCOMPLETE',
-          'The adapter\'s "ids" is invalid; give a list of field names, or an object with a list for each kind of id.',
+          'The adapter\'s "idFields" is invalid; give a list of field names, or an object with a list for each kind of id.',
         );
       })
       .sort((a, b) => b.keys.length - a.keys.length);

@@ -32,7 +32,7 @@ interface Pair {
   readonly around: readonly unknown[];
 }
 
-type IdOptions = Pick<Implementation, 'ids' | 'unknownId'>;
+type IdOptions = Pick<Implementation, 'idFields' | 'unknownId'>;
 
 /** Above the ids of a test database, and within a 32-bit column. */
 const FIRST_INVENTED = 2_000_000_000;
@@ -49,8 +49,8 @@ export class IdBindings {
   /** The ids that the system gave to a second thing in the last `match`. */
   readonly #reused = new Set<string>();
 
-  /** @throws SynodError `ADAPTER_INCOMPLETE` if `ids` is invalid. */
-  constructor(options: IdOptions, fields = new IdFields(options.ids)) {
+  /** @throws SynodError `ADAPTER_INCOMPLETE` if `idFields` is invalid. */
+  constructor(options: IdOptions, fields = new IdFields(options.idFields)) {
     this.#options = options;
     this.fields = fields;
   }

@@ -73,7 +73,7 @@ export function assertIdsShown(
     if (!unbound.has(keyOfId(id, kind))) return id;
     throw new SynodError(
       'ADAPTER_INCOMPLETE',
-      `${where()}: the model holds the id ${displayValueOnOneLine(id)}, but the system has not shown its own. Return it from "send" and "result", or from "observe", in a field that "ids" names.`,
+      `${where()}: the model holds the id ${displayValueOnOneLine(id)}, but the system has not shown its own. Return it from "send" and "expectedResult", or from "observe", in a field that "idFields" names.`,
     );
   });
 }

@@ -136,7 +136,7 @@ async function playSteps(
       'ADAPTER_SEES_NOTHING',
       implementation.states || hasTestContext(implementation)
         ? 'The test compared nothing, because the adapter has no assertion for any of its states; add them to "states".'
-        : 'The test compared nothing, because "result" checks none of its steps; check more results, or add "observe".',
+        : 'The test compared nothing, because "expectedResult" checks none of its steps; check more results, or add "observe".',
     );
   if (checker.compared === 0 || observations.every(hasLostState)) throw seesNothingError(checker, observations.at(-1));
 }
@@ -148,7 +148,7 @@ function assertComplete(implementation: AnyImplementation | undefined): asserts 
   )
     throw new SynodError(
       'ADAPTER_INCOMPLETE',
-      'An adapter must be a function that returns an object with "start", and with "observe", "states", "result" or "testContext".',
+      'An adapter must be a function that returns an object with "start", and with "observe", "states", "expectedResult" or "testContext".',
     );
   const id = implementation.observe
     ? undefined

@@ -22,7 +22,8 @@ const MISTAKES = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
 const isError = (value: unknown): value is Error =>
   value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 
-export const hasResults = (system: Pick<Implementation, 'result'>): boolean => typeof system.result === 'function';
+export const hasResults = (system: Pick<Implementation, 'expectedResult'>): boolean =>
+  typeof system.expectedResult === 'function';
 
 export async function outcomeOf(call: () => unknown): Promise<Outcome> {
   try {
@@ -32,7 +33,7 @@ export async function outcomeOf(call: () => unknown): Promise<Outcome> {
   }
 }
 
-/** Builds the argument of `result` from a step of the model. */
+/** Builds the argument of `expectedResult` from a step of the model. */
 export const modelStepOf = (from: SubjectState, event: AnyEvent, taken: SubjectStep): ModelStep => ({
   event,
   accepted: taken.transitions.length > 0,
@@ -43,22 +44,22 @@ export const modelStepOf = (from: SubjectState, event: AnyEvent, taken: SubjectS
 
 export const pathOfResult = ({ type }: AnyEvent): ValuePath => [...type.split('.'), 'result'];
 
-/** Asks the adapter what `send` should do. @throws SynodError `ADAPTER_FAILED` for a mistake in `result`. */
-export function expectedOutcome(system: Pick<Implementation, 'result'>, step: ModelStep): Outcome {
+/** Asks the adapter what `send` should do. @throws SynodError `ADAPTER_FAILED` for a mistake in `expectedResult`. */
+export function expectedOutcome(system: Pick<Implementation, 'expectedResult'>, step: ModelStep): Outcome {
   let value: unknown;
   try {
-    value = system.result?.(deepCopy(step));
+    value = system.expectedResult?.(deepCopy(step));
   } catch (cause) {
     if (!isError(cause) || !MISTAKES.includes(cause.constructor.name)) return { threw: true, value: cause };
     throw new SynodError(
       'ADAPTER_FAILED',
-      `The adapter's "result" threw a ${cause.name} for ${displayValueOnOneLine(step.event)}: ${describeError(cause)}. Fix the function. If "send" should throw this error, return it.`,
+      `The adapter's "expectedResult" threw a ${cause.name} for ${displayValueOnOneLine(step.event)}: ${describeError(cause)}. Fix the function. If "send" should throw this error, return it.`,
       { cause },
     );
   }
   if (typeof Object(value).then !== 'function') return { threw: isError(value), value };
   Promise.resolve(value).catch(() => {});
-  throw new SynodError('ADAPTER_FAILED', 'The adapter\'s "result" returned a promise; make it synchronous.');
+  throw new SynodError('ADAPTER_FAILED', 'The adapter\'s "expectedResult" returned a promise; make it synchronous.');
 }
 
 /** Compares the outcome of `send` with the expected one. The returned `ids` are valid if there is no mismatch. */

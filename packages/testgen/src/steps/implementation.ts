@@ -27,12 +27,12 @@ export type IdNames = readonly string[] | Readonly<Record<string, readonly strin
 export interface Implementation {
   /** `from` has the state and the whole context, if the run has a starting point. */
   start(input: unknown, from?: StartingPoint): void | Promise<void>;
-  /** Its result is checked only if the implementation has `result`. A concurrent command comes with the number of its `client`, from 0. */
+  /** Its result is checked only if the implementation has `expectedResult`. A concurrent command comes with the number of its `client`, from 0. */
   send?(event: EventObject, client?: number): unknown;
   /** Returns what `send` should return, or throws what it should throw. `anything` matches any returned value. It must be pure. */
-  result?(step: ModelStep): unknown;
+  expectedResult?(step: ModelStep): unknown;
   /** The fields that hold ids which the system makes. Each id is bound to the model's when first seen, and replaces it in later steps. */
-  readonly ids?: IdNames;
+  readonly idFields?: IdNames;
   /** Turns a large number into a well-formed id that no record has. Default: imitates the ids seen so far. */
   unknownId?(serial: number, kind: string): string | number | bigint;
   /** The events that are sent even where the model refuses them: all, none, or the listed types. Default: all. */
@@ -76,7 +76,7 @@ interface AssertingImplementation extends Omit<Implementation, 'observe'> {
 
 /** An implementation that is checked by its results alone. */
 interface ResultImplementation extends Omit<Implementation, 'observe'> {
-  result(step: ModelStep): unknown;
+  expectedResult(step: ModelStep): unknown;
   readonly observe?: undefined;
   readonly states?: undefined;
 }
@@ -102,7 +102,7 @@ export type AssertionAdapter<Fixtures = void> = (
   fixtures: Fixtures,
 ) => AssertingImplementation | Promise<AssertingImplementation>;
 
-/** An adapter with `result` in place of `observe`. */
+/** An adapter with `expectedResult` in place of `observe`. */
 export type ResultAdapter<Fixtures = void> = (
   fixtures: Fixtures,
 ) => ResultImplementation | Promise<ResultImplementation>;

@@ -45,7 +45,7 @@ describe('concurrent clients of a system with ids', () => {
           if (client === 2) throw timeout();
           return booking && seatIn(observe().context, event);
         },
-        result: ({ accepted, after, event }) => accepted && seatIn(after.context, event),
+        expectedResult: ({ accepted, after, event }) => accepted && seatIn(after.context, event),
         states: { '*': ({ context }) => expect(observe().context).toEqual(context) },
       };
     };
@@ -56,7 +56,7 @@ describe('concurrent clients of a system with ids', () => {
   });
 
   it('sends no command that the model may refuse, if the adapter says so', { tags: ['exhaustive'] }, async () => {
-    const adapter = (): AnyImplementation => ({ ...hallSystem(), refusals: false, result: () => true });
+    const adapter = (): AnyImplementation => ({ ...hallSystem(), refusals: false, expectedResult: () => true });
     const { notes } = await propertyTest(hall, { ...options, adapter });
     expect(notes.join()).toContain('Commands were not sent together');
   });
@@ -128,7 +128,7 @@ describe('concurrent clients', () => {
           },
           ...(judge === 'states'
             ? { states: { counting: ({ context }) => context?.count === system.count } }
-            : { result: ({ before }) => before.context.count }),
+            : { expectedResult: ({ before }) => before.context.count }),
         }));
       await propertyTest(counter, using('add'));
       await expect(propertyTest(counter, using('addUnlocked'))).rejects.toThrow('No order of the commands');
@@ -149,7 +149,7 @@ describe('concurrent clients', () => {
           system.add();
           return system.count;
         },
-        result: ({ after }) => after.context.count,
+        expectedResult: ({ after }) => after.context.count,
       };
     });
     await expect(propertyTest(readable, options)).rejects.toThrow("{ type: 'READ' } → -1");

@@ -54,7 +54,7 @@ export function hallSystem(unlocked?: HallEvent['type']) {
     return isFree && (() => data.bookings.push({ id: 900 - ++data.made, seat: event.seat }));
   };
   return {
-    ids: ['id'],
+    idFields: ['id'],
     deadlineMs: 0,
     start: () => {},
     async send(event, client = 0) {
@@ -64,7 +64,7 @@ export function hallSystem(unlocked?: HallEvent['type']) {
       if (change) change();
       return change !== false;
     },
-    result: ({ accepted }) => accepted,
+    expectedResult: ({ accepted }) => accepted,
     observe: () => ({ state, context: structuredClone(data) }),
   } satisfies Implementation;
 }

@@ -47,7 +47,12 @@ it('finds the same final states as a search of all permutations', () => {
       const answer = value !== undefined && { returnedAt: now + duration + 0.5, outcome: { threw: false, value } };
       return { command: { client, send: { type } }, invokedAt: now, ...answer };
     });
-    const { orders, misfit } = findOrders(subject, { result: ({ after }) => after.context.n % 2 }, start, calls);
+    const { orders, misfit } = findOrders(
+      subject,
+      { expectedResult: ({ after }) => after.context.n % 2 },
+      start,
+      calls,
+    );
     const expected = new Set(finalNumbers(1, calls));
     expect(new Set(orders.map(({ world }) => Object(world.context).n))).toEqual(expected);
     if (expected.size === 0) expect(misfit).toBeDefined();

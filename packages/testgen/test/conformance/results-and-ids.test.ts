@@ -45,7 +45,7 @@ const tickets =
     const open = new Set<number>();
     let made = 0;
     return {
-      ids: ['id'],
+      idFields: ['id'],
       start() {},
       send(event: Event) {
         if (event.type === 'PEEK') return open.has(event.id);
@@ -56,7 +56,7 @@ const tickets =
         open.add(id);
         return { id };
       },
-      result({ event, accepted, before, emitted }: ModelStep<Context, Event>) {
+      expectedResult({ event, accepted, before, emitted }: ModelStep<Context, Event>) {
         if (event.type === 'PEEK') return before.context.open.includes(event.id);
         if (!accepted) throw new Error('refused');
         return event.type === 'OPEN' ? { id: emitted[0]?.id } : true;

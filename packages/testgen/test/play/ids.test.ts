@@ -8,7 +8,7 @@ async function sent(ids: unknown, context: Fields, seen: Fields[], payload: Fiel
   const send = vi.fn();
   const deadlineMs = seen.length > 1 ? 10_000 : 0;
   const observe = () => ({ state: 'on', context: seen.length > 1 ? seen.shift() : seen[0] });
-  await play(() => ({ start() {}, send, observe, ids, deadlineMs, ...more }) as Implementation, {
+  await play(() => ({ start() {}, send, observe, idFields: ids, deadlineMs, ...more }) as Implementation, {
     start: { context },
     steps: [{ send: { type: 'USE', ...payload }, state: 'on' }],
   });
@@ -80,7 +80,13 @@ describe('the ids that a system makes', () => {
 
   it('reach the assertions, without a change to the state', async () => {
     const [assertion, state] = [vi.fn(), { id: 'known' }];
-    const system = { start() {}, send: () => 'x', result: () => 1, ids: ['id', 'result'], states: { id: assertion } };
+    const system = {
+      start() {},
+      send: () => 'x',
+      expectedResult: () => 1,
+      idFields: ['id', 'result'],
+      states: { id: assertion },
+    };
     await play(() => system, { steps: [{ send: { type: 'ADD' }, state, context: { id: 1 } }] });
     expect(assertion.mock.lastCall).toMatchObject([{ state, context: { id: 'x' } }]);
   });

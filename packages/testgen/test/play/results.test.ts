@@ -14,7 +14,9 @@ const throws = (error: unknown) => () => {
 };
 
 const check = (result: () => unknown, send: () => unknown, more = {}) =>
-  play(() => ({ start() {}, send, result, ...more }), { steps: [{ send: { type: 'GO' }, state: 'on' }] });
+  play(() => ({ start() {}, send, expectedResult: result, ...more }), {
+    steps: [{ send: { type: 'GO' }, state: 'on' }],
+  });
 
 type Case = [title: string, result: () => unknown, send: () => unknown];
 
@@ -52,13 +54,13 @@ describe('the result of send', () => {
   );
 
   it('is unchecked if the implementation keeps its own data in result and ids', async () => {
-    const own = { result: 5, ids: new Map(), observe: () => ({ state: 'on' }) };
+    const own = { expectedResult: undefined, result: () => 5, ids: [1, 2], observe: () => ({ state: 'on' }) };
     await expect(check(vi.fn(), () => 1, own)).resolves.toBeUndefined();
   });
 
   it('is computed from the whole context before and after the step', async () => {
     const [result, event, emitted] = [vi.fn(), { type: 'GO' }, [{ type: 'went' }]];
-    await play(() => ({ start() {}, send() {}, wait() {}, result }), {
+    await play(() => ({ start() {}, send() {}, wait() {}, expectedResult: result }), {
       start: { state: 'a', context: { x: 0, y: 0 } },
       steps: [
         { wait: 1, context: { x: 1 } },
