@@ -34,3 +34,8 @@ it('an endless loop of microtasks fails after a minute, and its saved run repeat
   expect(found.code).toBe(1);
   expect(JSON.parse((await run('replay', 'loop.json')).out)).toMatchObject({ repeats: true });
 });
+
+it("an adapter's fake clock does not change the reported duration", async () => {
+  const { out } = await startCommand([...property('fakesTime'), '--deadline', '1', '--no-save', '--json']).ended;
+  expect(JSON.parse(out).wallSeconds).toBeGreaterThan(0);
+});

@@ -1,4 +1,6 @@
 import { once } from 'node:events';
+// An adapter's fake timers may replace the global `performance`.
+import { performance } from 'node:perf_hooks';
 import { exitCommand } from './stdout.ts';
 
 /** Exit code after a second Ctrl-C. */

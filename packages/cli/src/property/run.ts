@@ -10,6 +10,7 @@ import {
   type AnyAdapter,
   defaultAdapterRuns,
   type ExploreProgress,
+  realTime,
   savedRunOf,
   whyUnknown,
 } from '@synod/testgen/internal';
@@ -34,7 +35,7 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
   output.remark(
     `${forTerminal(source.subject.machine.id, process.stderr)}: ${runs} runs of at most ${length} steps, seed ${seed}`,
   );
-  const begun = performance.now();
+  const begun = realTime.now();
   // Skip the checks of errors and persistence for a model of another system, which is never deployed, and for protocols: their
   // assertions reject events that no host would deliver, and hosts persist their durable fields instead of snapshots.
   const isApp = !source.isProtocol && adapter === undefined;
@@ -94,7 +95,7 @@ function report(
   { machine, source, options, output, begun }: ReportContext,
 ): number {
   const [{ seed }, { length }] = [explored, options];
-  const wallSeconds = (performance.now() - begun) / 1_000;
+  const wallSeconds = (realTime.now() - begun) / 1_000;
   const replays = save(machine, source, explored, options, output);
   const failures = explored.failures.map((failure, at) => ({ ...failure, replay: replays[at] ?? null }));
   const bounds = [
