@@ -1,10 +1,13 @@
 import type { RandomStream } from '@synod/protocol/internal';
+import { countAddedValues } from '../search/growth.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import type { ModelEdge, ModelPath } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 
 /** How many stimuli are tried for one step. */
 const TRIES = 8;
+/** The share of the runs that keep their lists filled. Otherwise, most steps of a model with many ways to remove find nothing to remove. */
+const FILLING_RUNS = 0.4;
 
 /**
  * Draws the steps of one run without rating them. It favours some event types for a while, so that lists fill and empty again (Groce et
@@ -20,6 +23,10 @@ export class SwarmSteps {
   /** The share of the steps that take a favourite. */
   readonly #bias: number;
   #favourites: readonly string[];
+  /** How many items the run still has to add to the model's lists. Undefined if it does not fill them. */
+  #missing: number | undefined;
+  /** The last event that has added an item, and the number of values in that item. */
+  #filler: { readonly type: string; readonly values: number } | undefined;
 
   constructor(survey: ModelSurvey, random: RandomStream, length: number) {
     this.#survey = survey;
@@ -28,10 +35,38 @@ export class SwarmSteps {
     this.#repeats = random.chance(0.2);
     this.#bias = random.pick([0.3, 0.7, 0.9, 1]);
     this.#favourites = this.#someOf(survey.eventTypes);
+    if (random.chance(FILLING_RUNS)) this.#missing = Math.ceil(length * random.between(0.15, 0.4));
   }
 
   /** Returns a step, which the model seldom refuses. Returns undefined if it finds none. */
   after(path: ModelPath): ModelEdge | undefined {
+    const filling = (this.#missing ?? 0) > 0 ? this.#fill(path) : undefined;
+    const edge = filling ?? this.#choose(path);
+    if (edge && this.#missing !== undefined && this.#filler)
+      this.#missing -= countAddedValues(edge.from, edge.taken.world) / this.#filler.values;
+    return edge;
+  }
+
+  /** Returns a step that adds an item. If it finds none, the lists count as full. */
+  #fill(path: ModelPath): ModelEdge | undefined {
+    const { graph, mixer } = this.#survey;
+    const types = this.#random.shuffle(graph.subject.accepts(path.world));
+    const known = types.filter((type) => type === this.#filler?.type);
+    const retries = known.flatMap((type) => Array<string>(TRIES).fill(type));
+    // The first type is random, so that other ways to add get their turn.
+    for (const type of [...types.slice(0, 1), ...retries, ...types]) {
+      const drawn = this.#draw(path, [type]);
+      const edge = drawn && graph.take(path.world, mixer.vary(drawn, path, this.#random));
+      const values = edge ? countAddedValues(edge.from, edge.taken.world) : 0;
+      if (!edge || values <= 0 || mixer.hasDoubtfulFraction([edge])) continue;
+      this.#filler = { type, values };
+      return edge;
+    }
+    this.#missing = 0;
+    return undefined;
+  }
+
+  #choose(path: ModelPath): ModelEdge | undefined {
     const [{ graph, mixer, eventTypes }, random] = [this.#survey, this.#random];
     if (path.edges.length % this.#period === 0)
       this.#favourites = this.#someOf(eventTypes.filter((type) => !this.#favourites.includes(type)));

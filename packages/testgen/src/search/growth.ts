@@ -28,6 +28,12 @@ export function classifyStateGrowth(
   return values > MANY_VALUES || added > MANY_CHARACTERS || actors > MANY_ACTORS ? 'much' : 'little';
 }
 
+/** Counts the values that a step has added to the contexts, such as the items of lists. Removed values count as negative. */
+export function countAddedValues(before: SubjectState, after: SubjectState): number {
+  const { were, are } = changedFields(before, after);
+  return sizeOf(are).values - sizeOf(were).values;
+}
+
 const actorsIn = (world: SubjectState | undefined) => (world as LazySubjectState | undefined)?.open.actors;
 
 /** Returns the old and new values of the changed context fields, in the machine and in the children that it already had. */

@@ -57,3 +57,20 @@ it('the later runs of a small model fill a list and empty it again', async () =>
   expect(sizes).toContainEqual(expect.stringMatching(/ 12 .* 0 /));
   expect(sizes).toContainEqual(expect.stringMatching(/ 25 /));
 });
+
+it('the later runs take a step that empties a list on many long lists', async () => {
+  const queue = createMachine({
+    context: { items: [] as number[] },
+    on: {
+      ADD: { actions: assign({ items: ({ context }) => [...context.items, 1] }) },
+      TAKE: { actions: assign({ items: ({ context }) => context.items.slice(1) }) },
+      CLEAR: { actions: assign({ items: [] }) },
+      PEEK: { actions: () => {} },
+      SIZE: { actions: () => {} },
+    },
+  });
+  const { runs } = await record(queue, { runs: 40, path: '5' });
+  const sizes = runs.map((run) => run.map(({ items }) => (items as number[]).length));
+  const cleared = sizes.flatMap((run) => run.filter((size, at) => size >= 8 && run[at + 1] === 0));
+  expect(cleared.length).toBeGreaterThanOrEqual(15);
+});
