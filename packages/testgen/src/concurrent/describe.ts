@@ -96,7 +96,11 @@ export function whyUndecided({
   undecided,
 }: Pick<ClientCoverage, 'decided' | 'undecided'>): string | undefined {
   if (decided > (undecided[UNDECIDED.timeout] ?? 0)) return undefined;
-  const [[commonest] = []] = Object.entries(undecided).sort(([, a], [, b]) => b - a);
+  // Offsets keep quick commands apart in many runs. That is not the cause if the commands of other runs overlapped.
+  const causes = Object.entries(undecided).filter(
+    ([each]) => each !== UNDECIDED.noOverlap || !undecided[UNDECIDED.blind],
+  );
+  const [[commonest] = []] = causes.sort(([, a], [, b]) => b - a);
   const reason = decided > 0 ? UNDECIDED.timeout : commonest;
   return (
     reason &&
