@@ -16,6 +16,7 @@ export type { WrittenCluster } from './cluster/write.ts';
 export { describeClientCoverage, describeRace, labelOfOperation } from './concurrent/describe.ts';
 export { StepTimer } from './conformance/step-timer.ts';
 export { mismatchOf } from './conformance/system.ts';
+export { startNotes } from './explore/starting-point.ts';
 export { stimulusOf } from './explore/stimuli.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
 export { type FoundMachine, findMachines, type ProjectMachines } from './load/project/find.ts';

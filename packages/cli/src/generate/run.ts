@@ -18,6 +18,7 @@ import {
   differsOnlyInLayout,
   type MachineImport,
   metaTestNotes,
+  startNotes,
   statePathsOf,
   type WrittenFile,
 } from '@synod/testgen/internal';
@@ -141,7 +142,7 @@ const generate = (source: MachineSource, options: SearchOptions, output: Output)
     const start = await loadStartingPoint(options.from);
     const status = createStatusLine(output);
     const { maxSeconds: seconds, maxWorlds, patience } = options;
-    return generateTestsAsync(source.subject, {
+    const suite = await generateTestsAsync(source.subject, {
       coverage: options.coverage,
       seed: options.seed,
       bounds: {
@@ -163,6 +164,9 @@ const generate = (source: MachineSource, options: SearchOptions, output: Output)
       onProgress: ({ worlds, covered, targets }) =>
         status.update(`${formatCount(worlds)} worlds · ${covered} of ${targets} targets`),
     }).finally(status.stop);
+    for (const note of startNotes(start.from, source.subject, source.payloads))
+      output.remark(forTerminal(note, process.stderr));
+    return suite;
   });
 
 /** The import of a generated file, with a path relative to that file. */

@@ -1,6 +1,7 @@
 import { canonical } from '@synod/protocol/internal';
 import { StepFailed } from '../play/failure.ts';
 import { accumulate, StepObserver } from '../play/observer.ts';
+import type { PlayedSteps } from '../play/play.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
 import { realTime } from '../values/real-time.ts';
@@ -8,6 +9,7 @@ import { withActorPaths } from '../values/refs.ts';
 import { EFFECTS, type Order } from './orders.ts';
 
 const MAX_POLL_INTERVAL_MS = 50;
+const NO_RECORD = { state: undefined, context: undefined };
 
 /** The order that the system's state fits, or else the nearest one with its `error`. */
 export interface FinalState {
@@ -23,12 +25,14 @@ export interface FinalState {
 /** Compares the system's state after concurrent commands with each order that explains their results. */
 export class FinalObserver {
   readonly #system: AnyImplementation;
+  readonly #sightings: PlayedSteps['sightings'];
   readonly #onObserve: () => void;
   observed: Expectation | undefined;
 
-  constructor(system: AnyImplementation, onObserve: () => void) {
+  constructor({ system, sightings, keepAlive }: PlayedSteps) {
     this.#system = system;
-    this.#onObserve = onObserve;
+    this.#onObserve = keepAlive;
+    this.#sightings = sightings;
   }
 
   /** Observes until an order fits or the deadline passes. `orders` must not be empty. */
@@ -60,13 +64,15 @@ export class FinalObserver {
   async #compare(order: Order, observesAgain: boolean): Promise<FinalState> {
     const [system, expected] = [this.#system, expectationAfter(order)];
     const observe = async (wanted?: Expectation) => {
-      if (observesAgain) this.observed = accumulate(this.observed ?? {}, Object(await system.observe?.(wanted)));
+      if (observesAgain)
+        this.observed = accumulate(this.observed ?? {}, Object((await system.observe?.(wanted)) ?? NO_RECORD));
       const { ids } = order.ids.matchObservation(expected, { context: this.observed?.context ?? {} });
       return withEffectsAsIn(ids.forSystem(expected), this.observed ?? {});
     };
     const observer = new StepObserver(system, 0, { ms: 0 });
     if (system.observe) observer.source = { observe };
     observer.ids = order.ids;
+    observer.sightings = this.#sightings;
     try {
       await observer.check(expected, 1, () => 'At the end');
       return { order, fits: true, compared: observer.checker.compared > 0 };

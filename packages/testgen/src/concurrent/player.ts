@@ -110,7 +110,7 @@ export class RacePlayer {
   }
 
   async #race(world: SubjectState, commands: readonly ClientCommand[], played: PlayedSteps, progress: Progress) {
-    const { system, deadlineMs, keepAlive } = played;
+    const { system, deadlineMs } = played;
     if (!system.send)
       throw new SynodError('ADAPTER_INCOMPLETE', 'Clients send events, but the adapter has no method "send"; add it.');
     let { ids } = played;
@@ -142,7 +142,7 @@ export class RacePlayer {
     // The state after only some of the commands might fit by chance.
     const settleMs = system.settleMs ?? Math.min(deadlineMs, 2 * played.lagMs);
     if (settleMs > 0) await realTime.sleep(settleMs);
-    const [observer, invokedAt] = [new FinalObserver(system, keepAlive), log.now()];
+    const [observer, invokedAt] = [new FinalObserver(played), log.now()];
     const { order, fits, compared, error, lagMs = 0 } = await observer.settle(orders, deadlineMs);
     this.#lagMs = Math.max(this.#lagMs, lagMs);
     if (fits) Object.assign(progress, (compared || order.comparesResults) && { order });

@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { ModelGraph } from '../conformance/graph.ts';
 import type { PlayOptions } from '../play/play.ts';
+import { excludedRefusalError } from '../play/refusals.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import { findObstacle } from './allowed.ts';
@@ -17,8 +18,13 @@ export async function replayRace(subject: TestSubject, adapter: AnyAdapter, race
   const player = new RacePlayer(subject, adapter, options);
   const graph = new ModelGraph(subject);
   const start = graph.start(race.input);
-  if (!start || findObstacle({ graph }, graph.follow(start, race.prefix).world, race.commands, {}))
+  const world = start && graph.follow(start, race.prefix).world;
+  if (!world || findObstacle({ graph }, world, race.commands, {}))
     throw new SynodError('NOTHING_JUDGED', 'The model cannot take the saved commands any more; test the system again.');
+  // Only an instance of the system can tell which commands it takes.
+  await player.play({ input: race.input, prefix: [], commands: [] });
+  if (findObstacle({ graph }, world, race.commands, { refusals: player.rules.refusals ?? true }))
+    throw excludedRefusalError('one of the saved commands in some order');
   const tally = new RaceTally();
   for (let before = 0; before < MAX_REPEATS; before += REPEATS) {
     const { failure, failed, repeats, results } = await repeatRace(player, race, REPEATS);

@@ -159,6 +159,11 @@ const kindOf = ({ stimulus, from }: ModelEdge): string => stimulusKind(stimulus,
 
 function nameOf({ before, at }: TimeLimit): string {
   const [early, late] = [lastEdgeOf(before), lastEdgeOf(at)];
-  const flipped = late.comparisons.find(({ outcome }, index) => early.comparisons[index]?.outcome !== outcome);
+  const flipped = late.comparisons.find(({ comparison, outcome, distance }, index) => {
+    const earlier = early.comparisons[index];
+    // An expired entry also changes which ids a search compares.
+    const comparesIdentity = distance === undefined && /^[=!]=/.test(comparison.operator);
+    return earlier?.comparison === comparison && earlier.outcome !== outcome && !comparesIdentity;
+  });
   return `the time limit of ${kindOf(late)}${flipped ? ` (${flipped.comparison.text})` : ''}`;
 }

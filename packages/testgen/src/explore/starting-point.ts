@@ -12,6 +12,7 @@ import type { Payloads, TestSubject } from '../steps/subject.ts';
 import { withStartingPoint } from '../values/guarded-input.ts';
 import { distinctByValue } from '../values/identity.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
+import { describeUnknown } from '../values/unknown-name.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
 /** A snapshot, live or persisted; or a state, fields that replace those of the initial context, or both. */
@@ -54,6 +55,15 @@ export function startingFrom<T extends Payloads>(from: RunStart | undefined, sub
   const distinct = new Set(distinctByValue(starts.map(({ point }) => point)));
   const inputs = starts.flatMap(({ point, input }) => (distinct.has(point) ? [withStartingPoint(point, input)] : []));
   return { ...payloads, inputs };
+}
+
+/** Names the fields of a valid starting point that no initial context has. They are no error, because a field may be optional. */
+export function startNotes(from: RunStart | undefined, subject: TestSubject, payloads: Payloads): readonly string[] {
+  if (!from || 'status' in from || !from.context) return [];
+  const known = payloads.inputs.flatMap((input) => Object.keys(Object(subject.start(input).world.context)));
+  return Object.keys(from.context)
+    .filter((key) => !known.includes(key))
+    .map((key) => `The starting point adds a field. In the initial context, ${describeUnknown('field', key, known)}`);
 }
 
 const isRecord = (value: unknown): boolean => isObject(value) && !Array.isArray(value);

@@ -7,6 +7,7 @@ import { assertionsIn } from './assertions.ts';
 import { ExpectationChecker, type FieldMismatch } from './compare.ts';
 import { StepFailed } from './failure.ts';
 import { IdBindings } from './ids.ts';
+import { Sightings } from './sightings.ts';
 
 const { now, sleep } = realTime;
 
@@ -24,6 +25,7 @@ export class StepObserver {
   readonly observations: Expectation[] = [];
   /** An observation adds its bindings only if it is accepted. */
   ids: IdBindings;
+  sightings = new Sightings();
   /** Where the observations come from. Several observers may share one observation. */
   source: Pick<AnyImplementation, 'observe'>;
   readonly #system: AnyImplementation;
@@ -58,12 +60,13 @@ export class StepObserver {
         observed = observed ? accumulate(observed, Object(latest)) : latest;
         const matched = ids.matchObservation(whole, Object(observed));
         ids = matched.ids;
-        const mismatches = this.checker.judge(expected, matched.actual);
+        const mismatches = [...this.sightings.losses(whole, observed), ...this.checker.judge(expected, matched.actual)];
         if (mismatches.length > 0) throw mismatchError(mismatches, step, where());
         await this.#assertStates(forSystem, step, where);
         if (interval > 1 && step > 0) this.#lag.ms = elapsed;
         this.ids = ids;
         this.observations.push(observed);
+        this.sightings.add(whole, observed);
         return;
       } catch (error) {
         if (error instanceof StepFailed) error.message += ids.describe(error.message);

@@ -33,6 +33,7 @@ export interface PlayOptions {
 export interface PlayedSteps {
   readonly system: AnyImplementation;
   readonly ids: StepObserver['ids'];
+  readonly sightings: StepObserver['sightings'];
   readonly deadlineMs: number;
   readonly lagMs: number;
   /** Reports progress, so that the run does not count as hanging. */
@@ -102,7 +103,7 @@ async function playSteps(
   lag: SystemLag,
 ): Promise<void> {
   const observer = new StepObserver(implementation, deadlineMs, lag);
-  const { checker, observations } = observer;
+  const { checker, observations, sightings } = observer;
   const performer = new StepPerformer(implementation, observer, start, applyStimulus);
   const check = async (expected: Expectation, step: number, where: () => string) => {
     signal?.throwIfAborted();
@@ -113,8 +114,9 @@ async function playSteps(
   await startImplementation(implementation, input);
   await check(start, 0, () => 'At the start');
   if (skipsOptionalWait(lag, implementation, steps)) return;
+  const skipped = steps.filter((step) => isSkipped(implementation.refusals, step)).length;
   // Comparisons at the start do not count, because they check none of the steps.
-  if (!steps.every((step) => isSkipped(implementation.refusals, step))) checker.compared = 0;
+  if (skipped < steps.length) checker.compared = 0;
   for (const [index, step] of steps.entries()) {
     if (isSkipped(implementation.refusals, step)) {
       onPassed?.(index + 1);
@@ -129,8 +131,11 @@ async function playSteps(
     onPassed?.(steps.length);
   };
   if (afterSteps)
-    return afterSteps({ system: implementation, ids: observer.ids, deadlineMs, lagMs: lag.ms, keepAlive });
-  if (performer.compared > 0 && !implementation.observe) return;
+    return afterSteps({ system: implementation, ids: observer.ids, sightings, deadlineMs, lagMs: lag.ms, keepAlive });
+  // A skipped step may be the only one that has a result.
+  const hasNoResult =
+    skipped > 0 && steps.every((step) => !('send' in step) || isSkipped(implementation.refusals, step));
+  if ((performer.compared > 0 || (hasNoResult && hasResults(implementation))) && !implementation.observe) return;
   if (checker.compared === 0 && !implementation.observe)
     throw new SynodError(
       'ADAPTER_SEES_NOTHING',

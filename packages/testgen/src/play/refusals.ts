@@ -33,6 +33,13 @@ export function refusalNotes(refusals: Refusals = true): readonly string[] {
     : ['Refusals were not tested: events were sent only where the model accepts them.'];
 }
 
+/** A replay without one of its events cannot show that the failure is gone. */
+export const excludedRefusalError = (what: string): SynodError =>
+  new SynodError(
+    'NOTHING_JUDGED',
+    `The run cannot be replayed: the model refuses ${what}, and the adapter's "refusals" excludes that event. Allow it there, or test the system again.`,
+  );
+
 const warned = new WeakSet<object>();
 
 /** Warns once for each adapter, because a test of refusals passes although its steps are skipped. */

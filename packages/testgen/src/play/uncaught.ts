@@ -34,12 +34,40 @@ function takeOver(emitter: EventEmitter, event: string, message: string): () => 
 const countPending = (): number =>
   host?.getActiveResourcesInfo?.().filter((type) => /Timeout|Immediate|Req|Connect/.test(type)).length ?? 0;
 
+/** Node has no public way to ask whether a timer has ended. */
+type Timer = NodeJS.Timeout & { readonly _destroyed?: boolean };
+
+/** Collects the timers that are set until `close`. A count would miss one whenever an older timer ends, such as a test runner's. */
+class NewTimers {
+  #timers: Timer[] = [];
+  #pruneAt = 100;
+  readonly #hook = host
+    ?.getBuiltinModule?.('node:async_hooks')
+    .createHook({ init: (_id, type, _trigger, timer) => type === 'Timeout' && this.#add(timer as Timer) })
+    .enable();
+
+  get arePending(): boolean {
+    return this.#timers.some((timer) => !timer._destroyed && timer.hasRef());
+  }
+
+  close(): void {
+    this.#hook?.disable();
+  }
+
+  #add(timer: Timer): void {
+    if (this.#timers.push(timer) < this.#pruneAt) return;
+    this.#timers = this.#timers.filter((each) => !each._destroyed);
+    this.#pruneAt = 100 + 2 * this.#timers.length;
+  }
+}
+
 /** Receives all uncaught errors and unhandled rejections of the process until `close`. Guards may overlap. */
 export class UncaughtGuard {
   /** The first error. */
   error: UncaughtError | undefined;
   readonly #onError: ((error: UncaughtError) => void) | undefined;
   readonly #pendingBefore = countPending();
+  readonly #timers = new NewTimers();
 
   constructor(onError?: (error: UncaughtError) => void) {
     this.#onError = onError;
@@ -56,7 +84,7 @@ export class UncaughtGuard {
   async linger(ms = LINGER_MS): Promise<void> {
     const end = realTime.now() + ms;
     await realTime.nextTurn();
-    while (realTime.now() < end && countPending() > this.#pendingBefore) {
+    while (realTime.now() < end && (this.#timers.arePending || countPending() > this.#pendingBefore)) {
       await realTime.sleep(1);
       // A timer counts as pending until its callback has returned.
       await realTime.nextTurn();
@@ -64,6 +92,7 @@ export class UncaughtGuard {
   }
 
   close(): void {
+    this.#timers.close();
     if (guards.delete(this) && guards.size === 0) for (const restore of restorers) restore();
   }
 }

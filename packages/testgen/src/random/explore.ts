@@ -3,7 +3,7 @@ import type { AnyStateMachine } from 'xstate';
 import { validateClients } from '../concurrent/runs.ts';
 import { RunSeries } from '../conformance/run-series.ts';
 import { runPaced } from '../explore/pace.ts';
-import { startingFrom } from '../explore/starting-point.ts';
+import { startingFrom, startNotes } from '../explore/starting-point.ts';
 import { possibleInputs } from '../explore/stimuli.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { forModel, metaTestNotes, runsMetaTests } from '../play/assertions.ts';
@@ -39,6 +39,7 @@ export async function explore(
   const adapter = given && forModel(given, subject.machine);
   const unrun = metaTestNotes(subject.machine);
   const payloads = startingFrom(from, subject, values);
+  const added = startNotes(from, subject, values);
   if (adapter) {
     const checksModel = options.properties?.length || options.errors || options.roundTrip || options.real;
     const model = await explore(
@@ -53,14 +54,18 @@ export async function explore(
     return {
       ...model,
       ...system,
-      notes: [...model.notes.filter((note) => !(unrun.includes(note) && runsMetaTests(adapter))), ...system.notes],
+      notes: [
+        ...model.notes.filter((note) => !(unrun.includes(note) && runsMetaTests(adapter))),
+        ...added,
+        ...system.notes,
+      ],
       failures,
       ...(failures[0] && { failure: failures[0] }),
     };
   }
   const settings = { subject, payloads, properties: validateProperties(options.properties ?? []), errors };
   const result = await runPaced(takeRuns(settings, { ...options, runs, seed }, control), control.onProgress);
-  return { ...result, notes: [...result.notes, ...unrun] };
+  return { ...result, notes: [...result.notes, ...unrun, ...added] };
 }
 
 function* takeRuns(

@@ -7,7 +7,14 @@ import { findMismatch } from '../conformance/system.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { forModel } from '../play/assertions.ts';
 import { MachineRun } from '../play/machine-adapter.ts';
-import { applyStimulus, type PlayOptions, startImplementation } from '../play/play.ts';
+import {
+  applyStimulus,
+  createImplementation,
+  describeStimulus,
+  type PlayOptions,
+  startImplementation,
+} from '../play/play.ts';
+import { excludedRefusalError, isSkipped, type Refusals } from '../play/refusals.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { MachineViolation, PropertyExplanation } from '../properties/property.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
@@ -79,10 +86,20 @@ export async function replayOnSystem(
   options: PlayOptions = {},
 ): Promise<PropertyReplayed> {
   const { test } = recordModelRun(subject, input, steps.map(stimulusOfStep));
-  const system = forModel(adapter, subject.machine);
+  let refusals: Refusals;
+  const system = async () => {
+    const created = await createImplementation(forModel(adapter, subject.machine), options.fixtures);
+    refusals = created?.refusals;
+    return created;
+  };
+  const assertAllSent = () => {
+    for (const [at, step] of test.steps.entries())
+      if (isSkipped(refusals, step)) throw excludedRefusalError(`step ${at + 1} (${describeStimulus(step)})`);
+  };
   if (race) {
     const saved = { input, prefix: steps.map(stimulusOfStep), commands: race.commands };
     const { failure, ...counts } = await replayRace(subject, system, saved, options);
+    if (!failure) assertAllSent();
     const sameFailure = failure !== undefined && failure.calls.length > 0;
     return {
       ...(failure?.mismatch && { broken: failure.mismatch.broken }),
@@ -92,6 +109,7 @@ export async function replayOnSystem(
     };
   }
   const mismatch = await findMismatch(system, test, options);
+  if (!mismatch) assertAllSent();
   return { ...(mismatch && { broken: mismatch.broken }), ...compare(steps, test.steps, mismatch?.test) };
 }
 
