@@ -1,5 +1,5 @@
-import { canonical } from '@synod/protocol/internal';
 import type { ActorPath, Expectation } from '../steps/test-case.ts';
+import { matches } from '../values/equality.ts';
 import { maskIgnoredValues } from '../values/instance.ts';
 
 /** A field whose observed value differs from the expected one. */
@@ -95,9 +95,8 @@ function judgeLists(expected: Expectation, observed: Expectation): FieldMismatch
   );
 }
 
-export function differs(field: string, expected: unknown, actual: unknown): FieldMismatch[] {
-  const looked = maskIgnoredValues(expected, actual);
-  return canonical(expected) === canonical(looked) ? [] : [{ field, expected, actual: looked }];
+function differs(field: string, expected: unknown, actual: unknown): FieldMismatch[] {
+  return matches(expected, actual) ? [] : [{ field, expected, actual: maskIgnoredValues(expected, actual) }];
 }
 
 /** Sorts keys recursively, so that the order of regions does not affect the comparison of state values. */

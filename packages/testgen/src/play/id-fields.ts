@@ -2,6 +2,7 @@ import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal';
 import type { IdNames } from '../steps/implementation.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
+import { isError } from '../values/equality.ts';
 import { anything } from '../values/instance.ts';
 
 export type Id = string | number | bigint;
@@ -10,6 +11,11 @@ export type Id = string | number | bigint;
 export type ValuePath = readonly string[];
 
 export type IdReplacer = (id: Id, kind: string) => unknown;
+
+interface Replacers {
+  readonly id: IdReplacer;
+  readonly message: (error: Error) => string;
+}
 
 /** Empty text and negative numbers stand for "none". */
 export const isId = (value: unknown): value is Id =>
@@ -56,8 +62,8 @@ export class IdFields {
   }
 
   /** Replaces each id in a value. Parts without a change are shared. */
-  map<T>(value: T, path: ValuePath, replace: IdReplacer): T {
-    return this.isEmpty ? value : (this.#map(value, path, replace, []) as T);
+  map<T>(value: T, path: ValuePath, id: IdReplacer, message = (error: Error) => error.message): T {
+    return this.isEmpty ? value : (this.#map(value, path, { id, message }, []) as T);
   }
 
   /** The path of an event's field begins with the event's type. */
@@ -69,9 +75,9 @@ export class IdFields {
     return 'wait' in stimulus ? stimulus : this.map(stimulus, [], replace);
   }
 
-  #map(value: unknown, path: ValuePath, replace: IdReplacer, around: readonly object[]): unknown {
+  #map(value: unknown, path: ValuePath, replace: Replacers, around: readonly object[]): unknown {
     const kind = this.kindAt(path);
-    if (kind !== undefined && isId(value)) return replace(value, kind);
+    if (kind !== undefined && isId(value)) return replace.id(value, kind);
     if (!hasParts(value) || around.includes(value)) return value;
     const inside = [...around, value];
     if (isList(value)) {
@@ -82,13 +88,21 @@ export class IdFields {
     const hasIdKeys = kind !== undefined && isKeyed(value) && !isList(around.at(-1));
     const before = entriesOf(value);
     const after = before.map(([key, part]): [unknown, unknown] => [
-      hasIdKeys && isId(key) ? replace(key, kind) : key,
+      hasIdKeys && isId(key) ? replace.id(key, kind) : key,
       this.#map(part, [...path, String(key)], replace, inside),
     ]);
-    if (after.every(([key, part], at) => key === before[at]?.[0] && Object.is(part, before[at]?.[1]))) return value;
+    const isSame = after.every(([key, part], at) => key === before[at]?.[0] && Object.is(part, before[at]?.[1]));
+    if (isError(value)) return errorWith(value, replace.message(value), isSame ? undefined : Object.fromEntries(after));
+    if (isSame) return value;
     if (value instanceof Map) return new Map(after);
     return Object.setPrototypeOf(Object.fromEntries(after), Object.getPrototypeOf(value));
   }
+}
+
+function errorWith(error: Error, message: string, fields: object | undefined): Error {
+  if (!fields && message === error.message) return error;
+  const copy = Object.setPrototypeOf({ ...error, ...fields }, Object.getPrototypeOf(error));
+  return Object.defineProperties(copy, { name: { value: error.name }, message: { value: message } });
 }
 
 export const isList = (value: unknown): value is unknown[] | Set<unknown> =>

@@ -1,8 +1,9 @@
 import { canonical } from '@synod/protocol/internal';
 import type { Implementation } from '../steps/implementation.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
+import { isError, matches } from '../values/equality.ts';
 import { maskIgnoredValues } from '../values/instance.ts';
-import { displayValueOnOneLine } from '../values/literal.ts';
+import { ExpectationChecker } from './compare.ts';
 import {
   dataOfExpectation,
   entriesOf,
@@ -14,14 +15,8 @@ import {
   keyOfId,
   type ValuePath,
 } from './id-fields.ts';
-
-interface Binding {
-  readonly kind: string;
-  readonly model: Id;
-  readonly system: Id;
-  /** `key`: seen only as the key of a record, so its type is unknown. `invented`: sent in place of an id that the system has not made. */
-  readonly origin: 'value' | 'key' | 'invented';
-}
+import { describeBindings, describeGuesses, nameOf, withModelIds } from './id-texts.ts';
+import { type Binding, splitTie, type Tie, tieOf } from './id-ties.ts';
 
 /** A value of the model beside that of the system. */
 interface Pair {
@@ -37,8 +32,6 @@ type IdOptions = Pick<Implementation, 'idFields' | 'unknownId'>;
 /** Above the ids of a test database, and within a 32-bit column. */
 const FIRST_INVENTED = 2_000_000_000;
 const SAMPLE_UUID = '00000000-0000-4000-8000-000000000000';
-/** A message lists at most this many bindings. */
-const MAX_DESCRIBED = 12;
 
 /** An immutable one-to-one relation between the ids of a model and those of a system. Private methods change only new copies. */
 export class IdBindings {
@@ -48,6 +41,12 @@ export class IdBindings {
   #bySystem = new Map<string, Binding>();
   /** The ids that the system gave to a second thing in the last `match`. */
   readonly #reused = new Set<string>();
+  /** For each error in the last `match`, the expected message. */
+  readonly #messages = new Map<Error, string>();
+  /** The bindings that the last `match` took from Sets and keys. */
+  #unordered: Binding[] = [];
+  #ties: readonly Tie[] = [];
+  #sentGuesses: readonly Binding[] = [];
 
   /** @throws SynodError `ADAPTER_INCOMPLETE` if `idFields` is invalid. */
   constructor(options: IdOptions, fields = new IdFields(options.idFields)) {
@@ -57,7 +56,8 @@ export class IdBindings {
 
   /** Equal for equal bindings. */
   get key(): string {
-    return canonical([...this.#bySystem].map(([key, { model }]) => `${key}\n${model}`).sort());
+    const ties = this.#ties.map((tie) => new Set(tie.map(({ model }) => model)));
+    return canonical(new Set([...ties, ...[...this.#bySystem].map(([key, { model }]) => `${key}\n${model}`)]));
   }
 
   has(id: Id, kind: string): boolean {
@@ -68,7 +68,7 @@ export class IdBindings {
   substitute(given: Stimulus): { readonly stimulus: Stimulus; readonly ids: IdBindings } {
     if (this.fields.isEmpty) return { stimulus: given, ids: this };
     const ids = this.#copy();
-    return { stimulus: this.fields.mapStimulus(given, (id, kind) => ids.#toSystem(id, kind)), ids };
+    return { stimulus: this.fields.mapStimulus(given, (id, kind) => ids.#send(id, kind)), ids };
   }
 
   /** Gives an expectation the system's ids, for `observe` and for assertions. */
@@ -79,37 +79,79 @@ export class IdBindings {
   }
 
   /** Binds the new ids that stand at the same places, and gives `actual` the model's ids. Keep `ids` only if the values then agree. */
-  match<T>(expected: unknown, actual: T, path: ValuePath): { readonly actual: T; readonly ids: IdBindings } {
+  match<T>(
+    expected: unknown,
+    actual: T,
+    path: ValuePath,
+    fits = (value: T) => matches(expected, value),
+  ): { readonly actual: T; readonly ids: IdBindings } {
     if (this.fields.isEmpty) return { actual, ids: this };
-    const ids = this.#copy();
-    return { actual: ids.#match({ expected, actual, path, around: [] }) as T, ids };
+    const pair = { expected, actual, path, around: [] };
+    let ids = this.#copy();
+    let translated = ids.#match(pair);
+    if (this.#ties.length > 0 && !fits(translated as T)) {
+      const other = this.#copy();
+      const untied = other.#untie(pair);
+      if (fits(untied as T)) [ids, translated] = [other, untied];
+    }
+    const fresh = ids.#unordered.filter((each) => !tieOf(this.#ties, each, 'model'));
+    const ties = [...ids.#ties, fresh].filter((tie) => tie.length > 1);
+    ids.#ties = ties.flatMap((tie) => splitTie(tie, this.fields, maskIgnoredValues(expected, translated), path));
+    return { actual: translated as T, ids };
+  }
+
+  /** Gives the message of an error the model's ids, as far as it contains `expected`. */
+  translateMessage(expected: string, { message }: Error): string {
+    return withModelIds(String(expected), String(message), [...this.#byModel.values()]);
   }
 
   /** Like `match`. `expected` must have the whole context. */
   matchObservation(expected: Expectation, observed: Expectation): { actual: Expectation; ids: IdBindings } {
     if (this.fields.isEmpty) return { actual: observed, ids: this };
-    const { actual, ids } = this.match(expected, dataOfExpectation(observed), []);
+    const fits = ({ actors, ...rest }: Expectation) =>
+      new ExpectationChecker().judge(expected, expected.actors && actors ? { ...rest, actors } : rest).length === 0;
+    const { actual, ids } = this.match(expected, dataOfExpectation(observed), [], fits);
     return { actual: { ...observed, ...actual }, ids };
   }
 
   /** Returns a line for the message of a failure, or empty text. Of many ids, it prefers those that occur in `message`. */
   describe(message = ''): string {
-    const words = new Set(message.split(/[^\w-]+/));
-    const rank = ({ model }: Binding) => (words.has(String(model)) ? 0 : 1);
-    const all = [...this.#byModel.values()];
-    if (all.length > MAX_DESCRIBED) all.sort((a, b) => rank(a) - rank(b));
-    const pairs = all.map(
-      ({ kind, model, system, origin }) =>
-        `${nameOf(model, kind)} = ${nameOf(system)}${origin === 'invented' ? ' (unknown to the system)' : ''}`,
-    );
-    if (pairs.length > MAX_DESCRIBED) pairs.splice(MAX_DESCRIBED, Infinity, `and ${all.length - MAX_DESCRIBED} more`);
-    return all.length === 0 ? '' : `\n  [${[...this.#reused, `ids, model = system: ${pairs.join(', ')}`].join('; ')}]`;
+    if (this.#byModel.size === 0) return '';
+    const guesses = describeGuesses([...this.#sentGuesses, ...this.#ties.flat()]);
+    return `\n  [${[...this.#reused, ...guesses, describeBindings([...this.#byModel.values()], message)].join('; ')}]`;
+  }
+
+  /** Pairs the tied ids anew, each within its tie. */
+  #untie(pair: Pair): unknown {
+    for (const { kind, model, system } of this.#ties.flat()) {
+      this.#byModel.delete(keyOfId(model, kind));
+      this.#bySystem.delete(keyOfId(system, kind));
+    }
+    const actual = this.#match(pair);
+    this.#ties = this.#ties.map((tie) => {
+      const free = tie.filter(({ system, kind }) => !this.#bySystem.has(keyOfId(system, kind)));
+      return tie.map(
+        ({ model, kind }) =>
+          this.#byModel.get(keyOfId(model, kind)) ?? this.#add({ ...(free.shift() as Binding), model }),
+      );
+    });
+    return actual;
+  }
+
+  /** An id that the system has received keeps its pairing. */
+  #send(model: Id, kind: string): Id {
+    const isSent = (each: Binding) => keyOfId(each.model, each.kind) === keyOfId(model, kind);
+    this.#sentGuesses = [...this.#sentGuesses, ...this.#ties.flat().filter(isSent)];
+    this.#ties = this.#ties.map((tie) => tie.filter((each) => !isSent(each))).filter((tie) => tie.length > 1);
+    return this.#toSystem(model, kind);
   }
 
   #copy(): IdBindings {
     const copy = new IdBindings(this.#options, this.fields);
     copy.#byModel = new Map(this.#byModel);
     copy.#bySystem = new Map(this.#bySystem);
+    copy.#ties = this.#ties;
+    copy.#sentGuesses = this.#sentGuesses;
     return copy;
   }
 
@@ -138,11 +180,14 @@ export class IdBindings {
     // Sets and keys have no order, so all other places bind their ids first.
     const later: (() => void)[] = [];
     this.#bindAll(pair, later);
+    const ordered = this.#bySystem.size;
     for (const bind of later) bind();
+    this.#unordered = later.length > 0 ? [...this.#bySystem.values()].slice(ordered) : [];
     return this.fields.map(
       pair.actual,
       pair.path,
       (id, kind) => this.#bySystem.get(keyOfId(id, kind))?.model ?? `<system id ${id}>`,
+      (error) => this.translateMessage(this.#messages.get(error) ?? '', error),
     );
   }
 
@@ -152,6 +197,7 @@ export class IdBindings {
     if (kind !== undefined && isId(expected) && isId(actual))
       this.#bind({ kind, model: expected, system: actual, origin: 'value' });
     if (!hasParts(expected) || !hasParts(actual) || pair.around.includes(expected)) return;
+    if (isError(expected) && isError(actual)) this.#messages.set(actual, expected.message);
     const around = [...pair.around, expected];
     const isItem = Array.isArray(pair.around.at(-1));
     if (expected instanceof Set && actual instanceof Set) {
@@ -198,7 +244,8 @@ export class IdBindings {
   #fits(pair: Pair, assumed?: Binding): boolean {
     const trial = this.#copy();
     if (assumed) trial.#bind(assumed);
-    return canonical(pair.expected) === canonical(maskIgnoredValues(pair.expected, trial.#match(pair)));
+    if (assumed && !trial.has(assumed.model, assumed.kind)) return false;
+    return matches(pair.expected, trial.#match(pair));
   }
 
   #bind(binding: Binding): void {
@@ -206,8 +253,9 @@ export class IdBindings {
     const [known, owner] = [this.#byModel.get(keyOfId(model, kind)), this.#bySystem.get(keyOfId(system, kind))];
     if (known && known.origin !== 'invented') {
       if (known === owner && origin === 'value') this.#add(binding);
-    } else if (!owner) this.#add(binding);
-    else if (owner !== known)
+    } else if (!owner) {
+      if (tieOf(this.#ties, binding, 'model') === tieOf(this.#ties, binding, 'system')) this.#add(binding);
+    } else if (owner !== known)
       this.#reused.add(
         `the system uses the id ${nameOf(system)} for both ${nameOf(owner.model, kind)} and ${nameOf(model, kind)}`,
       );
@@ -215,8 +263,6 @@ export class IdBindings {
 }
 
 type Place = Pick<Pair, 'path' | 'around'>;
-
-const nameOf = (id: Id, kind = ''): string => `${kind} ${displayValueOnOneLine(id)}`.trimStart();
 
 /** Returns an id in the format of another. Long random ids, such as UUIDs, keep their length. */
 function idLike(sample: Id, serial: number): Id {

@@ -1,7 +1,7 @@
 import { canonical, describeError } from '@synod/protocol/internal';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
-import { displayValue } from '../values/literal.ts';
+import { displayCompared } from '../values/literal.ts';
 import { realTime } from '../values/real-time.ts';
 import { assertionsIn } from './assertions.ts';
 import { ExpectationChecker, type FieldMismatch } from './compare.ts';
@@ -113,7 +113,7 @@ export function accumulate(earlier: Expectation, later: Expectation): Expectatio
 function mismatchError(mismatches: readonly FieldMismatch[], step: number, where: string): StepFailed {
   const lines = mismatches.map(
     ({ field, expected, actual }) =>
-      `\n  ${field}: expected ${displayValue(expected)}, received ${displayValue(actual)}`,
+      `\n  ${field}: expected ${displayCompared(expected)}, received ${displayCompared(actual)}`,
   );
   const side = (which: 'expected' | 'actual'): unknown =>
     mismatches.length === 1

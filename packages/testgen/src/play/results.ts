@@ -3,9 +3,11 @@ import { describeError } from '@synod/protocol/internal';
 import type { Implementation, ModelStep } from '../steps/implementation.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { AnyEvent } from '../steps/test-case.ts';
+import { onOneLine } from '../values/constants.ts';
 import { deepCopy } from '../values/deep-copy.ts';
-import { displayValueOnOneLine } from '../values/literal.ts';
-import { differs, type FieldMismatch } from './compare.ts';
+import { hasClassOf, isError, matches, withIteratorsRead } from '../values/equality.ts';
+import { displayCompared, displayValueOnOneLine } from '../values/literal.ts';
+import type { FieldMismatch } from './compare.ts';
 import type { ValuePath } from './id-fields.ts';
 import type { IdBindings } from './ids.ts';
 
@@ -17,10 +19,6 @@ export interface Outcome {
 
 /** The errors that JavaScript throws for mistakes in code. */
 const MISTAKES = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
-
-/** Also recognises the errors of another realm, as under Jest. */
-const isError = (value: unknown): value is Error =>
-  value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 
 export const hasResults = (system: Pick<Implementation, 'expectedResult'>): boolean =>
   typeof system.expectedResult === 'function';
@@ -69,34 +67,46 @@ export function judgeOutcome(
   actual: Outcome,
   known: IdBindings,
 ): { readonly mismatch?: FieldMismatch & { readonly text: string }; readonly ids: IdBindings } {
-  const [wanted, got] = [expected.value, actual.value];
+  const wanted = withIteratorsRead(expected.value);
+  const got = wanted === expected.value ? actual.value : withIteratorsRead(actual.value);
   const failure = (ids: IdBindings, value = got) => {
-    const text = `result: expected ${describeOutcome(expected)}, received ${describeOutcome({ ...actual, value })}`;
+    const text = `result: expected ${describeOutcome({ ...expected, value: wanted })}, received ${describeOutcome({ ...actual, value })}`;
     return { ids, mismatch: { field: 'result', expected: wanted, actual: value, text } };
   };
-  if (expected.threw !== actual.threw || (isError(wanted) && !isErrorLike(wanted, got))) return failure(known);
+  if (expected.threw !== actual.threw) return failure(known);
   const [left, right] = isError(wanted) ? [fieldsOf(wanted, wanted), fieldsOf(wanted, got)] : [wanted, got];
   const { ids, actual: translated } = known.match(left, right, pathOfResult(event));
-  if (differs('result', left, translated).length === 0) return { ids };
+  if (isError(wanted) && !isErrorLike(wanted, got, ids)) return failure(known);
+  if (matches(left, translated, (part) => refuseOpaque(event, part))) return { ids };
   return failure(ids, isError(got) ? got : translated);
 }
 
-/** Compares classes by name, because a module may be loaded twice. */
-function isErrorLike(expected: Error, actual: unknown): boolean {
-  if (!isError(actual) || !String(actual.message).includes(expected.message)) return false;
-  for (let each = Object.getPrototypeOf(actual); each; each = Object.getPrototypeOf(each))
-    if (each.constructor?.name === expected.constructor.name) return true;
-  return false;
+function refuseOpaque(event: AnyEvent, part: object): never {
+  throw new SynodError(
+    'ADAPTER_FAILED',
+    `The expected result of ${displayValueOnOneLine(event)} has an instance of ${part.constructor.name}, which has no public fields to compare. Return its content as plain data from "send" and "expectedResult".`,
+  );
 }
+
+const isErrorLike = (expected: Error, actual: unknown, ids: IdBindings): boolean =>
+  isError(actual) &&
+  hasClassOf(expected, actual) &&
+  ids.translateMessage(expected.message, actual).includes(expected.message);
+
+/** All `DOMException`s have one class, and differ in an inherited `name`. */
+const keysOf = (error: Error): string[] => [
+  ...Object.keys(error),
+  ...(error.constructor.name === 'DOMException' ? ['name'] : []),
+];
 
 /** Reads the fields that an error has, such as `code`, from a value. */
 const fieldsOf = (error: Error, from: unknown): object =>
-  Object.fromEntries(Object.keys(error).map((key) => [key, Object(from)[key]]));
+  Object.fromEntries(keysOf(error).map((key) => [key, Object(from)[key]]));
 
 export function describeOutcome({ threw, value }: Outcome): string {
   const prefix = threw ? 'a thrown ' : '';
-  if (!isError(value)) return prefix + displayValueOnOneLine(value);
-  const fields = Object.keys(value).length > 0 ? ` with ${displayValueOnOneLine(fieldsOf(value, value))}` : '';
+  if (!isError(value)) return prefix + onOneLine(displayCompared(value));
+  const fields = keysOf(value).length > 0 ? ` with ${onOneLine(displayCompared(fieldsOf(value, value)))}` : '';
   const cause = value.cause === undefined ? '' : ` (${describeError(value.cause)})`;
   return `${prefix}${value.constructor.name} ${displayValueOnOneLine(value.message)}${fields}${cause}`;
 }

@@ -47,4 +47,5 @@ function hasAnything(value: unknown, seen = new Set<object>()): boolean {
   return Object.values(value).some((part) => hasAnything(part, seen));
 }
 
-const isInstance = (value: unknown): value is object => isObject(value) && !(value instanceof Map) && !isPlain(value);
+const isInstance = (value: unknown): value is object =>
+  isObject(value) && !(value instanceof Map || value instanceof Error) && !isPlain(value);

@@ -1,6 +1,7 @@
 import { Sequence } from '@synod/protocol';
 import {
   BUILT_IN_ERRORS,
+  builtInStateOf,
   canonical,
   type LiteralPosition,
   LiteralWriter,
@@ -8,6 +9,7 @@ import {
 } from '@synod/protocol/internal';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { type FileConstants, onOneLine } from './constants.ts';
+import { isBuffer, isData } from './equality.ts';
 import { splitGuardedInput } from './guarded-input.ts';
 import { anything, instance } from './instance.ts';
 import { isStub } from './returns.ts';
@@ -69,6 +71,10 @@ export const displayValue = (value: unknown): string => literal(value, { expecte
 
 /** Formats a value for messages, on a single line. */
 export const displayValueOnOneLine = (value: unknown): string => onOneLine(displayValue(value));
+
+/** Formats one side of a mismatch. It also shows the parts that cannot be written as code. */
+export const displayCompared = (value: unknown): string =>
+  new ComparedWriter(true).of(value, { indent: 0, before: 0, place: '' });
 
 /** Adds constants, and the helpers of generated tests. */
 class Writer extends LiteralWriter {
@@ -156,6 +162,33 @@ class Writer extends LiteralWriter {
       return `${open}${this.of(holds, { ...at, before: at.before + open.length })})`;
     }
     return this.#not(at, name === '' ? 'an object of no known class' : `an instance of ${name}`);
+  }
+}
+
+class ComparedWriter extends Writer {
+  protected override error(value: Error, at: LiteralPosition): string {
+    const { name } = value.constructor;
+    const named = [name, 'Error'].includes(value.name) ? {} : { name: value.name };
+    const fields = Object.entries({ ...named, ...(value as object) }).filter(([, part]) => isData(part));
+    return this.call(`new ${name}`, [value.message, ...(fields.length > 0 ? [Object.fromEntries(fields)] : [])], at);
+  }
+
+  protected override other(value: object | symbol, at: LiteralPosition): string {
+    if (typeof value === 'symbol') return String(value);
+    if (typeof value === 'function') return `<function ${value.name || 'without a name'}>`;
+    const name = value.constructor?.name ?? '';
+    const view = isBuffer(value) ? new DataView(value) : value;
+    if (view instanceof DataView)
+      return this.call(name, [[...new Uint8Array(view.buffer, view.byteOffset, view.byteLength)]], at);
+    const state = builtInStateOf(value);
+    if (state.length > 0) return this.call(name, state, at);
+    const text = super.other(value, at);
+    if (text !== 'anything') return text;
+    return this.call(
+      name,
+      ['toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON() : { ...value }],
+      at,
+    );
   }
 }
 

@@ -6,6 +6,7 @@ import {
   snapshotOf,
 } from '@synod/protocol/internal';
 import type { AnyEvent, Expectation } from '../steps/test-case.ts';
+import { hasSameHiddenContent } from '../values/equality.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
 import type { StateKeys } from './key.ts';
@@ -65,7 +66,11 @@ function changes(before: Fields | undefined, after: Fields, keys: StateKeys): Fi
   const changed: Record<string, unknown> = {};
   for (const field of new Set([...Object.keys(before ?? {}), ...Object.keys(after)])) {
     const [was, is] = [before?.[field], after[field]];
-    if (was === is || (before !== undefined && keys.values.of(was) === keys.values.of(is))) continue;
+    if (
+      was === is ||
+      (before !== undefined && keys.values.of(was) === keys.values.of(is) && hasSameHiddenContent(was, is))
+    )
+      continue;
     changed[field] = withActorPaths(is);
   }
   return Object.keys(changed).length > 0 ? changed : undefined;

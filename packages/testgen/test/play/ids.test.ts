@@ -96,3 +96,50 @@ describe('the ids that a system makes', () => {
     await expect(sent('id', {}, [{}])).rejects.toMatchObject({ code: 'ADAPTER_INCOMPLETE' });
   });
 });
+
+describe('ids that first appear together, without an order', () => {
+  const setOf = (ids: string) => new Set(ids);
+  const recordOf = (ids: string) => Object.fromEntries([...ids].map((id) => [id, true]));
+
+  /** Each letter is an id, and each word is a step. */
+  function run(of: (ids: string) => unknown, model: string, system: string, payload = {}) {
+    const [start = {}, ...steps] = model.split(' ').map((ids) => ({ context: { all: of(ids) } }));
+    const seen = system.split(' ');
+    const observe = () => ({ context: { all: of(seen.shift() ?? '') } });
+    return play(() => ({ start() {}, send() {}, observe, idFields: ['all', 'id'], deadlineMs: 0 }), {
+      start,
+      steps: steps.map((step) => ({ ...step, send: { type: 'POP', ...payload } })),
+    });
+  }
+
+  it.each([setOf, recordOf])('are paired when a step tells them apart', async (of) => {
+    await run(of, 'abc bcd cd ac', 'xyz wxy wx xz');
+    await expect(run(of, 'abc bc c', 'xyz xy z')).rejects.toThrow('context.all');
+    await expect(run(of, 'ab b', 'xy w')).rejects.toThrow('<system id w>');
+  });
+
+  it('stay paired once sent, and a failure names the guess', () =>
+    expect(run(setOf, 'ab b', 'xy x', { id: 'a' })).rejects.toThrow(
+      "the system may be correct: Synod guessed the ids of 'a'",
+    ));
+});
+
+describe.each([true, false])('an id in the message of an error (thrown: %s)', (isThrown) => {
+  const error = (text: string, id: number) => Object.assign(new Error(text), { id });
+  const run = (text: string) =>
+    sent(
+      ['id'],
+      { id: [1, 2] },
+      [{ id: [7, 8] }],
+      {},
+      {
+        expectedResult: () => (isThrown ? error('(2 tries) No ticket 1', 1) : [error('(2 tries) No ticket 1', 1)]),
+        send: () => (isThrown ? Promise.reject(error(text, 7)) : [error(text, 7)]),
+      },
+    );
+
+  it('is translated', async () => {
+    await run('(2 tries) No ticket 7');
+    for (const id of [8, 77]) await expect(run(`(2 tries) No ticket ${id}`)).rejects.toThrow(`No ticket ${id}`);
+  });
+});

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { anything, play } from '../../src/play/index.ts';
+import { anything, instance, play } from '../../src/play/index.ts';
 
 class Full extends Error {
   readonly code: number;
@@ -73,5 +73,67 @@ describe('the result of send', () => {
       { event, accepted: true, before: { state: 'a', context: { x: 1, y: 0 } }, after, emitted },
       { event, accepted: false, before: after, after, emitted: [] },
     ]);
+  });
+});
+
+class Money {
+  readonly #cents: number;
+  constructor(cents: number) {
+    this.#cents = cents;
+  }
+  amount() {
+    return this.#cents;
+  }
+}
+
+class Price extends Money {
+  toJSON() {
+    return this.amount();
+  }
+}
+
+const bytes = (byte: number) => new Uint8Array([byte]).buffer;
+
+describe('a value with more than public fields', () => {
+  const compare = (expected: unknown, actual: unknown) =>
+    check(vi.fn().mockReturnValue(expected), () => (actual instanceof Error ? Promise.reject(actual) : actual));
+  const observe = (expected: unknown, value: unknown) =>
+    play(() => ({ start() {}, send() {}, deadlineMs: 0, observe: () => ({ context: { value } }) }), {
+      start: { context: { value: expected } },
+      steps: [],
+    });
+
+  it.each<[string, (n: number) => unknown]>([
+    ['code: 2', (n) => ({ error: new Full('x', n) })],
+    ['code: 2', (n) => new Map([['errors', new Set([new Full('x', n)])]])],
+    ["Error('x')", (n) => [n === 1 ? new (class Gone extends Error {})('x') : new Error('x')]],
+    ['Name2', (n) => new DOMException('x', `Name${n}`)],
+    ['ArrayBuffer([2])', bytes],
+    ['DataView([2])', (n) => new DataView(bytes(n))],
+    ['Price(2)', (n) => new Price(n)],
+    ['[2]', (n) => ({ items: [n].values() })],
+  ])('is compared as a result, and the message shows %s', async (text, make) => {
+    await compare(make(1), make(1));
+    const error = await compare(make(1), make(2)).catch((thrown) => thrown);
+    expect(error?.message.split('received')[1]).toContain(text);
+  });
+
+  it.each([() => new Money(1), () => new Response(), () => ({ files: new Set([new Blob([])]) })])(
+    'is refused as a result if it shows no content: %s',
+    (make) => expect(compare(make(), make())).rejects.toMatchObject({ code: 'ADAPTER_FAILED' }),
+  );
+
+  it('passes as the same object, as an empty class, and with an ignored field', async () => {
+    const [money, Done] = [new Money(1), class {}];
+    const error = Object.assign(new Error('x'), { code: anything });
+    await expect(compare([money, new Done(), error], [money, new Done(), new Full('x')])).resolves.toBeUndefined();
+  });
+
+  it('is compared in a context, as far as the test states it', async () => {
+    await expect(observe(bytes(1), bytes(2))).rejects.toThrow('received ArrayBuffer([2])');
+    await expect(observe(new Full('x', 1), new Full('x', 2))).rejects.toThrow('code: 2');
+    await expect(observe(new Response(), new Response(null, { status: 500 }))).rejects.toThrow('500');
+    const generated = [instance('ArrayBuffer', {}), instance('Money', {}), new Error('x')];
+    await observe(generated, [bytes(1), new Money(1), new Full('x')]);
   });
 });
