@@ -16,7 +16,7 @@ describe('a module that starts its app as it is loaded', () => {
     const { code, out, err } = await runInOwnProcess('generate', APP, ...SETUP, '--coverage', 'guards', '--json');
     const { coverage, source } = JSON.parse(out);
     expect(coverage.guards).toEqual({ covered: 2, total: 2 });
-    expect(source).toMatch(/\*\/\nimport '.*\/fixtures\/browser\.ts';\nimport /);
+    expect(source).toMatch(/^(\/\/.*\n)+\nimport '.*\/fixtures\/browser';\nimport /);
     expect(err).toMatch(/^app has started$/m);
     expect(err).toMatch(/^asked for -?\d+ \(\d+ lines like this\)$/m);
     expect(err).toMatch(/^failed in the background: no database$/m);

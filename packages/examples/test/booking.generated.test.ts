@@ -4,7 +4,7 @@
 import { type Expectation, inVirtualTime, machineAdapter, play, type TestStep } from '@synod/testgen/play';
 import { describe, it } from 'vitest';
 
-// The module asks for the time, the time zone or random numbers as it is loaded.
+// The module uses dates, the clock or random numbers as it is loaded.
 const { bookingMachine } = await inVirtualTime(() => import('../src/booking.ts'));
 
 // To run these tests against a class, a service or a page, generate them with --adapter.

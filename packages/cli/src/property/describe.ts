@@ -25,7 +25,7 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
     ? `the system behaves like its model${complete ? '' : ' so far'}`
     : 'no run violates a property';
   const cut = complete ? '' : ', stopped by Ctrl-C';
-  const head = `seed ${seed}: ${formatCount(runs)} runs, ${formatCount(steps)} steps, ${formatCount(worlds)} distinct worlds in ${wallSeconds.toFixed(2)} s${cut}.`;
+  const head = `seed ${seed}: ${formatCount(runs)} run${runs === 1 ? '' : 's'}, ${formatCount(steps)} steps, ${formatCount(worlds)} distinct worlds in ${wallSeconds.toFixed(2)} s${cut}.`;
   const remarks = [
     ...notes,
     ...Object.entries(undecided).map(
@@ -72,6 +72,7 @@ export function describePropertyReplay(file: SavedRun, replayed: PropertyReplaye
   const { broken, sameFailure, differsAt, race } = replayed;
   // The message numbers the commands of the history that is drawn.
   const { message } = (race && sameFailure && broken) || file.broken;
+  const failure = forTerminal(`${file.broken.property} (${file.broken.kind}): ${message}`);
   const now = broken ? forTerminal(`${broken.property} is violated: ${broken.message}`) : 'no property is violated';
   return [
     paint(
@@ -81,7 +82,7 @@ export function describePropertyReplay(file: SavedRun, replayed: PropertyReplaye
     ),
     ...forTerminal(describeSteps(file as PropertyRun)).map((line) => `  ${line}`),
     ...(race ? forTerminal(describeRace(race)) : []),
-    failureLine(forTerminal(`${file.broken.property} (${file.broken.kind}): ${message}`)),
+    sameFailure ? failureLine(failure) : `The saved failure: ${failure}`,
     ...forTerminal(describePropertyExplanation(file.broken.property, replayed)),
     sameFailure
       ? successLine('The run repeats: it violates the same property again.')

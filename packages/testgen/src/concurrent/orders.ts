@@ -96,5 +96,6 @@ function extend(
   if (!hasResults(system)) return outcome.threw ? `expected no error, received ${describeOutcome(outcome)}` : next;
   const expected = expectedOutcome(system, modelStepOf(order.world, send, taken));
   const { mismatch, ids } = judgeOutcome(send, expected, outcome, order.ids);
-  return mismatch ? mismatch.text : { ...next, ids, ...(expected.value !== anything && { comparesResults: true }) };
+  if (mismatch) return mismatch.text + ids.describe(mismatch.text);
+  return { ...next, ids, ...(expected.value !== anything && { comparesResults: true }) };
 }

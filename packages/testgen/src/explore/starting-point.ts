@@ -1,13 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { describeError, invocationsOf, isMachine, isObject, snapshotOf } from '@synod/protocol/internal';
 import { activeStates, type StartingPoint } from '@synod/statechart/internal';
-import {
-  type AnyMachineSnapshot,
-  type AnyStateMachine,
-  pathToStateValue,
-  type Snapshot,
-  type StateValue,
-} from 'xstate';
+import type { AnyMachineSnapshot, AnyStateMachine, Snapshot, StateValue } from 'xstate';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
 import { withStartingPoint } from '../values/guarded-input.ts';
 import { distinctByValue } from '../values/identity.ts';
@@ -98,6 +92,9 @@ function pointOf(machine: AnyStateMachine, snapshot: AnySnapshot): StartingPoint
   };
 }
 
+const stateValueOf = ([key, ...rest]: readonly string[]): StateValue =>
+  key !== undefined && rest.length > 0 ? { [key]: stateValueOf(rest) } : (key ?? {});
+
 /** Looks up the states of a snapshot. A string may also be a path, such as `paying.card`, or an id. */
 function resolve(machine: AnyStateMachine, { value = {}, historyValue }: AnySnapshot) {
   try {
@@ -105,7 +102,7 @@ function resolve(machine: AnyStateMachine, { value = {}, historyValue }: AnySnap
     const pathOf = (name: string) => (name.startsWith('#') ? machine.getStateNodeById(name).path : name.split('.'));
     const isPath = typeof value === 'string' && !Object.hasOwn(machine.states, value);
     const resolved: AnyMachineSnapshot = machine.resolveState({
-      value: isPath ? pathToStateValue(pathOf(value)) : value,
+      value: isPath ? stateValueOf(pathOf(value)) : value,
       context: {},
     });
     if (activeStates(resolved).some(({ type }) => type === 'history'))

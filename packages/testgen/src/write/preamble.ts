@@ -145,8 +145,7 @@ export class FilePreamble {
       this.statements.push(`// Empty in these tests, whatever a bundler makes of them.\n${mocks.join('')}`);
     }
     const local = TAKEN.test(name) ? 'machine' : name;
-    if (inVirtualTime)
-      this.statements.push('// The module asks for the time, the time zone or random numbers as it is loaded.');
+    if (inVirtualTime) this.statements.push('// The module uses dates, the clock or random numbers as it is loaded.');
     if (inVirtualTime || needsDom) {
       const load = (path: string) => this.#call('inVirtualTime', `() => import(${path})`);
       const named = name === local ? name : `${name}: ${local}`;

@@ -250,3 +250,24 @@ describe('concurrent clients', () => {
       await expect(explore(counter, options)).rejects.toMatchObject({ code: 'CHECK_OPTIONS' });
   });
 });
+
+it('says that a race has handed out one id twice', async () => {
+  const adapter = (): AnyImplementation => {
+    let last = 100;
+    return {
+      idFields: ['id'],
+      start() {},
+      async send() {
+        last = await Promise.resolve(last + 1);
+        return { id: last };
+      },
+      expectedResult: ({ after }) => ({ id: after.context.made }),
+    };
+  };
+  const maker = createMachine({
+    context: { made: 0 },
+    on: { MAKE: { actions: assign({ made: ({ context }) => context.made + 1 }) } },
+  });
+  const { failure } = await explore(maker, { adapter, clients: 2, runs: 20 });
+  expect(failure?.message).toMatch(/the system uses the id 101 for both/);
+});
