@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { installDomFor, missingGlobalAdvice, referenceOf } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
@@ -22,6 +22,7 @@ import {
   statePathsOf,
   type WrittenFile,
 } from '@synod/testgen/internal';
+import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { formatGenerateReport, generateReportToJson } from './report.ts';
 import { loadMachineSource, type MachineSource } from './source.ts';
@@ -34,7 +35,7 @@ export const PROTOCOL_VALUES_PER_EVENT = 12;
 export async function runGenerate(machine: string, options: GenerateCommandOptions, output: Output): Promise<number> {
   const format = fileFormatOf(options);
   const command = commandOf(machine, options);
-  const previous = await previousFile(options.out, command);
+  const previous = previousFile(options.out, command);
   const { source, generated } = await loadAndGenerate(machine, { ...options, previous }, output);
   const isStopped = ['aborted', 'time', 'slow'].includes(generated.ended);
   if (isStopped && options.check === true) {
@@ -53,7 +54,7 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
     tsconfigs: [...bundlerFeatures.tsconfigs].map((file) => importPath(file, options.out)).sort(),
   });
   const isAccepted = options.check === true && differsOnlyInLayout(previous ?? '', written.source);
-  const changed = !isAccepted && (await writeGenerated(written, options));
+  const changed = !isAccepted && (await writeGenerated(written, options, output));
   const failing = source.isProtocol ? [] : await failingTests(source.subject, generated.tests);
   const report = {
     machine,
@@ -75,8 +76,8 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
 type SearchOptions = GenerateCommandOptions & Pick<FileOptions, 'previous'>;
 
 /** Reads the file `out`, if the same command has generated it. Other flags, such as a new seed, ask for other tests. */
-async function previousFile(out: string | undefined, command: string): Promise<string | undefined> {
-  const text = out === undefined ? '' : await readFile(out, 'utf8').catch(() => '');
+function previousFile(out: string | undefined, command: string): string | undefined {
+  const text = out === undefined ? '' : plainText(readExisting(out));
   return /synod generate .*/.exec(text)?.[0] === escapeSource(escapeLine(command)) ? text : undefined;
 }
 
@@ -92,12 +93,11 @@ const missingIn = ({ thrown }: GeneratedSuite): ReadonlySet<string> =>
   new Set(thrown.flatMap(({ error }) => missingGlobalAdvice(error) ?? []));
 
 /** The runner, language and adapter of the file. The adapter's module is not loaded, because it may start the system under test. */
-export function fileFormatOf({
-  runner = 'vitest',
-  adapter,
-  out,
-}: Partial<GenerateCommandOptions>): Partial<FileOptions> {
-  if (out?.endsWith('.cjs')) throw usageError('A generated file is an ES module; let --out end in .mjs, .js or .ts.');
+export function fileFormatOf(
+  { runner = 'vitest', adapter, out }: Partial<GenerateCommandOptions>,
+  flag = '--out',
+): Partial<FileOptions> {
+  if (out?.endsWith('.cjs')) throw usageError(`A generated file is an ES module; let ${flag} end in .mjs, .js or .ts.`);
   const format = { runner, ...destinationOf(out) };
   if (adapter === undefined) return format;
   const { file, name = 'default' } = referenceOf(adapter);
@@ -106,7 +106,7 @@ export function fileFormatOf({
   if (!/^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u.test(name))
     throw usageError(`"${name}" is not the name of an export; give --adapter MODULE or MODULE#EXPORT.`);
   if (out !== undefined && resolve(out) === file)
-    throw usageError('--out would overwrite the adapter; choose another file.');
+    throw usageError(`${flag} would overwrite the adapter; choose another file.`);
   return { ...format, adapter: { module: importPath(file, out), name } };
 }
 
@@ -228,13 +228,16 @@ export function printGenerated(
 export async function writeGenerated(
   { source }: Pick<WrittenFile, 'source'>,
   { out, check }: Pick<GenerateCommandOptions, 'out' | 'check'>,
+  output: Output,
 ): Promise<boolean> {
   if (out === undefined) return false;
-  const before = await readFile(out, 'utf8').catch(() => undefined);
+  const existing = readExisting(out);
+  const before = plainText(existing);
   if (before === source) return false;
   if (check === true) return true;
+  if (before !== '' && !hasOnlyGeneratedTests(before)) keepCopy(out, output);
   try {
-    await writeFile(out, source);
+    await writeFile(out, encodedLike(existing, source));
   } catch (cause) {
     throw new SynodError(
       'FILE_UNWRITABLE',

@@ -74,7 +74,7 @@ export async function testOfMachineRun(
     const runner = (await loadAdapter(adapter)).length > 0 ? 'playwright' : 'vitest';
     return writeSystemTest(subject, file as PropertyRun, {
       ...machine,
-      ...fileFormatOf({ runner, adapter, ...(out && { out }) }),
+      ...fileFormatOf({ runner, adapter, ...(out && { out }) }, '--as-test'),
     });
   }
   const exported: Record<string, { module: string; name: string }> = {};

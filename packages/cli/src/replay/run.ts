@@ -10,6 +10,7 @@ import { usageError } from '@synod/terminal/options';
 import { EXIT, failureLine, type Output, paint, successLine } from '@synod/terminal/output';
 import { describeCounterexample } from '../check/counterexample.ts';
 import { renderDiagram } from '../check/diagram.ts';
+import { encodedLike, keepCopy, plainText, readExisting } from '../generate/existing-file.ts';
 import { labOfCounterexample } from '../inspect/labs.ts';
 import { inspectFile, storyOf } from '../inspect/run.ts';
 import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
@@ -158,6 +159,10 @@ function testOf(run: RunFile, { module }: ReplayOptions, out: string | undefined
 }
 
 function writeTest(test: string, file: string | undefined, output: Output): void {
-  if (file !== undefined) writeText(file, test);
+  if (file !== undefined) {
+    const existing = readExisting(file);
+    if (existing !== '' && plainText(existing) !== test) keepCopy(file, output);
+    writeText(file, encodedLike(existing, test));
+  }
   output.result(file === undefined ? test.trimEnd() : `Wrote ${file}`, { file, test });
 }
