@@ -11,6 +11,8 @@ export interface StartingPoint {
   readonly history?: Readonly<Record<string, readonly string[]>>;
   /** The starting points of invoked machines, by id. */
   readonly children?: Readonly<Record<string, StartingPoint>>;
+  /** The inputs of invoked actors, by id. Any other actor's input is computed again. */
+  readonly inputs?: Readonly<Record<string, unknown>>;
 }
 
 /**
@@ -33,7 +35,7 @@ export function firstSnapshot(
       history.map(([id, all]) => [id, all.map((each) => machine.getStateNodeById(each))]),
     ),
   });
-  const { children, status, error } = entering(machine, resolved).getInitialSnapshot(scope, input);
+  const { children, status, error } = entering(machine, resolved, point).getInitialSnapshot(scope, input);
   const entered = Object.assign(resolved, { children, status, error });
   // For this event, XState takes only eventless transitions.
   return status === 'active' ? machine.transition(entered, { type: 'xstate.init', input }, scope) : entered;
@@ -46,8 +48,13 @@ function pointAt(point: StartingPoint, path: string): StartingPoint | undefined 
 }
 
 /** Returns a copy of a machine that enters the states of a snapshot, and only starts their timers and actors. */
-const entering = (machine: AnyStateMachine, { _nodes: active, context }: AnyMachineSnapshot): AnyStateMachine =>
+const entering = (
+  machine: AnyStateMachine,
+  { _nodes: active, context }: AnyMachineSnapshot,
+  { inputs = {} }: StartingPoint,
+): AnyStateMachine =>
   rebuildMachine(machine, {
+    invoke: (config, { id }) => (Object.hasOwn(inputs, id) ? { ...config, input: () => inputs[id] } : config),
     state: ({ entry: _entry, always: _always, onDone: _onDone, on: _on, ...config }, id) => {
       const child = active.find(({ parent }) => parent?.id === id && parent.type === 'compound');
       return { ...config, ...(child && { initial: child.key }), ...(id === machine.root.id && { context }) };

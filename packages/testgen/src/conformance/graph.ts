@@ -1,3 +1,4 @@
+import { isSynodError } from '@synod/protocol';
 import { VirtualEnvironment } from '@synod/statechart/internal';
 import { stimulusKey } from '../explore/stimuli.ts';
 import { classifyStateGrowth } from '../search/growth.ts';
@@ -5,13 +6,14 @@ import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts
 import type { Stimulus } from '../steps/test-case.ts';
 import { orderedKey } from '../values/identity.ts';
 import { createSubject, toPureStepInput } from '../world/subject.ts';
-import { stepOrErrorCode } from '../world/try-step.ts';
+import { stepOrError, stepOrErrorCode } from '../world/try-step.ts';
 import {
   type ComparisonResult,
   type GuardComparison,
   offsetFromBoundary,
   withComparisonListeners,
 } from './comparisons.ts';
+import { ModelErrors } from './model-errors.ts';
 
 /** One step of the model. */
 export interface ModelEdge {
@@ -65,6 +67,7 @@ const MAX_CACHED_STATES = 20_000;
 export class ModelGraph {
   readonly subject: TestSubject;
   readonly comparisons: GuardComparison[] = [];
+  readonly errors = new ModelErrors();
   /** Whether any step so far has read the clock. */
   readsClock = false;
   /** Cached by object, because the key of a state omits the time, which a guard may read. */
@@ -139,10 +142,13 @@ export class ModelGraph {
   take(from: SubjectState, stimulus: Stimulus): ModelEdge | undefined {
     this.#results = [];
     const { clockReads } = VirtualEnvironment;
-    const taken = stepOrErrorCode(() => this.subject.step(from, stimulus));
+    const taken = stepOrError(() => this.subject.step(from, stimulus));
     const readsClock = VirtualEnvironment.clockReads > clockReads;
     this.readsClock ||= readsClock;
-    if (typeof taken === 'string' || taken.world.status === 'error') return undefined;
+    if (isSynodError(taken) || taken.world.status === 'error') {
+      this.errors.add(from, stimulus, isSynodError(taken) ? taken : taken.world.error);
+      return undefined;
+    }
     if (classifyStateGrowth(from, taken.world, stimulus) === 'flood') return undefined;
     const comparisons = [...this.#results];
     const label = `${stimulusKind(stimulus, from)} ${transitionsOf(taken)}`;

@@ -60,9 +60,9 @@ export class RunPlanner {
     this.#phases = [this.#searchModel(subject, payloads)];
   }
 
-  /** What the report of a pass must say about the search. */
+  /** What the report of a pass must say about the search, and about the steps that were left out. */
   get gaps(): readonly string[] {
-    return this.#isSearching ? [UNFINISHED] : [];
+    return [...(this.#isSearching ? [UNFINISHED] : []), ...this.survey.graph.errors.notes];
   }
 
   /** Returns the next run. It exceeds `length` only if a behaviour cannot be reached in fewer steps. */

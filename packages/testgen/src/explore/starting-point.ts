@@ -17,6 +17,7 @@ interface AnySnapshot {
   readonly status?: string;
   readonly value?: StateValue;
   readonly context?: object;
+  readonly input?: unknown;
   readonly historyValue?: Readonly<Record<string, readonly { readonly id: string }[]>>;
   readonly children?: Readonly<Record<string, { readonly snapshot?: AnySnapshot; getSnapshot?(): AnySnapshot }>>;
 }
@@ -72,6 +73,9 @@ function assertShape(from: RunStart): void {
   if (!isRecord(context)) throw invalid(`has the context ${displayValueOnOneLine(context)}; give an object`);
 }
 
+const childOf = ({ children }: AnySnapshot, id: string): AnySnapshot | undefined =>
+  children?.[id]?.getSnapshot?.() ?? children?.[id]?.snapshot;
+
 function pointOf(machine: AnyStateMachine, snapshot: AnySnapshot): StartingPoint {
   const { resolved, history } = resolve(machine, snapshot);
   const status = resolved.status === 'done' ? 'done' : (snapshot.status ?? 'active');
@@ -80,15 +84,19 @@ function pointOf(machine: AnyStateMachine, snapshot: AnySnapshot): StartingPoint
   const invoked = activeStates(resolved).flatMap(({ invoke }) => invoke);
   const children = invocationsOf(machine).flatMap(({ id, src, logic }) => {
     if (!isMachine(logic) || !invoked.some((each) => each.id === id && each.src === src)) return [];
-    const child = snapshot.children?.[id];
-    const own = child?.getSnapshot?.() ?? child?.snapshot;
+    const own = childOf(snapshot, id);
     return own?.status === 'active' ? [[id, pointOf(logic, own)] as const] : [];
+  });
+  const inputs = invoked.flatMap(({ id }) => {
+    const input = childOf(snapshot, id)?.input;
+    return input === undefined ? [] : [[id, input] as const];
   });
   return {
     state: resolved.value,
     context: { ...snapshot.context },
     ...(history.length > 0 && { history: Object.fromEntries(history) }),
     ...(children.length > 0 && { children: Object.fromEntries(children) }),
+    ...(inputs.length > 0 && { inputs: Object.fromEntries(inputs) }),
   };
 }
 

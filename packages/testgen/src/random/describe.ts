@@ -32,11 +32,14 @@ export const describeFailure = (failure: PropertyFailure): readonly string[] => 
 ];
 
 /** Explains why an exploration without failures is inconclusive. Returns undefined if it passed. */
-export function whyUnknown({ steps, unchecked, complete, gaps, concurrency }: ExploreResult): string | undefined {
+export function whyUnknown(explored: ExploreResult): string | undefined {
+  const { steps, unchecked, complete, gaps, concurrency, transitions } = explored;
   if (steps === 0 && !complete) return 'The runs were stopped before the first one had ended.';
   const undecided = concurrency && whyUndecided(concurrency);
   if (undecided) return undecided;
   if (steps === 0) return 'No run took a step; check the events that the machine accepts, and the options.';
+  if (transitions?.covered === 0 && transitions.total > 0)
+    return 'No run took a transition of the model; check its guards, the payloads and the starting point.';
   if (unchecked.length === 0) return undefined;
   if (gaps) return gaps.join('\n');
   const names = unchecked.map((name) => `"${name}"`).join(', ');

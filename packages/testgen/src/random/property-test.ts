@@ -25,7 +25,7 @@ interface PropertyTestOptions<TMachine extends AnyStateMachine, Fixtures>
  * it('satisfies its properties', () => propertyTest(checkoutMachine, { properties, runs: 200 }));
  * ```
  * @throws Error listing each violated property with its steps, or an error from `explore`.
- * @throws SynodError `NOTHING_JUDGED` if no run took a step, or no run decided one of the properties.
+ * @throws SynodError `NOTHING_JUDGED` if no run took a step (with an adapter, a transition), or no run decided one of the properties.
  */
 export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = void>(
   machine: TMachine | TestSubject,
@@ -35,7 +35,8 @@ export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = 
   const { failures, seed } = explored;
   if (failures.length === 0) {
     const why = whyUnknown(explored);
-    if (why !== undefined) throw new SynodError('NOTHING_JUDGED', why);
+    const causes = explored.transitions?.covered === 0 ? explored.notes : [];
+    if (why !== undefined) throw new SynodError('NOTHING_JUDGED', [why, ...causes].join('\n'));
     return explored;
   }
   const reports = failures.map((each) => [...describeFailure(each), `Seed ${seed}, path ${each.path}.`].join('\n'));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { assign, createActor, createMachine, fromPromise, spawnChild } from 'xstate';
+import { assertEvent, assign, createActor, createMachine, fromPromise, spawnChild } from 'xstate';
 import {
   ADAPTER_COVERAGE,
   type Adapter,
@@ -110,6 +110,35 @@ describe('a starting point', () => {
     actor.getSnapshot().children.courier?.send({ type: 'LEAVE' });
     for (const from of [actor.getSnapshot(), asJson(actor.getPersistedSnapshot())])
       expect((await testsFrom(from))[0]?.steps.at(-1)).toMatchObject({ state: 'closed' });
+  });
+
+  it('keeps the input of an invoked actor until it is invoked again', async () => {
+    const machine = createMachine({
+      initial: 'idle',
+      on: { GO: { target: '.busy', reenter: true } },
+      states: {
+        idle: {},
+        busy: {
+          invoke: {
+            id: 'job',
+            src: fromPromise(() => new Promise(() => {})),
+            input: ({ event }) => {
+              assertEvent(event, 'GO');
+              return { id: event.id };
+            },
+          },
+        },
+      },
+    });
+    const actor = createActor(machine).start();
+    actor.send({ type: 'GO', id: 7 });
+    const payloads = createPayloads(machine, { events: { GO: [{ id: 8 }] } });
+    for (const from of [actor.getSnapshot(), asJson(actor.getPersistedSnapshot())]) {
+      const { tests } = generateTests(machine, { from, payloads, coverage: ['transitions'] });
+      expect(tests[0]?.start).toMatchObject({ actors: [{ input: { id: 7 } }] });
+      expect(tests[0]?.steps[0]).toMatchObject({ actors: [{ input: { id: 8 } }] });
+      for (const test of tests) await play(machineAdapter(machine), test);
+    }
   });
 
   it('applies to properties, also under XState and after persisting', async () => {
