@@ -28,7 +28,7 @@ export class StepTimer {
       if (leftMs > 0) this.#cancel = realTime.after(Math.min(leftMs, this.#leastMs), check);
       else onHang(this.limitMs);
     };
-    check();
+    this.#cancel = realTime.after(this.#leastMs, check);
     StepTimer.#latest = this;
   }
 
