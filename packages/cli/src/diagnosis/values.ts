@@ -121,7 +121,7 @@ function differences(label: string, a: Part = {}, b: Part = {}): DescribedDiffer
   const isShort = label !== '' && one !== other && Math.max(one.length, other.length) <= SHORT;
   const whole = a.shown;
   if (isShort || !isObject(whole) || !isObject(b.shown)) {
-    // Of several secrets in a text, any may be the one that differs.
+    // Two values that differ only in a secret look equal after redaction, so the second gets a mark.
     const marked = other === SECRET_PLACEHOLDER ? '(another secret)' : `${other} (with another secret)`;
     return [{ label, one, other: isSameValue(whole, b.shown) ? marked : other }];
   }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { tsProjectOf } from './tsconfig.ts';
 
-/** What the project's `tsc` accepts in one file. */
+/** The syntax that the project's `tsc` accepts in one file. */
 export interface FileSyntax {
   /** Whether the file is compiled to CommonJS, which has neither `import.meta` nor `await` at the top level. */
   readonly isCommonJs: boolean;

@@ -18,7 +18,7 @@ export interface Order {
   readonly calls: readonly Call[];
   readonly world: SubjectState;
   readonly ids: IdBindings;
-  /** What each call showed in the model. */
+  /** The model's observation after each call. */
   readonly seen: readonly Expectation[];
   readonly comparesResults?: boolean;
 }

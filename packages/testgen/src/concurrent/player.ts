@@ -42,7 +42,7 @@ export interface RaceResult {
   readonly timedOut?: boolean;
 }
 
-/** What is known of the concurrent part of a run. It is read also if the run is abandoned. */
+/** The progress of a run's concurrent commands. It remains readable if the run is abandoned. */
 interface Progress {
   log?: CallLog;
   isSending?: boolean;

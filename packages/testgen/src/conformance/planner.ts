@@ -42,11 +42,11 @@ interface PlannerOptions {
 
 /** Plans the random runs that are played on a system, and searches the model between them. The same seed gives the same runs. */
 export class RunPlanner {
-  /** What the search has found so far. */
+  /** The states and runs that the search has found so far. */
   readonly survey: ModelSurvey;
   readonly notes: string[] = [];
   readonly #options: PlannerOptions;
-  /** What is left of the search. */
+  /** The remaining phases of the search. */
   readonly #phases: SearchPhase[];
   readonly #walker: BiasedWalker;
   readonly #budget = new Budget(BOUNDS);
@@ -60,7 +60,7 @@ export class RunPlanner {
     this.#phases = [this.#searchModel(subject, payloads)];
   }
 
-  /** What the report of a pass must say about the search, and about the steps that were left out. */
+  /** The notes for the report of a pass, about the search and the steps that were left out. */
   get gaps(): readonly string[] {
     return [...(this.#isSearching ? [UNFINISHED] : []), ...this.survey.graph.errors.notes];
   }

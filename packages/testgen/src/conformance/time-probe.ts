@@ -27,7 +27,7 @@ function shapeOf(value: unknown): unknown {
   return typeof value === 'boolean' || value === null ? value : typeof value;
 }
 
-/** What a step decides, without the values that may be timestamps. The shapes reveal the conditions that are not instrumented. */
+/** The outcome of a step, without the values that may be timestamps. The shapes reveal the conditions that are not instrumented. */
 const outcomeOf = (edge: ModelEdge): string =>
   `${edge.label} ${edge.comparisons.map(({ outcome }) => outcome)} ${resultsOf(edge).map(({ value }) => shapeOf(value))}`;
 

@@ -23,7 +23,7 @@ export const statePathsOf = ({ root }: AnyStateMachine): readonly string[] =>
     .filter(({ parent, type }) => parent && type !== 'history')
     .map(pathOf);
 
-export const statesWithMetaTest = ({ root }: AnyStateMachine): readonly AnyStateNode[] =>
+const statesWithMetaTest = ({ root }: AnyStateMachine): readonly AnyStateNode[] =>
   nodesOf(root).filter(({ meta }) => typeof meta?.test === 'function');
 
 /** Names the states that have a `meta.test`, for a report. */

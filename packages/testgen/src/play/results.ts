@@ -11,7 +11,7 @@ import type { FieldMismatch } from './compare.ts';
 import type { ValuePath } from './id-fields.ts';
 import type { IdBindings } from './ids.ts';
 
-/** What a call has returned or thrown. */
+/** The value that a call has returned or thrown. */
 export interface Outcome {
   readonly threw: boolean;
   readonly value: unknown;

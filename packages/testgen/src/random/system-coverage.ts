@@ -4,7 +4,7 @@ import type { ModelSurvey } from '../conformance/survey.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import { CoverageTracker } from '../targets/tracker.ts';
 
-/** What the runs on a system have covered of its model. */
+/** The parts of a model that the runs on its system have covered. */
 export class SystemCoverage {
   readonly counts = { runs: 0, steps: 0, worlds: 0 };
   readonly boundaries: ReachedBoundaries;

@@ -7,7 +7,7 @@ interface ModelState<Context> {
   readonly context: Context;
 }
 
-/** What the model does with an event. All ids in it are the model's. */
+/** The model's step for one event. All ids in it are the model's. */
 export interface ModelStep<Context = MachineContext, Event = AnyEventObject> {
   readonly event: Event;
   /** Whether the model takes a transition. */

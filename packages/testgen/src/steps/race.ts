@@ -17,14 +17,14 @@ export interface ClientCommand {
 /** Concurrent commands that have failed after the sequential steps of a run. */
 export interface FailedRace {
   readonly commands: readonly ClientCommand[];
-  /** What the clients saw in one failure. Times are in milliseconds, and outputs are text. */
+  /** The clients' operations in one failure. Times are in milliseconds, and outputs are text. */
   readonly history: readonly Operation[];
   /** How often the run was repeated, and how many of these repeats failed. */
   readonly repeats: number;
   readonly failed: number;
 }
 
-/** What the runs with concurrent clients have covered. */
+/** The coverage of the runs with concurrent clients. */
 export interface ClientCoverage {
   readonly clients: number;
   /** The runs in which commands overlapped, and the system was compared with the model afterwards. */

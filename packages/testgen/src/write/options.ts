@@ -31,7 +31,7 @@ export interface FileOptions extends MachineImport {
   readonly language?: 'typescript' | 'javascript';
   /** The export that is the tests' `Adapter`. With it, the file imports the machine only if `model` says so. */
   readonly adapter?: Pick<MachineImport, 'module' | 'name'>;
-  /** What `forModel` ties the adapter to: the paths of the model's states, or the imported model. */
+  /** The second argument of `forModel`: the paths of the model's states, or the imported model. */
   readonly model?: readonly string[] | 'import';
   /** The command that generates the file again. */
   readonly command?: string;
