@@ -7,6 +7,47 @@ export const MAX_ROW_BYTES = 1_048_576;
 /** Whether an entity accepts events, has reached a final state, or is parked after a failure. */
 export type EntityStatus = 'active' | 'done' | 'parked';
 
+/** The result of the option `fields`. Numbers are finite, and text is well-formed and has no NUL. */
+export type EntityFields = Readonly<Record<string, string | number | boolean | null>>;
+
+/** The columns for queries. Times are in whole milliseconds since 1970. */
+export interface EntityDetails {
+  /** When the entity last changed. */
+  readonly updatedAt: number;
+  /** When it entered each of its `states`. */
+  readonly enteredAt: readonly number[];
+  /** The version of the machine that has stored it. */
+  readonly version: number;
+  /** Why it is parked. */
+  readonly error: string | null;
+  readonly fields: EntityFields | null;
+}
+
+/** One record of an entity's history, as a store keeps it. */
+export interface HistoryRow {
+  /** Counts the records of one id. */
+  readonly sequence: number;
+  readonly at: number;
+  /** A JSON object for readers of the database. PostgreSQL's `jsonb` accepts it, and a store may reformat it. */
+  readonly record: string;
+  readonly data: Uint8Array;
+}
+
+/** The changes to an entity's history that succeed or fail with the write of its row. */
+export interface HistoryWrite {
+  /** First, the records before this sequence number are deleted. */
+  readonly from?: number;
+  /** Then these records are stored. Each replaces a record with the same number. */
+  readonly put: readonly HistoryRow[];
+}
+
+/** Selects the records of one entity from the sequence number `from` on. */
+export interface HistoryQuery {
+  readonly id: string;
+  readonly from: number;
+  readonly limit: number;
+}
+
 /** The columns of a row that lists return. */
 export interface EntitySummary {
   /** Well-formed text without NUL, of at most 1,024 bytes in UTF-8. */
@@ -15,6 +56,8 @@ export interface EntitySummary {
   readonly status: EntityStatus | null;
   /** The paths of the active states and of their ancestors, such as `paying` and `paying.card`. */
   readonly states: readonly string[];
+  /** Missing if the row holds no entity, if 0.3.0 has written it last, or if the store does not keep these columns. */
+  readonly details?: EntityDetails;
 }
 
 /** An entity as a store keeps it. */
@@ -33,6 +76,8 @@ export interface EntityWrite extends Omit<EntityRow, 'data'> {
   readonly token: number;
   /** Null deletes the row. */
   readonly data: Uint8Array | null;
+  /** Only for a table with the method `history`. */
+  readonly history?: HistoryWrite;
 }
 
 /** A row that its owner must load at `wakeAt`. */
@@ -57,6 +102,41 @@ export interface SummaryQuery {
   readonly limit: number;
 }
 
+/** Conditions that must all hold. A row without `details` fails each condition on them. */
+export interface RowFilter extends Pick<SummaryQuery, 'state' | 'status'> {
+  /** Fields that must have these values. */
+  readonly where?: EntityFields | undefined;
+  readonly version?: number | undefined;
+  readonly error?: string | undefined;
+  readonly updatedBefore?: number | undefined;
+  readonly updatedAfter?: number | undefined;
+  /** Concerns the entry into `state`, or else the latest entry into any state. */
+  readonly enteredBefore?: number | undefined;
+}
+
+/** Selects one page of the rows that pass a filter. */
+export interface SearchQuery extends RowFilter {
+  /** Orders by the time that `enteredBefore` concerns, and then by id. A row without `details` has the time 0. */
+  readonly isByStay?: boolean | undefined;
+  /** The last row of the previous page. `enteredAt` is needed with `isByStay`. */
+  readonly after?: { readonly id: string; readonly enteredAt?: number | undefined } | undefined;
+  readonly limit: number;
+}
+
+/** The entities with the same states, status, version and error. */
+export interface RowGroup extends Pick<EntitySummary, 'states'> {
+  readonly status: EntityStatus;
+  readonly count: number;
+  /** Each time is the earliest one in the group. Missing for a group of rows without details. */
+  readonly details?: Omit<EntityDetails, 'fields'>;
+}
+
+/** A part of a store's content. Rows and records belong to the table before them. */
+export type StorePart =
+  | { readonly type: 'table'; readonly name: string; readonly shards: number; readonly version: number }
+  | { readonly type: 'rows'; readonly rows: readonly EntityRow[] }
+  | { readonly type: 'history'; readonly records: readonly (HistoryRow & { readonly id: string })[] };
+
 /** The stored entities of one name. All calls are linearizable. A call that rejects may still take effect. */
 export interface EntityTable {
   /** The number of shards with which the table was created. */
@@ -76,6 +156,14 @@ export interface EntityTable {
   due(query: DueQuery): Promise<readonly DueRow[]>;
   /** Pages are in a fixed order of the ids. Only the last one has fewer rows than `limit`. */
   list(query: SummaryQuery): Promise<readonly EntitySummary[]>;
+  /** Returns records in the order of their numbers. To keep a page small, it may return fewer than `limit`, but at least one if any is left. */
+  history?(query: HistoryQuery): Promise<readonly HistoryRow[]>;
+  /** Says why the table cannot store details and history at present, for example during an upgrade. */
+  limitation?(): string | undefined;
+  /** Without this method, Synod filters the pages of `list`. Only the last page has fewer rows than `limit`. */
+  search?(query: SearchQuery): Promise<readonly EntitySummary[]>;
+  /** Without this method, Synod counts the pages of `list`. */
+  groups?(filter: RowFilter): Promise<readonly RowGroup[]>;
   close(): Promise<void>;
 }
 
@@ -91,4 +179,8 @@ export interface EntityStore {
     /** The store calls it when it may have lost commits, as after a failover. The instance then checks what it has cached. */
     readonly onReset?: () => void;
   }): Promise<EntityTable>;
+  /** Reads all tables as they were at one moment, while they may be in use. A part has about 2 MiB at most. */
+  dump?(system: System): AsyncIterable<StorePart>;
+  /** Stores a dump whole or not at all, also if `parts` throws. @throws SynodError `ENTITY_STORE_NOT_EMPTY`. */
+  restore?(system: System, parts: AsyncIterable<StorePart>): Promise<void>;
 }

@@ -1,0 +1,64 @@
+import type { ActorRecord } from '@synod/statechart/internal/host';
+import type { AnyEventObject, AnyStateMachine, ContextFrom, StateValue } from 'xstate';
+import type { EntityStatus } from '../store.ts';
+
+/** Whether an event took a transition. If not, `guards` names those that refused it, and is empty if the state does not handle it. */
+export type EventOutcome =
+  | { readonly taken: true; readonly guards?: undefined }
+  | { readonly taken: false; readonly guards: readonly string[] };
+
+/** One record of an entity's history. Credentials in it are redacted. */
+export interface HistoryRecord<TMachine extends AnyStateMachine = AnyStateMachine> {
+  /**
+   * `start` is the state at which the history begins or continues, if earlier steps have expired or were not recorded.
+   * `result` is the output or error of an invoked actor, and `internal` is any other event within the entity.
+   */
+  readonly kind:
+    | 'start'
+    | 'created'
+    | 'event'
+    | 'message'
+    | 'timer'
+    | 'result'
+    | 'internal'
+    | 'failed'
+    | 'parked'
+    | 'resumed'
+    | 'migrated';
+  /** Counts the records without gaps. */
+  readonly sequence: number;
+  readonly revision: number;
+  /** Milliseconds since 1970, on the owner's clock. */
+  readonly at: number;
+  /** The options `by` and `key` of the request. */
+  readonly by?: unknown;
+  readonly key?: string;
+  /** The entity that has sent a `message`. */
+  readonly sender?: { readonly name: string; readonly id: string };
+  /** The input with which the entity was `created`. */
+  readonly input?: unknown;
+  readonly event?: AnyEventObject;
+  readonly outcome?: EventOutcome;
+  /** Why the step has `failed`, or the entity was `parked`. */
+  readonly error?: string;
+  /** The version of the machine. It and the following fields show the entity after the step. */
+  readonly version: number;
+  readonly status: EntityStatus;
+  readonly value: StateValue;
+  readonly context: ContextFrom<TMachine>;
+}
+
+/** A record with the data that repeats its step. */
+export interface RecordedStep extends HistoryRecord {
+  /** The redacted actor after the step, in its stored form. */
+  readonly actor: ActorRecord;
+  /** The ids from the entity to the child that has received `event`. Empty for the entity itself. */
+  readonly target: readonly string[];
+}
+
+/** Selects records by their sequence numbers. */
+export interface HistoryRange {
+  readonly after?: number | undefined;
+  /** Only this many of the newest records. */
+  readonly last?: number | undefined;
+}
