@@ -5,9 +5,12 @@ import {
   ENTITY_QUERY_TIMEOUT_MS,
   type EntityAnswer,
   type EntityAnswerFrame,
+  type EntityPermission,
   type EntityQuery,
+  permissionAdvice,
+  READ_ONLY_ADVICE,
 } from '../../src/pure/system/entities.ts';
-import { recording, storedRecordRange, trace } from './store.ts';
+import { canPerformActions, recording, storedRecordRange, trace } from './store.ts';
 
 /** The pause between an answer and the next query, in milliseconds. */
 const POLL_MS = 1_000;
@@ -49,7 +52,12 @@ export const handleEntityAnswer = (frame: EntityAnswerFrame): void => pending.ge
 const healthiest = (name: string): string | undefined =>
   nodesByEntityType.value.get(name)?.toSorted((a, b) => (lastFailures.get(a) ?? 0) - (lastFailures.get(b) ?? 0))[0];
 
-async function ask(name: string, query: EntityQuery, node = healthiest(name)): Promise<Outcome> {
+/** Sends one query or action. It never rejects. */
+export async function askEntities<Query extends EntityQuery>(
+  name: string,
+  query: Query,
+  node = healthiest(name),
+): Promise<Outcome<EntityAnswer<Query['kind']>>> {
   const id = ++lastId;
   if (node === undefined) return { error: 'No instance is connected.' };
   if (!send({ type: 'entities.query', id, node, name, query }))
@@ -60,7 +68,14 @@ async function ask(name: string, query: EntityQuery, node = healthiest(name)): P
   });
   pending.delete(id);
   if (outcome.error !== undefined) lastFailures.set(node, id);
-  return outcome;
+  return outcome as Outcome<EntityAnswer<Query['kind']>>;
+}
+
+/** Says how to enable history or actions. Undefined if this page may use them. */
+export function whyForbidden({ permits }: EntityAnswer<'overview'>, permission: EntityPermission): string | undefined {
+  if (!permits) return `The app runs Synod 0.3.0, which offers no ${permission}. Upgrade it.`;
+  if (!permits[permission]) return permissionAdvice(permission);
+  return permission === 'actions' && !canPerformActions.value ? READ_ONLY_ADVICE : undefined;
 }
 
 /**
@@ -79,7 +94,7 @@ export function useEntityQuery<Query extends EntityQuery>(
     void (async () => {
       for (let answer: unknown; isCurrent; ) {
         if (!document.hidden) {
-          const { answer: next = answer, error } = await ask(name, query, node);
+          const { answer: next = answer, error } = await askEntities(name, query, node);
           answer = next;
           if (isCurrent) setLatest({ key, answer, error });
         }

@@ -3,24 +3,23 @@ import { describeError } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { tryParseJson } from '../json.ts';
 import {
-  type EntityAnswer,
+  type EntityPermission,
   type EntityQuery,
   type EntityQueryFrame,
   entityQueryFrame,
   entityTypeOfAddress,
+  PERMISSION_OF_QUERY,
+  permissionAdvice,
 } from '../pure/system/entities.ts';
 import type { TraceSource } from './connection.ts';
 
 /** The key on `system.trace$` under which `synod/entities` keeps its query readers, one per entity type. */
 const READERS = Symbol.for('synod.entityReaders');
 
-interface EntityReader {
+/** Has a method for each kind of query. */
+type EntityReader = Record<EntityQuery['kind'], (query: EntityQuery, by?: string) => object> & {
   actorName(id: string): string;
-  overview(): EntityAnswer<'overview'>;
-  load(): EntityAnswer<'load'>;
-  entity(id: string): Promise<EntityAnswer<'entity'>>;
-  list(query: Extract<EntityQuery, { kind: 'list' }>): Promise<EntityAnswer<'list'>>;
-}
+};
 
 /**
  * `SAMPLE` entities are traced without being selected, and at most `MAX_TRACED` in total. For the others, a page
@@ -33,14 +32,17 @@ const MAX_TRACED = 1_000;
 export class EntityPublisher implements TraceSource {
   readonly #trace$: TraceSource;
   readonly #isEnabled: boolean;
+  readonly #permits: Readonly<Record<EntityPermission, boolean>>;
   /** The actor names of the traced entities, and of their running children. */
   readonly #traced = new Set<string>();
   readonly #children = new Set<string>();
   #next: ((record: TraceRecord) => void) | undefined;
 
-  constructor(trace$: TraceSource, isEnabled: boolean) {
+  constructor(trace$: TraceSource, access: boolean | Partial<Record<EntityPermission, unknown>>) {
     this.#trace$ = trace$;
-    this.#isEnabled = isEnabled;
+    this.#isEnabled = Boolean(access);
+    const { history, actions } = Object(access);
+    this.#permits = { history: history === true, actions: actions === true };
   }
 
   get #readers(): ReadonlyMap<string | undefined, EntityReader> | undefined {
@@ -80,17 +82,17 @@ export class EntityPublisher implements TraceSource {
     }
   }
 
-  #read({ node, name, query }: EntityQueryFrame): unknown {
+  #read({ node, name, query, by }: EntityQueryFrame): unknown {
     const reader = this.#readers?.get(name);
     if (!reader)
       throw new Error(
         `${node} does not publish the entities "${name}". Give publishTrace the unmodified system.trace$, without "entities: false".`,
       );
-    if (query.kind === 'overview') return reader.overview();
-    if (query.kind === 'list') return reader.list(query);
-    if (query.kind === 'entity') return reader.entity(query.id);
-    if (query.follow !== undefined) this.#follow(reader.actorName(query.follow));
-    return reader.load();
+    const needed = PERMISSION_OF_QUERY[query.kind];
+    if (needed && !this.#permits[needed]) throw new Error(permissionAdvice(needed));
+    if (query.kind === 'load' && query.follow !== undefined) this.#follow(reader.actorName(query.follow));
+    const answer = reader[query.kind](query, by);
+    return query.kind === 'overview' ? { ...answer, permits: this.#permits } : answer;
   }
 
   #follow(name: string): void {

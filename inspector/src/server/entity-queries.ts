@@ -7,6 +7,8 @@ import {
   type EntityAnswerFrame,
   type EntityQueryFrame,
   entityAnswerFrame,
+  PERMISSION_OF_QUERY,
+  READ_ONLY_ADVICE,
 } from '../pure/system/entities.ts';
 
 /** Maximum number of unanswered queries, across all pages. */
@@ -33,8 +35,8 @@ export class EntityQueries {
     this.#socketOf = socketOf;
   }
 
-  /** Calls `reply` exactly once. */
-  ask(frame: EntityQueryFrame, reply: (answer: EntityAnswerFrame) => void): void {
+  /** Calls `reply` exactly once. `operator` names the user of a page that may act. */
+  ask(frame: EntityQueryFrame, reply: (answer: EntityAnswerFrame) => void, operator?: string): void {
     const [id, socket] = [++this.#lastId, this.#socketOf(frame.node)];
     const timer = setTimeout(() => settle({ error: `${frame.node} did not answer.` }), ENTITY_QUERY_TIMEOUT_MS).unref();
     const settle = (outcome: Outcome): void => {
@@ -42,11 +44,13 @@ export class EntityQueries {
       this.#pending.delete(id);
       reply({ type: 'entities.answer', id: frame.id, ...outcome });
     };
+    const isAction = PERMISSION_OF_QUERY[frame.query.kind] === 'actions';
+    if (isAction && operator === undefined) return settle({ error: READ_ONLY_ADVICE });
     if (!socket) return settle({ error: `${frame.node} is not connected with the publisher token.` });
     if (this.#pending.size >= MAX_PENDING || socket.bufferedAmount > MAX_BACKLOG_BYTES)
       return settle({ error: 'Too many queries are unanswered.' });
     this.#pending.set(id, { socket, frame, settle });
-    socket.send(JSON.stringify({ ...frame, id }));
+    socket.send(JSON.stringify({ ...frame, id, by: isAction ? operator : undefined }));
   }
 
   /** Handles a publisher's line. Returns false if it is not an answer. */

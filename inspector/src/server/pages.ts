@@ -23,11 +23,14 @@ interface PageActions {
   readonly deliver: DeliverEvent;
   readonly entities: EntityQueries;
   readonly mayAct: boolean;
+  /** The network address from which the page has connected. */
+  readonly address: string | undefined;
 }
 
 /** Connects a page to the hub and performs its requests, if permitted. */
 export function acceptPage(socket: WebSocket, hub: TraceHub, actions: PageActions): void {
-  const { mayAct } = actions;
+  const { mayAct, address = 'an unknown address' } = actions;
+  const operator = mayAct ? `inspector at ${address}` : undefined;
   let unacknowledged = 0;
   const viewer: PageConnection = {
     mayAct,
@@ -49,9 +52,8 @@ export function acceptPage(socket: WebSocket, hub: TraceHub, actions: PageAction
       unacknowledged = Math.max(0, unacknowledged - ack.output.length);
       return;
     }
-    // Queries only read, so they need no permission to act.
     if (v.is(entityQueryFrame, json))
-      return actions.entities.ask(json, (answer) => socket.send(JSON.stringify(answer)));
+      return actions.entities.ask(json, (answer) => socket.send(JSON.stringify(answer)), operator);
     const frame = v.safeParse(v.union([controlFrame, sendEventFrame]), json);
     if (!frame.success)
       return socket.close(4400, 'FRAME_INVALID: a page can send only controls, events, queries and acknowledgements.');

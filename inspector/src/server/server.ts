@@ -174,11 +174,11 @@ export class Inspector implements InspectorServer {
   }
 
   /** Connects a page to this inspector's recording or live run. */
-  attachPage(socket: WebSocket, mayAct: boolean): void {
+  attachPage(socket: WebSocket, mayAct: boolean, address?: string): void {
     const { recording, lab, controls } = this.#options;
     const deliver: DeliverEvent = (actor, event) => this.#sendEvent(actor, event);
     if (recording) acceptRecordingPage(socket, recording, { recordings: this.#recordings, lab });
-    else acceptPage(socket, this.#hub, { controls, deliver, mayAct, entities: this.#publishers.entities });
+    else acceptPage(socket, this.#hub, { controls, deliver, mayAct, address, entities: this.#publishers.entities });
   }
 
   /** Stops the publishers only after a delay, so that a page reload does not interrupt them. */
@@ -243,7 +243,8 @@ export class Inspector implements InspectorServer {
     const session = this.#access.session(request);
     if (!session) return refuseUpgrade(socket, '401 Unauthorized');
     accept(this.#pages, (accepted) => {
-      if (!this.#tours.accept(accepted, searchParams.get('tour'))) this.attachPage(accepted, session.faults);
+      if (!this.#tours.accept(accepted, searchParams.get('tour')))
+        this.attachPage(accepted, session.faults, request.socket.remoteAddress);
     });
   }
 }

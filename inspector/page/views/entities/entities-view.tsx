@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import { ENTITY_STATUSES, MAX_ENTITY_QUERY_TEXT } from '../../../src/pure/system/entities.ts';
+import { ENTITY_STATUSES, MAX_ENTITY_QUERY_TEXT } from '../../../src/pure/system/one-entity.ts';
 import { nodesByEntityType, useEntityQuery } from '../../state/entities.ts';
 import { EntityDetails } from './entity-details.tsx';
 import { EntityList } from './entity-list.tsx';

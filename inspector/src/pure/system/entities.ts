@@ -1,26 +1,33 @@
 import type { Chart } from '@synod/protocol';
 import * as v from 'valibot';
+import { count, ONE_ENTITY_ANSWERS, ONE_ENTITY_QUERIES, status, text } from './one-entity.ts';
 import { isChart } from './read.ts';
 
-// Read-only queries about entities. The server passes them from a page to a publisher, and validates both directions.
-
-/** The maximum length of an id or a state's path in a query. */
-export const MAX_ENTITY_QUERY_TEXT = 1_024;
+// Queries about entities. The server passes them from a page to a publisher, and validates both directions.
 
 /** How long the server waits for a publisher's answer, in milliseconds. */
 export const ENTITY_QUERY_TIMEOUT_MS = 5_000;
 
-export const ENTITY_STATUSES = ['active', 'done', 'parked'] as const;
+/** The options of `publishTrace` that permit more than reading the present state. */
+export type EntityPermission = 'history' | 'actions';
 
-const text = v.pipe(v.string(), v.maxLength(MAX_ENTITY_QUERY_TEXT));
-const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-const status = v.picklist(ENTITY_STATUSES);
+/** The permission that each kind of query needs from the app. Actions also need a page that may act. */
+export const PERMISSION_OF_QUERY: Readonly<Record<string, EntityPermission>> = {
+  history: 'history',
+  resume: 'actions',
+};
+
+export const permissionAdvice = (permission: EntityPermission): string =>
+  `The app does not permit ${permission}. Give publishTrace the option "entities: { ${permission}: true }".`;
+
+export const READ_ONLY_ADVICE = 'This page is read-only. To act, open an address from newUrl({ faults: true }).';
 
 const query = v.variant('kind', [
   v.strictObject({ kind: v.literal('overview') }),
   // Asks how many entities a node has in memory. The node also starts to trace the entity with the id `follow`.
   v.strictObject({ kind: v.literal('load'), follow: v.optional(text) }),
-  v.strictObject({ kind: v.literal('entity'), id: text }),
+  ...ONE_ENTITY_QUERIES,
+  v.strictObject({ kind: v.literal('resume'), ids: v.pipe(v.array(text), v.maxLength(100)) }),
   v.strictObject({
     kind: v.literal('list'),
     state: v.optional(v.pipe(text, v.excludes('\0'))),
@@ -38,6 +45,8 @@ export const entityQueryFrame = v.strictObject({
   node: text,
   name: text,
   query,
+  /** Who asks for an action. Only the server sets it. */
+  by: v.optional(text),
 });
 export type EntityQueryFrame = v.InferOutput<typeof entityQueryFrame>;
 
@@ -48,19 +57,13 @@ export const ENTITY_ANSWER_SCHEMAS = {
     members: v.array(v.object({ node: text, version: count, isLeaving: v.boolean() })),
     /** The node that owns each shard. */
     owners: v.pipe(v.array(v.nullable(text)), v.maxLength(4_096)),
+    /** Missing for a publisher of 0.3.0, which answers only `overview`, `load`, `entity` and `list`. */
+    permits: v.optional(v.object({ history: v.boolean(), actions: v.boolean() })),
   }),
   load: v.object({ active: count }),
-  entity: v.nullable(
-    v.object({
-      actor: text,
-      shard: count,
-      state: v.unknown(),
-      context: v.optional(v.unknown()),
-      status,
-      error: v.optional(v.string()),
-      revision: count,
-    }),
-  ),
+  ...ONE_ENTITY_ANSWERS,
+  /** The entities that could not be resumed. */
+  resume: v.array(v.object({ id: text, error: v.string() })),
   list: v.array(v.object({ id: text, status, states: v.array(v.string()), shard: count })),
 };
 export type EntityAnswer<Kind extends EntityQuery['kind']> = v.InferOutput<(typeof ENTITY_ANSWER_SCHEMAS)[Kind]>;

@@ -1,12 +1,12 @@
 import { chartOf } from '@synod/protocol';
-import { plainJson, VIEWER_LIMITS } from '@synod/protocol/internal';
-import { entityBusyError, entityLabel } from '../errors.ts';
+import { describeError } from '@synod/protocol/internal';
+import { entityBusyError } from '../errors.ts';
 import { checkEntityId, entityActorName, idOfRow, rowIdOf, shardOfRow } from '../ids.ts';
-import { stateOfRow, storedSnapshotOf } from '../owner/state.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityTable, SummaryQuery } from '../store.ts';
-import type { EntitiesStatus } from '../types.ts';
-import { decodeStored } from '../values.ts';
+import type { Entities } from '../types.ts';
+import { shownValue } from './inspected.ts';
+import { oneEntityReader } from './one-entity.ts';
 
 /**
  * The property of `system.trace$` in which `publishTrace` finds a reader for each name. Neither package imports the other;
@@ -17,21 +17,23 @@ const READERS = Symbol.for('synod.entityReaders');
 /** The most store calls that the inspector may have open, so that it cannot use up the app's connections. */
 const MAX_READS = 4;
 
-/**
- * Lets the inspector read the entities, without waking or changing any. Returns a function that removes this access.
- */
+/** An action must end before the inspector gives up on its answer. */
+const ACTION_TIMEOUT_MS = 4_000;
+
+/** Lets `publishTrace` reach the entities. Reads wake none of them. Returns a function that removes this access. */
 export function exposeEntitiesToInspector(
   settings: EntitySettings,
   table: EntityTable,
-  status: () => EntitiesStatus,
+  entities: Pick<Entities, 'status' | 'get'>,
 ): () => void {
   const { system, name } = settings;
   const readers: Map<string, unknown> = Reflect.get(system.trace$, READERS) ?? new Map();
-  Reflect.set(system.trace$, READERS, readers.set(name, createReader(settings, table, status)));
+  Reflect.set(system.trace$, READERS, readers.set(name, createReader(settings, table, entities)));
   return () => readers.delete(name);
 }
 
-function createReader({ name, machine, shards }: EntitySettings, table: EntityTable, status: () => EntitiesStatus) {
+function createReader(settings: EntitySettings, table: EntityTable, { status, get }: Pick<Entities, 'status' | 'get'>) {
+  const { name, machine, shards } = settings;
   let reads = 0;
   const limited = <T>(read: () => Promise<T>): Promise<T> => {
     if (reads >= MAX_READS) throw entityBusyError(`${MAX_READS} reads by the inspector`);
@@ -59,14 +61,18 @@ function createReader({ name, machine, shards }: EntitySettings, table: EntityTa
       const rows = await limited(() => table.list({ state, status, after: after && rowIdOf(after), limit }));
       return rows.map(({ id, status, states }) => ({ id: idOfRow(id), status, states, shard: shardOfRow(id, shards) }));
     },
-    async entity(id: string) {
-      const [actor, rowId] = [actorName(id), rowIdOf(id)];
-      const [row] = await limited(() => table.load([rowId]));
-      const snapshot = storedSnapshotOf(stateOfRow(row, entityLabel(name, id)));
-      if (!snapshot) return null;
-      const { value, status, error, revision } = snapshot;
-      const context = plainJson(decodeStored(snapshot.context), VIEWER_LIMITS);
-      return { actor, shard: shardOfRow(rowId, shards), state: decodeStored(value), context, status, error, revision };
+    ...oneEntityReader({ settings, table, limited }),
+    async resume({ ids }: { ids: readonly string[] }, by = 'inspector') {
+      const options = { by, timeoutMs: ACTION_TIMEOUT_MS };
+      const resume = async (id: string) => {
+        try {
+          const { status, error } = await get(id).resume(options);
+          return status === 'parked' ? [{ id, error: shownValue(settings, error) }] : [];
+        } catch (error) {
+          return [{ id, error: shownValue(settings, describeError(error)) }];
+        }
+      };
+      return (await Promise.all(ids.map(resume))).flat();
     },
   };
 }
