@@ -36,6 +36,14 @@ export function formatDuration(ms: number, unit: TimeUnit = 'ms'): string {
   return seconds % 60 === 0 ? `${minutes} min` : `${minutes} min ${seconds % 60} s`;
 }
 
+/** A long time, rounded down: `40 s`, `59 min`, `2 h 4 min`, `3 days`. */
+export function formatAge(ms: number): string {
+  if (ms < MINUTE) return `${Math.max(0, Math.floor(ms / SECOND))} s`;
+  const [hours, minutes] = [Math.floor(ms / MINUTE / 60), Math.floor(ms / MINUTE) % 60];
+  if (hours >= 48) return `${Math.floor(hours / 24).toLocaleString('en')} days`;
+  return [hours > 0 && `${hours} h`, minutes > 0 && `${minutes} min`].filter(Boolean).join(' ');
+}
+
 /** A timer's delay, to the millisecond: `750 ms`, `1.25 s`, `10 min`, `1 h 30 min`. */
 export function formatDelay(ms: number): string {
   if (ms < SECOND || !Number.isFinite(ms)) return `${Number(ms.toFixed(3))} ms`;

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import type { VNode } from 'preact';
 import type { EntityAnswer } from '../../../src/pure/system/entities.ts';
 
 interface EntitySelection {
@@ -21,3 +22,6 @@ export interface EntitiesProps {
   readonly name: string;
   readonly overview: EntityAnswer<'overview'>;
 }
+
+/** The chart of one entity, while it replaces the chart with the counts. */
+export const chartOverride = signal<VNode | undefined>(undefined);
