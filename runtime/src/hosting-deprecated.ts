@@ -1,14 +1,16 @@
 // Released names of `synod/runtime/hosting` that are not public. They keep working for existing programs.
 
+export type {
+  /** @deprecated Internal. */
+  ActorJournal,
+  /** @deprecated Internal. */
+  JournalEntry,
+  /** @deprecated Internal. */
+  JournalStep,
+} from './cells/journal.ts';
 export {
   /** @deprecated Internal. */
-  type ActorJournal,
-  /** @deprecated Internal. */
-  type JournalEntry,
-  /** @deprecated Internal. */
   JournaledCell,
-  /** @deprecated Internal. */
-  type JournalStep,
 } from './cells/journaled-cell.ts';
 export {
   /** @deprecated Internal. */

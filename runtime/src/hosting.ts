@@ -4,7 +4,8 @@ import { assert } from '@synod/protocol';
 import { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
 
-export { type ActorJournal, type JournalEntry, JournaledCell, type JournalStep } from './cells/journaled-cell.ts';
+export type { ActorJournal, JournalCause, JournalEntry, JournalFailure, JournalStep } from './cells/journal.ts';
+export { JournaledCell } from './cells/journaled-cell.ts';
 export type { LeasedCellOptions } from './cells/types.ts';
 export { wallTime } from './clock.ts';
 export { changePages, readPages, type SortedPages, sortableKey } from './storage/sorted-pages.ts';

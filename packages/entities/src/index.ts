@@ -1,3 +1,4 @@
+export { callerOf, withCaller } from '@synod/statechart/internal';
 export * from './deprecated.ts';
 export { entities } from './entities.ts';
 export { type EntityUndelivered, sendToEntity } from './send-to-entity.ts';

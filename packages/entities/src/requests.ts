@@ -23,6 +23,8 @@ const operation = v.object({
   type: v.picklist(['create', 'getOrCreate', 'send', 'read', 'watch', 'poll', 'resume', 'delete']),
   event: v.exactOptional(bytes),
   input: v.exactOptional(bytes),
+  /** The caller, packed like an input. */
+  by: v.exactOptional(bytes),
   key: v.exactOptional(text),
   /** The name and id of the entity whose outbox holds the event. */
   sender: v.exactOptional(v.tuple([text, text])),

@@ -86,7 +86,7 @@ export * from './play/steps.ts';
 export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryView } from './protocol-view.ts';
 export { nextRandom, type RandomState, seedFrom } from './random.ts';
 export { applyRuleEffects, type Effects, rulesFor } from './rules.ts';
-export { inputForTrace, inputFromTrace, receivedAt, senderOf, withSender } from './sender.ts';
+export { callerOf, inputForTrace, inputFromTrace, receivedAt, senderOf, withCaller, withSender } from './sender.ts';
 export type { TakenTransitions } from './step.ts';
 export { VirtualTimers } from './virtual-timers.ts';
 export { withExecutor } from './with-executor.ts';

@@ -60,6 +60,22 @@ function withoutSender<E extends object>(event: E): E {
   return event;
 }
 
+const CALLER = Symbol.for('synod.by');
+
+/**
+ * The option `by` of the request that sent an event to an entity. No payload can set it. Undefined for a copy of the event, and for the
+ * initial event, timers and messages of other entities.
+ */
+export const callerOf = <TCaller = unknown>(event: EventObject): TCaller | undefined =>
+  (event as { [CALLER]?: TCaller })[CALLER];
+
+/** Returns a copy of an event for which `callerOf` returns `by`. Use it in `snapshot.can`, and in tests under `createActor`. */
+export function withCaller<const E extends EventObject>(event: E, by: unknown): E {
+  const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(event);
+  properties[CALLER] = { value: by, configurable: true };
+  return Object.create(Object.getPrototypeOf(event), properties);
+}
+
 /** The field under which a trace stores an input's non-enumerable properties. */
 const HIDDEN_INPUT = 'synod.hidden';
 

@@ -90,10 +90,13 @@ export class ActorCell extends HostingCell implements ActorHost {
     return recordActor(this.save(), this.wallTime());
   }
 
+  protected eventOf({ message, from }: ArrivedMessage): Message {
+    return withSender(message, from, this.host.clock.now(), this.#hostFields);
+  }
+
   protected take(entry: ArrivedMessage): void {
-    const { tracer, clock } = this.host;
-    tracer.tick();
-    const event = withSender(entry.message, entry.from, clock.now(), this.#hostFields);
+    this.host.tracer.tick();
+    const event = this.eventOf(entry);
     this.trace?.taking(event, entry);
     this.run(() => (this.live as HostedActor).send(event), { type: String(event.type), entry });
   }
@@ -150,6 +153,6 @@ export class ActorCell extends HostingCell implements ActorHost {
       this.trace?.observer.fired(timer.source as never, timer.event);
       return withSender(timer.event, senderOf(timer.event), host.clock.now(), this.#hostFields);
     };
-    this.run(() => live.fire(timer, take), {});
+    this.run(() => live.fire(timer, take), { isTimer: true });
   }
 }

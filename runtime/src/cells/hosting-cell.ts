@@ -19,6 +19,7 @@ export interface StepCause {
   /** The event type. Unset for timers and promise results: refusing those would leave the machine waiting for ever. */
   readonly type?: string | undefined;
   readonly entry?: ArrivedMessage | undefined;
+  readonly isTimer?: boolean;
   /** Set for the first step after a start: the stored record that was restored, if any. */
   readonly start?: { readonly record: unknown };
   /** Settles the promise of `spawn`. */
@@ -119,6 +120,9 @@ export abstract class HostingCell extends Cell {
     return step.hasChanged ? actorFieldChanges(this.save(step)) : undefined;
   }
 
+  /** Called before a failed step is undone. */
+  protected undoing?(step: StepTransaction, cause: StepCause, followsEffects: boolean): void;
+
   /** Takes a step, and commits or undoes it. If `take` runs the effects of a stored step, `before` is that step. */
   protected run(take: () => StepTransaction, cause: StepCause, before?: Stored): void {
     const { live } = this;
@@ -194,6 +198,7 @@ export abstract class HostingCell extends Cell {
     if (before && !undone) this.#keep(before, cause);
     else before?.release(false);
     if (this.live !== live) return this.#interrupted(step, cause);
+    this.undoing?.(step, cause, before !== undefined);
     this.trace?.observer.abandon(live.root as never);
     this.#waiting = undefined;
     const isRefusable = !before || undone !== undefined;

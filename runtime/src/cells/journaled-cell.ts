@@ -1,62 +1,31 @@
 import { type Address, actorOf, address, type Message, nodeOf, SynodError } from '@synod/protocol';
-import { type ActorOutput, type DurableChange, describeError } from '@synod/protocol/internal';
-import { logicKindOf } from '@synod/statechart/internal';
-import {
-  type ActorRecord,
-  type HostedTimer,
-  hasEffects,
-  type StepTransaction,
-  type Versions,
-} from '@synod/statechart/internal/host';
+import { type DurableChange, describeError } from '@synod/protocol/internal';
+import { logicKindOf, withCaller } from '@synod/statechart/internal';
+import { type HostedTimer, hasEffects, type StepTransaction, type Versions } from '@synod/statechart/internal/host';
 import type { AnyActorLogic, AnyStateMachine } from 'xstate';
 import type { Timer } from '../clock.ts';
 import type { CellHost } from '../host.ts';
-import type { ArrivedMessage, DurabilityWaiter } from '../mailbox.ts';
+import type { ArrivedMessage } from '../mailbox.ts';
 import type { Storage } from '../storage/storage.ts';
 import { nameTakenError } from '../system-errors.ts';
 import { SYSTEM_ACTOR } from '../watches.ts';
 import { ActorCell } from './actor-cell.ts';
 import type { CellRegistry } from './cells.ts';
 import { ACTOR_FIELD, actorFieldChanges, outputsOf, type StepCause } from './hosting-cell.ts';
+import { type ActorJournal, causeOf, type JournalCause, type JournalEntry, type JournalReceipt } from './journal.ts';
 import type { CellOptions } from './types.ts';
 
-export interface JournalStep {
-  readonly record: ActorRecord;
-  readonly outputs: readonly ActorOutput[];
-  /** The receipt of the dispatched event that caused the step. The event's effects may cause further steps with the same receipt. */
-  readonly receipt: DurabilityWaiter | undefined;
-  /** Whether a promise, callback or observable runs after the step. */
-  readonly isBusy: boolean;
-  /** Whether the step only restores or migrates the stored record, without an event or an output. */
-  readonly isRestore: boolean;
-}
-
-export interface JournalEntry {
-  /** Resolves when the step is durable. */
-  readonly written: Promise<void>;
-  /** Called when the step's effects have run. A first step may still be undone in the same tick. */
-  keep(): void;
-  /** Takes the step back, because one of its actions threw. */
-  undo(): Promise<void>;
-}
-
-/** Stores the steps of one actor in place of the system's storage, together with their causes and messages. */
-export interface ActorJournal {
-  /** The journal delivers the messages to this address itself. */
-  readonly ownAddress: Address;
-  /** While this is true, new promises are stored, but start only if a further event is dispatched. */
-  readonly isLeaving?: boolean;
-  read(): ActorRecord | undefined;
-  /** If it throws, the step is undone. It may leave a step with `isRestore` unstored. */
-  append(step: JournalStep): JournalEntry | undefined;
-  /** Called when a failure has stopped the machine's promises. */
-  promisesChanged?(): void;
-  /** Whether a record has the state of the last step. If not after a refused event, the actor is restored. */
-  matches?(record: ActorRecord): boolean;
-  parked(error: unknown): void;
-}
-
 const isPromise = ({ logic }: { readonly logic: AnyActorLogic }): boolean => logicKindOf(logic) === 'promise';
+
+function causesOf(
+  step: StepTransaction,
+  { entry, start, isTimer }: StepCause,
+  followsEffects: boolean,
+): JournalCause[] {
+  if (followsEffects) return step.triggers.map((trigger) => causeOf(trigger));
+  const origin = entry?.receipt ? 'dispatched' : isTimer ? 'timer' : undefined;
+  return start ? [] : step.triggers.map((trigger) => causeOf(trigger, origin));
+}
 
 /** A persisted machine whose steps go to a journal. System snapshots leave it out. */
 export class JournaledCell extends ActorCell {
@@ -70,6 +39,10 @@ export class JournaledCell extends ActorCell {
   #entry: JournalEntry | undefined;
   #changes: readonly DurableChange[] | undefined;
   #isFinal = false;
+  /** The causes of the step whose effects have yet to run. */
+  #causes: readonly JournalCause[] | undefined;
+  /** The cause of the step that is being undone. */
+  #failing: JournalCause | undefined;
   /** The starts of the promises that are left to the actor's next host. */
   #unstarted: StepTransaction['effects'] | undefined;
 
@@ -134,7 +107,7 @@ export class JournaledCell extends ActorCell {
     this.host.terminated(name, 'stopped');
   }
 
-  dispatch(event: Message, receipt: DurabilityWaiter): void {
+  dispatch(event: Message, receipt: JournalReceipt): void {
     if (this.phase === 'backingOff' && this.#restarting) return receipt.reject(this.#restarting);
     if (this.#unstarted) this.post({ kind: 'task', run: () => this.#startPromises() });
     const { host, address: to } = this;
@@ -152,10 +125,27 @@ export class JournaledCell extends ActorCell {
     return { cancel() {} };
   }
 
+  protected override eventOf(entry: ArrivedMessage): Message {
+    const by = (entry.receipt as JournalReceipt | undefined)?.by;
+    return by === undefined ? super.eventOf(entry) : withCaller(super.eventOf(entry), by);
+  }
+
+  protected override undoing(step: StepTransaction, cause: StepCause, followsEffects: boolean): void {
+    this.#failing = causesOf(step, cause, followsEffects).at(-1) ?? (followsEffects ? this.#causes?.[0] : undefined);
+  }
+
+  #report(error: unknown, entry: ArrivedMessage | undefined): void {
+    const cause = this.#failing;
+    this.#failing = undefined;
+    this.#journal.failed?.({ error, cause, receipt: entry?.receipt });
+  }
+
   /** An undo cannot take back changes in place, so the actor is restored from the journal then. Its mailbox stays. */
   protected override refuse(type: string, error: unknown, entry: ArrivedMessage | undefined, hasActed: boolean) {
     const notify = super.refuse(type, error, entry, hasActed);
-    if (this.#matchesJournal()) return notify;
+    const isIntact = this.#matchesJournal();
+    if (isIntact || entry) this.#report(error, entry);
+    if (isIntact) return notify;
     // A restarted callback may send the same event again, so its restarts are delayed and counted.
     if (entry) this.#restoreNow();
     else this.fail(error);
@@ -179,6 +169,7 @@ export class JournaledCell extends ActorCell {
 
   /** Also rejects the waiting callers, because restarts may keep failing for half a minute. */
   protected override fail(cause: unknown, entry?: ArrivedMessage): void {
+    this.#report(cause, entry);
     super.fail(cause, entry);
     const text = `${this.address} is restarting; try again later. It failed with: ${describeError(cause)}`;
     this.#restarting = new SynodError('ACTOR_CRASHED', text, { cause });
@@ -189,10 +180,14 @@ export class JournaledCell extends ActorCell {
     this.#journal.promisesChanged?.();
   }
 
-  protected override changesOf(step: StepTransaction, { entry, start }: StepCause, followsEffects: boolean) {
+  protected override changesOf(step: StepTransaction, cause: StepCause, followsEffects: boolean) {
+    const { entry, start } = cause;
+    const { hasChanged } = step;
+    const causes = causesOf(step, cause, followsEffects);
+    this.#causes = step.effects.length > 0 ? causes : undefined;
     // The journal must record a request or a message even if the machine has not changed.
     step.isDirty ||= (entry?.receipt !== undefined && !followsEffects) || step.emitted.length > 0;
-    if (!step.hasChanged) {
+    if (!hasChanged && !step.isDirty) {
       this.#entry = undefined;
       return undefined;
     }
@@ -202,6 +197,8 @@ export class JournaledCell extends ActorCell {
     const isRestore = !!start?.record && !followsEffects && step.deliveries === 0 && step.emitted.length === 0;
     const appended = this.#journal.append({
       record,
+      causes,
+      hasChanged,
       outputs: outputsOf(step),
       receipt: entry?.receipt,
       isBusy,

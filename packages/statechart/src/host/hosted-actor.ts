@@ -238,8 +238,7 @@ export class HostedActor implements Interceptor, ActorTree {
     const { system } = source ?? target;
     system._sendInspectionEvent({ type: '@xstate.event', sourceRef: source, actorRef: target, event });
     if (!isInterceptedBy(target, this)) return target._send(event);
-    step.touch(target);
-    originalMethodsOf(target)._send.call(target, event);
+    step.deliver(target, event);
   }
 
   #effect(effect: DeferredEffect): void {
@@ -272,6 +271,8 @@ export class HostedActor implements Interceptor, ActorTree {
   onInspection(event: InspectionEvent): void {
     const step = this.#step;
     const actor = event.actorRef as unknown as InternalActor;
+    if (event.type === '@xstate.microstep' && step?.trigger?.target === actor)
+      step.trigger.selected ??= event._transitions;
     if (event.type === '@xstate.actor') this.#adopt(actor);
     else if (step && event.type === '@xstate.microstep' && ++step.microsteps > MAX_HOSTED_STEPS)
       assert(false, `${actor.id}: ${MAX_HOSTED_STEPS} microsteps for one event; look for a loop of transitions`);

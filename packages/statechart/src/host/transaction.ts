@@ -1,5 +1,5 @@
-import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
-import { hasEffects, type InternalActor, RUNNING } from './internals.ts';
+import type { AnyMachineSnapshot, AnyTransitionDefinition, EventObject, Snapshot } from 'xstate';
+import { hasEffects, type InternalActor, originalMethodsOf, RUNNING } from './internals.ts';
 
 interface Before {
   readonly snapshot: Snapshot<unknown>;
@@ -15,11 +15,23 @@ export interface DeferredEffect {
   readonly run: () => void;
 }
 
+/** An event that has reached an actor without effects, and that does not follow from another such event of the step. */
+export interface StepTrigger {
+  readonly target: InternalActor;
+  readonly event: EventObject;
+  readonly before: Snapshot<unknown>;
+  /** The transitions of the event's own microstep. */
+  selected: readonly AnyTransitionDefinition[] | undefined;
+}
+
 /** One step of a machine and its children, including all synchronous consequences of an event. The host commits or undoes it. */
 export class StepTransaction {
   /** The new snapshots of the root actor. */
   readonly snapshots: AnyMachineSnapshot[] = [];
   readonly emitted: { readonly event: EventObject; readonly isRoot: boolean }[] = [];
+  readonly triggers: StepTrigger[] = [];
+  /** The trigger that is being handled. */
+  trigger: StepTrigger | undefined;
   readonly effects: DeferredEffect[] = [];
   /** The actors that this step stops. With deferred effects, some of them still run. */
   readonly stopped: InternalActor[] = [];
@@ -47,6 +59,18 @@ export class StepTransaction {
     for (const [actor, { snapshot }] of this.#before)
       if (actor._snapshot !== snapshot && !(actor._parent && actor._snapshot.status === 'stopped')) return true;
     return false;
+  }
+
+  /** Lets an actor of the machine handle an event. */
+  deliver(target: InternalActor, event: EventObject): void {
+    const outer = this.trigger;
+    this.touch(target);
+    if (!outer && !hasEffects(target)) {
+      this.trigger = { target, event, before: target._snapshot, selected: undefined };
+      this.triggers.push(this.trigger);
+    }
+    originalMethodsOf(target)._send.call(target, event);
+    this.trigger = outer;
   }
 
   /** Remembers the state of an actor. Call it before the actor changes. */

@@ -1,0 +1,41 @@
+import type { AnyMachineSnapshot, AnyStateNode, AnyTransitionDefinition, EventObject } from 'xstate';
+import { guardName } from '../chart.ts';
+
+/** Whether an event took a transition. If not, `guards` names those that refused it, and is empty if the state does not handle it. */
+export type EventOutcome =
+  | { readonly taken: true; readonly guards?: undefined }
+  | { readonly taken: false; readonly guards: readonly string[] };
+
+type InternalNode = AnyStateNode & { next(snapshot: AnyMachineSnapshot, event: EventObject): unknown };
+
+const TAKEN: EventOutcome = Object.freeze({ taken: true });
+
+/** As for `snapshot.can`, a transition without a target and without actions forbids its event. */
+const isAllowed = ({ target, actions }: AnyTransitionDefinition): boolean => target !== undefined || actions.length > 0;
+
+/** JavaScript names an anonymous function after its property. */
+const nameOf = (guard: unknown): string =>
+  typeof guard === 'function' && guard.name === 'guard' ? '(inline)' : guardName(guard);
+
+/** The outcome of an event, from the transitions that XState has `selected` for it. It calls none of the machine's guards. */
+export function outcomeOfEvent(
+  before: AnyMachineSnapshot,
+  event: EventObject,
+  selected: readonly AnyTransitionDefinition[],
+): EventOutcome {
+  if (selected.some(isAllowed)) return TAKEN;
+  const guards = new Set<string>();
+  const standIn = (transition: AnyTransitionDefinition) => ({
+    actions: [],
+    guard: () => selected.includes(transition) || void guards.add(nameOf(transition.guard)),
+  });
+  const search = (node: AnyStateNode): boolean => {
+    const active = Object.values(node.states).filter((child) => before._nodes.includes(child));
+    if (active.map(search).includes(true)) return true;
+    // XState picks the candidates itself, because its versions differ in whether a wildcard follows an exact match.
+    const transitions = new Map(Array.from(node.transitions, ([type, all]) => [type, all.map(standIn)]));
+    return (node as InternalNode).next.call({ transitions }, before, event) !== undefined;
+  };
+  search(before.machine.root);
+  return { taken: false, guards: [...guards] };
+}
