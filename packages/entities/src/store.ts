@@ -112,6 +112,8 @@ export interface RowFilter extends Pick<SummaryQuery, 'state' | 'status'> {
   readonly updatedAfter?: number | undefined;
   /** Concerns the entry into `state`, or else the latest entry into any state. */
   readonly enteredBefore?: number | undefined;
+  /** Selects the rows that lack `details`, or any of these fields. */
+  readonly lacks?: readonly string[] | undefined;
 }
 
 /** Selects one page of the rows that pass a filter. */
@@ -160,7 +162,10 @@ export interface EntityTable {
   history?(query: HistoryQuery): Promise<readonly HistoryRow[]>;
   /** Says why the table cannot store details and history at present, for example during an upgrade. */
   limitation?(): string | undefined;
-  /** Without this method, Synod filters the pages of `list`. Only the last page has fewer rows than `limit`. */
+  /**
+   * Without this method, Synod filters the pages of `list`. Only the last page has fewer rows than `limit`.
+   * `search` and `groups` may read each row at another moment. `timeoutMs` does not apply, so they must limit their own waits.
+   */
   search?(query: SearchQuery): Promise<readonly EntitySummary[]>;
   /** Without this method, Synod counts the pages of `list`. */
   groups?(filter: RowFilter): Promise<readonly RowGroup[]>;

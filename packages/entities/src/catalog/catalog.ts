@@ -1,0 +1,130 @@
+import type { BatchedTable } from '../batched-table.ts';
+import { OwnerDirectory } from '../client/directory.ts';
+import { entityInvalidError, entityLabel, entityStrandedError, storeUnavailableError } from '../errors.ts';
+import { checkEntityId, idOfRow, rowIdOf } from '../ids.ts';
+import { stateIfReadable, versionOf } from '../owner/state.ts';
+import type { Ownership } from '../ownership.ts';
+import { withoutClients } from '../routing/members.ts';
+import type { EntitySettings } from '../settings.ts';
+import type { EntityStatus, EntitySummary, EntityTable, RowFilter } from '../store.ts';
+import { filterOfQuery, unknownConditionError } from './conditions.ts';
+import { needsDetails } from './filter.ts';
+import { LOAD_PAGE } from './migrate.ts';
+import { countsOfGroups, listedEntityOf } from './results.ts';
+import { countUnknownRows, groupPages, groupRows, pagesOfRows, type QueriedTable } from './rows.ts';
+import type { EntityCounts, EntityListQuery, ListedEntity } from './types.ts';
+
+/** A look for rows that lack a column reads the whole table, so its result is kept for this many milliseconds. */
+const RECHECK_MS = 60_000;
+
+/** `search` and `groups` take longer the more rows there are, so they have no time limit here. */
+function queriedTableOf(table: BatchedTable, opened: EntityTable): QueriedTable {
+  const { search, groups } = opened;
+  const fail = (error: unknown) => Promise.reject(storeUnavailableError(error));
+  return {
+    list: (query) => table.call((store) => store.list(query)),
+    limitation: () => opened.limitation?.(),
+    ...(search && { search: (query) => search.call(opened, query).catch(fail) }),
+    ...(groups && { groups: (filter) => groups.call(opened, filter).catch(fail) }),
+  };
+}
+
+/** Lists and counts the entities of a name. */
+export class EntityCatalog {
+  readonly #settings: EntitySettings;
+  readonly #table: BatchedTable;
+  readonly #rows: QueriedTable;
+  readonly #ownership: Ownership;
+  readonly #checks = new Map<string, { at: number; unknown: number }>();
+
+  constructor(settings: EntitySettings, table: BatchedTable, opened: EntityTable, ownership: Ownership) {
+    this.#settings = settings;
+    this.#table = table;
+    this.#rows = queriedTableOf(table, opened);
+    this.#ownership = ownership;
+  }
+
+  async *list({ after, ...query }: EntityListQuery = {}): AsyncGenerator<ListedEntity, void> {
+    const filter = filterOfQuery(query);
+    const misspelt = unknownConditionError(query);
+    if (misspelt && needsDetails(filter)) throw misspelt;
+    // 0.3.0 accepts unknown keys beside its own conditions.
+    if (misspelt) this.#settings.warn(misspelt.code, `list() ignores a part of its query. ${misspelt.message}`);
+    if (after !== undefined) checkEntityId(after);
+    const from = after && rowIdOf(after);
+    const running = await this.#rolledBackTo(filter.status === 'parked');
+    const pages = running ? this.#correctedPages(filter, running, from) : pagesOfRows(this.#rows, filter, from);
+    for await (const page of pages) for (const row of page) yield listedEntityOf(row, filter.state);
+    await this.#countUnknown(filter, false);
+  }
+
+  async count(query: EntityListQuery = {}): Promise<EntityCounts> {
+    if (typeof query !== 'object' || !query)
+      throw entityInvalidError('query', "use an object such as { state: 'paid' }");
+    const misspelt = unknownConditionError(query);
+    if (misspelt) throw misspelt;
+    const filter = filterOfQuery(query);
+    const running = await this.#rolledBackTo(true);
+    const groups = await (running ? groupPages(this.#correctedPages(filter, running)) : groupRows(this.#rows, filter));
+    const unknown = await this.#countUnknown(filter, true);
+    return { ...countsOfGroups(groups), ...(unknown > 0 && { unknown }) };
+  }
+
+  /** Warns of the rows that `filter` cannot judge. With `isExact`, it counts them again unless there were none. */
+  async #countUnknown(filter: RowFilter, isExact: boolean): Promise<number> {
+    if (!needsDetails(filter)) return 0;
+    const { clock, name, warn } = this.#settings;
+    const { state, status, where = {} } = filter;
+    for (const [key, { at }] of this.#checks) if (clock.now() - at >= RECHECK_MS) this.#checks.delete(key);
+    const fields = Object.keys(where).map((field) => JSON.stringify(field));
+    const key = JSON.stringify([state, status, fields]);
+    const known = this.#checks.get(key);
+    if (known && !(isExact && known.unknown > 0)) return known.unknown;
+    if ((await this.#rows.list({ state, status, limit: 1 })).length === 0) return 0;
+    const unknown = await countUnknownRows(this.#rows, filter);
+    this.#checks.set(key, { at: clock.now(), unknown });
+    const lacking = fields.length > 0 ? `the field ${fields.join(' or ')}` : 'times and a version';
+    if (unknown > 0)
+      warn(
+        'ENTITY_QUERY_INCOMPLETE',
+        `A query has left out ${unknown} of the entities "${name}", which were stored without ${lacking}; call migrateAll().`,
+      );
+    return unknown;
+  }
+
+  /** The newest version that runs, if a newer one has run before. */
+  async #rolledBackTo(needsParked: boolean): Promise<number | undefined> {
+    // A client writes to the ownership table in order to read it, which its other queries avoid.
+    if (needsParked && this.#ownership instanceof OwnerDirectory) await this.#ownership.update();
+    const { members, shards } = withoutClients(this.#ownership.table$.value);
+    const newest = members.length > 0 ? Math.max(...members.map(({ version }) => version)) : this.#settings.version;
+    return shards.some(({ version }) => version > newest) ? newest : undefined;
+  }
+
+  async *#correctedPages({ status, ...filter }: RowFilter, running: number, from?: string) {
+    const stored = { ...filter, status: status === 'done' ? status : undefined };
+    for await (const page of pagesOfRows(this.#rows, stored, from))
+      for (let start = 0; start < page.length; start += LOAD_PAGE) {
+        const rows = await Promise.all(page.slice(start, start + LOAD_PAGE).map((row) => this.#correct(row, running)));
+        yield rows.filter((row) => row.status === (status ?? row.status));
+      }
+  }
+
+  /** A rollback strands or resumes a row without a write. */
+  async #correct(row: EntitySummary, running: number): Promise<EntitySummary> {
+    const { id, details } = row;
+    const changed = (status: EntityStatus, error: string | null) => ({
+      ...row,
+      status,
+      ...(details && { details: { ...details, error } }),
+    });
+    if (details && details.version > running) {
+      const label = entityLabel(this.#settings.name, idOfRow(id));
+      return changed('parked', entityStrandedError(label, details.version, running).message);
+    }
+    if (details && row.status !== 'parked') return row;
+    const stored = stateIfReadable(await this.#table.load(id));
+    if (!stored || versionOf(stored.actor) > running) return { ...row, status: 'parked' };
+    return row.status === 'parked' && (stored.parkedBy ?? 0) > running ? changed('active', null) : row;
+  }
+}

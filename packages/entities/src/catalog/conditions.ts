@@ -1,0 +1,63 @@
+import { entityInvalidError } from '../errors.ts';
+import type { EntityFields, RowFilter } from '../store.ts';
+import type { EntityListQuery } from './types.ts';
+
+const CONDITIONS = ['state', 'status', 'where', 'version', 'updatedBefore', 'updatedAfter', 'enteredBefore'];
+
+const isText = (value: unknown): value is string =>
+  typeof value === 'string' && value.isWellFormed() && !value.includes('\0');
+
+/** Stored times are whole numbers, so `round` can keep the meaning of a strict comparison. */
+function timeOf(name: string, value: unknown, round: (time: number) => number): number | undefined {
+  if (value === undefined) return undefined;
+  const time = value instanceof Date ? value.getTime() : value;
+  if (typeof time !== 'number' || Number.isNaN(time))
+    throw entityInvalidError(`condition ${name}`, 'use a valid Date, or milliseconds since 1970');
+  return Math.min(Math.max(round(time), -Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
+}
+
+function fieldOf([name, value]: [string, unknown]): [string, unknown] {
+  const stored = value instanceof Date ? (value.toJSON() ?? undefined) : value;
+  if (isText(name) && (stored === null || typeof stored === 'boolean' || Number.isFinite(stored) || isText(stored)))
+    return [name, stored];
+  throw entityInvalidError(
+    `condition on the field ${JSON.stringify(name)}`,
+    value === undefined
+      ? 'it is undefined, so leave it out to select all entities, or use null for those without a value'
+      : 'use the text, finite number, boolean, Date or null that the field must equal',
+  );
+}
+
+function whereOf(where: unknown): EntityFields | undefined {
+  if (where === undefined) return undefined;
+  if (Object.prototype.toString.call(where) !== '[object Object]')
+    throw entityInvalidError('condition where', "use an object such as { country: 'UK' }");
+  return Object.fromEntries(Object.entries(where as object).map(fieldOf)) as EntityFields;
+}
+
+/** The error for the first key of a query that is no condition. */
+export function unknownConditionError(query: object) {
+  const name = Object.keys(query).find((key) => !CONDITIONS.includes(key));
+  if (name === undefined) return undefined;
+  return entityInvalidError(`condition ${JSON.stringify(name)}`, `use ${CONDITIONS.join(', ')}`);
+}
+
+/** Checks the values of a user's conditions. @throws SynodError `ENTITY_INVALID`. */
+export function filterOfQuery(query: EntityListQuery): RowFilter {
+  const { state, status, version } = query;
+  if (state !== undefined && (typeof state !== 'string' || state.includes('\0')))
+    throw entityInvalidError('state', 'use a path such as "paying.card"');
+  if (![undefined, 'active', 'done', 'parked'].includes(status))
+    throw entityInvalidError('status', 'use "active", "done" or "parked"');
+  if (version !== undefined && !(Number.isSafeInteger(version) && version >= 1))
+    throw entityInvalidError('condition version', 'use a whole number from 1');
+  return {
+    state,
+    status,
+    version,
+    where: whereOf(query.where),
+    updatedBefore: timeOf('updatedBefore', query.updatedBefore, Math.ceil),
+    updatedAfter: timeOf('updatedAfter', query.updatedAfter, Math.floor),
+    enteredBefore: timeOf('enteredBefore', query.enteredBefore, Math.ceil),
+  };
+}

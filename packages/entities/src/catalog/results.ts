@@ -1,0 +1,36 @@
+import { idOfRow } from '../ids.ts';
+import type { EntityStatus, EntitySummary, RowGroup } from '../store.ts';
+import { entryTimeOf } from './filter.ts';
+import type { EntityCounts, ListedEntity } from './types.ts';
+
+// Rows and groups as users get them.
+
+export function listedEntityOf(row: EntitySummary, state?: string): ListedEntity {
+  const { id, status, states, details } = row;
+  return {
+    id: idOfRow(id),
+    status: status as EntityStatus,
+    // A store may return its own objects.
+    states: [...states],
+    fields: { ...details?.fields },
+    updatedAt: details?.updatedAt,
+    enteredAt: details && entryTimeOf(row, state),
+    version: details?.version,
+    error: details?.error ?? undefined,
+  };
+}
+
+export function countsOfGroups(groups: readonly RowGroup[]): EntityCounts {
+  const tally = (keysOf: (group: RowGroup) => readonly string[]) => {
+    const counts = new Map<string, number>();
+    for (const group of groups) for (const key of keysOf(group)) counts.set(key, (counts.get(key) ?? 0) + group.count);
+    return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
+  };
+  const statuses = { active: 0, done: 0, parked: 0, ...tally(({ status }) => [status]) };
+  return {
+    total: statuses.active + statuses.done + statuses.parked,
+    states: tally(({ states }) => states),
+    statuses,
+    versions: tally(({ details }) => [String(details?.version ?? 'unknown')]),
+  };
+}

@@ -1,0 +1,95 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { SynodError } from '@synod/protocol';
+import { entityInvalidError } from '../errors.ts';
+import type { EntitySummary, EntityTable, RowFilter, RowGroup, SearchQuery } from '../store.ts';
+import { longestStays, needsDetails, predicateOf, RowGroups } from './filter.ts';
+
+// Queries on any store. They need no machine, and their ids are those of rows.
+
+export type QueriedTable = Pick<EntityTable, 'list' | 'search' | 'groups' | 'limitation'>;
+
+const PAGE = 1_000;
+
+/** The first page of a search is small, because a rare match makes a full page slow. */
+const FIRST_SEARCH_PAGE = 100;
+
+const unsupported = (why: string) =>
+  new SynodError('ENTITY_UNSUPPORTED', `Cannot select entities by their fields, times or version: ${why}`);
+
+function checkSupport(table: QueriedTable, filter: RowFilter): void {
+  const limitation = needsDetails(filter) && table.limitation?.();
+  if (limitation) throw unsupported(limitation);
+}
+
+/** All rows that pass a filter, in pages of at most `size` rows. A page may be empty. */
+export async function* pagesOfRows(
+  table: QueriedTable,
+  filter: RowFilter,
+  from?: string,
+  size = PAGE,
+): AsyncGenerator<readonly EntitySummary[], void> {
+  checkSupport(table, filter);
+  const { state, status } = filter;
+  const search = needsDetails(filter) ? table.search?.bind(table) : undefined;
+  const passes = predicateOf(filter);
+  for (let after = from, limit = search ? Math.min(size, FIRST_SEARCH_PAGE) : size; ; limit = size) {
+    const page = await (search
+      ? search({ ...filter, after: after === undefined ? after : { id: after }, limit })
+      : table.list({ state, status, after, limit }));
+    yield search ? page : page.filter(passes);
+    if (page.length < limit) return;
+    after = page.at(-1)?.id;
+    // A store in this process may answer without a turn of the event loop, which would hold up requests and leases.
+    if (limit >= PAGE) await nextTurn();
+  }
+}
+
+/** One page of the rows that pass a filter. @throws SynodError `ENTITY_UNSUPPORTED`. */
+export async function searchRows(table: QueriedTable, query: SearchQuery): Promise<readonly EntitySummary[]> {
+  checkSupport(table, query);
+  const { state, status, after, limit } = query;
+  if (!needsDetails(query) && !query.lacks && !query.isByStay)
+    return table.list({ state, status, after: after?.id, limit });
+  if (table.search) return table.search(query);
+  if (query.isByStay) return longestStays(pagesOfRows(table, query), query);
+  const rows: EntitySummary[] = [];
+  for await (const page of pagesOfRows(table, query, after?.id)) if (rows.push(...page) >= limit) break;
+  return rows.slice(0, limit);
+}
+
+export async function groupPages(pages: AsyncIterable<readonly EntitySummary[]>): Promise<RowGroup[]> {
+  const groups = new RowGroups();
+  for await (const page of pages) for (const row of page) groups.add(row);
+  return groups.all();
+}
+
+/** Counts the rows that pass a filter. @throws SynodError `ENTITY_UNSUPPORTED`. */
+export async function groupRows(table: QueriedTable, filter: RowFilter): Promise<readonly RowGroup[]> {
+  checkSupport(table, filter);
+  return table.groups ? table.groups(filter) : groupPages(pagesOfRows(table, filter));
+}
+
+const totalOf = (groups: readonly RowGroup[]): number => groups.reduce((sum, { count }) => sum + count, 0);
+
+/**
+ * Counts the rows in the filter's state and status that lack a column for its other conditions.
+ * @throws SynodError `ENTITY_UNSUPPORTED` or `ENTITY_INVALID` if no row of the table has that column.
+ */
+export async function countUnknownRows(table: QueriedTable, filter: RowFilter): Promise<number> {
+  if (!needsDetails(filter)) return 0;
+  const names = Object.keys(filter.where ?? {});
+  const unknown = totalOf(await groupRows(table, { state: filter.state, status: filter.status, lacks: names }));
+  if (unknown === 0) return 0;
+  const all = await groupRows(table, {});
+  if (!all.some(({ details }) => details))
+    throw unsupported(
+      'no row has these details. Call migrateAll() if Synod 0.3.0 has stored the rows. A custom store must keep "details" in commit, and return them from load and list.',
+    );
+  for (const name of names)
+    if (totalOf(await groupRows(table, { lacks: [name] })) >= totalOf(all))
+      throw entityInvalidError(
+        `condition on ${JSON.stringify(name)}, because no entity has this field`,
+        'check its spelling, or add it to the option fields and call migrateAll()',
+      );
+  return unknown;
+}

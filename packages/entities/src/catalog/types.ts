@@ -1,0 +1,59 @@
+import type { AnyStateMachine, SnapshotFrom } from 'xstate';
+import type { EntityFields, EntityStatus } from '../store.ts';
+
+/** The dotted paths of all states in a state value. */
+type StatePaths<TValue> = string extends TValue
+  ? string
+  : TValue extends string
+    ? TValue
+    : { [Key in keyof TValue & string]: Key | `${Key}.${StatePaths<NonNullable<TValue[Key]>>}` }[keyof TValue & string];
+
+type StoredField<TValue> = TValue extends Date ? string : TValue extends undefined ? null : TValue;
+
+/** Selects the entities that `list` returns. All conditions must hold. A time is a Date, or milliseconds since 1970. */
+export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMachine, TFields = EntityFields> {
+  /** The path of an active state, such as `paying` or `paying.card`. */
+  readonly state?: (SnapshotFrom<TMachine> extends { readonly value: infer V } ? StatePaths<V> : string) | undefined;
+  readonly status?: EntityStatus | undefined;
+  /** The values that fields must equal. Null selects a field without a value. */
+  readonly where?:
+    | { readonly [Name in keyof TFields]?: NonNullable<TFields[Name]> | StoredField<TFields[Name]> }
+    | undefined;
+  /** The version of the machine that has stored the entity. */
+  readonly version?: number | undefined;
+  readonly updatedBefore?: number | Date | undefined;
+  readonly updatedAfter?: number | Date | undefined;
+  /** Concerns the entry into `state`, or else the latest entry into any state. */
+  readonly enteredBefore?: number | Date | undefined;
+  /** The last id of an earlier list with the same query. */
+  readonly after?: string | undefined;
+}
+
+/** An entity in the result of `list`. A row of 0.3.0 has no times, version or error until its next step or `migrateAll`. */
+export interface ListedEntity<TFields = EntityFields> {
+  readonly id: string;
+  readonly status: EntityStatus;
+  /** The paths of its active states and their ancestors, as last stored. */
+  readonly states: readonly string[];
+  /** The result of the option `fields`, as last stored. A field that was added since is missing. */
+  readonly fields: { readonly [Name in keyof TFields]?: StoredField<TFields[Name]> };
+  /** When it last changed, in milliseconds since 1970. */
+  readonly updatedAt: number | undefined;
+  /** When it entered the query's `state`, or else its latest entry into any state. */
+  readonly enteredAt: number | undefined;
+  readonly version: number | undefined;
+  /** Why it is parked. */
+  readonly error: string | undefined;
+}
+
+/** The numbers of entities that meet the conditions of `count`. */
+export interface EntityCounts {
+  readonly total: number;
+  /** By the path of each state that has entities. An entity counts for all its active states and their ancestors. */
+  readonly states: Readonly<Record<string, number>>;
+  readonly statuses: Readonly<Record<EntityStatus, number>>;
+  /** By the version of the machine. Rows of 0.3.0 count as `unknown`. */
+  readonly versions: Readonly<Record<number, number>> & { readonly unknown?: number };
+  /** The entities that were left out because they lack a field or time that a condition needs. Missing if there are none. */
+  readonly unknown?: number;
+}
