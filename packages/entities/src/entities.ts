@@ -3,7 +3,7 @@ import type { System } from '@synod/runtime';
 import { Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { BatchedTable } from './batched-table.ts';
-import { listEntities, migrateEntities } from './catalog.ts';
+import { catalogOf } from './catalog/catalog.ts';
 import { EntityCalls } from './client/calls.ts';
 import { EntityHandle } from './client/handle.ts';
 import { storeUnavailableError } from './errors.ts';
@@ -114,8 +114,7 @@ async function startInstance(
       checkEntityId(id);
       return new EntityHandle(settings, calls, id) as unknown as Entity;
     },
-    list: (query) => listEntities(settings, table, ownership, query),
-    migrateAll: (options) => migrateEntities(settings, table, calls, options),
+    ...catalogOf(settings, { table, opened, ownership, calls }),
     emitted$: emitted$.asObservable(),
     status,
     close,

@@ -1,4 +1,5 @@
 export { callerOf, withCaller } from '@synod/statechart/internal';
+export type { EntityListQuery, ListedEntity } from './catalog/types.ts';
 export * from './deprecated.ts';
 export { entities } from './entities.ts';
 export { type EntityUndelivered, sendToEntity } from './send-to-entity.ts';
@@ -18,11 +19,9 @@ export type {
   EntitiesOptions,
   EntitiesStatus,
   Entity,
-  EntityListQuery,
   EntityRequestOptions,
   EntitySnapshot,
   EntityWriteOptions,
-  ListedEntity,
   MigrateAllOptions,
   MigrationProgress,
 } from './types.ts';

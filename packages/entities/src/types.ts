@@ -2,7 +2,8 @@ import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Migration, System } from '@synod/runtime';
 import type { Observable } from 'rxjs';
 import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom, OutputFrom, SnapshotFrom } from 'xstate';
-import type { EntityStatus, EntityStore } from './store.ts';
+import type { EntityCounts, EntityListQuery, ListedEntity } from './catalog/types.ts';
+import type { EntityFields, EntityStatus, EntityStore } from './store.ts';
 
 /** The options of `entities`. */
 export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMachine> {
@@ -102,30 +103,6 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   delete(options?: EntityWriteOptions): Promise<void>;
 }
 
-/** The dotted paths of all states in a state value. */
-type StatePaths<TValue> = string extends TValue
-  ? string
-  : TValue extends string
-    ? TValue
-    : { [Key in keyof TValue & string]: Key | `${Key}.${StatePaths<NonNullable<TValue[Key]>>}` }[keyof TValue & string];
-
-/** Selects the entities that `list` returns. */
-export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMachine> {
-  /** The path of an active state, such as `paying` or `paying.card`. */
-  readonly state?: (SnapshotFrom<TMachine> extends { readonly value: infer V } ? StatePaths<V> : string) | undefined;
-  readonly status?: EntityStatus | undefined;
-  /** The last id of an earlier list with the same query. */
-  readonly after?: string | undefined;
-}
-
-/** An entity in the result of `list`. */
-export interface ListedEntity {
-  readonly id: string;
-  readonly status: EntityStatus;
-  /** The paths of its active states and their ancestors, as last stored. */
-  readonly states: readonly string[];
-}
-
 /** The numbers of entities that `migrateAll` has handled so far. */
 export interface MigrationProgress {
   readonly checked: number;
@@ -153,13 +130,15 @@ export interface EntitiesStatus {
 }
 
 /** All entities of one machine. */
-export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine> {
+export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TFields = EntityFields> {
   readonly name: string;
   /** Returns a handle without loading anything. An id is any text of 1 to 1,024 bytes. @throws SynodError `ENTITY_INVALID`. */
   get(id: string): Entity<TMachine>;
   /** Reads the store page by page, without loading the entities. */
-  list(query?: EntityListQuery<TMachine>): AsyncGenerator<ListedEntity, void>;
-  /** Stores all entities of earlier versions migrated, with their timers. After a failure, call it again. It rules out a rollback. */
+  list(query?: EntityListQuery<TMachine, TFields>): AsyncGenerator<ListedEntity<TFields>, void>;
+  /** Counts the entities that `list` would return. Both can throw `ENTITY_INVALID` and `ENTITY_UNSUPPORTED`. */
+  count(query?: Omit<EntityListQuery<TMachine, TFields>, 'after'>): Promise<EntityCounts>;
+  /** Stores all entities of earlier versions migrated, and updates their fields. After a failure, call it again. It rules out a rollback. */
   migrateAll(options?: MigrateAllOptions): Promise<MigrationProgress>;
   /** The events that the entities on this instance emit, each at most once, after its step is stored. */
   readonly emitted$: Observable<{ readonly id: string; readonly event: EmittedFrom<TMachine> }>;

@@ -1,4 +1,5 @@
 import type { BatchedTable } from '../batched-table.ts';
+import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
 import { entityInvalidError, entityLabel, entityStrandedError, storeUnavailableError } from '../errors.ts';
 import { checkEntityId, idOfRow, rowIdOf } from '../ids.ts';
@@ -7,9 +8,10 @@ import type { Ownership } from '../ownership.ts';
 import { withoutClients } from '../routing/members.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityStatus, EntitySummary, EntityTable, RowFilter } from '../store.ts';
+import type { Entities } from '../types.ts';
 import { filterOfQuery, unknownConditionError } from './conditions.ts';
 import { needsDetails } from './filter.ts';
-import { LOAD_PAGE } from './migrate.ts';
+import { LOAD_PAGE, migrateEntities } from './migrate.ts';
 import { countsOfGroups, listedEntityOf } from './results.ts';
 import { countUnknownRows, groupPages, groupRows, pagesOfRows, type QueriedTable } from './rows.ts';
 import type { EntityCounts, EntityListQuery, ListedEntity } from './types.ts';
@@ -30,7 +32,7 @@ function queriedTableOf(table: BatchedTable, opened: EntityTable): QueriedTable 
 }
 
 /** Lists and counts the entities of a name. */
-export class EntityCatalog {
+class EntityCatalog {
   readonly #settings: EntitySettings;
   readonly #table: BatchedTable;
   readonly #rows: QueriedTable;
@@ -127,4 +129,17 @@ export class EntityCatalog {
     if (!stored || versionOf(stored.actor) > running) return { ...row, status: 'parked' };
     return row.status === 'parked' && (stored.parkedBy ?? 0) > running ? changed('active', null) : row;
   }
+}
+
+/** The operations on all entities of a name. */
+export function catalogOf(
+  settings: EntitySettings,
+  parts: { table: BatchedTable; opened: EntityTable; ownership: Ownership; calls: EntityCalls },
+): Pick<Entities, 'list' | 'count' | 'migrateAll'> {
+  const catalog = new EntityCatalog(settings, parts.table, parts.opened, parts.ownership);
+  return {
+    list: (query) => catalog.list(query),
+    count: (query) => catalog.count(query),
+    migrateAll: (options) => migrateEntities(settings, parts.table, parts.calls, options),
+  };
 }
