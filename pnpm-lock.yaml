@@ -638,6 +638,9 @@ importers:
       '@synod/cluster':
         specifier: workspace:^
         version: link:../cluster
+      '@synod/entities':
+        specifier: workspace:^
+        version: link:../entities
       '@synod/experiments':
         specifier: workspace:^
         version: link:../experiments
@@ -911,6 +914,9 @@ importers:
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.9.1
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
       '@synod/machines':
         specifier: workspace:^
         version: link:../../machines

@@ -11,13 +11,13 @@ import { checkEntityId } from './ids.ts';
 import { leaveInstance } from './leave.ts';
 import { exposeEntitiesToInspector } from './observe/inspection.ts';
 import { partsOfEntities } from './observe/parts.ts';
+import { storeOf, storesOf } from './open-stores.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
 import { EntityServer } from './owner/server.ts';
 import { startClientRole, startHostRole } from './roles.ts';
 import { withoutClients } from './routing/members.ts';
 import { type EntitySettings, readEntitySettings } from './settings.ts';
-import type { EntityStore, EntityTable } from './store.ts';
-import { localStore } from './stores/local.ts';
+import type { EntityTable } from './store.ts';
 import type { Entities, EntitiesOptions, Entity } from './types.ts';
 
 /** The open entities of each system, by name. */
@@ -41,6 +41,7 @@ export async function entities<TMachine extends AnyStateMachine>(
   const table = await store.open({ system, name, shards, onReset }).catch((error: unknown) => {
     throw isSynodError(error) ? error : storeUnavailableError(error);
   });
+  storesOf(system).set(name, store);
   const leaseMs = store.isExclusive ? Number.MAX_SAFE_INTEGER : settings.leaseMs;
   return (await startInstance(
     { ...settings, shards: table.shards, leaseMs },
@@ -48,9 +49,6 @@ export async function entities<TMachine extends AnyStateMachine>(
     peers,
   )) as unknown as Entities<TMachine>;
 }
-
-const storeOf = async ({ store, peers }: EntitiesOptions): Promise<EntityStore> =>
-  store ?? (peers ? (await import('./stores/replicated.ts')).replicatedStore({ peers }) : localStore());
 
 async function startInstance(
   settings: EntitySettings,

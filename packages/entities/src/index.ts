@@ -14,6 +14,7 @@ export type {
   EntityWrite,
   SummaryQuery,
 } from './store.ts';
+export { exportEntities, importEntities } from './transfer/index.ts';
 export type {
   Entities,
   EntitiesOptions,

@@ -13,6 +13,7 @@ const FORMATS: Readonly<Record<string, FileFormat>> = {
   'synod-property-replay': { name: 'replay file of a machine', use: 'run it again with synod replay' },
   'synod-counterexample': { name: 'counterexample', use: 'open it with synod replay' },
   'synod-kv-backup': { name: 'backup', use: 'found a cluster with it with synod restore' },
+  'synod-entities': { name: 'backup of entities', use: 'load it with synod entities import' },
   'synod-torture': { name: 'history', use: 'check it with synod torture kv --judge' },
 };
 

@@ -1,0 +1,24 @@
+import type { ExportEntitiesOptions, ImportEntitiesOptions, TransferProgress } from './types.ts';
+
+/** A stream that fails before it is used must not end the process. Its first use reports the error. */
+const holdErrors = (stream: unknown): unknown => (stream as NodeJS.EventEmitter | undefined)?.on?.('error', () => {});
+
+/**
+ * Writes all kinds of entities in a store as they are at one moment, with timers, keys, unsent messages and history.
+ * The app may keep running. The output is not redacted. A file is replaced only once the new one is complete.
+ * @throws SynodError `ENTITY_INVALID`, `ENTITY_UNSUPPORTED`, `FILE_UNWRITABLE`; errors of the store; the reason of `signal`.
+ */
+export async function exportEntities(options: ExportEntitiesOptions): Promise<TransferProgress> {
+  holdErrors(options.to);
+  return (await import('./export.ts')).runExport(options);
+}
+
+/**
+ * Fills an empty store from an export, whole or not at all. Call it before `entities`.
+ * @throws SynodError `ENTITY_EXPORT_INVALID`, `ENTITY_EXPORT_VERSION`, `ENTITY_STORE_NOT_EMPTY`, `ENTITY_UNSUPPORTED`,
+ * `FILE_UNREADABLE`; errors of the store; the reason of `signal`.
+ */
+export async function importEntities(options: ImportEntitiesOptions): Promise<TransferProgress> {
+  holdErrors(options.from);
+  return (await import('./import.ts')).runImport(options);
+}
