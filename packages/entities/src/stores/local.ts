@@ -2,7 +2,8 @@ import { type OwnershipTable, updateOwnership } from '@synod/machines/internal/s
 import type { StorageTable, System } from '@synod/runtime';
 import type { StorageCondition } from '@synod/runtime/internal';
 import { storageFullError } from '@synod/runtime/internal/hosting';
-import type { EntityStore } from '../store.ts';
+import type { EntityStore, EntityTable } from '../store.ts';
+import { withSweeps } from './history-sweeper.ts';
 import {
   hasReplicatedLog,
   localShards,
@@ -11,7 +12,9 @@ import {
   storeMismatchError,
   warnOfUnusedStore,
 } from './node-data.ts';
-import { planCommit, rowQueries, tolerantReader } from './sorted-rows.ts';
+import { rowQueries } from './row-queries.ts';
+import { numberIn, tolerantReader } from './sorted-keys.ts';
+import { planCommit } from './sorted-rows.ts';
 
 /** The highest version of the machine that has written a row. Lists need it to notice a rollback. */
 const VERSION_KEY = '#version';
@@ -37,7 +40,7 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
   const table = storageTableOf(system, name);
   const shards = await shardsOf(system, name, wanted);
   const read: StorageTable['read'] = (query) => table.read((reader) => query(tolerantReader(reader)));
-  let version = await read((reader) => Number(Buffer.from(reader.get(VERSION_KEY) ?? []).toString()) || 0);
+  let version = await read((reader) => numberIn(reader.get(VERSION_KEY)));
   let ownership: OwnershipTable = { members: [], shards: Array(shards).fill({ owner: null, token: 0, version }) };
   let disk: StorageCondition = { state: 'ready' };
   const subscription = system.disk$.subscribe((condition) => {
@@ -50,7 +53,7 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
     last = result.catch(() => {});
     return result;
   };
-  return {
+  const calls: EntityTable = {
     shards,
     ...rowQueries(system, shards, (query) => serially(() => read(query))),
     updateOwnership: (update) =>
@@ -60,9 +63,11 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
       }),
     commit: (writes) =>
       serially(async () => {
-        const { changes, refused, growth, addsData } = await read((reader) => planCommit(reader, ownership, writes));
+        const { refused, extra, ...plan } = await read((reader) => planCommit(reader, ownership, writes, 'in rows'));
+        const changes = plan.changes.concat(extra.changes);
         // The remaining space is needed for deletions and for the next start.
-        if (disk.state === 'full' && addsData && growth > 0) throw storageFullError(disk.where);
+        if (disk.state === 'full' && plan.addsData && plan.growth + extra.growth > 0)
+          throw storageFullError(disk.where);
         if (changes.length === 0) return refused;
         const current = ownership.members[0]?.version ?? 0;
         await table.write(current > version ? [...changes, [VERSION_KEY, Buffer.from(String(current))]] : changes);
@@ -71,4 +76,5 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
       }),
     close: () => serially(() => subscription.unsubscribe()),
   };
+  return withSweeps(system, calls, () => table.reader());
 };

@@ -7,7 +7,7 @@ import { internalsOf } from '@synod/runtime/internal/hosting';
 import { entityInvalidError } from '../errors.ts';
 import { checkEntitiesName } from '../ids.ts';
 import { localShards, raftActorOf, storageTableOf, storedRaftState, storeMismatchError } from './node-data.ts';
-import { type EntityTableState, entityTableMachine } from './replicated-state.ts';
+import { EMPTY_TABLE, type EntityTableState, entityTableMachine } from './replicated-state.ts';
 import { NO_LAYERS } from './row-layers.ts';
 import { FIRST_ROW_KEY, RowTable, RowTables } from './row-tables.ts';
 
@@ -66,7 +66,7 @@ async function copyLocalRows(system: System, name: string): Promise<EntityTableS
     for (const [key, value] of entries) bytes += key.length + value.length;
     from = last && `${last}\x01`;
   }
-  return { ownership: emptyOwnershipTable(shards), bytes, rows: { ...NO_LAYERS, first: 1, open: 1 } };
+  return { ...EMPTY_TABLE, ownership: emptyOwnershipTable(shards), bytes, rows: { ...NO_LAYERS, first: 1, open: 1 } };
 }
 
 async function clearTable(table: StorageTable): Promise<void> {

@@ -8,8 +8,10 @@ import type { StateMachine } from '@synod/machines/raft';
 import type { Replica } from '@synod/replicated/internal/replica';
 import type { SortedPages } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
-import type { EntityWrite } from '../store.ts';
+import type { EntityDetails, EntityFields, EntityWrite } from '../store.ts';
+import { ALL_UPGRADED, noteRelease, type Releases, releasesSchema, UNKNOWN_RELEASES } from './replica-releases.ts';
 import {
+  bytesOfChanges,
   bytesOfLayers,
   changeLayers,
   dropLayersBefore,
@@ -19,6 +21,7 @@ import {
   readLayers,
 } from './row-layers.ts';
 import type { RowTables } from './row-tables.ts';
+import { bytesOfRecord, isExpiry } from './sorted-history.ts';
 import { planCommit } from './sorted-rows.ts';
 
 export interface EntityTableState {
@@ -26,6 +29,11 @@ export interface EntityTableState {
   readonly ownership: OwnershipTable | null;
   readonly bytes: number;
   readonly rows: RowLayers;
+  /** The bytes of details and history in the open layer. Senders subtract them from `layerBytes`. */
+  readonly extraBytes: number;
+  readonly releases: Releases;
+  /** The index of the command with which an export has asked all nodes to hold their commits back, or 0. */
+  readonly pause: number;
 }
 
 /** `shards` is the number of shards that the sender uses. `layerBytes` is in the command, so that nodes with different settings build the same layers. */
@@ -35,6 +43,8 @@ export type EntityTableCommand =
       readonly shards: number;
       readonly layerBytes: number;
       readonly writes: readonly EntityWrite[];
+      /** Begins or ends a pause. */
+      readonly pause?: boolean | undefined;
     }
   | { readonly type: 'ownership'; readonly shards: number; readonly update: OwnershipUpdate };
 
@@ -48,10 +58,13 @@ export interface EntityTableResponse {
 export type TableReplica = Replica<EntityTableState, EntityTableCommand, EntityTableResponse>;
 
 /** The first part of a snapshot. `groups` has the number of further parts for each layer. */
-type SnapshotHead = Omit<EntityTableState, 'rows'> & Omit<RowLayers, 'layers'> & { readonly groups: readonly number[] };
+type SnapshotHead = Pick<EntityTableState, 'ownership' | 'bytes'> &
+  Partial<Omit<EntityTableState, 'rows'>> &
+  Omit<RowLayers, 'layers'> & { readonly groups: readonly number[] };
 
 const [text, number] = [v.string(), v.number()];
 const bytes = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
+const isField = (value: unknown) => value === null || ['string', 'number', 'boolean'].includes(typeof value);
 const shards = v.pipe(number, v.integer(), v.minValue(1), v.maxValue(65_536));
 const shardOwner = { owner: v.nullable(text), token: number, version: number };
 const member = v.object({
@@ -68,6 +81,20 @@ const update = v.object({
   evict: v.array(v.object({ id: text, heartbeat: number })),
   assign: v.array(v.object({ shard: number, ...shardOwner })),
 });
+const details = v.object({
+  updatedAt: number,
+  enteredAt: v.array(number),
+  version: number,
+  error: v.nullable(text),
+  // `v.record` would drop a field with a name such as `constructor`.
+  fields: v.nullable(
+    v.custom<EntityFields>((value) => typeof value === 'object' && Object.values(value ?? {}).every(isField)),
+  ),
+});
+const history = v.object({
+  from: v.optional(number),
+  put: v.array(v.object({ sequence: number, at: number, record: text, data: bytes })),
+});
 const write = v.object({
   id: v.pipe(text, v.excludes('\0')),
   shard: number,
@@ -77,7 +104,9 @@ const write = v.object({
   states: v.array(text),
   wakeAt: v.nullable(number),
   data: v.nullable(bytes),
-});
+  details: v.optional(details),
+  history: v.optional(history),
+}) as v.GenericSchema<unknown, EntityWrite>;
 const ownership = v.object({ members: v.array(member), shards: v.array(v.object(shardOwner)) });
 const snapshotHead = v.object({
   ownership: v.nullable(ownership),
@@ -86,20 +115,43 @@ const snapshotHead = v.object({
   open: number,
   filled: number,
   groups: v.array(number),
+  extraBytes: v.optional(number),
+  releases: v.optional(releasesSchema),
+  pause: v.optional(number),
 });
 
 /** The approximate size of the field names and numbers of a write, a member or an assignment. */
 const ITEM_BYTES = 96;
 
-const bytesOfWrite = ({ id, states, data }: EntityWrite): number =>
-  states.reduce((sum, state) => sum + state.length, ITEM_BYTES + id.length + (data?.length ?? 0));
+/** A sweep counts as this large, because its deletions stay in memory until the log is long enough for a snapshot. */
+const SWEEP_BYTES = 65_536;
+
+const bytesOfDetails = ({ enteredAt, error, fields }: EntityDetails): number =>
+  8 * enteredAt.length + (error?.length ?? 0) + (fields ? JSON.stringify(fields).length : 0);
+
+const bytesOfWrite = ({ id, states, data, details, history }: EntityWrite): number =>
+  states.reduce((sum, state) => sum + state.length, ITEM_BYTES + id.length + (data?.length ?? 0)) +
+  (details ? bytesOfDetails(details) : 0) +
+  (history?.put.reduce((sum, record) => sum + ITEM_BYTES + bytesOfRecord(record), 0) ?? 0);
+
+const isRemoval = ({ data, status, history }: EntityWrite): boolean =>
+  !data || !status || (!!history && isExpiry(history));
+
+export const EMPTY_TABLE: EntityTableState = {
+  ownership: null,
+  bytes: 0,
+  rows: NO_LAYERS,
+  extraBytes: 0,
+  releases: ALL_UPGRADED,
+  pause: 0,
+};
 
 /** The state machine that Raft replicates for the entities of one name. Nodes differ in how many layers they have moved to `tables`, but read the same rows. */
 export const entityTableMachine = (
   tables: RowTables,
 ): StateMachine<EntityTableState, EntityTableCommand, EntityTableResponse> => ({
-  initial: { ownership: null, bytes: 0, rows: NO_LAYERS },
-  apply(state, command) {
+  initial: EMPTY_TABLE,
+  apply(state, command, index) {
     const table = state.ownership ?? emptyOwnershipTable(command.shards);
     const shards = table.shards.length;
     if (shards !== command.shards) return [state, { shards }];
@@ -108,26 +160,40 @@ export const entityTableMachine = (
     if (command.type === 'ownership') {
       const ownership = updateOwnership(table, command.update);
       return [
-        { ...state, ownership, rows },
+        { ...state, ownership, rows, releases: noteRelease(state.releases, command.update.member) },
         { shards, ownership },
       ];
     }
-    const plan = planCommit(readLayers(rows, stored.table.reader()), table, command.writes);
-    return [
-      { ownership: table, bytes: state.bytes + plan.growth, rows: changeLayers(rows, plan, command.layerBytes) },
-      { shards, refused: plan.refused },
-    ];
+    const plan = planCommit(readLayers(rows, stored.table.reader()), table, command.writes, 'apart');
+    const changed = changeLayers(rows, plan, command.layerBytes);
+    // The sender of details has found all replicas upgraded, so a node that joins later counts as upgraded too.
+    const endsUpgrade = state.releases.newer && command.writes.some((each) => each.details);
+    const next = {
+      ownership: table,
+      bytes: state.bytes + plan.growth + plan.extra.growth,
+      rows: changed,
+      extraBytes: changed.open === rows.open ? state.extraBytes + bytesOfChanges(plan.extra) : 0,
+      releases: endsUpgrade ? { ...state.releases, newer: null } : state.releases,
+      pause: command.pause ? index : command.pause === false ? 0 : state.pause,
+    };
+    return [next, { shards, refused: plan.refused }];
   },
   command: v.variant('type', [
-    v.object({ type: v.literal('commit'), shards, layerBytes: number, writes: v.array(write) }),
+    v.object({
+      type: v.literal('commit'),
+      shards,
+      layerBytes: number,
+      writes: v.array(write),
+      pause: v.optional(v.boolean()),
+    }),
     v.object({ type: v.literal('ownership'), shards, update }),
   ]),
   bytes: (command) =>
     command.type === 'commit'
-      ? command.writes.reduce((sum, each) => sum + bytesOfWrite(each), 0)
+      ? command.writes.reduce((sum, each) => sum + bytesOfWrite(each), 0) || SWEEP_BYTES
       : ITEM_BYTES * (2 + command.update.evict.length + command.update.assign.length),
   // Heartbeats continue on full disks, because only an owner can delete entities.
-  isRemoval: (command) => command.type === 'ownership' || command.writes.every(({ data, status }) => !data || !status),
+  isRemoval: (command) => command.type === 'ownership' || command.writes.every(isRemoval),
   size: (state) => state.bytes,
   // Each group of pages becomes a snapshot part unchanged, so saving and restoring never iterate over rows.
   snapshots: {
@@ -136,9 +202,17 @@ export const entityTableMachine = (
       ...layers.flat(),
     ],
     restore([head, ...parts]) {
-      const { ownership, bytes, groups, ...rows } = head as SnapshotHead;
+      const {
+        ownership,
+        bytes,
+        groups,
+        extraBytes = 0,
+        releases = UNKNOWN_RELEASES,
+        pause = 0,
+        ...rows
+      } = head as SnapshotHead;
       const layers = groups.map((count) => parts.splice(0, count) as SortedPages);
-      return { ownership, bytes, rows: { ...rows, layers } };
+      return { ownership, bytes, extraBytes, releases, pause, rows: { ...rows, layers } };
     },
     part: v.union([v.pipe(v.array(v.strictTuple([text, bytes])), v.nonEmpty()), snapshotHead]),
   },

@@ -13,14 +13,17 @@ import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
 import type { EntityStore, EntityTable, EntityWrite } from '../store.ts';
+import { withSweeps } from './history-sweeper.ts';
 import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf, storageTableOf } from './node-data.ts';
 import { ReplicaHealth } from './replica-health.ts';
+import { outdatedNodes } from './replica-releases.ts';
 import { type EntityTableCommand, entityTableMachine, type TableReplica } from './replicated-state.ts';
 import { readLayers } from './row-layers.ts';
+import { rowQueries } from './row-queries.ts';
 import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
 import { RowWriter } from './row-writer.ts';
-import { rowQueries } from './sorted-rows.ts';
 import { StoreGuard } from './store-guard.ts';
+import { nodesOf } from './store-identity.ts';
 import { openStoreMembers } from './store-members.ts';
 
 export { type RecoverStoreOptions, recoverStore } from './recover.ts';
@@ -64,7 +67,10 @@ export function replicatedStore(options: ReplicatedStoreOptions): ReplicatedEnti
         groups.delete(group);
         return group.close();
       };
-      return { ...tableOn(group, shards), close };
+      const { replica } = group;
+      return withSweeps(system, { ...tableOn(group, shards), close }, () =>
+        replica.context.leader === replica.context.self ? readerOf(group) : undefined,
+      );
     },
     async changeMembers(change, options) {
       assert(groups.size > 0, 'pass the store to entities() before changing its members');
@@ -119,8 +125,25 @@ async function openGroup(system: System, name: string, { peers, join = false, ra
 }
 
 /** A write may hold the Buffer that `load` returned. */
+const sendable = <T extends { readonly data: Uint8Array | null }>(item: T): T =>
+  Buffer.isBuffer(item.data) ? { ...item, data: sendableBytes(item.data) } : item;
+
 const sendableWrite = (write: EntityWrite): EntityWrite =>
-  Buffer.isBuffer(write.data) ? { ...write, data: sendableBytes(write.data) } : write;
+  sendable(write.history ? { ...write, history: { ...write.history, put: write.history.put.map(sendable) } } : write);
+
+/** A write as 0.3.0 applies it. It still deletes the records from before a rollback. */
+const limitedWrite = ({ details: _, history, ...write }: EntityWrite): EntityWrite =>
+  sendable(history?.from ? { ...write, history: { from: history.from, put: [] } } : write);
+
+const readerOf = ({ replica: { state }, tables }: Pick<OpenGroup, 'replica' | 'tables'>) =>
+  readLayers(state.rows, tables.select(state.rows).table.reader());
+
+function limitationOf({ node, state, context }: TableReplica): string | undefined {
+  if (!state.releases.newer && state.releases.old.length === 0) return undefined;
+  const nodes = outdatedNodes(state.releases, nodesOf(context)).filter((each) => each !== node);
+  if (nodes.length === 0) return undefined;
+  return `some replicas may run Synod 0.3.0 (${nodes.join(', ')}); start them with this release, or remove them`;
+}
 
 /** Gives the refusal for a quota a code that ends like those for a full disk. */
 function throwAsFull(error: unknown): never {
@@ -158,8 +181,7 @@ function tableOn(
       guard.check();
       await replica.catchUp();
       checkShards(replica.state.ownership?.shards.length);
-      const { rows } = replica.state;
-      return query(readLayers(rows, tables.select(rows).table.reader()));
+      return query(readerOf({ replica, tables }));
     }),
     updateOwnership: (update) =>
       health.renew(update.member, async (member) => {
@@ -169,6 +191,10 @@ function tableOn(
         isStarting = false;
         return execute({ type: 'ownership', shards, update: { ...update, member } }, 'ownership');
       }),
-    commit: (writes) => execute({ type: 'commit', shards, layerBytes, writes: writes.map(sendableWrite) }, 'refused'),
+    limitation: () => limitationOf(replica),
+    async commit(all) {
+      const writes = all.map(limitationOf(replica) ? limitedWrite : sendableWrite);
+      return execute({ type: 'commit', shards, layerBytes: layerBytes - replica.state.extraBytes, writes }, 'refused');
+    },
   };
 }

@@ -20,20 +20,31 @@ export const NO_LAYERS: RowLayers = { first: 0, open: 0, layers: [[]], filled: 0
 
 const LAYER_SCAN_KEYS = 64;
 
-/** Marks a deleted key. No row or index key has a value of one byte. */
+/** Marks a deleted key. No other key has a value of one byte. */
 const DELETED = new Uint8Array(1);
 const unlessDeleted = (value: Uint8Array | undefined) => (value?.length === DELETED.length ? undefined : value);
 
-/** Adds changes to the open layer, and opens the next one after `layerBytes`. */
+interface SizedChanges {
+  readonly changes: readonly TableChange[];
+  readonly growth: number;
+}
+
+/** Freed bytes count too, so that deletions reach the disk soon. */
+export const bytesOfChanges = ({ changes, growth }: SizedChanges): number =>
+  changes.reduce((sum, [key, value = DELETED]) => sum + key.length + value.length, Math.max(0, -growth));
+
+/**
+ * Adds changes to the open layer, and opens the next one after `layerBytes`. The `extra` changes do not count, so that a replica
+ * of 0.3.0 ends its layers at the same commands.
+ */
 export function changeLayers(
   { first, open, layers, filled: before }: RowLayers,
-  { changes, growth }: { readonly changes: readonly TableChange[]; readonly growth: number },
+  plan: SizedChanges & { readonly extra?: SizedChanges },
   layerBytes: number,
 ): RowLayers {
-  const marked = changes.map(([key, value]) => [key, value ?? DELETED] as const);
+  const marked = plan.changes.concat(plan.extra?.changes ?? []).map(([key, value]) => [key, value ?? DELETED] as const);
   const changed = layers.with(-1, changePages(layers.at(-1) as SortedPages, marked));
-  // Freed bytes count too, so that deletions reach the disk soon.
-  const filled = marked.reduce((sum, [key, value]) => sum + key.length + value.length, before + Math.max(0, -growth));
+  const filled = before + bytesOfChanges(plan);
   return filled < layerBytes
     ? { first, open, layers: changed, filled }
     : { first, open: open + 1, layers: [...changed, []], filled: 0 };

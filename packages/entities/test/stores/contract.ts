@@ -6,7 +6,7 @@ import { ALL_DUE, assignment, entityWrite, numberedIds, revisionOf, SHARDS } fro
 
 /** Opens a table as two instances see it. An exclusive store returns one table twice. */
 type OpenPair = (name: string) => Promise<readonly [EntityTable, EntityTable]>;
-type CreateStore = () => Promise<OpenPair>;
+export type CreateStore = () => Promise<OpenPair>;
 
 const IDS = [
   ...['', 'a', 'a\x01', 'A', 'a:b', 'NULL', '__proto__', `'"\\{},$1%\n`, '\uffff', '😀', 'é', 'e\u0301'],

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { createFaultyStorage, createMemoryStorage } from '@synod/runtime';
 import { describe, expect, test } from 'vitest';
 import { localStore } from '../../src/stores/local.ts';
-import { testStoreContract } from './contract.ts';
+import { type CreateStore, testStoreContract } from './contract.ts';
+import { testHistoryContract } from './history-contract.ts';
 import {
   ALL_DUE,
   entityWrite,
@@ -20,13 +21,15 @@ describe.each([
   ['memory', createMemoryStorage],
   ['LMDB', onDisk],
 ])('the local store in %s', (_, storage) => {
-  testStoreContract(async () => {
+  const create: CreateStore = async () => {
     const system = await startStoreSystem(storage());
     return async (name) => {
       const table = await localStore().open({ system, name, shards: SHARDS });
       return [table, table];
     };
-  });
+  };
+  testStoreContract(create);
+  testHistoryContract(create);
 });
 
 test('rows, indexes and the number of shards are recovered from the log after a crash', async () => {

@@ -3,7 +3,8 @@ import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { localStore } from '../../src/stores/local.ts';
 import { type ReplicatedStoreOptions, recoverStore, replicatedStore } from '../../src/stores/replicated.ts';
-import { testStoreContract } from './contract.ts';
+import { type CreateStore, testStoreContract } from './contract.ts';
+import { testHistoryContract } from './history-contract.ts';
 import {
   ALL_DUE,
   assignment,
@@ -31,13 +32,15 @@ function createNodes() {
 }
 
 describe('the replicated store', { tags: ['exhaustive'] }, () => {
-  testStoreContract(async () => {
+  const create: CreateStore = async () => {
     const { nodes } = createNodes();
     for (const node of ['a', 'b']) await nodes.start(node, {});
     const open = (node: string, name: string) =>
       replicatedStore({ peers: peersOf(node) }).open({ system: nodes.system(node), name, shards: SHARDS });
     return async (name) => [await open('a', name), await open('b', name)];
-  });
+  };
+  testStoreContract(create);
+  testHistoryContract(create);
 });
 
 test('a node with another number of shards can neither read nor write', async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { createLmdbStorage, createSystem, type Storage, type System } from '@synod/runtime';
 import { onTestFinished } from 'vitest';
-import type { EntityStore, EntityTable, EntityWrite } from '../../src/store.ts';
+import type { EntityDetails, EntityStore, EntityTable, EntityWrite, HistoryRow } from '../../src/store.ts';
 
 export const SHARDS = 4;
 export const ALL_DUE = { shards: [0, 1, 2, 3], from: 0, until: Number.POSITIVE_INFINITY, limit: 100 };
@@ -60,3 +60,30 @@ export function newDirectory(): string {
 
 export const onDisk = (directory = newDirectory(), limits = {}) =>
   createLmdbStorage({ directory, cluster: 'test', ...limits });
+
+export const DETAILS: EntityDetails = {
+  updatedAt: 1_800_000_000_000,
+  enteredAt: [1_700_000_000_000],
+  version: 2,
+  error: null,
+  fields: { country: '日本\n', total: 1.5, isPaid: false, note: null },
+};
+
+export const historyRows = (first: number, count: number, text = 'step'): HistoryRow[] =>
+  Array.from({ length: count }, (_, at) => ({
+    sequence: first + at,
+    at: 1_800_000_000_000 + first + at,
+    record: JSON.stringify({ text }),
+    data: Buffer.from(text),
+  }));
+
+/** All records of an entity, in the form of `historyRows`. */
+export async function historyOf(table: EntityTable, id: string, limit = 1_000): Promise<HistoryRow[]> {
+  const records: HistoryRow[] = [];
+  for (;;) {
+    const page = (await table.history?.({ id, from: (records.at(-1)?.sequence ?? -1) + 1, limit })) ?? [];
+    if (page.length === 0) return records;
+    for (const { record, data, ...rest } of page)
+      records.push({ ...rest, record: JSON.stringify(JSON.parse(record)), data: Buffer.from(data) });
+  }
+}
