@@ -3,6 +3,7 @@ export type { EntityListQuery, ListedEntity } from './catalog/types.ts';
 export * from './deprecated.ts';
 export { entities } from './entities.ts';
 export { type EntityUndelivered, sendToEntity } from './send-to-entity.ts';
+export type { EntitySnapshot } from './snapshot-types.ts';
 export type {
   DueQuery,
   DueRow,
@@ -21,7 +22,6 @@ export type {
   EntitiesStatus,
   Entity,
   EntityRequestOptions,
-  EntitySnapshot,
   EntityWriteOptions,
   MigrateAllOptions,
   MigrationProgress,

@@ -3,6 +3,7 @@ import type { ValueTraits } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
 import type { StateValue } from 'xstate';
 import { isEntityId } from './ids.ts';
+import type { EntityWaiting } from './snapshot-types.ts';
 import type { EntityStatus } from './store.ts';
 import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from './values.ts';
 
@@ -43,6 +44,9 @@ const operation = v.object({
 });
 export type EntityOperation = v.InferOutput<typeof operation>;
 
+export const argumentBytesOf = ({ event, input, by }: EntityOperation): number =>
+  (event?.length ?? 0) + (input?.length ?? 0) + (by?.length ?? 0);
+
 /** An instance has one batch in flight for each entity. It has given up on all requests that are numbered below the first one. */
 export const entityBatchSchema = v.object({
   id: v.custom<string>(isEntityId),
@@ -68,8 +72,11 @@ export interface NumberedRequest {
   readonly isFirst: boolean | undefined;
 }
 
-/** A snapshot with its values in their stored form. */
-export interface StoredSnapshot {
+/** True if an event was taken, or else the guards that refused it. */
+export type StoredOutcome = true | readonly string[];
+
+/** A snapshot with its values in their stored form. An owner of 0.3.0 sends none of the optional fields. */
+export interface StoredSnapshot extends Partial<EntityWaiting> {
   readonly value: StateValue;
   readonly context: unknown;
   readonly output: unknown;
@@ -78,6 +85,8 @@ export interface StoredSnapshot {
   readonly status: EntityStatus;
   readonly error: string | undefined;
   readonly revision: number;
+  readonly updatedAt?: number | undefined;
+  readonly outcome?: StoredOutcome | undefined;
 }
 
 /** Null: the entity does not exist. Only a `poll` has more or fewer than one snapshot. */

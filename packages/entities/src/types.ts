@@ -1,9 +1,10 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Migration, System } from '@synod/runtime';
 import type { Observable } from 'rxjs';
-import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom, OutputFrom, SnapshotFrom } from 'xstate';
+import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom } from 'xstate';
 import type { EntityCounts, EntityListQuery, ListedEntity } from './catalog/types.ts';
-import type { EntityFields, EntityStatus, EntityStore } from './store.ts';
+import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
+import type { EntityFields, EntityStore } from './store.ts';
 
 /** The options of `entities`. */
 export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMachine> {
@@ -50,20 +51,9 @@ export interface EntityRequestOptions {
 export interface EntityWriteOptions extends EntityRequestOptions {
   /** An idempotency key of at most 256 characters. A later request with the same key changes nothing, and gets the current snapshot. */
   readonly key?: string | undefined;
+  /** The caller, such as a user: a storable value of at most 4,096 bytes. The history records it, and `callerOf(event)` returns that of `send`. */
+  readonly by?: unknown;
 }
-
-/** A stored state of an entity. It is a copy, and has no children. */
-export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> = Pick<
-  SnapshotFrom<TMachine>,
-  keyof SnapshotFrom<TMachine> & ('value' | 'context' | 'matches' | 'hasTag' | 'can')
-> & {
-  readonly status: EntityStatus;
-  readonly output: OutputFrom<TMachine> | undefined;
-  /** Why the entity is parked, or why a finished one could not be migrated. */
-  readonly error: string | undefined;
-  /** Increases with each stored step. */
-  readonly revision: number;
-};
 
 type CreateArguments<TMachine extends AnyStateMachine, TOptions> =
   undefined extends InputFrom<TMachine>
@@ -79,12 +69,12 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   /** Starts the machine, and resolves when it is stored. @throws SynodError `ENTITY_EXISTS`, `EVENT_REFUSED`. */
   create(...args: CreateArguments<TMachine, EntityWriteOptions>): Promise<EntitySnapshot<TMachine>>;
   /** Like `create`, but returns the snapshot of an entity that exists. */
-  getOrCreate(...args: CreateArguments<TMachine, EntityRequestOptions>): Promise<EntitySnapshot<TMachine>>;
+  getOrCreate(...args: CreateArguments<TMachine, Omit<EntityWriteOptions, 'key'>>): Promise<EntitySnapshot<TMachine>>;
   /**
    * Sends an event, and resolves with the snapshot after that event, once that is stored. It does not wait for invoked promises.
    * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_DONE`, `ENTITY_PARKED`, `EVENT_REFUSED`, `ACTOR_CRASHED`.
    */
-  send(event: EventFrom<TMachine>, options?: EntityWriteOptions): Promise<EntitySnapshot<TMachine>>;
+  send(event: EventFrom<TMachine>, options?: EntityWriteOptions): Promise<SentSnapshot<TMachine>>;
   /** Returns a snapshot with every step that was acknowledged before the call, or undefined if the entity does not exist. */
   getSnapshot(options?: EntityRequestOptions): Promise<EntitySnapshot<TMachine> | undefined>;
   /** The current snapshot, then each stored one. A failover may skip some. Completes when the entity is done or deleted. */
@@ -98,7 +88,7 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
     options?: EntityRequestOptions & { readonly signal?: AbortSignal | undefined },
   ): Promise<EntitySnapshot<TMachine>>;
   /** Restarts a parked entity from its stored state. */
-  resume(options?: EntityRequestOptions): Promise<EntitySnapshot<TMachine>>;
+  resume(options?: Omit<EntityWriteOptions, 'key'>): Promise<EntitySnapshot<TMachine>>;
   /** Stops the entity and deletes its state, if it exists. The messages that it has sent are still delivered. */
   delete(options?: EntityWriteOptions): Promise<void>;
 }

@@ -59,6 +59,15 @@ export function packArgument(name: string, what: 'event' | 'input', value: unkno
   return bytes;
 }
 
+const MAX_CALLER_BYTES = 4_096;
+
+/** Encodes the option `by` for `unpackArgument`. @throws SynodError `NOT_SERIALISABLE`, `ENTITY_TOO_LARGE`. */
+export function packCaller(name: string, by: unknown): Uint8Array {
+  const bytes = packEncoded(new StorageEncoder(name, () => undefined), 'by', by);
+  if (bytes.length > MAX_CALLER_BYTES) throw entityTooLargeError('The option "by"', bytes.length, MAX_CALLER_BYTES);
+  return bytes;
+}
+
 function packEncoded(encoder: StorageEncoder, what: string, value: unknown): Uint8Array {
   const encoded = encoder.value(value, what);
   const traits = encoder.traitsOf(encoded);

@@ -4,6 +4,7 @@ import { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { Subscription } from 'rxjs';
 import { entitiesClosedError, entityBusyError, entityLabel, entityTimeoutError, withDefinite } from '../errors.ts';
 import {
+  argumentBytesOf,
   type EntityBatch,
   type EntityOperation,
   type EntityResult,
@@ -190,7 +191,7 @@ function takeBatch(queue: PendingCall[]): PendingCall[] {
   for (let bytes = 0; queue.length > 0 && calls.length < MAX_BATCH_REQUESTS; queue.shift()) {
     const call = queue[0] as PendingCall;
     if (call.isSettled) continue;
-    bytes += (call.operation.event?.length ?? 0) + (call.operation.input?.length ?? 0);
+    bytes += argumentBytesOf(call.operation);
     if (calls.length > 0 && bytes > MAX_VALUE_BYTES) break;
     calls.push(call);
   }

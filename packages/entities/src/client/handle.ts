@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeUntil, throwIfEmpty } from 'rxjs';
-import { type AnyMachineSnapshot, type AnyStateMachine, type EventObject, matchesState, type StateValue } from 'xstate';
+import type { EventObject } from 'xstate';
 import {
   entityDoneError,
   entityInvalidError,
@@ -9,55 +9,18 @@ import {
   entityParkedError,
   entityTimeoutError,
 } from '../errors.ts';
-import { type EntityOperation, LONG_POLL_MS, type StoredSnapshot, type StoredSnapshots } from '../requests.ts';
+import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings.ts';
 import type { EntityRequestOptions, EntityWriteOptions } from '../types.ts';
-import { decodeStored, packArgument } from '../values.ts';
+import { packArgument, packCaller } from '../values.ts';
 import type { EntityCalls } from './calls.ts';
+import { SnapshotCopy } from './snapshot-copy.ts';
 
 const MAX_KEY_LENGTH = 256;
 
 /** The errors that a watcher outlasts, and its pause after one in milliseconds. */
 const OUTAGES = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_TIMEOUT'];
 const WATCH_RETRY_MS = 250;
-
-/** During a deployment, a snapshot may come from a newer machine than this instance has. Only `hasTag` and `can` depend on the machine. */
-class SnapshotCopy implements StoredSnapshot {
-  readonly value: StateValue;
-  readonly context: unknown;
-  readonly status: StoredSnapshot['status'];
-  readonly output: unknown;
-  readonly error: string | undefined;
-  readonly revision: number;
-  readonly #machine: AnyStateMachine;
-
-  constructor(machine: AnyStateMachine, stored: StoredSnapshot) {
-    this.#machine = machine;
-    this.value = decodeStored(stored.value) as StateValue;
-    const copy = decodeStored({ context: stored.context, output: stored.output }, stored.traits) as StoredSnapshot;
-    this.context = copy.context;
-    this.status = stored.status;
-    this.output = copy.output;
-    this.error = stored.error;
-    this.revision = stored.revision;
-  }
-
-  matches(value: StateValue): boolean {
-    return matchesState(value, this.value);
-  }
-
-  hasTag(tag: string): boolean {
-    return this.#resolved().hasTag(tag);
-  }
-
-  can(event: EventObject): boolean {
-    return this.status === 'active' && this.#resolved().can(event);
-  }
-
-  #resolved(): AnyMachineSnapshot {
-    return this.#machine.resolveState({ value: this.value, context: this.context });
-  }
-}
 
 /** Implements `Entity`, without the machine's types. */
 export class EntityHandle {
@@ -174,7 +137,7 @@ export class EntityHandle {
     return snapshot;
   }
 
-  async #request(operation: EntityOperation, { key, timeoutMs }: EntityWriteOptions = {}) {
+  async #request(operation: EntityOperation, { key, by, timeoutMs }: EntityWriteOptions = {}) {
     if (timeoutMs !== undefined) checkNumericOption('timeoutMs', timeoutMs);
     if (key !== undefined) {
       if (typeof key !== 'string' || key === '' || key.length > MAX_KEY_LENGTH || !key.isWellFormed())
@@ -182,6 +145,7 @@ export class EntityHandle {
       // The keys of messages between entities begin with "m".
       operation.key = `k${key}`;
     }
+    if (by !== undefined && operation.type !== 'read') operation.by = packCaller(this.#settings.name, by);
     const [snapshot] = await this.#calls.request(this.id, operation, timeoutMs);
     return snapshot ? new SnapshotCopy(this.#settings.machine, snapshot) : undefined;
   }

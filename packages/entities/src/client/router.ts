@@ -66,7 +66,14 @@ export class EntityRouter {
       if (!internalsOf(system).transport)
         return notHandled(batch, `its owner is ${node}, and this system has no transport.`);
       // An upgraded owner hands its shard over when it sees a newer version. An owner of 0.3.0 would handle the batch.
-      if (link.isUpgraded || link.owner.version >= version) return void link.send(attempt);
+      if (link.isUpgraded) return void link.send(attempt);
+      if (link.owner.version >= version)
+        return batch.requests.some(({ operation }) => operation.by)
+          ? notHandled(
+              batch,
+              `its owner ${node} runs Synod 0.3.0, which would ignore the option "by"; upgrade that host.`,
+            )
+          : void link.send(attempt);
     }
     this.#ownership.demand({ shard, token, version });
     return awaitingVersion(batch, version);

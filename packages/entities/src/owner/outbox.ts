@@ -40,6 +40,11 @@ export class Outbox {
     return [...this.#paged.keys(), ...this.inline];
   }
 
+  *[Symbol.iterator](): Iterator<OutboxMessage> {
+    yield* this.#paged.keys();
+    yield* this.inline;
+  }
+
   get pages(): PageReference[] {
     return Array.from(this.#pages, ({ id, sent }) => ({ id, sent }));
   }

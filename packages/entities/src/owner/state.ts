@@ -1,8 +1,9 @@
 import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/internal/host';
 import { entityUnreadableError } from '../errors.ts';
-import type { StoredSnapshot } from '../requests.ts';
+import type { StoredOutcome, StoredSnapshot } from '../requests.ts';
 import type { EntityRow, EntityStatus } from '../store.ts';
 import { unpackBytes } from '../values.ts';
+import type { PromiseFailures } from './unfinished.ts';
 
 // The content of a row, which is stored as MessagePack.
 
@@ -63,6 +64,7 @@ export interface KeyReceipt {
   readonly sender?: readonly [string, string];
   /** The code of the error with which the message was rejected. */
   readonly code?: string;
+  readonly outcome?: StoredOutcome;
 }
 
 /** The requests of one instance that it may still repeat. */
@@ -75,6 +77,8 @@ export interface CallerRecord {
   readonly at: number;
   /** The entity's revision after the last applied request. */
   readonly revision?: number;
+  /** The outcome of that request, if it was an event. */
+  readonly outcome?: StoredOutcome | undefined;
 }
 
 export interface EntityState {
@@ -101,6 +105,7 @@ export interface EntityState {
   readonly deletedAt?: number;
   /** The version that has parked the entity without migrating it. An older version resumes it. */
   readonly parkedBy?: number | undefined;
+  readonly failures?: PromiseFailures | undefined;
   readonly attempts?: AttemptsRecord | undefined;
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };

@@ -8,6 +8,7 @@ import { entityActorName, rowIdOf } from '../ids.ts';
 import type { EntityResult, StoredSnapshot } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
 import { type EntityState, stateOfRow, storedSnapshotOf, versionOf } from './state.ts';
+import { loadOutbox, withUnsent } from './waiting.ts';
 
 // Shows a stored entity as this instance's machine would restore it. It stores nothing, and runs no effect.
 
@@ -77,7 +78,8 @@ export async function readStoredEntity(
 ): Promise<EntityResult> {
   try {
     const state = stateOfRow(await table.load(rowIdOf(id)), entityLabel(settings.name, id));
-    return { snapshots: [viewedSnapshotOf(settings, id, state)] };
+    const outbox = await loadOutbox(state, (page) => table.load(page));
+    return { snapshots: [withUnsent(viewedSnapshotOf(settings, id, state), outbox)] };
   } catch (error) {
     if (isSynodError(error)) return { error };
     throw error;

@@ -4,7 +4,7 @@ import { describeError } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { RequestDelivery } from '@synod/runtime/internal/wire';
 import { isUpgraded } from '../ids.ts';
-import { type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
+import { argumentBytesOf, type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
 import { askInstance } from './members.ts';
 import {
@@ -17,7 +17,7 @@ import {
 } from './questions.ts';
 import { notHandled, resultForAll } from './results.ts';
 
-/** The approximate size of a request without its event and input, in bytes. */
+/** The approximate size of a request without its arguments, in bytes. */
 const REQUEST_BYTES = 256;
 
 const CONNECTION_ADVICE = ' Check its address, and that no other process has the node name of this one.';
@@ -38,10 +38,7 @@ const EMPTY: BundleContent = { batches: [], tokens: [] };
 const isPoll = ({ batch }: BatchTry) => batch.requests[0]?.operation.type === 'poll';
 
 const bytesOf = ({ batch }: BatchTry) =>
-  batch.requests.reduce(
-    (sum, { operation: { event, input } }) => sum + REQUEST_BYTES + (event?.length ?? 0) + (input?.length ?? 0),
-    batch.id.length,
-  );
+  batch.requests.reduce((sum, { operation }) => sum + REQUEST_BYTES + argumentBytesOf(operation), batch.id.length);
 
 /** Other refusals, such as that of a full mailbox, may concern only the second copy of a duplicated message. */
 const hasNotArrived = (error: unknown): boolean =>

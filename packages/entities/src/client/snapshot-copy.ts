@@ -1,0 +1,70 @@
+import type { EventOutcome } from '@synod/statechart/internal/host';
+import { type AnyMachineSnapshot, type AnyStateMachine, type EventObject, matchesState, type StateValue } from 'xstate';
+import type { StoredSnapshot } from '../requests.ts';
+import type { EntityWaiting } from '../snapshot-types.ts';
+import { decodeStored } from '../values.ts';
+
+const copies = <T>(items: readonly T[]): T[] => items.map((item) => ({ ...item }));
+
+/** During a deployment, a snapshot may come from a newer machine than this instance has. Only `hasTag` and `can` depend on the machine. */
+export class SnapshotCopy {
+  readonly value: StateValue;
+  readonly context: unknown;
+  readonly status: StoredSnapshot['status'];
+  readonly output: unknown;
+  readonly error: string | undefined;
+  readonly revision: number;
+  readonly #machine: AnyStateMachine;
+  readonly #stored: StoredSnapshot;
+  #waiting: EntityWaiting | undefined;
+
+  constructor(machine: AnyStateMachine, stored: StoredSnapshot) {
+    this.#machine = machine;
+    this.#stored = stored;
+    this.value = decodeStored(stored.value) as StateValue;
+    const copy = decodeStored({ context: stored.context, output: stored.output }, stored.traits) as StoredSnapshot;
+    this.context = copy.context;
+    this.status = stored.status;
+    this.output = copy.output;
+    this.error = stored.error;
+    this.revision = stored.revision;
+  }
+
+  // These are getters, so that two snapshots of one revision are equal and have the same JSON.
+
+  get outcome(): EventOutcome | undefined {
+    const { outcome } = this.#stored;
+    return outcome === true ? { taken: true } : outcome && { taken: false, guards: [...outcome] };
+  }
+
+  get updatedAt(): number | undefined {
+    return this.#stored.updatedAt;
+  }
+
+  get waiting(): EntityWaiting | undefined {
+    const { timers, promises = [], messages = [], unsent = 0 } = this.#stored;
+    this.#waiting ??= timers && {
+      timers: copies(timers),
+      promises: copies(promises),
+      messages: copies(messages),
+      unsent,
+    };
+    return this.#waiting;
+  }
+
+  matches(value: StateValue): boolean {
+    return matchesState(value, this.value);
+  }
+
+  hasTag(tag: string): boolean {
+    return this.#resolved().hasTag(tag);
+  }
+
+  can(event: EventObject): boolean {
+    return this.status === 'active' && this.#resolved().can(event);
+  }
+
+  #resolved(): AnyMachineSnapshot {
+    return this.#machine.resolveState({ value: this.value, context: this.context });
+  }
+}

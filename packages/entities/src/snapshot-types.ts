@@ -1,0 +1,43 @@
+import type { EventOutcome } from '@synod/statechart/internal/host';
+import type { AnyStateMachine, OutputFrom, SnapshotFrom } from 'xstate';
+import type { EntityStatus } from './store.ts';
+
+/** The work that an entity waits for. An id within a child machine begins with the child's id and a slash. */
+export interface EntityWaiting {
+  /** The earliest timer comes first. `event` is the event's type, and `dueAt` is in milliseconds since 1970. */
+  readonly timers: readonly { readonly id: string | undefined; readonly event: string; readonly dueAt: number }[];
+  /** The unfinished promises, callbacks and observables. `error` is the last of `failures` failures in a row. */
+  readonly promises: readonly {
+    readonly id: string;
+    readonly src: string;
+    readonly error?: string;
+    readonly failures?: number;
+  }[];
+  /** The receivers and event types of the oldest ten unsent messages. */
+  readonly messages: readonly { readonly name: string; readonly id: string; readonly type: string }[];
+  /** The number of all unsent messages. */
+  readonly unsent: number;
+}
+
+/** A stored state of an entity. It is a copy, and has no children. */
+export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> = Pick<
+  SnapshotFrom<TMachine>,
+  keyof SnapshotFrom<TMachine> & ('value' | 'context' | 'matches' | 'hasTag' | 'can')
+> & {
+  readonly status: EntityStatus;
+  readonly output: OutputFrom<TMachine> | undefined;
+  /** Why the entity is parked, or why a finished one could not be migrated. */
+  readonly error: string | undefined;
+  /** Increases with each stored step. */
+  readonly revision: number;
+  /** When the entity last changed, in milliseconds since 1970. Undefined if Synod 0.3.0 has stored its last step. */
+  readonly updatedAt: number | undefined;
+  /** Missing in the answers of a host of Synod 0.3.0. */
+  readonly waiting: EntityWaiting;
+};
+
+/** The snapshot after an event. */
+export type SentSnapshot<TMachine extends AnyStateMachine> = EntitySnapshot<TMachine> & {
+  /** A repeated key gets its first outcome. Missing if a host of Synod 0.3.0 has handled the request or its key. */
+  readonly outcome: EventOutcome;
+};
