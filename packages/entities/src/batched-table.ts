@@ -18,6 +18,9 @@ const MAX_ROWS = 512;
 /** The number of rows in a load while their sizes are unknown. */
 const FIRST_LOAD_ROWS = 16;
 
+/** Space in a commit for the id and the details of its last row. */
+const COLUMNS_BYTES = 12_000;
+
 interface PendingLoad {
   readonly id: string;
   resolve(row: EntityRow | undefined): void;
@@ -27,6 +30,8 @@ interface PendingLoad {
 /** A row that waits for a commit. */
 export interface PendingWrite {
   readonly id: string;
+  /** An upper bound of the size of its history records. */
+  readonly historyBytes?: number;
   /** Builds the write when the commit begins, so that it includes the latest steps. Undefined cancels the write. */
   take(): EntityWrite | undefined;
   /** Called with whether the write's conditions held. If not, it has never taken effect. */
@@ -44,14 +49,22 @@ interface TakenWrite {
   doubt: unknown;
 }
 
+function bytesOfDetails({ details }: EntityWrite): number {
+  let characters = details?.error?.length ?? 0;
+  for (const name in details?.fields) characters += name.length + String(details.fields[name]).length + 2;
+  return 3 * characters;
+}
+
 function takeWrites(waiting: Set<PendingWrite>): TakenWrite[] {
   const taken = new Map<string, TakenWrite>();
   let total = 0;
   for (const pending of waiting) {
-    if (taken.size === MAX_ROWS || total >= MAX_ROW_BYTES) break;
+    const { historyBytes = 0 } = pending;
+    // The next row may have the largest size.
+    if (taken.size === MAX_ROWS || (taken.size > 0 && total + historyBytes >= MAX_ROW_BYTES - COLUMNS_BYTES)) break;
     const write = !taken.has(pending.id) && waiting.delete(pending) && pending.take();
     if (!write) continue;
-    const bytes = write.data?.length ?? 0;
+    const bytes = (write.data?.length ?? 0) + historyBytes + bytesOfDetails(write);
     taken.set(write.id, { id: write.id, bytes, write, pending, doubt: undefined });
     total += write.id.length + bytes;
   }
@@ -93,6 +106,19 @@ export class BatchedTable {
       mayRepeat: ({ write, doubt }) => write.data !== null || !doubt,
       fail: ({ pending, doubt }, error) => pending.failed(doubt ?? error),
     });
+  }
+
+  get hasHistory(): boolean {
+    return this.#table.history !== undefined;
+  }
+
+  /** Whether the store can keep these parts of a write at present. */
+  get keepsHistory(): boolean {
+    return this.hasHistory && this.#table.limitation?.() === undefined;
+  }
+
+  get keepsDetails(): boolean {
+    return (this.#table.history ?? this.#table.search) !== undefined && this.#table.limitation?.() === undefined;
   }
 
   load(id: string): Promise<EntityRow | undefined> {

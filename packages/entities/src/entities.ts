@@ -6,7 +6,8 @@ import { BatchedTable } from './batched-table.ts';
 import { catalogOf } from './catalog/catalog.ts';
 import { EntityCalls } from './client/calls.ts';
 import { EntityHandle } from './client/handle.ts';
-import { storeUnavailableError } from './errors.ts';
+import { historyUnsupportedError, storeUnavailableError } from './errors.ts';
+import type { FieldValues } from './fields.ts';
 import { checkEntityId } from './ids.ts';
 import { leaveInstance } from './leave.ts';
 import { exposeEntitiesToInspector } from './observe/inspection.ts';
@@ -17,7 +18,7 @@ import { EntityServer } from './owner/server.ts';
 import { startClientRole, startHostRole } from './roles.ts';
 import { withoutClients } from './routing/members.ts';
 import { type EntitySettings, readEntitySettings } from './settings.ts';
-import type { EntityTable } from './store.ts';
+import type { EntityFields, EntityTable } from './store.ts';
 import type { Entities, EntitiesOptions, Entity } from './types.ts';
 
 /** The open entities of each system, by name. */
@@ -25,12 +26,12 @@ const registries = new WeakMap<System, Map<string, EntityPeer>>();
 
 /**
  * Opens the entities of a machine: one durable actor for each id, which any instance can reach. Call it on every instance.
- * @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`, `NAME_TAKEN`, `ENTITY_STORE_UNAVAILABLE`.
+ * @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`, `NAME_TAKEN`, `ENTITY_STORE_UNAVAILABLE`, `ENTITY_UNSUPPORTED`.
  */
-export async function entities<TMachine extends AnyStateMachine>(
-  options: EntitiesOptions<TMachine>,
-): Promise<Entities<TMachine>> {
-  const settings = readEntitySettings(options);
+export async function entities<TMachine extends AnyStateMachine, TFields extends FieldValues<TFields> = EntityFields>(
+  options: EntitiesOptions<TMachine, TFields>,
+): Promise<Entities<TMachine, TFields>> {
+  const settings = readEntitySettings(options as EntitiesOptions);
   const { system, name, shards } = settings;
   const peers = registries.get(system) ?? new Map<string, EntityPeer>();
   registries.set(system, peers);
@@ -41,13 +42,14 @@ export async function entities<TMachine extends AnyStateMachine>(
   const table = await store.open({ system, name, shards, onReset }).catch((error: unknown) => {
     throw isSynodError(error) ? error : storeUnavailableError(error);
   });
+  if (settings.historyMs > 0 && !table.history)
+    await table.close().then(() => Promise.reject(historyUnsupportedError()));
   storesOf(system).set(name, store);
   const leaseMs = store.isExclusive ? Number.MAX_SAFE_INTEGER : settings.leaseMs;
-  return (await startInstance(
-    { ...settings, shards: table.shards, leaseMs },
-    table,
-    peers,
-  )) as unknown as Entities<TMachine>;
+  return (await startInstance({ ...settings, shards: table.shards, leaseMs }, table, peers)) as unknown as Entities<
+    TMachine,
+    TFields
+  >;
 }
 
 async function startInstance(
@@ -110,7 +112,7 @@ async function startInstance(
     name,
     get(id) {
       checkEntityId(id);
-      return new EntityHandle(settings, calls, id) as unknown as Entity;
+      return new EntityHandle(settings, calls, table, id) as unknown as Entity;
     },
     ...catalogOf(settings, { table, opened, ownership, calls }),
     emitted$: emitted$.asObservable(),

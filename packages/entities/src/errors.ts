@@ -67,3 +67,9 @@ export const entitiesClosedError = (definite = true) =>
 
 export const withDefinite = ({ code, message, cause }: SynodError, definite: boolean) =>
   new SynodError(code, message, { cause, definite });
+
+export const historyUnsupportedError = () =>
+  new SynodError(
+    'ENTITY_UNSUPPORTED',
+    'This store cannot keep a history of entities; give its tables the method history.',
+  );

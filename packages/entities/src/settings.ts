@@ -7,6 +7,9 @@ import type { EntitiesOptions } from './types.ts';
 
 const YEAR_MS = 31_536_000_000;
 
+/** The names are stored in the row of each entity with a history. */
+const MAX_REDACT_LENGTH = 2_000;
+
 /** The default, the minimum and the maximum of each numeric option. */
 const NUMBERS = {
   idleMs: [60_000, 0, Infinity],
@@ -14,6 +17,8 @@ const NUMBERS = {
   leaseMs: [5_000, 100, 3_600_000],
   handOverMs: [5_000, 0, 3_600_000],
   keyTtlMs: [86_400_000, 0, 100 * YEAR_MS],
+  historyMs: [0, 0, Infinity],
+  keepDoneMs: [Infinity, 0, Infinity],
   shards: [256, 1, 4_096],
   maxActive: [100_000, 1, Infinity],
   maxPending: [10_000, 1, Infinity],
@@ -23,9 +28,10 @@ type NumericOption = keyof typeof NUMBERS;
 
 /** The options of `entities`, with their defaults. */
 export interface EntitySettings
-  extends Pick<EntitiesOptions, 'system' | 'name' | 'machine' | 'migrate'>,
+  extends Pick<EntitiesOptions, 'system' | 'name' | 'machine' | 'migrate' | 'fields'>,
     Readonly<Record<NumericOption, number>> {
   readonly version: number;
+  readonly redact: readonly string[];
   readonly isHost: boolean;
   readonly url: string | null;
   /** The id of this instance, which is new at each start. */
@@ -49,6 +55,18 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   if (typeof machine?.resolveState !== 'function')
     throw entityInvalidError('option machine', 'use the result of createMachine');
   if (typeof isHost !== 'boolean') throw entityInvalidError('option host', 'use true or false');
+  const { fields, redact = [] } = options;
+  if (fields !== undefined && typeof fields !== 'function')
+    throw entityInvalidError('option fields', 'use a function such as ({ context }) => ({ total: context.total })');
+  if (
+    !Array.isArray(redact) ||
+    redact.some((each) => typeof each !== 'string') ||
+    redact.join().length > MAX_REDACT_LENGTH
+  )
+    throw entityInvalidError(
+      'option redact',
+      `use a list of field names, with at most ${MAX_REDACT_LENGTH} characters in all`,
+    );
   if (peers && store) throw entityInvalidError('options', 'give either peers or store');
   if (peers?.length && !transport)
     throw entityInvalidError('option peers', 'give the system a transport that reaches them');
@@ -66,5 +84,5 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   ) as Record<NumericOption, number>;
   const { clock, warn } = host;
   const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
-  return { ...numbers, system, name, machine, version, migrate, isHost, url, clock, warn, instance };
+  return { ...numbers, system, name, machine, version, migrate, fields, redact, isHost, url, clock, warn, instance };
 }

@@ -1,13 +1,15 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Migration, System } from '@synod/runtime';
 import type { Observable } from 'rxjs';
-import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom } from 'xstate';
+import type { AnyStateMachine, ContextFrom, EmittedFrom, EventFrom, InputFrom, StateValue } from 'xstate';
 import type { EntityCounts, EntityListQuery, ListedEntity } from './catalog/types.ts';
+import type { FieldValues } from './fields.ts';
+import type { HistoryRange, HistoryRecord } from './history/types.ts';
 import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
 import type { EntityFields, EntityStore } from './store.ts';
 
 /** The options of `entities`. */
-export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMachine> {
+export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMachine, TFields = FieldValues> {
   readonly system: System;
   /** Names the entities in the store and in `sendToEntity`: 1 to 48 letters, digits, `-` or `_`. */
   readonly name: string;
@@ -22,6 +24,16 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly version?: number | undefined;
   /** For each earlier version, how to get to the next one. The migration is stored with an entity's next step, or by `migrateAll`. */
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
+  /** The least time for which the record of a step is kept, in milliseconds. Default 0: no steps are recorded. */
+  readonly historyMs?: number | undefined;
+  /** Further names of fields whose values the history hides, at any depth. */
+  readonly redact?: readonly string[] | undefined;
+  /** Returns the values that `list` shows and selects by: text, numbers, booleans, Dates or null, 4 KiB in all. They are not redacted. */
+  readonly fields?:
+    | ((snapshot: { readonly context: ContextFrom<TMachine>; readonly value: StateValue }) => TFields)
+    | undefined;
+  /** Milliseconds after which an entity in a final state is deleted. Default: never. */
+  readonly keepDoneMs?: number | undefined;
   /** Milliseconds without a request or step until an entity leaves memory. Default 60,000. */
   readonly idleMs?: number | undefined;
   /** Milliseconds until a request fails. It should cover a failover. Default 15,000. */
@@ -87,9 +99,11 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
     predicate: (snapshot: EntitySnapshot<TMachine>) => boolean,
     options?: EntityRequestOptions & { readonly signal?: AbortSignal | undefined },
   ): Promise<EntitySnapshot<TMachine>>;
+  /** Reads the recorded steps from the store, oldest first, without loading the entity. @throws SynodError `ENTITY_UNSUPPORTED`. */
+  history(range?: HistoryRange): AsyncGenerator<HistoryRecord<TMachine>, void>;
   /** Restarts a parked entity from its stored state. */
   resume(options?: Omit<EntityWriteOptions, 'key'>): Promise<EntitySnapshot<TMachine>>;
-  /** Stops the entity and deletes its state, if it exists. The messages that it has sent are still delivered. */
+  /** Stops the entity and deletes its state and history, if it exists. The messages that it has sent are still delivered. */
   delete(options?: EntityWriteOptions): Promise<void>;
 }
 

@@ -79,3 +79,6 @@ export function unpackArgument(bytes: Uint8Array): unknown {
   const end = HEADER_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
   return decodeStored(unpackBytes(bytes.subarray(end)), unpackBytes(bytes.subarray(HEADER_BYTES, end)) as ValueTraits);
 }
+
+/** Replaces the characters that a text column cannot hold. */
+export const storableText = (text: string): string => text.toWellFormed().replaceAll('\0', '\uFFFD');

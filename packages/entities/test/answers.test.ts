@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { assign, createMachine, fromCallback } from 'xstate';
 import type { EntityTable } from '../src/index.ts';
-import { applyPatch, createPatch, type Patch } from '../src/owner/patch.ts';
+import { applyPatch, createPatch, type Patch } from '../src/patch.ts';
 import { packBytes, unpackBytes } from '../src/values.ts';
 import { range, TestInstances } from './instances.ts';
 

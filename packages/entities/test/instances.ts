@@ -86,10 +86,10 @@ export class TestInstances extends VirtualTime {
         this.tables.get(name) ??
         (await localStore().open({ system: await createSystem({ node: 'db', clock: this.clock }), name, shards }));
       this.tables.set(name, table);
-      const methods = (['updateOwnership', 'load', 'commit', 'due', 'list'] as const).map((method) => [
+      const methods = (['updateOwnership', 'load', 'commit', 'due', 'list', 'history'] as const).map((method) => [
         method,
         async (argument: never) => {
-          const [fault, call] = [this.storeFault(node, method), () => table[method](argument)];
+          const [fault, call] = [this.storeFault(node, method), () => table[method]?.(argument)];
           if (method === 'commit') this.commits++;
           await (fault === 'hangs' ? new Promise(() => {}) : this.sleep(1));
           if (fault === 'slow') return this.sleep(300).then(async () => call());

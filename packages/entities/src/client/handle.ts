@@ -1,6 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeUntil, throwIfEmpty } from 'rxjs';
 import type { EventObject } from 'xstate';
+import type { BatchedTable } from '../batched-table.ts';
 import {
   entityDoneError,
   entityInvalidError,
@@ -9,6 +10,8 @@ import {
   entityParkedError,
   entityTimeoutError,
 } from '../errors.ts';
+import { readHistory } from '../history/read.ts';
+import type { HistoryRange, HistoryRecord } from '../history/types.ts';
 import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings.ts';
 import type { EntityRequestOptions, EntityWriteOptions } from '../types.ts';
@@ -27,11 +30,13 @@ export class EntityHandle {
   readonly id: string;
   readonly #settings: EntitySettings;
   readonly #calls: EntityCalls;
+  readonly #table: BatchedTable;
 
-  constructor(settings: EntitySettings, calls: EntityCalls, id: string) {
+  constructor(settings: EntitySettings, calls: EntityCalls, table: BatchedTable, id: string) {
     this.id = id;
     this.#settings = settings;
     this.#calls = calls;
+    this.#table = table;
   }
 
   get #label(): string {
@@ -52,6 +57,11 @@ export class EntityHandle {
 
   getSnapshot(options?: EntityRequestOptions): Promise<SnapshotCopy | undefined> {
     return this.#request({ type: 'read' }, options);
+  }
+
+  async *history(range?: HistoryRange): AsyncGenerator<HistoryRecord, void> {
+    const steps = readHistory(this.#table, this.#settings.name, this.id, range);
+    for await (const { actor: _, target: __, ...record } of steps) yield record;
   }
 
   async resume(options?: EntityRequestOptions): Promise<SnapshotCopy> {

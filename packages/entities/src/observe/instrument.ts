@@ -95,6 +95,9 @@ function observedStoreCall(
       updateOwnership: (update) => measure('updateOwnership', () => store.updateOwnership(update)),
       due: (query) => measure('due', () => store.due(query)),
       list: (query) => measure('list', () => store.list(query)),
+      ...(store.history && {
+        history: (query) => measure('history', async () => (await store.history?.(query)) ?? []),
+      }),
       load: (ids, postpone) => measure('load', () => store.load(ids, postpone), ids),
       async commit(writes) {
         const ids = writes.map(({ id }) => id);

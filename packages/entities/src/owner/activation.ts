@@ -1,7 +1,9 @@
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
+import type { Timer } from '@synod/runtime';
 import { idOfRow } from '../ids.ts';
 import type { EntityResult, NumberedRequest, StoredSnapshot } from '../requests.ts';
+import { cleanUp, cleanUpTimerOf } from './clean-up.ts';
 import type { EntityHost } from './context.ts';
 import { OutboxDelivery } from './delivery.ts';
 import { expireRow } from './expiry.ts';
@@ -47,6 +49,7 @@ export class EntityActivation {
   #isLoaded = false;
   /** The last state that is stored and can no longer be undone. */
   #published = ABSENT_ENTITY;
+  #cleanUpTimer: Timer | undefined;
   #feed: SnapshotFeed | undefined;
   #delivery: OutboxDelivery | undefined;
 
@@ -86,7 +89,15 @@ export class EntityActivation {
     return this.#inTurn(async () => {
       await this.row.verifyReached(revision);
       await (this.row.state.actor ? this.entity.startIfDue() : expireRow(this.row));
+      await this.#cleanUp();
     });
+  }
+
+  /** Each further round has its own turn, so that requests get through. */
+  async #cleanUp(): Promise<void> {
+    if (await cleanUp(this.entity)) void this.#inTurn(() => this.#cleanUp());
+    this.#cleanUpTimer?.cancel();
+    this.#cleanUpTimer = cleanUpTimerOf(this);
   }
 
   /** Closes it if the store has another revision. */
@@ -112,6 +123,7 @@ export class EntityActivation {
     this.row.isClosed = true;
     this.entity.machine.kill();
     this.entity.attempt?.close();
+    this.#cleanUpTimer?.cancel();
     this.#delivery?.close();
     this.#feed?.answerAll();
     this.#host.closed(this, failure);
@@ -129,6 +141,7 @@ export class EntityActivation {
 
   publish(state: EntityState, messages: readonly OutboxMessage[]): void {
     this.#published = state;
+    this.#cleanUpTimer ??= cleanUpTimerOf(this);
     this.usedAt = this.#host.context.clock.now();
     if (this.#feed?.isWatched) this.#feed.add(state);
     else this.#feed = undefined;

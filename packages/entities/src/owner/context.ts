@@ -3,6 +3,7 @@ import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityOperation, NumberedRequest, StoredSnapshots } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
+import type { RecordedChange } from './recording.ts';
 import type { EntityState, OutboxMessage } from './state.ts';
 
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */
@@ -29,6 +30,8 @@ export interface StepUndo {
   /** The request that the step has recorded, and the message that it has removed. */
   readonly request: NumberedRequest | undefined;
   readonly undelivered: OutboxMessage | undefined;
+  /** The record of the failure. It gets its error just after the undo has begun. */
+  reason: RecordedChange | undefined;
 }
 
 /** The server of an entity, as the entity's parts see it. */

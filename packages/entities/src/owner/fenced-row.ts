@@ -6,7 +6,12 @@ import type { EntityHost } from './context.ts';
 import type { RowLocation } from './side-rows.ts';
 
 /** The part of a write that depends on the entity. */
-export type RowValues = Pick<EntityWrite, 'status' | 'states' | 'wakeAt' | 'data'>;
+export interface RowValues extends Pick<EntityWrite, 'status' | 'states' | 'wakeAt' | 'data'> {
+  readonly details?: EntityWrite['details'] | undefined;
+  readonly history?: EntityWrite['history'] | undefined;
+  /** Whether a further write has the rest of the changes. */
+  readonly isPartial?: boolean;
+}
 
 const STORED = Promise.resolve();
 
@@ -26,6 +31,9 @@ export abstract class FencedRow implements PendingWrite {
   isClosed = false;
   /** The clock time at which the store last had this copy's revision. */
   confirmedAt = -Infinity;
+  /** The stored columns. */
+  wakeAt: number | null = null;
+  details: EntityWrite['details'];
   readonly #onFailure: (error: unknown) => void;
   #needsFence: boolean;
   #revision = 0;
@@ -68,9 +76,11 @@ export abstract class FencedRow implements PendingWrite {
   protected async read(
     blank: () => RowValues,
     skipsFence: boolean,
-  ): Promise<Omit<EntityRow, 'id' | 'shard'> | undefined> {
+  ): Promise<(RowValues & Pick<EntityRow, 'data' | 'revision'>) | undefined> {
     const row = await this.host.context.table.load(this.id);
     this.#revision = row?.revision ?? 0;
+    this.wakeAt = row?.wakeAt ?? null;
+    this.details = row?.details;
     if (!this.#needsFence || skipsFence) return row;
     // A store may return a Buffer, which no transport accepts.
     const values = row ? { ...row, data: new Uint8Array(row.data) } : blank();
@@ -116,20 +126,28 @@ export abstract class FencedRow implements PendingWrite {
       return undefined;
     }
     const { id, shard, token } = this.location;
-    const { status, states, wakeAt, data } = values;
-    this.#resolveCurrent = this.#resolveNext;
-    this.#resolveNext = this.#given = undefined;
-    this.#writing = { id, shard, token, revision: this.#revision + 1, status, states, wakeAt, data };
+    const { status, states, wakeAt, data, details, history, isPartial } = values;
+    if (!isPartial) {
+      this.#resolveCurrent = this.#resolveNext;
+      this.#resolveNext = this.#given = undefined;
+    }
+    const revision = this.#revision + 1;
+    this.#writing = details
+      ? { id, shard, token, revision, status, states, wakeAt, data, details }
+      : { id, shard, token, revision, status, states, wakeAt, data };
+    if (history) Object.assign(this.#writing, { history });
     return this.#writing;
   }
 
   committed(isStored: boolean): void {
-    const { revision, wakeAt, data } = this.#writing as EntityWrite;
+    const { revision, wakeAt, data, details } = this.#writing as EntityWrite;
     this.#writing = undefined;
     if (!isStored || this.isClosed) return this.failed(outdated());
     this.#needsFence = false;
     this.confirmedAt = this.host.context.clock.now();
     this.#revision = data ? revision : 0;
+    this.wakeAt = wakeAt;
+    this.details = details;
     if (wakeAt) this.host.wakeBy(wakeAt);
     this.#resolveCurrent?.();
     this.#resolveCurrent = undefined;

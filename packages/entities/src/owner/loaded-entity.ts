@@ -1,7 +1,10 @@
 import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityParkedError, entityStrandedError } from '../errors.ts';
 import { idOfRow } from '../ids.ts';
+import type { EntityOperation } from '../requests.ts';
 import { Attempt } from './attempt.ts';
+import { isStale } from './details.ts';
+import { requestEntry } from './entries.ts';
 import { EntityMachine, type StateListener } from './machine.ts';
 import type { CachedRow } from './row.ts';
 import { entityStatusOf, firstTimerOf, versionOf } from './state.ts';
@@ -94,29 +97,40 @@ export class LoadedEntity {
     else if (isWatch && view.actor !== this.row.state.actor) await this.start();
   }
 
-  /** Stores the migrated record. Its timers start later, as for any sleeping entity. */
-  async migrate(): Promise<undefined> {
+  /** Stores the migrated record, and renews the columns and deadlines that depend on the options. */
+  async migrate(operation: EntityOperation): Promise<undefined> {
+    const { row } = this;
+    await this.#storeMigrated(operation);
+    if (isStale(row.host.context, row.host.context.table, row)) await row.update({}, { entry: { kind: 'start' } });
+  }
+
+  /** The timers of a migrated entity start later, as for any sleeping one. */
+  async #storeMigrated(operation: EntityOperation): Promise<unknown> {
     const { row, machine } = this;
     const view = this.#view;
     if (!view || view.actor === row.state.actor) return;
     // The migration that parked it has been repaired.
-    if (row.state.error?.startsWith('SNAPSHOT_MISMATCH')) await this.#unpark();
+    if (row.state.error?.startsWith('SNAPSHOT_MISMATCH')) await this.#unpark(operation);
     if (row.state.error !== null) return;
-    if (!machine.isRunning && !view.hasEffects && !row.state.isBusy) await machine.change({ actor: view.actor });
-    else await this.start().then(() => machine.storeRestored());
+    if (!machine.isRunning && !view.hasEffects && !row.state.isBusy)
+      return machine.change({ actor: view.actor }, requestEntry('migrated', operation));
+    machine.origin = operation;
+    await this.start();
+    machine.origin = undefined;
+    return machine.storeRestored(operation);
   }
 
-  async resume(): Promise<undefined> {
+  async resume(operation: EntityOperation): Promise<undefined> {
     const { row, machine } = this;
     if (row.state.error === null) return;
-    await this.#unpark();
+    await this.#unpark(operation);
     await machine.restore();
-    await machine.storeRestored();
+    await machine.storeRestored(operation);
     if (row.state.error !== null) throw entityParkedError(row.label, row.state.error);
   }
 
-  #unpark(): Promise<unknown> {
-    return this.machine.change({ error: null, parkedBy: undefined });
+  #unpark(operation?: EntityOperation): Promise<unknown> {
+    return this.machine.change({ error: null, parkedBy: undefined }, requestEntry('resumed', operation));
   }
 
   get #view(): EntityView | null {

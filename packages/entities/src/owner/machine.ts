@@ -5,20 +5,25 @@ import {
   internalsOf,
   type JournalEntry,
   JournaledCell,
+  type JournalFailure,
   type JournalStep,
   wallTime,
 } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { entityParkedError } from '../errors.ts';
+import type { HistoryEntry } from '../history/format.ts';
 import { entityActorName, idOfRow } from '../ids.ts';
-import type { NumberedRequest } from '../requests.ts';
+import { createPatch } from '../patch.ts';
+import type { EntityOperation, NumberedRequest } from '../requests.ts';
 import { ENTITY_OUTBOX } from '../send-to-entity.ts';
 import { answersAfter, NO_ANSWERS } from './answers.ts';
 import { outboxMessagesOf } from './delivery.ts';
-import { createPatch } from './patch.ts';
-import { receiptExpiry, recordCaller, withKey } from './receipts.ts';
+import { stampTimes } from './details.ts';
+import { errorTextOf, recordFailure, requestEntry, undoneEntry } from './entries.ts';
+import { receiptExpiry } from './receipts.ts';
 import type { CachedRow } from './row.ts';
-import { type EntityDraft, type EntityState, firstTimerOf, type OutboxMessage, versionOf } from './state.ts';
+import { type EntityState, firstTimerOf, type OutboxMessage, versionOf } from './state.ts';
+import { addsWork, draftOfStep, nextDraft, reasonOfStep, recordRequest, StepEntry } from './steps.ts';
 import { undoStep } from './undo.ts';
 
 /** The cause of a step, which is stored together with it. */
@@ -42,34 +47,11 @@ export interface StateListener {
 
 const NO_MESSAGES: readonly OutboxMessage[] = [];
 
-/** A stored step, which is either published once or undone. */
-class StepEntry implements JournalEntry {
-  readonly written: Promise<void>;
-  #publish: (() => void) | undefined;
-  readonly #undo: () => Promise<void>;
-
-  constructor(written: Promise<void>, publish: () => void, undo: () => Promise<void>) {
-    this.written = written;
-    this.#publish = publish;
-    this.#undo = undo;
-  }
-
-  readonly keep = (): void =>
-    void this.written.then(() => {
-      const publish = this.#publish;
-      this.#publish = undefined;
-      publish?.();
-    });
-
-  undo(): Promise<void> {
-    this.#publish = undefined;
-    return this.#undo();
-  }
-}
-
 /** Runs the machine of one entity in a cell of the runtime, and writes its steps to the entity's row. */
 export class EntityMachine implements ActorJournal {
   readonly ownAddress = ENTITY_OUTBOX;
+  /** The request for which the machine is being created or migrated. */
+  origin: EntityOperation | undefined;
   readonly #row: CachedRow;
   readonly #listener: StateListener;
   #cell: JournaledCell | undefined;
@@ -108,9 +90,11 @@ export class EntityMachine implements ActorJournal {
   }
 
   /** @throws SynodError `EVENT_REFUSED` if the machine throws on its input. */
-  async create(input: unknown, request?: NumberedRequest): Promise<EntityState> {
+  async create(input: unknown, request: NumberedRequest): Promise<EntityState> {
     const { revision } = this.#row.state;
-    return this.#start(input, request).catch((cause: unknown) => {
+    this.origin = request.operation;
+    // The receipt of a message is stored with the step of its event.
+    return this.#start(input, request.operation.sender ? undefined : request).catch((cause: unknown) => {
       if (isSynodError(cause, 'ENTITY_BUSY') && revision === this.#row.state.revision) throw cause;
       const text = `The entity ${this.#row.label} was not created: ${describeError(cause)}`;
       // If a step was stored and undone, some of its actions have run.
@@ -132,10 +116,10 @@ export class EntityMachine implements ActorJournal {
   }
 
   /** Stores the result of a restore, if no step has done so. */
-  async storeRestored(): Promise<void> {
+  async storeRestored(operation?: EntityOperation): Promise<void> {
     const actor = this.#unstored;
     this.#unstored = undefined;
-    if (actor) await this.change({ actor });
+    if (actor) await this.change({ actor }, requestEntry('migrated', operation));
   }
 
   /** Calls `resolve` with the state after the event, once that is stored. */
@@ -150,23 +134,32 @@ export class EntityMachine implements ActorJournal {
   }
 
   /** Stores and publishes a change that is no step of the machine. */
-  async change(change: Partial<EntityState>, request?: NumberedRequest): Promise<EntityState> {
+  async change(
+    change: Partial<EntityState>,
+    entry: HistoryEntry | undefined,
+    request?: NumberedRequest,
+  ): Promise<EntityState> {
     const row = this.#row;
     const now = wallTime(row.host.context.clock);
     const state = Object.assign(nextDraft(row.state), change);
     if (request) recordRequest(state, request, now, true);
     row.answers = state.actor ? answersAfter(row.answers, row.state, row.host, now) : NO_ANSWERS;
-    await row.update(state);
+    stampTimes(state, row.state, now, entry?.kind !== 'migrated');
+    await row.update(state, entry && { entry });
     this.#listener.publish(state, NO_MESSAGES);
     return state;
   }
 
-  delete(request: NumberedRequest): Promise<EntityState> {
+  delete(request?: NumberedRequest): Promise<EntityState> {
     const row = this.#row;
     this.kill();
-    row.damage = undefined;
+    row.discardDamage();
     const [expiresAt, deletedAt] = [receiptExpiry(row.host.context), row.state.revision + 1];
-    return this.change({ actor: null, isBusy: false, error: null, attempts: undefined, expiresAt, deletedAt }, request);
+    return this.change(
+      { actor: null, isBusy: false, error: null, attempts: undefined, expiresAt, deletedAt },
+      undefined,
+      request,
+    );
   }
 
   /** Lets the stored steps run their effects first. */
@@ -201,7 +194,7 @@ export class EntityMachine implements ActorJournal {
   }
 
   append(step: JournalStep): JournalEntry | undefined {
-    const { record, outputs, isBusy } = step;
+    const { record, outputs } = step;
     const row = this.#row;
     const before = row.state;
     if (step.isRestore && !addsWork(before, step)) {
@@ -212,16 +205,17 @@ export class EntityMachine implements ActorJournal {
     const pending = (step.receipt as PendingStep | undefined) ?? this.#starting;
     const isFirst = !pending?.state;
     const now = wallTime(row.host.context.clock);
-    const state = nextDraft(before);
-    state.actor = record;
-    state.isBusy = isBusy;
+    const unstored = this.#unstored;
+    const state = draftOfStep(before, step, unstored, now);
+    const reason = row.isRecording
+      ? reasonOfStep(before, step, unstored, pending?.request?.operation ?? this.origin)
+      : undefined;
     const messages = outputs.length > 0 ? outboxMessagesOf(outputs, row.host, state.revision) : NO_MESSAGES;
     if (pending?.request) recordRequest(state, pending.request, now, isFirst);
-    const written = row.step(state, messages);
+    const written = row.step(state, messages, reason);
     if (isFirst) row.answers = answersAfter(row.answers, before, row.host, now);
     if (pending?.undelivered) row.outbox?.remove(pending.undelivered);
     if (pending) pending.state = state;
-    const unstored = this.#unstored;
     this.#unstored = undefined;
     const publish = () => {
       this.#listener.publish(state, messages);
@@ -230,20 +224,25 @@ export class EntityMachine implements ActorJournal {
     };
     return new StepEntry(written, publish, () => {
       const { request, undelivered } = (isFirst && pending) || {};
-      const undone = undoStep(row, { token: row.location.token, before, request, undelivered });
+      const failure = reason && { entry: undoneEntry(reason.entry), replaces: (state.history?.next ?? 0) - 1 };
+      const undone = undoStep(row, { token: row.location.token, before, request, undelivered, reason: failure });
       const { revision } = row.state;
       this.#unstored = unstored;
       return undone.then(() => this.#listener.undone(revision));
     });
   }
 
+  failed(failure: JournalFailure): void {
+    recordFailure(this.#row, failure, (failure.receipt as PendingStep | undefined)?.request);
+  }
+
   async parked(cause: unknown): Promise<void> {
     const { warn, version } = this.#row.host.context;
-    const [cell, error] = [this.#cell, describeError(cause).slice(0, 1_000).toWellFormed()];
+    const [cell, error] = [this.#cell, errorTextOf(cause)];
     const { code, message } = entityParkedError(this.#row.label, error);
     warn(code, message, cause);
     const parkedBy = versionOf(this.#row.state.actor) < version ? version : undefined;
-    await this.change({ error, parkedBy, attempts: undefined });
+    await this.change({ error, parkedBy, attempts: undefined }, { kind: 'parked', error });
     if (this.#cell === cell) this.kill();
   }
 
@@ -262,25 +261,9 @@ export class EntityMachine implements ActorJournal {
       this.kill();
       throw error;
     } finally {
-      this.#starting = undefined;
+      this.#starting = this.origin = undefined;
     }
     if (pending.state) await row.stored;
     return pending.state ?? row.state;
   }
 }
-
-function nextDraft(state: EntityState): EntityDraft {
-  // On Node 20, a spread of a spread gets a new hidden class, which slows down every reader.
-  const draft: EntityDraft = Object.assign({}, state);
-  draft.revision++;
-  return draft;
-}
-
-function recordRequest(draft: EntityDraft, request: NumberedRequest, now: number, isFirst: boolean): void {
-  if (isFirst) draft.receipts = withKey(draft.receipts, request.operation);
-  if (!request.operation.sender) recordCaller(draft, request, now);
-}
-
-/** Whether a restore has changed what must survive a crash. A busy entity may wait long for its next step, so its new timers count. */
-const addsWork = ({ actor, isBusy }: EntityState, step: JournalStep): boolean =>
-  step.isBusy !== isBusy || (isBusy && step.record.timers.length > (actor?.timers.length ?? 0));

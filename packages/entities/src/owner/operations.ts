@@ -44,7 +44,7 @@ export function performRequest(
   const { type, input, sender, isMigration } = request.operation;
   if (type === 'read' || type === 'watch') {
     entity.checkUsable();
-    return isMigration ? entity.migrate() : undefined;
+    return isMigration ? entity.migrate(request.operation) : undefined;
   }
   if (receipt?.code) throw new SynodError(receipt.code, `The entity ${row.label} has rejected the message.`);
   const kind = classifyRequest(row.state, request, wallTime(row.host.context.clock));
@@ -59,7 +59,7 @@ export function performRequest(
     );
   if (kind === 'expired') throw entityTimeoutError(row.label, "it is too old; check the instances' clocks.", false);
   if (type === 'send') return sender ? receive(entity, request) : sendRequest(entity, request);
-  if (type === 'resume') return entity.resume();
+  if (type === 'resume') return entity.resume(request.operation);
   if (type === 'delete') return machine.delete(request).then(storedSnapshotOf);
   if (row.state.actor && type === 'create') throw entityExistsError(row.label);
   return row.state.actor ? undefined : machine.create(input && unpackArgument(input), request).then(storedSnapshotOf);
@@ -83,7 +83,7 @@ async function receive(entity: LoadedEntity, request: NumberedRequest): NonNulla
   const { row, machine } = entity;
   const { operation } = request;
   try {
-    if (operation.input && !row.state.actor) await machine.create(unpackArgument(operation.input));
+    if (operation.input && !row.state.actor) await machine.create(unpackArgument(operation.input), request);
     await sendRequest(entity, request);
     return null;
   } catch (error) {

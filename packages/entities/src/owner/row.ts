@@ -1,15 +1,27 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import { wallTime } from '@synod/runtime/internal/hosting';
-import { entityBusyError, entityLabel, entityTooLargeError, entityUnreadableError } from '../errors.ts';
+import {
+  entityBusyError,
+  entityLabel,
+  entityTooLargeError,
+  entityUnreadableError,
+  storeUnavailableError,
+} from '../errors.ts';
+import { type HistoryMark, MAX_HISTORY_BYTES } from '../history/format.ts';
 import { idOfRow, isSideRowId, isUpgraded, pageRowId } from '../ids.ts';
-import { MAX_ROW_BYTES } from '../store.ts';
+import { type HistoryRow, MAX_ROW_BYTES } from '../store.ts';
 import { MAX_VALUE_BYTES, packTransient } from '../values.ts';
 import { NO_ANSWERS, packAnswers, unpackAnswers } from './answers.ts';
+import { detailsOf, fieldsOf, stampTimes } from './details.ts';
 import { FencedRow, type RowValues } from './fenced-row.ts';
 import { bytesOfMessage, Outbox, weightOfMessage } from './outbox.ts';
+import { PendingHistory } from './pending-history.ts';
+import { type MarkedRecord, type RecordedChange, recordChange } from './recording.ts';
+import { wakeColumnOf } from './retention.ts';
 import { writeSideRow } from './side-rows.ts';
 import {
   ABSENT_ENTITY,
+  type EntityDraft,
   type EntityState,
   entityStatusOf,
   MIN_KEEP_MS,
@@ -18,7 +30,6 @@ import {
   type RowContent,
   stateOfRow,
   statePathsOf,
-  wakeTimeOf,
 } from './state.ts';
 
 /** A step may fill a row up to this size. The rest is for an error, for receipts, and for the step's own pages. */
@@ -29,6 +40,8 @@ const NAMES_BYTES = 512;
 
 /** The most that an entity's unsent messages may weigh. Backpressure on requests and messages begins far below. */
 const MAX_OUTBOX_WEIGHT = 64 * 1_048_576;
+
+const NO_RECORDS: readonly MarkedRecord[] = [];
 
 /** The owner's copy of one entity's row. */
 export class CachedRow extends FencedRow {
@@ -41,6 +54,18 @@ export class CachedRow extends FencedRow {
   damage: SynodError | undefined;
   /** The encoded `state`, from its step until its write. */
   #packed: Uint8Array | undefined;
+  #history: PendingHistory | undefined;
+  /** Earlier states that need writes of their own, because their records fill a commit. */
+  #sealed: (RowValues | Promise<unknown>)[] | undefined;
+
+  get isRecording(): boolean {
+    const { historyMs, table } = this.host.context;
+    return historyMs > 0 && table.keepsHistory;
+  }
+
+  get historyBytes(): number {
+    return this.#sealed?.length ? MAX_HISTORY_BYTES : (this.#history?.bytes ?? 0);
+  }
 
   get label(): string {
     return entityLabel(this.host.context.name, idOfRow(this.id));
@@ -71,18 +96,33 @@ export class CachedRow extends FencedRow {
     if (status !== row.status) await this.write({ ...row, status });
   }
 
-  update(change: Partial<EntityState>): Promise<void> {
-    this.state = Object.assign({}, this.state, change);
-    this.#packed = undefined;
+  update(change: Partial<EntityState>, reason?: RecordedChange): Promise<void> {
+    const state: EntityDraft = Object.assign({}, this.state, change);
+    if (state.actor && state.timedRevision !== state.revision)
+      stampTimes(state, state, wallTime(this.host.context.clock), false);
+    this.#accept(state, this.#record(state, reason));
     return this.write();
   }
 
+  /** Deletes the records before `mark.first`, and replaces that one by `start`. */
+  expire(mark: HistoryMark, start: HistoryRow | undefined): Promise<void> {
+    if (start) this.#put(start);
+    return this.update({ history: mark });
+  }
+
+  /** Prepares the deletion of an unreadable row, whose history has an unknown extent. */
+  discardDamage(): void {
+    if (this.damage) this.#deleteRecords(Number.MAX_SAFE_INTEGER);
+    this.damage = undefined;
+  }
+
   /** Stores a step. @throws SynodError `ENTITY_TOO_LARGE` or `ENTITY_BUSY` at once; nothing has changed then. */
-  step(state: EntityState, messages: readonly OutboxMessage[]): Promise<void> {
+  step(state: EntityDraft, messages: readonly OutboxMessage[], reason: RecordedChange | undefined): Promise<void> {
+    const records = this.#record(state, reason);
     const packed = packTransient(state);
     if (packed.length > MAX_VALUE_BYTES || messages.length > 0 || this.unsent > 0)
       this.#checkSize(state, packed.length, messages);
-    this.state = state;
+    this.#accept(state, records);
     this.#packed = packed;
     if (messages.length > 0) this.addMessages(messages);
     return this.write();
@@ -94,11 +134,67 @@ export class CachedRow extends FencedRow {
   }
 
   delete(): Promise<void> {
+    // An owner of 0.3.0 deletes an entity without its history.
+    if (this.state.history) this.#deleteRecords(this.state.history.next);
     this.state = ABSENT_ENTITY;
-    return this.write({ status: null, states: [], wakeAt: null, data: null });
+    return this.write({ status: null, states: [], wakeAt: null, data: null, history: this.#takeHistory() });
   }
 
   protected encode(): RowValues | Promise<unknown> {
+    const values = this.#sealed?.shift() ?? this.#encodeState();
+    if (values instanceof Promise || !values.history?.put.length || this.host.context.table.keepsHistory) return values;
+    return Promise.reject(storeUnavailableError('it has stopped keeping history.'));
+  }
+
+  /** Sets the draft's `history`, and changes nothing else. */
+  #record(draft: EntityDraft, reason: RecordedChange | undefined): readonly MarkedRecord[] {
+    const { context } = this.host;
+    if (draft.history && !(draft.actor && this.state.actor))
+      draft.history = { ...draft.history, first: draft.history.next, oldestAt: null, digest: null };
+    if (!reason || !draft.actor || !this.isRecording) return NO_RECORDS;
+    return recordChange(draft, this.state, reason, context, wallTime(context.clock));
+  }
+
+  #accept(state: EntityState, records: readonly MarkedRecord[]): void {
+    for (let at = 0; at < records.length; at++) this.#put((records[at] as MarkedRecord).row, records[at - 1]?.mark);
+    const first = state.history?.first ?? 0;
+    if (first > (this.state.history?.first ?? 1)) this.#deleteRecords(first);
+    this.state = state;
+    this.#packed = undefined;
+  }
+
+  /** `mark` covers the records before this one, if the current state's does not. */
+  #put(row: HistoryRow, mark?: HistoryMark): void {
+    if (this.#history?.hasRoomFor(row) === false) {
+      if (mark) this.#accept({ ...this.state, history: mark }, NO_RECORDS);
+      this.#seal();
+    }
+    this.#history ??= new PendingHistory();
+    this.#history.put(row);
+  }
+
+  #seal(): void {
+    const values = this.#encodeState();
+    this.#sealed ??= [];
+    this.#sealed.push(values instanceof Promise ? values : { ...values, isPartial: true });
+    if (!(values instanceof Promise)) return;
+    values.catch((error: unknown) => this.failed(error));
+    this.#seal();
+  }
+
+  #deleteRecords(before: number): void {
+    if (!this.host.context.table.hasHistory) return;
+    this.#history ??= new PendingHistory();
+    this.#history.deleteBefore(before);
+  }
+
+  #takeHistory(): RowValues['history'] {
+    const write = this.#history?.write;
+    this.#history = undefined;
+    return write;
+  }
+
+  #encodeState(): RowValues | Promise<unknown> {
     const { state, outbox, answers } = this;
     this.#packed ??= packTransient(state);
     let data = this.#packed;
@@ -116,7 +212,15 @@ export class CachedRow extends FencedRow {
     }
     this.#packed = undefined;
     if (outbox?.unusedPages.length) void this.#deletePages(outbox.unusedPages.splice(0));
-    return { status: entityStatusOf(state), states: statePathsOf(state), wakeAt: wakeTimeOf(state, this.unsent), data };
+    const { context } = this.host;
+    return {
+      status: entityStatusOf(state),
+      states: statePathsOf(state),
+      wakeAt: wakeColumnOf(context, state, this.unsent),
+      data,
+      details: detailsOf(state, state.actor && fieldsOf(context, this.id, state.actor, this.details), context.redact),
+      history: this.#takeHistory(),
+    };
   }
 
   get #mayPage(): boolean {

@@ -1,5 +1,6 @@
 import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/internal/host';
 import { entityUnreadableError } from '../errors.ts';
+import type { HistoryMark } from '../history/format.ts';
 import type { StoredOutcome, StoredSnapshot } from '../requests.ts';
 import type { EntityRow, EntityStatus } from '../store.ts';
 import { unpackBytes } from '../values.ts';
@@ -81,6 +82,9 @@ export interface CallerRecord {
   readonly outcome?: StoredOutcome | undefined;
 }
 
+/** The last request of an instance, or the message with a key, whose failure is in the history. */
+export type FailedRequest = readonly [caller: string, sequence: number, at: number];
+
 export interface EntityState {
   readonly format: number;
   /** Counts the steps. Several steps may share one write of the row. */
@@ -107,6 +111,12 @@ export interface EntityState {
   readonly parkedBy?: number | undefined;
   readonly failures?: PromiseFailures | undefined;
   readonly attempts?: AttemptsRecord | undefined;
+  /** When the entity last changed, and when it entered each of its states. They hold for the revision `timedRevision`. */
+  readonly updatedAt?: number | undefined;
+  readonly enteredAt?: readonly number[] | undefined;
+  readonly timedRevision?: number;
+  readonly history?: HistoryMark;
+  readonly failedRequests?: readonly FailedRequest[];
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };
 }
@@ -143,7 +153,9 @@ export function stateOfRow(row: Pick<EntityRow, 'data'> | undefined, label: stri
       throw new Error(`its format is ${format}, and this release reads ${FORMAT} and ${PAGED_FORMAT}`);
     const hasActor = actor === null || (actor.snapshot.value != null && Array.isArray(actor.timers));
     if (!hasActor || ![outbox, receipts, callers].every(Array.isArray)) throw new Error('it lacks a field');
-    return state;
+    // An owner of 0.3.0 takes steps without updating the times.
+    const isTimed = (state.timedRevision ?? state.revision) === state.revision;
+    return isTimed ? state : { ...state, updatedAt: undefined, enteredAt: undefined };
   } catch (error) {
     throw entityUnreadableError(label, error);
   }
@@ -177,7 +189,7 @@ export function firstTimerOf({ actor }: EntityState): number {
   return first;
 }
 
-/** The column `wakeAt` of a row with `unsent` messages. */
+/** When a row with `unsent` messages has work, in the form of the column `wakeAt`. */
 export function wakeTimeOf(state: EntityState, unsent: number): number | null {
   const { actor, isBusy, expiresAt, error, parkedBy } = state;
   const isActive = actor?.snapshot.status === 'active' && (error === null || parkedBy !== undefined);

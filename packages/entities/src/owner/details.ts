@@ -1,0 +1,99 @@
+import { isDeepStrictEqual } from 'node:util';
+import { describeError } from '@synod/protocol/internal';
+import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
+import type { BatchedTable } from '../batched-table.ts';
+import { entityLabel } from '../errors.ts';
+import { storedFieldsOf } from '../fields.ts';
+import { Redactor } from '../history/redact.ts';
+import { idOfRow } from '../ids.ts';
+import type { EntitySettings } from '../settings.ts';
+import type { EntityDetails, EntityFields, EntityRow } from '../store.ts';
+import { decodeStored, storableText } from '../values.ts';
+import { hasGap } from './recording.ts';
+import { wakeColumnOf } from './retention.ts';
+import { type EntityDraft, type EntityState, stateIfReadable, statePathsOf, versionOf } from './state.ts';
+import { viewOf } from './view.ts';
+
+// The columns for queries, and the times from which they are made.
+
+/**
+ * Sets the times of a state that follows `before`. Without `isChange`, as for a refusal or a migration, the entity
+ * keeps its age, also in renamed states. Unknown times begin now.
+ */
+export function stampTimes(draft: EntityDraft, before: EntityState, now: number, isChange: boolean): void {
+  const known = before.actor ? before.enteredAt : undefined;
+  const at = Math.floor(now);
+  draft.timedRevision = draft.revision;
+  draft.updatedAt = isChange || !known ? at : before.updatedAt;
+  draft.enteredAt = known;
+  if (known && before.actor?.snapshot.value === draft.actor?.snapshot.value) return;
+  const paths = statePathsOf(before);
+  const added = isChange || !known?.length ? at : Math.max(...known);
+  draft.enteredAt = statePathsOf(draft).map((path) => known?.[paths.indexOf(path)] ?? added);
+}
+
+/** Runs the option `fields` on a copy of the entity, as the current machine would restore it. If it does not fit, its `last` fields stay. */
+export function fieldsOf(
+  settings: EntitySettings,
+  rowId: string,
+  stored: ActorRecord,
+  last: EntityDetails | undefined,
+): EntityFields | null {
+  if (!settings.fields && versionOf(stored) <= settings.version) return null;
+  const { actor } = viewOf(settings, idOfRow(rowId), stored);
+  if (!settings.fields || versionOf(actor) !== settings.version) return last?.fields ?? null;
+  const { value, context } = actor.snapshot;
+  try {
+    const copy = decodeStored({ value, context }, traitsByKey(actor.traits)?.get('snapshot'));
+    return storedFieldsOf(settings.fields(copy as never));
+  } catch (error) {
+    const text = `The entity ${entityLabel(settings.name, idOfRow(rowId))} has no fields, because the option fields failed: ${describeError(error)}`;
+    settings.warn('ENTITY_INVALID', text, error);
+    return null;
+  }
+}
+
+function redactedError(actor: ActorRecord, error: string, names: readonly string[]): string {
+  const redactor = new Redactor(names);
+  redactor.actor(actor);
+  return storableText(redactor.entry({ kind: 'parked', error }).error as string);
+}
+
+export function detailsOf(
+  { actor, updatedAt, enteredAt, error }: EntityState,
+  fields: EntityFields | null,
+  redact: readonly string[],
+): EntityDetails | undefined {
+  if (!actor || updatedAt === undefined || !enteredAt) return undefined;
+  return {
+    updatedAt,
+    enteredAt,
+    version: versionOf(actor),
+    error: error && redactedError(actor, error, redact),
+    fields,
+  };
+}
+
+/** Whether a migration request would renew a row's details, its deadline for expiry, or the start of its history. */
+export function needsRefresh(settings: EntitySettings, table: BatchedTable, row: EntityRow): boolean {
+  const state = stateIfReadable(row);
+  return (
+    !!state && isStale(settings, table, { ...row, state, unsent: state.outbox.length + (state.pages?.length ?? 0) })
+  );
+}
+
+interface DecodedRow extends Pick<EntityRow, 'id' | 'wakeAt'> {
+  readonly details?: EntityDetails | undefined;
+  readonly state: EntityState;
+  readonly unsent: number;
+}
+
+export function isStale(settings: EntitySettings, table: BatchedTable, row: DecodedRow): boolean {
+  const { state, details } = row;
+  if (!state.actor || versionOf(state.actor) > settings.version) return false;
+  if (state.updatedAt === undefined || row.wakeAt !== wakeColumnOf(settings, state, row.unsent)) return true;
+  if (settings.historyMs > 0 && table.keepsHistory && hasGap(state)) return true;
+  return details
+    ? !isDeepStrictEqual(details.fields, fieldsOf(settings, row.id, state.actor, details))
+    : table.keepsDetails;
+}
