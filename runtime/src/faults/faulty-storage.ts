@@ -49,6 +49,7 @@ class Faulty implements FaultyStorage {
   readonly erasing$: Storage['erasing$'];
   readonly scan: Storage['scan'];
   readonly table: Storage['table'];
+  readonly tableNames: Storage['tableNames'];
   readonly #isFull$ = new BehaviorSubject(false);
   readonly #inner: Storage;
   readonly #clock: Clock;
@@ -64,6 +65,7 @@ class Faulty implements FaultyStorage {
     this.#inner = inner;
     this.erasing$ = inner.erasing$;
     this.scan = inner.scan?.bind(inner);
+    this.tableNames = inner.tableNames?.bind(inner);
     const table = inner.table?.bind(inner);
     this.table = table && ((name) => this.#faultyTable(table(name)));
     const known$ = inner.condition$ ?? of<StorageCondition>({ state: 'ready' });

@@ -58,3 +58,17 @@ export const tableReader = (file: LoggedFile, table: string): TableReader => ({
       .map((text) => Buffer.from(text.slice(skipped, -2), 'latin1').toString());
   },
 });
+
+export async function readTableNames(file: LoggedFile): Promise<string[]> {
+  await file.settle();
+  const names: string[] = [];
+  const end = keyAfterPrefix(TABLES_PREFIX);
+  for (let start = TABLES_PREFIX; ; ) {
+    file.unchecked.checkAhead()(start);
+    const [key] = file.database.getKeys({ start, end });
+    if (!key) return names;
+    const name = key.toString('utf8', PREFIX.length, key.indexOf(0));
+    names.push(name);
+    start = keyAfterPrefix(keyStart(name, ''));
+  }
+}

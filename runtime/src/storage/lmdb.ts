@@ -7,7 +7,7 @@ import { fieldWrites, noOpChange, type RecordOperation } from './field-writes.ts
 import { type CommitWork, GroupCommit } from './group-commit.ts';
 import { loadLmdb, makeDirectory, openDataFile } from './lmdb-open.ts';
 import { checkLmdbOptions, type LmdbStorage, type LmdbStorageOptions } from './lmdb-options.ts';
-import { tableReader, tableWrites } from './lmdb-table.ts';
+import { readTableNames, tableReader, tableWrites } from './lmdb-table.ts';
 import { LoggedFile } from './logged-file.ts';
 import { type FieldHead, RecordError } from './records.ts';
 import type { StorageCondition, StorageTable } from './storage.ts';
@@ -140,6 +140,8 @@ class OnDisk implements LmdbStorage {
     });
     return this.#reopening;
   }
+
+  readonly tableNames = async () => readTableNames(this.#working());
 
   table(name: string): StorageTable {
     return {

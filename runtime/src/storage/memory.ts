@@ -110,6 +110,11 @@ class InMemory implements MemoryStorage {
     }
   }
 
+  async tableNames(): Promise<string[]> {
+    this.#assertOpen();
+    return [...this.#tables.keys()];
+  }
+
   table(name: string): StorageTable {
     const table = this.#tables.get(name) ?? createMemoryTable();
     this.#tables.set(name, table);

@@ -27,7 +27,7 @@ export interface StorageTable {
   read<T>(query: (reader: TableReader) => T): Promise<T>;
   /** Returns a reader that is valid until the caller awaits. Unlike `read`, it throws instead of reopening a failed storage. */
   reader(): TableReader;
-  /** Writes atomically and durably. After a failure, `read` shows whether the write took effect. */
+  /** Writes atomically and durably, after earlier writes to any table. After a failure, `read` shows whether the write took effect. */
   write(changes: readonly TableChange[]): Promise<void>;
 }
 
@@ -72,6 +72,8 @@ export interface Storage {
     | undefined;
   /** The table of this name, which is empty at first. The local and the replicated store of `synod/entities` need it. */
   readonly table?: ((name: string) => StorageTable) | undefined;
+  /** The names of the tables, which may include empty ones. Exports and imports of entities need it. */
+  readonly tableNames?: (() => Promise<readonly string[]>) | undefined;
   /** Waits for pending writes, then closes the storage. Idempotent. */
   close(): Promise<void>;
 }

@@ -1,16 +1,17 @@
 import type { System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
 import type { EntityTable } from '../store.ts';
-import { nextTurn } from './row-queries.ts';
 import { needsSweep } from './sorted-history.ts';
+import { nextTurn } from './sorted-keys.ts';
 
 /**
- * Makes a table remove its hidden records in the background, with commits that have no writes. Each heartbeat looks for such
- * records. `reader` returns undefined if another node sweeps.
+ * Makes a table remove its hidden records in the background, with commits that have no writes. It looks for them after each
+ * deletion of records, and at each heartbeat. `reader` returns undefined if another node sweeps.
  */
 export function withSweeps(system: System, table: EntityTable, reader: () => TableReader | undefined): EntityTable {
   let [isSweeping, isClosed] = [false, false];
   const sweep = async () => {
+    if (isSweeping) return;
     isSweeping = true;
     try {
       for (let rows = reader(); rows && !isClosed && needsSweep(rows); rows = reader()) {
@@ -26,8 +27,13 @@ export function withSweeps(system: System, table: EntityTable, reader: () => Tab
     ...table,
     updateOwnership(update) {
       const updated = table.updateOwnership(update);
-      if (!isSweeping) void sweep();
+      void sweep();
       return updated;
+    },
+    commit(writes) {
+      const committed = table.commit(writes);
+      if (writes.some(({ history }) => history?.from)) committed.then(sweep, sweep);
+      return committed;
     },
     close() {
       isClosed = true;

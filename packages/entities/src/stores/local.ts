@@ -1,26 +1,28 @@
 import { type OwnershipTable, updateOwnership } from '@synod/machines/internal/shard-ownership';
 import type { StorageTable, System } from '@synod/runtime';
-import type { StorageCondition } from '@synod/runtime/internal';
-import { storageFullError } from '@synod/runtime/internal/hosting';
-import type { EntityStore, EntityTable } from '../store.ts';
+import type { TableReader } from '@synod/runtime/internal';
+import type { EntityStore, EntityTable, StorePart } from '../store.ts';
 import { withSweeps } from './history-sweeper.ts';
 import {
+  checkOtherStore,
   hasReplicatedLog,
+  localKinds,
   localShards,
+  replicatedKinds,
   SHARDS_KEY,
-  storageTableOf,
   storeMismatchError,
+  VERSION_KEY,
   warnOfUnusedStore,
 } from './node-data.ts';
 import { rowQueries } from './row-queries.ts';
 import { numberIn, tolerantReader } from './sorted-keys.ts';
 import { planCommit } from './sorted-rows.ts';
-
-/** The highest version of the machine that has written a row. Lists need it to notice a rollback. */
-const VERSION_KEY = '#version';
+import { checkDiskSpace, clearOldSnapshots, storageTableOf } from './storage-tables.ts';
+import { dumpTables } from './table-dump.ts';
+import { restoreTables, withNodeData } from './table-restore.ts';
 
 /** Stores entities in the system's own storage, for one process. */
-export const localStore = (): EntityStore => ({ isExclusive: true, open });
+export const localStore = (): EntityStore => ({ isExclusive: true, open, dump, restore });
 
 /** Returns the stored number of shards. A new table gets `wanted`. */
 async function shardsOf(system: System, name: string, wanted: number): Promise<number> {
@@ -38,14 +40,10 @@ async function shardsOf(system: System, name: string, wanted: number): Promise<n
 
 const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
   const table = storageTableOf(system, name);
-  const shards = await shardsOf(system, name, wanted);
+  const shards = await withNodeData(system, () => shardsOf(system, name, wanted));
   const read: StorageTable['read'] = (query) => table.read((reader) => query(tolerantReader(reader)));
   let version = await read((reader) => numberIn(reader.get(VERSION_KEY)));
   let ownership: OwnershipTable = { members: [], shards: Array(shards).fill({ owner: null, token: 0, version }) };
-  let disk: StorageCondition = { state: 'ready' };
-  const subscription = system.disk$.subscribe((condition) => {
-    disk = condition;
-  });
   let last: Promise<unknown> = Promise.resolve();
   /** Runs calls one at a time, so that none sees a write before it is durable. */
   const serially = <T>(call: () => T | Promise<T>): Promise<T> => {
@@ -65,16 +63,42 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
       serially(async () => {
         const { refused, extra, ...plan } = await read((reader) => planCommit(reader, ownership, writes, 'in rows'));
         const changes = plan.changes.concat(extra.changes);
-        // The remaining space is needed for deletions and for the next start.
-        if (disk.state === 'full' && plan.addsData && plan.growth + extra.growth > 0)
-          throw storageFullError(disk.where);
+        if (plan.addsData && plan.growth + extra.growth > 0) checkDiskSpace(system);
         if (changes.length === 0) return refused;
         const current = ownership.members[0]?.version ?? 0;
         await table.write(current > version ? [...changes, [VERSION_KEY, Buffer.from(String(current))]] : changes);
         version = Math.max(version, current);
         return refused;
       }),
-    close: () => serially(() => subscription.unsubscribe()),
+    close: () => serially(() => {}),
   };
   return withSweeps(system, calls, () => table.reader());
 };
+
+const head = (reader: TableReader) => ({
+  shards: numberIn(reader.get(SHARDS_KEY)),
+  version: numberIn(reader.get(VERSION_KEY)),
+});
+
+async function* dump(system: System): AsyncGenerator<StorePart> {
+  yield* await withNodeData(system, async () => {
+    await clearOldSnapshots(system);
+    const names = await localKinds(system);
+    checkOtherStore(system, names.length, 'replicated', await replicatedKinds(system));
+    return dumpTables(
+      system,
+      names.map((name) => ({ name, stored: name, view: tolerantReader, head })),
+    );
+  });
+}
+
+const restore = (system: System, parts: AsyncIterable<StorePart>): Promise<void> =>
+  restoreTables(system, parts, {
+    async check() {
+      const [name] = await replicatedKinds(system);
+      if (name)
+        throw storeMismatchError(
+          `${system.node} holds a replicated store of the entities "${name}"; pass peers, or import into an empty directory.`,
+        );
+    },
+  });

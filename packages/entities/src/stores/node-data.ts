@@ -2,12 +2,17 @@
 
 import type { RaftDurableState } from '@synod/machines/internal/raft';
 import { SynodError } from '@synod/protocol';
-import type { StorageTable, System } from '@synod/runtime';
+import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { hasEntities } from './sorted-rows.ts';
+import { storageTableOf } from './storage-tables.ts';
 
 /** A local table is in use only while it has this key. */
 export const SHARDS_KEY = '#shards';
+/** The highest version of the machine that has written a row. Lists need it to notice a rollback. */
+export const VERSION_KEY = '#version';
+/** The table with the names of an unfinished import. */
+export const IMPORT_JOURNAL = 'entities.import';
 
 export const raftActorOf = (name: string): string => `${name}.store`;
 export const rowsActorOf = (name: string): string => `${name}.rows`;
@@ -18,13 +23,6 @@ export const localEntitiesError = (name: string, node: string) =>
   storeMismatchError(
     `The entities "${name}" are in the local store of ${node}; start ${node} without peers, or call recoverStore there to replicate them.`,
   );
-
-/** @throws SynodError `STORAGE_UNAVAILABLE` if the system's storage has no tables. */
-export function storageTableOf(system: System, name: string): StorageTable {
-  const table = internalsOf(system).host.storage.table?.(name);
-  if (table) return table;
-  throw new SynodError('STORAGE_UNAVAILABLE', 'This storage cannot store entities; give it the method table.');
-}
 
 export const storedRaftState = async (system: System, name: string): Promise<Partial<RaftDurableState>> =>
   (await internalsOf(system).host.storage.recover(raftActorOf(name))) ?? {};
@@ -61,4 +59,59 @@ export async function checkLocalTable(system: System, name: string, hasLog: bool
 export async function warnOfHiddenEntities(system: System, name: string): Promise<void> {
   if (await internalsOf(system).host.storage.table?.(name).read(hasEntities)) warnOfUnusedStore(system, name, 'local');
   if (await hasReplicatedLog(system, name)) warnOfUnusedStore(system, name, 'replicated');
+}
+
+/** @throws SynodError `NAME_TAKEN` if the entities are open. */
+export function checkClosed(system: System, name: string): void {
+  const { cells } = internalsOf(system);
+  if (cells.has(raftActorOf(name)) || cells.has(`${name}.owner`))
+    throw new SynodError('NAME_TAKEN', `The entities "${name}" are open on ${system.node}; close them first.`);
+}
+
+export const unfinishedImports = (system: System): Promise<string[]> =>
+  storageTableOf(system, IMPORT_JOURNAL).read((reader) => reader.keys('', '', Number.POSITIVE_INFINITY));
+
+const cannotListError = (method: string) =>
+  new SynodError('ENTITY_UNSUPPORTED', `This storage cannot list its entities; give it the method ${method}.`);
+
+/** The names that have a local table. */
+export async function localKinds(system: System): Promise<string[]> {
+  const { storage } = internalsOf(system).host;
+  if (!storage.tableNames) throw cannotListError('tableNames');
+  const names: string[] = [];
+  for (const name of await storage.tableNames()) if ((await localShards(system, name)) !== undefined) names.push(name);
+  return names.sort();
+}
+
+/** The names whose Raft group has seen an election. Unlike `hasReplicatedLog`, it is safe while they run. */
+export async function replicatedKinds(system: System): Promise<string[]> {
+  const { storage } = internalsOf(system).host;
+  if (!storage.scan) throw cannotListError('scan');
+  const names: string[] = [];
+  for await (const [actor, term] of storage.scan('currentTerm', '')) {
+    const name = actor.split('.')[0] as string;
+    if (term && actor === raftActorOf(name)) names.push(name);
+  }
+  return names;
+}
+
+/** The names of all entities in a node's storage. It writes nothing. A name with both stores counts as local. */
+export async function storedKinds(system: System): Promise<{ name: string; isReplicated: boolean }[]> {
+  const [local, unfinished] = [await localKinds(system), await unfinishedImports(system)];
+  const names = [...new Set([...local, ...(await replicatedKinds(system))])].sort();
+  return names.flatMap((name) => (unfinished.includes(name) ? [] : { name, isReplicated: !local.includes(name) }));
+}
+
+/** Reports the `names` in the node's other store, which a dump of `dumped` tables leaves out. */
+export function checkOtherStore(
+  system: System,
+  dumped: number,
+  kind: 'local' | 'replicated',
+  names: readonly string[],
+): void {
+  for (const name of names) {
+    const text = `The entities "${name}" are in the ${kind} store of ${system.node}; export them from that store.`;
+    if (dumped === 0) throw storeMismatchError(text);
+    internalsOf(system).host.warn('ENTITY_STORE_UNUSED', text);
+  }
 }

@@ -1,15 +1,24 @@
 import { foundingState, survivingState } from '@synod/machines/internal/raft';
-import { emptyOwnershipTable } from '@synod/machines/internal/shard-ownership';
-import { address, peerAddresses, SynodError } from '@synod/protocol';
+import { address, peerAddresses } from '@synod/protocol';
 import { durableChanges } from '@synod/protocol/internal';
-import type { StorageTable, System } from '@synod/runtime';
+import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { entityInvalidError } from '../errors.ts';
 import { checkEntitiesName } from '../ids.ts';
-import { localShards, raftActorOf, storageTableOf, storedRaftState, storeMismatchError } from './node-data.ts';
+import {
+  checkClosed,
+  localShards,
+  raftActorOf,
+  storedRaftState,
+  storeMismatchError,
+  VERSION_KEY,
+} from './node-data.ts';
 import { EMPTY_TABLE, type EntityTableState, entityTableMachine } from './replicated-state.ts';
 import { NO_LAYERS } from './row-layers.ts';
 import { FIRST_ROW_KEY, RowTable, RowTables } from './row-tables.ts';
+import { numberIn } from './sorted-keys.ts';
+import { clearTable, storageTableOf } from './storage-tables.ts';
+import { withNodeData } from './table-restore.ts';
 
 /** The options of `recoverStore`. */
 export interface RecoverStoreOptions {
@@ -26,15 +35,18 @@ export interface RecoverStoreOptions {
  * store. Call it once, on one node. Steps that this node had not received are lost.
  * @throws SynodError `ENTITY_STORE_MISMATCH` if the node has no such entities; `NAME_TAKEN`, `ENTITY_INVALID`, `PEERS_INVALID`.
  */
-export async function recoverStore({ system, name, peers }: RecoverStoreOptions): Promise<void> {
+export async function recoverStore(options: RecoverStoreOptions): Promise<void> {
+  await withNodeData(options.system, () => foundStore(options));
+}
+
+export async function foundStore({ system, name, peers }: RecoverStoreOptions): Promise<void> {
   checkEntitiesName(name);
   if (!Array.isArray(peers)) throw entityInvalidError('option peers', 'pass the names of the other nodes');
-  const { host, cells } = internalsOf(system);
+  const { host } = internalsOf(system);
   const actor = raftActorOf(name);
   const self = address(actor, system.node);
   const learners = Object.fromEntries(peerAddresses(peers, self).map((peer) => [peer, null]));
-  if (cells.has(actor) || cells.has(`${name}.owner`))
-    throw new SynodError('NAME_TAKEN', `The entities "${name}" are open on ${system.node}; close them first.`);
+  checkClosed(system, name);
   const machine = entityTableMachine(new RowTables(name, (table) => storageTableOf(system, table), host.clock));
   const before = await storedRaftState(system, name);
   const entries = before.log?.length ?? 0;
@@ -47,7 +59,7 @@ export async function recoverStore({ system, name, peers }: RecoverStoreOptions)
   const configurations = [{ index, voters: { [self]: identity }, learners }];
   const after = { ...foundingState(machine, state, index), identity, configurations };
   await host.storage.write(actor, durableChanges(Object.keys(after), before, after) ?? []);
-  if (entries === 0) await clearTable(storageTableOf(system, name));
+  if (entries === 0) await clearTable(system, name);
 }
 
 /** Copies the local table to the spare one of the replicated store, and returns the state that selects it. */
@@ -56,8 +68,10 @@ async function copyLocalRows(system: System, name: string): Promise<EntityTableS
   if (shards === undefined)
     throw storeMismatchError(`${system.node} holds no entities "${name}"; call recoverStore on a node that has them.`);
   const spare = storageTableOf(system, `${name}.1`);
-  await clearTable(spare);
+  await clearTable(system, `${name}.1`);
   const [source, target] = [new RowTable(storageTableOf(system, name), null), new RowTable(spare, null)];
+  const version = numberIn(source.reader().get(VERSION_KEY));
+  const ownership = { members: [], shards: Array.from({ length: shards }, () => ({ owner: null, token: 0, version })) };
   let bytes = 0;
   for (let from: string | undefined = FIRST_ROW_KEY; from !== undefined; ) {
     const { entries } = source.chunkFrom(from);
@@ -66,11 +80,5 @@ async function copyLocalRows(system: System, name: string): Promise<EntityTableS
     for (const [key, value] of entries) bytes += key.length + value.length;
     from = last && `${last}\x01`;
   }
-  return { ...EMPTY_TABLE, ownership: emptyOwnershipTable(shards), bytes, rows: { ...NO_LAYERS, first: 1, open: 1 } };
-}
-
-async function clearTable(table: StorageTable): Promise<void> {
-  const rows = new RowTable(table, null);
-  for (let keys = rows.keysFrom(''); keys.length > 0; keys = rows.keysFrom(keys.at(-1) as string))
-    await table.write(keys.map((key) => [key, undefined]));
+  return { ...EMPTY_TABLE, ownership, bytes, rows: { ...NO_LAYERS, first: 1, open: 1 } };
 }

@@ -13,18 +13,21 @@ import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
 import type { EntityStore, EntityTable, EntityWrite } from '../store.ts';
+import { type PausableGroup, pauseWaiter } from './commit-pause.ts';
 import { withSweeps } from './history-sweeper.ts';
-import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf, storageTableOf } from './node-data.ts';
+import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf } from './node-data.ts';
 import { ReplicaHealth } from './replica-health.ts';
 import { outdatedNodes } from './replica-releases.ts';
 import { type EntityTableCommand, entityTableMachine, type TableReplica } from './replicated-state.ts';
-import { readLayers } from './row-layers.ts';
+import { dumpReplicas, restoreReplicas, runningGroups } from './replicated-transfer.ts';
 import { rowQueries } from './row-queries.ts';
 import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
 import { RowWriter } from './row-writer.ts';
+import { storageTableOf } from './storage-tables.ts';
 import { StoreGuard } from './store-guard.ts';
 import { nodesOf } from './store-identity.ts';
 import { openStoreMembers } from './store-members.ts';
+import { withNodeData } from './table-restore.ts';
 
 export { type RecoverStoreOptions, recoverStore } from './recover.ts';
 
@@ -60,18 +63,23 @@ type OpenGroup = Awaited<ReturnType<typeof openGroup>>;
 export function replicatedStore(options: ReplicatedStoreOptions): ReplicatedEntityStore {
   const groups = new Set<OpenGroup>();
   return {
-    async open({ system, name, shards }) {
-      const group = await openGroup(system, name, options);
-      groups.add(group);
-      const close = () => {
-        groups.delete(group);
-        return group.close();
-      };
-      const { replica } = group;
-      return withSweeps(system, { ...tableOn(group, shards), close }, () =>
-        replica.context.leader === replica.context.self ? readerOf(group) : undefined,
-      );
-    },
+    open: ({ system, name, shards }) =>
+      withNodeData(system, async () => {
+        const group = await openGroup(system, name, options);
+        const { replica, tables } = group;
+        const { table, pausable } = tableOn(group, shards);
+        groups.add(group);
+        runningGroups(system).set(name, { name, tables, ...pausable });
+        const close = async () => {
+          if (!groups.delete(group)) return;
+          await group.close().finally(() => runningGroups(system).delete(name));
+        };
+        return withSweeps(system, { ...table, close }, () =>
+          replica.context.leader === replica.context.self ? tables.reader(replica.state.rows) : undefined,
+        );
+      }),
+    dump: dumpReplicas,
+    restore: (system, parts) => restoreReplicas(system, parts, options.peers),
     async changeMembers(change, options) {
       assert(groups.size > 0, 'pass the store to entities() before changing its members');
       await Promise.all([...groups].map((group) => group.changeMembers(change, options)));
@@ -135,9 +143,6 @@ const sendableWrite = (write: EntityWrite): EntityWrite =>
 const limitedWrite = ({ details: _, history, ...write }: EntityWrite): EntityWrite =>
   sendable(history?.from ? { ...write, history: { from: history.from, put: [] } } : write);
 
-const readerOf = ({ replica: { state }, tables }: Pick<OpenGroup, 'replica' | 'tables'>) =>
-  readLayers(state.rows, tables.select(state.rows).table.reader());
-
 function limitationOf({ node, state, context }: TableReplica): string | undefined {
   if (!state.releases.newer && state.releases.old.length === 0) return undefined;
   const nodes = outdatedNodes(state.releases, nodesOf(context)).filter((each) => each !== node);
@@ -151,10 +156,7 @@ function throwAsFull(error: unknown): never {
   throw new SynodError('ENTITY_QUOTA_FULL', error.message, { cause: error, definite: error.definite });
 }
 
-function tableOn(
-  { system, name, replica, tables, writer, guard }: OpenGroup,
-  shards: number,
-): Omit<EntityTable, 'close'> {
+function tableOn({ system, name, replica, tables, writer, guard }: OpenGroup, shards: number) {
   const health = new ReplicaHealth(system, name, replica);
   const layerBytes = replica.context.settings.snapshotBytes / LAYERS_PER_SNAPSHOT;
   let isStarting = true;
@@ -175,14 +177,21 @@ function tableOn(
     if (!result) throw replica.errors.replyInvalid('The leader');
     return result;
   };
-  return {
-    shards,
-    ...rowQueries(system, shards, async (query) => {
+  const commit = (fields: { writes: readonly EntityWrite[]; pause?: boolean }) =>
+    execute({ type: 'commit', shards, layerBytes: layerBytes - replica.state.extraBytes, ...fields }, 'refused');
+  const pausable: PausableGroup = {
+    state: () => replica.state,
+    async catchUp() {
       guard.check();
       await replica.catchUp();
       checkShards(replica.state.ownership?.shards.length);
-      return query(readerOf({ replica, tables }));
-    }),
+    },
+    setPause: (pause) => commit({ writes: [], pause }),
+  };
+  const pauseEnded = pauseWaiter(internalsOf(system).host.clock, pausable);
+  const table: Omit<EntityTable, 'close'> = {
+    shards,
+    ...rowQueries(system, shards, (query) => pausable.catchUp().then(() => query(tables.reader(replica.state.rows)))),
     updateOwnership: (update) =>
       health.renew(update.member, async (member) => {
         guard.check();
@@ -192,9 +201,10 @@ function tableOn(
         return execute({ type: 'ownership', shards, update: { ...update, member } }, 'ownership');
       }),
     limitation: () => limitationOf(replica),
-    async commit(all) {
-      const writes = all.map(limitationOf(replica) ? limitedWrite : sendableWrite);
-      return execute({ type: 'commit', shards, layerBytes: layerBytes - replica.state.extraBytes, writes }, 'refused');
+    commit(writes) {
+      const send = () => commit({ writes: writes.map(limitationOf(replica) ? limitedWrite : sendableWrite) });
+      return pauseEnded()?.then(send) ?? send();
     },
   };
+  return { table, pausable };
 }

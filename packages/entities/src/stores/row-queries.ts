@@ -1,17 +1,13 @@
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
-import { internalsOf, sortableKey } from '@synod/runtime/internal/hosting';
 import { shardOfRow } from '../ids.ts';
 import type { DueQuery, DueRow, EntityRow, EntitySummary, EntityTable, SummaryQuery } from '../store.ts';
 import { historyPage } from './sorted-history.ts';
-import { NUMBER_DIGITS, successor, tolerantReader } from './sorted-keys.ts';
+import { firstInOrder, NUMBER_DIGITS, nextTurn, successor, tolerantReader } from './sorted-keys.ts';
 import { isDamaged, readRow, STATUSES, statePrefix, statusPrefix, timePrefix, wakeKey } from './sorted-rows.ts';
 
 /** The number of keys that a scan reads at once, if its first read did not fill the page. */
 const SCAN_KEYS = 2_048;
-
-export const nextTurn = (system: System): Promise<void> =>
-  new Promise((resolve) => internalsOf(system).host.later(resolve));
 
 export function loadRow(reader: TableReader, id: string, shards: number): EntityRow | undefined {
   const row = readRow(reader, id);
@@ -50,13 +46,12 @@ function listPrefixes({ state, status }: SummaryQuery): string[] {
 }
 
 /** The first `count` ids in some indexes, starting at the id `from`. */
-const indexedIds = (reader: TableReader, prefixes: readonly string[], from: string, count: number): string[] =>
-  prefixes
-    .flatMap((prefix) => reader.keys(prefix, prefix + from, count).map((key) => key.slice(prefix.length)))
-    .map((id) => ({ id, order: sortableKey(id) }))
-    .sort((a, b) => (a.order < b.order ? -1 : 1))
-    .slice(0, count)
-    .map(({ id }) => id);
+function indexedIds(reader: TableReader, prefixes: readonly string[], from: string, count: number): string[] {
+  const lists = prefixes
+    .map((prefix) => reader.keys(prefix, prefix + from, count).map((key) => key.slice(prefix.length)))
+    .filter((ids) => ids.length > 0);
+  return lists.length > 1 ? firstInOrder(lists.flat(), count) : (lists[0] ?? []);
+}
 
 async function listRows(system: System, read: StorageTable['read'], query: SummaryQuery): Promise<EntitySummary[]> {
   const { state, after, limit } = query;

@@ -2,7 +2,7 @@ import { SynodError } from '@synod/protocol';
 import type { Clock, StorageTable } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import * as v from 'valibot';
-import { changesOfLayer, type LayerRange, type RowLayers } from './row-layers.ts';
+import { changesOfLayer, type LayerRange, type RowLayers, readLayers } from './row-layers.ts';
 
 /** The key of a table's number of layers. It sorts before all rows and index keys. */
 const LAYERS_KEY = '#layers';
@@ -120,6 +120,15 @@ export class RowTables {
       'STORAGE_CORRUPT',
       `The stored entities "${this.#name}" do not match their Raft log; restart this node with an empty data directory.`,
     );
+  }
+
+  reader(rows: RowLayers): TableReader {
+    return readLayers(rows, this.select(rows).table.reader());
+  }
+
+  /** The name in the storage of the table for a state. */
+  storedName(range: LayerRange): string {
+    return `${this.#name}.${this.#tables.indexOf(this.select(range).table)}`;
   }
 
   async idle(): Promise<void> {

@@ -10,8 +10,8 @@ import type { HistoryQuery, HistoryRow, HistoryWrite } from '../store.ts';
 import { bufferOf, NUMBER_DIGITS, numberIn, PAGE_BYTES, sortableNumber } from './sorted-keys.ts';
 
 /** The most records that one commit or sweep removes. */
-const SWEEP_RECORDS = 1_024;
-const SWEEP_ENTITIES = 32;
+const [COMMIT_RECORDS, SWEEP_RECORDS] = [128, 1_024];
+const SWEEP_ENTITIES = 64;
 const [SIZE_AT, HEAD_BYTES] = [8, 12];
 
 const prefixOf = (id: string) => `h${id.length}:${id}`;
@@ -30,8 +30,8 @@ export function recordEntry(id: string, { sequence, at, record, data }: HistoryR
 }
 
 /** A damaged record keeps its number and has no content, so that it can be reported, and can expire. */
-function readRecord(reader: TableReader, key: string): HistoryRow {
-  const [sequence, bytes] = [sequenceOf(key), bufferOf(reader.get(key) as Uint8Array)];
+function decodeRecord(key: string, value: Uint8Array): HistoryRow {
+  const [sequence, bytes] = [sequenceOf(key), bufferOf(value)];
   const end = HEAD_BYTES + (bytes.length < HEAD_BYTES ? 0 : bytes.readUInt32LE(SIZE_AT));
   if (end > bytes.length) return { sequence, at: 0, record: '{}', data: Buffer.alloc(0) };
   const record = bytes.toString('utf8', HEAD_BYTES, end);
@@ -41,7 +41,8 @@ function readRecord(reader: TableReader, key: string): HistoryRow {
 /** The record under a key with its entity's id, unless it is deleted. */
 export function recordAt(reader: TableReader, key: string): (HistoryRow & { readonly id: string }) | undefined {
   const id = key.slice(key.indexOf(':') + 1, -NUMBER_DIGITS);
-  return sequenceOf(key) < floorOf(reader, id) ? undefined : { id, ...readRecord(reader, key) };
+  const value = sequenceOf(key) < floorOf(reader, id) ? undefined : reader.get(key);
+  return value && { id, ...decodeRecord(key, value) };
 }
 
 export const bytesOfRecord = ({ record, data }: HistoryRow): number => record.length + data.length;
@@ -50,7 +51,7 @@ export function historyPage(reader: TableReader, { id, from, limit }: HistoryQue
   const records: HistoryRow[] = [];
   let bytes = 0;
   for (const key of reader.keys(prefixOf(id), keyOf(id, Math.max(from, floorOf(reader, id))), limit)) {
-    const record = readRecord(reader, key);
+    const record = decodeRecord(key, reader.get(key) as Uint8Array);
     records.push(record);
     bytes += bytesOfRecord(record);
     if (bytes >= PAGE_BYTES) break;
@@ -70,7 +71,7 @@ export class ExtraChanges {
   /** About how many bytes the map grows. */
   growth = 0;
   readonly #reader: TableReader;
-  #removals = SWEEP_RECORDS;
+  #removals = COMMIT_RECORDS;
 
   constructor(reader: TableReader) {
     this.#reader = reader;
@@ -85,6 +86,7 @@ export class ExtraChanges {
   }
 
   sweep(): void {
+    this.#removals = SWEEP_RECORDS;
     for (const id of this.#reader.keys('g', 'g', SWEEP_ENTITIES).map((key) => key.slice(1)))
       if (this.#removals > 0) this.#trim(id, floorOf(this.#reader, id), this.#removals);
   }

@@ -1,7 +1,9 @@
 // Helpers for the keys and values of the sorted map that holds a table of entities.
 
 import { isSynodError } from '@synod/protocol';
+import type { System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
+import { internalsOf, sortableKey } from '@synod/runtime/internal/hosting';
 
 export const NUMBER_DIGITS = 14;
 /** A page of rows or records ends once it has this size. */
@@ -33,3 +35,15 @@ export const tolerantReader = (reader: TableReader): TableReader => ({
     }
   },
 });
+
+/** The first `count` keys in the order of the map. */
+export const firstInOrder = (keys: readonly string[], count: number): string[] =>
+  keys
+    .map((key) => ({ key, order: sortableKey(key) }))
+    .sort((a, b) => (a.order < b.order ? -1 : 1))
+    .slice(0, count)
+    .map(({ key }) => key);
+
+/** Lets other work run between the pages of a long scan. */
+export const nextTurn = (system: System): Promise<void> =>
+  new Promise((resolve) => internalsOf(system).host.later(resolve));

@@ -125,6 +125,7 @@ function writeDetailsApart(
   extra.growth += value.length;
 }
 
+export const hasRows = (reader: TableReader): boolean => reader.keys('r', 'r', 1).length > 0;
 export const hasEntities = (reader: TableReader): boolean => reader.keys('t', 't', 1).length > 0;
 
 const bytesOfRow = (id: string, row: Uint8Array | undefined): number => (row ? id.length + row.length : 0);

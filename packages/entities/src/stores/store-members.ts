@@ -3,8 +3,9 @@
 import type { RaftContext } from '@synod/machines/raft';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import { raftActorOf, storageTableOf, storedRaftState } from './node-data.ts';
+import { raftActorOf, storedRaftState } from './node-data.ts';
 import type { TableReplica } from './replicated-state.ts';
+import { storageTableOf } from './storage-tables.ts';
 import { nodesOf } from './store-identity.ts';
 
 const TABLE = 'entities.members';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { createLmdbStorage, createSystem, type Storage, type System } from '@synod/runtime';
 import { onTestFinished } from 'vitest';
-import type { EntityDetails, EntityStore, EntityTable, EntityWrite, HistoryRow } from '../../src/store.ts';
+import type { EntityDetails, EntityStore, EntityTable, EntityWrite, HistoryRow, StorePart } from '../../src/store.ts';
 
 export const SHARDS = 4;
 export const ALL_DUE = { shards: [0, 1, 2, 3], from: 0, until: Number.POSITIVE_INFINITY, limit: 100 };
@@ -86,4 +86,15 @@ export async function historyOf(table: EntityTable, id: string, limit = 1_000): 
     for (const { record, data, ...rest } of page)
       records.push({ ...rest, record: JSON.stringify(JSON.parse(record)), data: Buffer.from(data) });
   }
+}
+
+export async function* streamOf(parts: readonly StorePart[], end = async () => {}): AsyncGenerator<StorePart> {
+  yield* parts;
+  await end();
+}
+
+export async function partsIn(dump: AsyncIterable<StorePart>): Promise<StorePart[]> {
+  const parts: StorePart[] = [];
+  for await (const part of dump) parts.push(part);
+  return parts;
 }

@@ -1,0 +1,104 @@
+// Dumps and restores all Raft groups of a node.
+
+import { survivingState } from '@synod/machines/internal/raft';
+import { address } from '@synod/protocol';
+import { askRequestHandler } from '@synod/replicated/internal/replica';
+import type { System } from '@synod/runtime';
+import { internalsOf } from '@synod/runtime/internal/hosting';
+import type { StorePart } from '../store.ts';
+import { atOneMoment, type PausableGroup } from './commit-pause.ts';
+import { checkOtherStore, localKinds, replicatedKinds, rowsActorOf, storedRaftState } from './node-data.ts';
+import { foundStore } from './recover.ts';
+import { type EntityTableState, entityTableMachine } from './replicated-state.ts';
+import { readLayers } from './row-layers.ts';
+import { AFTER_ROW_KEYS, RowTables } from './row-tables.ts';
+import { hasRows } from './sorted-rows.ts';
+import { clearOldSnapshots, exportFailedError, storageTableOf } from './storage-tables.ts';
+import { nodesOf } from './store-identity.ts';
+import { type DumpedTable, dumpTables } from './table-dump.ts';
+import { eraseReplica, restoreTables, storeNotEmptyError, withNodeData } from './table-restore.ts';
+
+/** How long another node has to say that it runs a group, in milliseconds. */
+const ANSWER_MS = 2_000;
+
+interface Group {
+  readonly name: string;
+  readonly tables: RowTables;
+  state(): EntityTableState;
+}
+
+const running = new WeakMap<System, Map<string, Group & PausableGroup>>();
+
+/** The open groups of all replicated stores of a system, by name. */
+export function runningGroups(system: System): Map<string, Group & PausableGroup> {
+  const groups = running.get(system) ?? new Map();
+  running.set(system, groups);
+  return groups;
+}
+
+/** Reads the groups that are not open from the disk. */
+async function stoppedGroups(system: System, open: readonly Group[]) {
+  const groups: (Group & { readonly peers: readonly string[] })[] = [];
+  for (const name of await replicatedKinds(system)) {
+    if (open.some((group) => group.name === name)) continue;
+    const tables = new RowTables(name, (table) => storageTableOf(system, table), internalsOf(system).host.clock);
+    const stored = await storedRaftState(system, name);
+    const state = survivingState(entityTableMachine(tables), stored);
+    const peers = nodesOf({ configurations: stored.configurations ?? [] }).filter((node) => node !== system.node);
+    groups.push({ name, tables, peers, state: () => state });
+  }
+  return groups;
+}
+
+/** This node's replica of a stopped group is outdated if the group runs elsewhere. */
+async function checkStopped(system: System, name: string, peers: readonly string[]): Promise<void> {
+  const answers = await Promise.allSettled(
+    peers.map((node) => askRequestHandler(system, address(rowsActorOf(name), node), AFTER_ROW_KEYS, ANSWER_MS)),
+  );
+  const node = peers.find((_, at) => answers[at]?.status === 'fulfilled');
+  if (node) throw exportFailedError(`"${name}" is open on ${node}, but not on ${system.node}; open it here too.`);
+  if (peers.length > 0)
+    internalsOf(system).host.warn(
+      'ENTITY_REPLICA_BEHIND',
+      `The entities "${name}" are not open, so the export has only those of their steps that ${system.node} has received.`,
+    );
+}
+
+function dumpedTable({ name, tables, state }: Group): DumpedTable[] {
+  const { ownership, rows } = state();
+  if (!ownership) return [];
+  const version = ownership.shards.reduce((highest, shard) => Math.max(highest, shard.version), 0);
+  const head = () => ({ shards: ownership.shards.length, version });
+  return [{ name, stored: tables.storedName(rows), view: (stored) => readLayers(rows, stored), head }];
+}
+
+export async function* dumpReplicas(system: System): AsyncGenerator<StorePart> {
+  yield* await withNodeData(system, async () => {
+    await clearOldSnapshots(system);
+    const open = [...runningGroups(system).values()];
+    const stopped = await stoppedGroups(system, open);
+    const groups = [...open, ...stopped].sort((a, b) => (a.name < b.name ? -1 : 1));
+    checkOtherStore(system, groups.length, 'local', await localKinds(system));
+    await Promise.all(stopped.map(({ name, peers }) => checkStopped(system, name, peers)));
+    return atOneMoment(internalsOf(system).host.clock, open, () => dumpTables(system, groups.flatMap(dumpedTable)));
+  });
+}
+
+/** Founds a group for each table, as `recoverStore` does. */
+export const restoreReplicas = (
+  system: System,
+  parts: AsyncIterable<StorePart>,
+  peers: readonly string[],
+): Promise<void> =>
+  restoreTables(system, parts, {
+    async check() {
+      const open = [...runningGroups(system).values()];
+      await Promise.all(open.map((group) => group.catchUp()));
+      for (const { name, tables, state } of [...open, ...(await stoppedGroups(system, open))])
+        if (hasRows(tables.reader(state().rows))) throw storeNotEmptyError(name);
+    },
+    async finish(name) {
+      await eraseReplica(system, name);
+      await foundStore({ system, name, peers });
+    },
+  });
