@@ -35,9 +35,9 @@ export function predicateOf(filter: RowFilter): (row: EntitySummary) => boolean 
 }
 
 /** Beyond this many groups, new errors share one text. Errors that contain ids would otherwise give a group for each entity. */
-const MAX_GROUPS = 10_000;
+export const MAX_GROUPS = 10_000;
 
-const OTHER_ERRORS = '(other errors)';
+export const OTHER_ERRORS = '(other errors)';
 
 interface OpenGroup extends RowGroup {
   count: number;

@@ -16,8 +16,11 @@ const FIRST_SEARCH_PAGE = 100;
 const unsupported = (why: string) =>
   new SynodError('ENTITY_UNSUPPORTED', `Cannot select entities by their fields, times or version: ${why}`);
 
-function checkSupport(table: QueriedTable, filter: RowFilter): void {
-  const limitation = needsDetails(filter) && table.limitation?.();
+async function checkSupport(table: QueriedTable, filter: RowFilter): Promise<void> {
+  if (!needsDetails(filter) || !table.limitation?.()) return;
+  // An idle client learns only from a call that the limitation has ended.
+  await table.list({ limit: 1 });
+  const limitation = table.limitation();
   if (limitation) throw unsupported(limitation);
 }
 
@@ -28,7 +31,7 @@ export async function* pagesOfRows(
   from?: string,
   size = PAGE,
 ): AsyncGenerator<readonly EntitySummary[], void> {
-  checkSupport(table, filter);
+  await checkSupport(table, filter);
   const { state, status } = filter;
   const search = needsDetails(filter) ? table.search?.bind(table) : undefined;
   const passes = predicateOf(filter);
@@ -46,7 +49,7 @@ export async function* pagesOfRows(
 
 /** One page of the rows that pass a filter. @throws SynodError `ENTITY_UNSUPPORTED`. */
 export async function searchRows(table: QueriedTable, query: SearchQuery): Promise<readonly EntitySummary[]> {
-  checkSupport(table, query);
+  await checkSupport(table, query);
   const { state, status, after, limit } = query;
   if (!needsDetails(query) && !query.lacks && !query.isByStay)
     return table.list({ state, status, after: after?.id, limit });
@@ -65,7 +68,7 @@ export async function groupPages(pages: AsyncIterable<readonly EntitySummary[]>)
 
 /** Counts the rows that pass a filter. @throws SynodError `ENTITY_UNSUPPORTED`. */
 export async function groupRows(table: QueriedTable, filter: RowFilter): Promise<readonly RowGroup[]> {
-  checkSupport(table, filter);
+  await checkSupport(table, filter);
   return table.groups ? table.groups(filter) : groupPages(pagesOfRows(table, filter));
 }
 

@@ -2,21 +2,41 @@ import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { isUpgraded } from '../ids.ts';
-import { BEGIN_BRIEFLY, type PostgresDatabase, sqlStateOf } from './postgres-query.ts';
+import { BEGIN_BRIEFLY, type PostgresDatabase, type PostgresQuery, sqlStateOf } from './postgres-query.ts';
 import { postgresSchema } from './postgres-schema.ts';
-import type { PostgresSet } from './postgres-set.ts';
+import { LOOK_MS, type PostgresSet } from './postgres-set.ts';
 
 /** A schema names the oldest `version` that can still use it. */
 const SCHEMA_VERSION = 1;
 
-/** The time between two looks at schema 1, and the longest pause after a migration has failed, in milliseconds. */
-const LOOK_MS = 2_000;
+/** The longest pause after a migration has failed, in milliseconds. */
 const MAX_PAUSE_MS = 300_000;
 
 /** A member counts as dead once its heartbeat has not changed for this many leases. Nobody evicts it if its name is no longer opened. */
 const DEAD_LEASES = 2;
 
 const INSUFFICIENT_PRIVILEGE = '42501';
+
+/** Returns 0 if the schema is missing. @throws SynodError `POSTGRES_INVALID`, `POSTGRES_SCHEMA_VERSION`. */
+export async function schemaNumberOf(query: PostgresQuery, name: string): Promise<number> {
+  const [encoding, exists] = await query(`SELECT to_json(current_setting('server_encoding'));
+    SELECT 'true' FROM pg_tables WHERE schemaname = '${name}' AND tablename = 'entity_schema'`);
+  if (!/^(UTF8|SQL_ASCII)$/.test(String(encoding)))
+    throw new SynodError(
+      'POSTGRES_INVALID',
+      `The database's encoding ${encoding} cannot store every id; use a database with the encoding UTF8.`,
+    );
+  if (!exists) return 0;
+  const [row] = await query<{ version: number; migration?: number }>(
+    `SELECT to_json(s) FROM "${name}".entity_schema s`,
+  );
+  if (row?.version === SCHEMA_VERSION) return row.migration ?? 1;
+  throw new SynodError(
+    'POSTGRES_SCHEMA_VERSION',
+    `The schema "${name}" has version ${row?.version}, but this release uses version ${SCHEMA_VERSION}; use the release that wrote it.`,
+    { details: { schema: name, found: row?.version, wanted: SCHEMA_VERSION } },
+  );
+}
 
 /** Creates the schema, and migrates schema 1 once no instance of 0.3.0 runs. */
 export class PostgresMigration {
@@ -39,22 +59,11 @@ export class PostgresMigration {
 
   /** Creates the schema if it is missing. @throws SynodError `POSTGRES_INVALID`, `POSTGRES_SCHEMA_VERSION`. */
   async prepare(): Promise<void> {
-    const { query, schema } = this.#database;
-    const [encoding, exists] = await query(`SELECT to_json(current_setting('server_encoding'));
-      SELECT 'true' FROM pg_tables WHERE schemaname = '${this.#name}' AND tablename = 'entity_schema'`);
-    if (!/^(UTF8|SQL_ASCII)$/.test(String(encoding)))
-      throw new SynodError(
-        'POSTGRES_INVALID',
-        `The database's encoding ${encoding} cannot store every id; use a database with the encoding UTF8.`,
-      );
-    if (!exists) await query(this.#sql);
-    const [found] = await query<number>(`SELECT version FROM ${schema}.entity_schema`);
-    if (found !== SCHEMA_VERSION)
-      throw new SynodError(
-        'POSTGRES_SCHEMA_VERSION',
-        `The schema ${schema} has version ${found}, but this release uses version ${SCHEMA_VERSION}; use the release that wrote it.`,
-        { details: { schema: this.#name, found, wanted: SCHEMA_VERSION } },
-      );
+    const { query } = this.#database;
+    if ((await schemaNumberOf(query, this.#name)) > 0) return;
+    await query(this.#sql);
+    // Another release may have created it first.
+    await schemaNumberOf(query, this.#name);
   }
 
   /** Migrates if it is time, and tells `set` about anybody's migration. Never rejects: the set's own calls report an outage. */

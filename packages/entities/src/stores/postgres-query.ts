@@ -12,6 +12,8 @@ export interface PostgresDatabase {
   readonly query: PostgresQuery;
   /** For short statements that must not wait behind loads and commits. */
   readonly leaseQuery: PostgresQuery;
+  /** For queries without values that may read a whole table. Each kind has its own queue. */
+  readonly scanQueries: Readonly<Record<'search' | 'groups', PostgresQuery>>;
 }
 
 /** Begins a query of several statements. It limits waits for locks, because the server does not notice that a waiting client has left. */
@@ -29,7 +31,7 @@ export const isLockTimeout = (error: unknown): boolean => sqlStateOf(error) === 
 /** Bypasses the app's type parsers. */
 const AS_TEXT = { rowMode: 'array', types: { getTypeParser: () => String } };
 
-function failed(cause: unknown, definite: boolean): SynodError {
+export function postgresFailedError(cause: unknown, definite: boolean): SynodError {
   // Node reports the failures of a host with several addresses in one error without a message.
   const reason = describeError(cause instanceof AggregateError ? cause.errors[0] : cause);
   const what = definite ? 'Cannot get a connection to PostgreSQL' : 'A query to PostgreSQL failed';
@@ -64,16 +66,53 @@ async function queryDurably(client: PostgresClient, text: string, values: unknow
   }
 }
 
+/** @throws SynodError `POSTGRES_FAILED`. */
+export async function queryWithin<Row>(
+  client: PostgresClient,
+  ms: number,
+  text: string,
+  values: unknown[],
+): Promise<Row[]> {
+  const rows = await within(ms, queryDurably(client, text, values)).catch((cause: unknown) => {
+    throw postgresFailedError(cause, false);
+  });
+  return (rows as [string][]).map(([json]) => JSON.parse(json));
+}
+
 export function createPostgresQuery(connect: () => Promise<PostgresClient>, timeoutMs: number): PostgresQuery {
-  return async (text, ...values) => {
-    const client = await connect().catch((error: unknown) => Promise.reject(failed(error, true)));
-    const rows = await within(timeoutMs, queryDurably(client, text, values)).catch((cause: unknown) => {
-      const error = failed(cause, false);
+  return async <Row>(text: string, ...values: unknown[]) => {
+    const client = await connect().catch((error: unknown) => Promise.reject(postgresFailedError(error, true)));
+    const rows = await queryWithin<Row>(client, timeoutMs, text, values).catch((error: unknown) => {
       // The connection may hang, lead to a former primary that is now read-only, or remain in a failed transaction.
       client.release(!isLockTimeout(error) || text.startsWith('BEGIN'));
       throw error;
     });
     client.release();
-    return (rows as [string][]).map(([json]) => JSON.parse(json));
+    return rows;
+  };
+}
+
+/** The time limit of a statement that may read a whole table. */
+export const scanMsOf = (timeoutMs: number): number => Math.min(Math.ceil(24 * timeoutMs), 2 ** 31 - 1);
+
+/** The most scans of one kind that run at once. The others wait, which leaves connections and processors to commits. */
+const MAX_SCANS = 2;
+
+export function createScanQuery(connect: () => Promise<PostgresClient>, timeoutMs: number): PostgresQuery {
+  const scanMs = scanMsOf(timeoutMs);
+  const query = createPostgresQuery(connect, scanMs);
+  const waiting: (() => void)[] = [];
+  let calls = 0;
+  return async (text) => {
+    const calledAt = performance.now();
+    if (++calls > MAX_SCANS) await new Promise<void>((resolve) => waiting.push(resolve));
+    try {
+      if (performance.now() - calledAt > scanMs)
+        throw postgresFailedError(new Error(`earlier lists or counts have taken over ${scanMs} ms`), true);
+      return await query(`SET LOCAL statement_timeout = ${scanMs}; ${text}`);
+    } finally {
+      calls--;
+      waiting.shift()?.();
+    }
   };
 }

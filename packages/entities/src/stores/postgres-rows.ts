@@ -1,11 +1,19 @@
+import { type EntityTable, type EntityWrite, MAX_ROW_BYTES, type SummaryQuery } from '../store.ts';
 import {
-  type EntityStatus,
-  type EntitySummary,
-  type EntityTable,
-  type EntityWrite,
-  MAX_ROW_BYTES,
-  type SummaryQuery,
-} from '../store.ts';
+  decodeRecord,
+  decodeRow,
+  decodeSummary,
+  encodeRecord,
+  encodeRow,
+  entitiesSql,
+  JoinedBytes,
+  type RecordJson,
+  type RowJson,
+  SUMMARY_JSON,
+  type SummaryJson,
+  safeTime,
+  successor,
+} from './postgres-columns.ts';
 import { BEGIN_BRIEFLY, isLockTimeout, sqlText } from './postgres-query.ts';
 import type { PostgresSet } from './postgres-set.ts';
 
@@ -17,44 +25,31 @@ const AFTER_KEYS = '\x02';
 
 const byId = (a: { readonly id: string }, b: { readonly id: string }): number => (a.id < b.id ? -1 : 1);
 
-/** The lowest text after `id`. Text has no NUL. */
-const successor = (id: string | undefined): string => (id === undefined ? '' : `${id}\x01`);
+const MAX_INTEGER = 2 ** 31 - 1;
 
-const safeTime = (time: number): number => Math.min(Math.max(-1, time), Number.MAX_SAFE_INTEGER);
-
-/** The data of all writes is one binary parameter. Commits update rows in the order of their ids, which avoids deadlocks. */
-function encodeWrites(writes: readonly EntityWrite[]): [columns: object[], data: Buffer] {
-  const sorted = writes.toSorted(byId);
-  let end = 1;
-  const columns = sorted.map(({ id, shard, token, revision, status, states, wakeAt, data }) => {
-    const start = end;
-    end += data?.length ?? 0;
-    // The keys are in the order of jsonb, which saves the server a sort for each row.
-    return {
-      id,
-      size: data?.length,
-      shard,
-      start,
-      token,
-      states,
-      status,
-      wake_at: wakeAt === null ? undefined : safeTime(wakeAt),
-      revision,
-    };
-  });
-  return [columns, Buffer.concat(sorted.flatMap(({ data }) => data ?? []))];
+/** Commits update rows in the order of their ids, which avoids deadlocks. */
+function encodeWrites(writes: readonly EntityWrite[]): [rows: object[], data: Buffer, history: object | undefined] {
+  const [sorted, bytes] = [writes.toSorted(byId), new JoinedBytes()];
+  const rows = sorted.map((write) => encodeRow(write, bytes));
+  const [put, cuts]: [object[], object[]] = [[], []];
+  for (const { id, history } of sorted) {
+    if (!history) continue;
+    if (history.from !== undefined) cuts.push({ id, kept: Math.min(history.from, Number.MAX_SAFE_INTEGER) });
+    // One statement cannot write a record twice.
+    const records = history.put.length > 1 ? new Map(history.put.map((each) => [each.sequence, each])) : history.put;
+    for (const record of records.values()) put.push(encodeRecord(id, record, bytes));
+  }
+  return [rows, bytes.all(), put.length + cuts.length > 0 ? { put, cuts } : undefined];
 }
 
-type LoadedRow = [string, number, number, EntityStatus | null, string[], number | null, string];
-
 /** Reads the primary key where it leads to entities. Elsewhere it uses the index of states, which has only entities but is slower. */
-async function listAll(set: PostgresSet, { after, limit }: SummaryQuery): Promise<EntitySummary[]> {
+async function listAll(set: PostgresSet, { after, limit }: SummaryQuery): Promise<SummaryJson[]> {
   const { schema } = set.database;
   const from = successor(after);
   if (from >= AFTER_KEYS) {
     const size = Math.ceil(1.25 * limit);
-    const rows = await set.read<EntitySummary>(
-      () => `SELECT json_build_object('id', id, 'status', status, 'states', states)::text FROM ${schema}.entities
+    const rows = await set.read<SummaryJson>(
+      ({ identity }) => `SELECT ${SUMMARY_JSON}::text FROM ${entitiesSql(schema, !!identity)}
         WHERE set_id = ${set.id} AND id >= ${sqlText(from)} ORDER BY id LIMIT ${size}`,
     );
     const listed = rows.filter(({ status }) => status !== null);
@@ -69,13 +64,19 @@ async function listAll(set: PostgresSet, { after, limit }: SummaryQuery): Promis
   );
 }
 
+function listRows(set: PostgresSet, { state, status, after, limit }: SummaryQuery): Promise<SummaryJson[]> {
+  if (state === undefined && status === undefined) return listAll(set, { after, limit });
+  const values = [set.id, state, status, successor(after), limit];
+  return set.read(() => `SELECT ${set.database.schema}.entity_list($1, $2, $3, $4, $5)`, ...values);
+}
+
 /** Rejects at once if a row is locked. A commit would wait for it, with a connection and the set's advisory lock. */
 const refuseLocked = ({ database: { query, schema }, id }: PostgresSet, writes: readonly EntityWrite[]) =>
   query(`${BEGIN_BRIEFLY} SET LOCAL synchronous_commit = off;
     SELECT count(*) FROM unnest(ARRAY[${writes.map((write) => sqlText(write.id))}]::text[]) wanted, LATERAL (
       SELECT FROM ${schema}.entities WHERE set_id = ${id} AND id = wanted AND xmax <> 0 FOR NO KEY UPDATE NOWAIT) e`);
 
-export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'load' | 'due' | 'list'> {
+export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'load' | 'due' | 'list' | 'history'> {
   const { schema } = set.database;
   let cautiousUntil = 0;
   return {
@@ -89,20 +90,16 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
       }
     },
     async load(ids, postpone) {
-      const rows = await set.read<LoadedRow | string>(
+      const rows = await set.read<RowJson | string>(
         ({ identity }) =>
-          identity && postpone && ids.length > 1
-            ? `SELECT ${schema}.entity_load_some($1, $2, ${MAX_ROW_BYTES})`
+          identity
+            ? `SELECT ${schema}.entity_load_some($1, $2, ${postpone ? MAX_ROW_BYTES : MAX_INTEGER})`
             : `SELECT ${schema}.entity_load($1, $2)`,
         set.id,
         ids,
       );
       for (const row of rows) if (typeof row === 'string') postpone?.(row);
-      return rows
-        .filter((row) => typeof row !== 'string')
-        .map(([id, shard, revision, status, states, wakeAt, data]) => {
-          return { id, shard, revision, status, states, wakeAt, data: Buffer.from(data, 'base64') };
-        });
+      return rows.filter((row) => typeof row !== 'string').map(decodeRow);
     },
     async due({ shards, from, until, after, limit }) {
       if (shards.length === 0) return [];
@@ -118,16 +115,19 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
         limit,
       );
     },
-    list({ state, status, after, limit }) {
-      if (state === undefined && status === undefined) return listAll(set, { after, limit });
-      return set.read(
-        () => `SELECT ${schema}.entity_list($1, $2, $3, $4, $5)`,
-        set.id,
-        state,
-        status,
-        successor(after),
-        limit,
+    async list(query) {
+      await set.noticeMigration();
+      return (await listRows(set, query)).map(decodeSummary);
+    },
+    async history({ id, from, limit }) {
+      if (!set.stored.identity) await set.check();
+      if (!set.stored.identity) return [];
+      const values = [set.id, id, from, Math.min(limit, MAX_INTEGER)];
+      const records = await set.read<RecordJson>(
+        () => `SELECT ${schema}.entity_records($1, $2, $3, $2, $4)`,
+        ...values,
       );
+      return records.map(decodeRecord);
     },
   };
 }

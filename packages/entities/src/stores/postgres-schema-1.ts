@@ -43,7 +43,7 @@ CREATE INDEX entities_state ON ${schema}.entities (set_id, state_hash, id) WHERE
 /** These settings leave each query one plan, whatever the statistics say. A plan for an empty table stays cached while it grows. */
 export const INDEX_PLANS =
   'SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan';
-const ORDERED_PLANS = `${INDEX_PLANS} SET enable_sort = off SET enable_incremental_sort = off`;
+export const ORDERED_PLANS = `${INDEX_PLANS} SET enable_sort = off SET enable_incremental_sort = off`;
 
 /** The server stops waiting for a lock, because it does not notice that a waiting client has disconnected. */
 const routine = (name: string, returns: string, settings: string, body: string) => `
@@ -188,9 +188,12 @@ const due = (schema: string) =>
  * Rows with the same status and states have the same `state_hash`. A filtered list reads one row of each hash, then merges the ids
  * of the hashes that match. It selects a hash by a range: with an equality, the planner could scan the primary key instead.
  */
-function list(schema: string): string {
-  const summary = `json_build_object('id', id, 'status', status, 'states', states)::text`;
-  const rows = `SELECT state_hash, id, status, states FROM ${schema}.entities WHERE set_id = the_set`;
+export function listRoutine(
+  schema: string,
+  columns = 'id, status, states',
+  summary = `json_build_object('id', id, 'status', status, 'states', states)::text`,
+): string {
+  const rows = `SELECT state_hash, ${columns} FROM ${schema}.entities WHERE set_id = the_set`;
   const ofHash = `${rows}
         AND (state_hash, id) >= (h.state_hash, from_id) AND state_hash <= h.state_hash ORDER BY state_hash, id`;
   return query(
@@ -220,4 +223,4 @@ function list(schema: string): string {
 
 /** The statements that fill an empty schema, whose name is quoted. */
 export const createSchema1 = (schema: string): string =>
-  [tables, open, commit, ownership, write, load, due, list].map((part) => part(schema)).join('\n');
+  [tables, open, commit, ownership, write, load, due, listRoutine].map((part) => part(schema)).join('\n');

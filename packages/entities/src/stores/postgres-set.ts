@@ -21,6 +21,9 @@ const SHOW_WARNINGS = `CASE current_setting('client_min_messages') WHEN 'error' 
 /** A query without parameters is no routine, and needs these to use its index whatever the statistics say. */
 const ORDERED_SCAN = `${BEGIN_BRIEFLY} SET LOCAL enable_sort = off;`;
 
+/** The least time between two looks at whether schema 1 was migrated, in milliseconds. */
+export const LOOK_MS = 2_000;
+
 /** A row of `entity_sets`, and where it was found. */
 export interface StoredSet {
   readonly id: number;
@@ -67,6 +70,7 @@ export class PostgresSet {
   /** The id of this instance, once it has sent an update. */
   member: string | undefined;
   #isLost = false;
+  #lookAt = performance.now() + LOOK_MS;
   #checking: Promise<void> | undefined;
 
   static async open(database: PostgresDatabase, options: SetOptions): Promise<PostgresSet> {
@@ -106,12 +110,18 @@ export class PostgresSet {
     });
   }
 
-  write<Result>(kind: 'commit' | 'ownership', request: object, data?: Buffer): Promise<Result> {
+  write<Result>(kind: 'commit' | 'ownership', request: object, data?: Buffer, history?: object): Promise<Result> {
     const { schema, query } = this.database;
     const values = [kind, this.id, JSON.stringify(request), data];
     return this.checked(async ({ identity, epoch }) => {
       const [result] = await (identity
-        ? query<Result>(`CALL ${schema}.entity_write_if($1, $2, $3, $4, $5, $6, NULL)`, ...values, identity, epoch)
+        ? query<Result>(
+            `CALL ${schema}.entity_write_if($1, $2, $3, $4, $5, $6, $7, NULL)`,
+            ...values,
+            JSON.stringify(history),
+            identity,
+            epoch,
+          )
         : query<Result>(
             `CALL ${schema}.entity_write(CASE WHEN ${epochOf(schema)} = $5 AND ${SHOW_WARNINGS} THEN $1 END, $2, $3, $4, NULL)`,
             ...values,
@@ -131,6 +141,13 @@ export class PostgresSet {
     }
     await this.check();
     return (await call(this.stored)) ?? this.#lost('reaches different servers by turns');
+  }
+
+  /** For clients, which send no heartbeats that would tell them. Never rejects: the next call reports an outage. */
+  async noticeMigration(): Promise<void> {
+    if (this.stored.identity || performance.now() < this.#lookAt) return;
+    this.#lookAt = performance.now() + LOOK_MS;
+    await this.check().catch(() => {});
   }
 
   /** Reads `stored` again. @throws SynodError `POSTGRES_STORE_CHANGED`. */

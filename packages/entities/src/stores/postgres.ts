@@ -2,13 +2,17 @@ import { SynodError } from '@synod/protocol';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import type { EntityStore } from '../store.ts';
 import { warnOfHiddenEntities } from './node-data.ts';
+import { dumpPostgres } from './postgres-dump.ts';
 import { PostgresMigration } from './postgres-migration.ts';
 import { JoinedHeartbeats, postgresOwnership } from './postgres-ownership.ts';
 import { PostgresConnections, type PostgresPool } from './postgres-pool.ts';
-import { createPostgresQuery, type PostgresDatabase } from './postgres-query.ts';
+import { createPostgresQuery, createScanQuery, type PostgresDatabase } from './postgres-query.ts';
+import { restorePostgres } from './postgres-restore.ts';
 import { postgresRows } from './postgres-rows.ts';
 import { postgresSchema } from './postgres-schema.ts';
+import { postgresSearch } from './postgres-search.ts';
 import { PostgresSet } from './postgres-set.ts';
+import { postgresTransactions } from './postgres-transaction.ts';
 
 export type { PostgresClient, PostgresPool } from './postgres-pool.ts';
 export { postgresSchema };
@@ -28,6 +32,7 @@ interface SharedParts {
   readonly database: PostgresDatabase;
   readonly heartbeats: JoinedHeartbeats;
   readonly migration: PostgresMigration;
+  readonly transfers: Pick<EntityStore, 'dump' | 'restore'>;
 }
 
 const pools = new WeakMap<PostgresPool, { connections: PostgresConnections; parts: Map<string, SharedParts> }>();
@@ -39,24 +44,31 @@ function sharedPartsOf(pool: PostgresPool, schema: string, timeoutMs: number): S
     parts: new Map<string, SharedParts>(),
   };
   pools.set(pool, { connections, parts });
+  const scanQuery = () => createScanQuery(() => connections.connect('scan', timeoutMs), timeoutMs);
+  const begin = postgresTransactions(connections, timeoutMs);
   const database = {
     schema: `"${schema}"`,
     query: createPostgresQuery(() => connections.connect('rows', timeoutMs), timeoutMs),
     leaseQuery: createPostgresQuery(() => connections.connect('lease', timeoutMs), timeoutMs),
+    scanQueries: { search: scanQuery(), groups: scanQuery() },
   };
   const key = `${schema} ${timeoutMs}`;
-  const shared = parts.get(key) ?? {
+  const shared: SharedParts = parts.get(key) ?? {
     connections,
     database,
     heartbeats: new JoinedHeartbeats(database),
     migration: new PostgresMigration(database, schema),
+    transfers: {
+      dump: (system) => dumpPostgres(begin, schema, system),
+      restore: (system, dumped) => restorePostgres(begin, schema, system, dumped),
+    },
   };
   parts.set(key, shared);
   return shared;
 }
 
 /**
- * Stores entities in PostgreSQL, through the app's `pg.Pool`. While the pool is full, it opens up to four more connections.
+ * Stores entities in PostgreSQL, through the app's `pg.Pool`. While the pool is full, it opens up to six more connections.
  * It never ends the pool.
  * @throws SynodError `POSTGRES_INVALID`. Opening it may also throw `POSTGRES_FAILED` or `POSTGRES_SCHEMA_VERSION`.
  */
@@ -66,8 +78,10 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
     throw invalid('postgresStore needs a pool, not a client or a URL; pass new pg.Pool({ connectionString }).');
   if (!(timeoutMs >= 1 && timeoutMs < 2 ** 31))
     throw invalid(`timeoutMs is ${timeoutMs}; use 1 to 2,147,483,647 milliseconds.`);
-  const { connections, database, heartbeats, migration } = sharedPartsOf(pool, schema, timeoutMs);
+  const { connections, database, heartbeats, migration, transfers } = sharedPartsOf(pool, schema, timeoutMs);
+  const limitation = `the PostgreSQL schema "${schema}" is still that of Synod 0.3.0. Upgrade all instances, or run the SQL of postgresSchema('${schema}') as its owner.`;
   return {
+    ...transfers,
     async open({ system, name, shards, onReset }) {
       const { warn } = internalsOf(system).host;
       await warnOfHiddenEntities(system, name);
@@ -82,9 +96,14 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
           // A call waits for a connection, and then for a response.
           timeoutMs: 2 * timeoutMs,
           ...postgresRows(set),
-          updateOwnership(change) {
+          ...postgresSearch(set),
+          limitation: () => (set.stored.identity ? undefined : limitation),
+          async updateOwnership(change) {
+            const isFirst = !migrating;
             // Only hosts get here, so a script never migrates.
             if (set.stored.identity === null && !change.member.isLeaving) migrating = migration.advance(set);
+            // The first steps after an upgrade get their history and fields too.
+            if (isFirst && migrating) await migrating;
             return update(change);
           },
           close: () => Promise.resolve(migrating).then(release),

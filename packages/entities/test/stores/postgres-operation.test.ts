@@ -203,20 +203,6 @@ function testRows(): void {
     expect(await table.load(ids, (id) => postponed.push(id))).toHaveLength(2);
     expect(postponed).toEqual(['2', '3']);
   });
-
-  test('the routine of a commit stores fields and history only with a write that it accepts', async () => {
-    await open();
-    const commit = (revision: number, sequence: number) => {
-      const history = { from: sequence - 1, put: [{ sequence, at: 1_000, record: { by: 'ann' } }] };
-      const write = { ...entityWrite('x', { revision }), start: 1, size: 0, fields: { sequence }, history };
-      return admin.query(`SELECT synod.entity_commit(1, $1, '')`, [JSON.stringify([write])]);
-    };
-    for (const [at, revision] of [1, 2, 3, 3].entries()) await commit(revision, at);
-    const { rows } = await admin.query(
-      'SELECT sequence, fields FROM synod.entity_history_view JOIN synod.entities_view USING (name, id) ORDER BY 1',
-    );
-    expect(rows).toEqual(['1', '2'].map((sequence) => ({ sequence, fields: { sequence: 2 } })));
-  });
 }
 
 function testMigration(): void {

@@ -13,7 +13,9 @@ import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { postgresSchema, postgresStore } from '../../src/stores/postgres.ts';
 import { testStoreContract } from './contract.ts';
+import { testHistoryContract } from './history-contract.ts';
 import { oldMemberSql, SCHEMA_1 } from './postgres-support.ts';
+import { testQueryContract } from './query-contract.ts';
 import {
   ALL_DUE,
   assignment,
@@ -231,10 +233,15 @@ describe.skipIf(lacksPostgres)('the PostgreSQL store', { tags: ['exhaustive'] },
 
   describe("with read committed and the app's own type parsers", () => {
     const options = '-c default_transaction_isolation=read\\ committed';
-    testStoreContract(() => openPairs(server.url, { options, types: { getTypeParser: () => () => 'parsed' } }));
+    const create = () => openPairs(server.url, { options, types: { getTypeParser: () => () => 'parsed' } });
+    testStoreContract(create);
+    testHistoryContract(create);
+    testQueryContract(create);
   });
   describe.skipIf(lacksPgbouncer)('with serializable, behind PgBouncer in transaction mode', () => {
-    testStoreContract(async () => openPairs(await startPgbouncer(server)));
+    const create = async () => openPairs(await startPgbouncer(server));
+    testStoreContract(create);
+    testQueryContract(create, 20);
   });
   describe('on schema 1, beside an instance of 0.3.0', () => {
     testStoreContract(async () => {
