@@ -17,6 +17,7 @@ import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type OutboxMessage, w
 import { isRepeatedMessage, nextTurn, postponeTurn, QueuedWork } from './turns.ts';
 import { repeatUndo } from './undo.ts';
 import { viewedSnapshotOf } from './view.ts';
+import { withUnsent } from './waiting.ts';
 
 /** Errors after which a new activation may succeed: the store failed, or the actor stopped. */
 const TRANSIENT = ['ENTITY_STORE_UNAVAILABLE', 'SYSTEM_STOPPED', 'ACTOR_UNKNOWN'];
@@ -241,7 +242,7 @@ export class EntityActivation {
     let failure: EntityResult | undefined;
     try {
       const own = await performRequest(this.entity, work.request, receipt);
-      if (own !== undefined) return work.settle({ snapshots: [own] });
+      if (own !== undefined) return work.settle({ snapshots: [withUnsent(own, this.row.outbox)] });
     } catch (error) {
       if (!isSynodError(error) || isTransient(error)) throw error;
       failure = { error };
@@ -249,11 +250,16 @@ export class EntityActivation {
     await (isFresh ? this.row.verifyReached(0) : this.row.verify());
     const { type, sender } = work.request.operation;
     if (type === 'watch' && !failure && this.#published.actor) this.#watch();
-    work.settle(failure ?? { snapshots: [sender || type === 'delete' ? null : this.#snapshotOf(this.#published)] });
+    const current = failure || sender || type === 'delete' ? null : this.#snapshotOf(this.#published);
+    const outcome = type === 'send' ? receipt?.outcome : undefined;
+    work.settle(failure ?? { snapshots: [current && { ...current, outcome }] });
   }
 
   #snapshotOf(state: EntityState): StoredSnapshot | null {
-    return viewedSnapshotOf(this.#host.context, idOfRow(this.row.id), state);
+    const { id, outbox, state: latest } = this.row;
+    // The failure of a promise is stored without a new revision.
+    const shown = latest.revision === state.revision ? { ...state, failures: latest.failures } : state;
+    return withUnsent(viewedSnapshotOf(this.#host.context, idOfRow(id), shown), outbox);
   }
 
   #watch(): SnapshotFeed {

@@ -42,7 +42,7 @@ export function answersAfter(
   const record = state.callers.at(-1);
   if (record?.revision !== state.revision) return earlier;
   const [caller, sequence] = [record.caller, record.applied.at(-1) as number];
-  const snapshot = callers.mayRepeat(caller, sequence) && storedSnapshotOf(state);
+  const snapshot = callers.mayRepeat(caller, sequence) && storedSnapshotOf(state, record.outcome);
   return snapshot ? [{ caller, sequence, keptUntil: now + KEEP_MS, snapshot }, ...earlier] : earlier;
 }
 

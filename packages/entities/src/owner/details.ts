@@ -53,7 +53,7 @@ export function fieldsOf(
   }
 }
 
-function redactedError(actor: ActorRecord, error: string, names: readonly string[]): string {
+export function redactedError(actor: ActorRecord, error: string, names: readonly string[]): string {
   const redactor = new Redactor(names);
   redactor.actor(actor);
   return storableText(redactor.entry({ kind: 'parked', error }).error as string);

@@ -14,16 +14,18 @@ import { entityParkedError } from '../errors.ts';
 import type { HistoryEntry } from '../history/format.ts';
 import { entityActorName, idOfRow } from '../ids.ts';
 import { createPatch } from '../patch.ts';
-import type { EntityOperation, NumberedRequest } from '../requests.ts';
+import type { EntityOperation, NumberedRequest, StoredOutcome } from '../requests.ts';
 import { ENTITY_OUTBOX } from '../send-to-entity.ts';
+import { unpackArgument } from '../values.ts';
 import { answersAfter, NO_ANSWERS } from './answers.ts';
 import { outboxMessagesOf } from './delivery.ts';
 import { stampTimes } from './details.ts';
 import { errorTextOf, recordFailure, requestEntry, undoneEntry } from './entries.ts';
+import { failuresAfter, storePromiseFailure } from './promise-failures.ts';
 import { receiptExpiry } from './receipts.ts';
 import type { CachedRow } from './row.ts';
 import { type EntityState, firstTimerOf, type OutboxMessage, versionOf } from './state.ts';
-import { addsWork, draftOfStep, nextDraft, reasonOfStep, recordRequest, StepEntry } from './steps.ts';
+import { addsWork, draftOfStep, nextDraft, reasonOfStep, recordRequest, StepEntry, storedOutcomeOf } from './steps.ts';
 import { undoStep } from './undo.ts';
 
 /** The cause of a step, which is stored together with it. */
@@ -36,6 +38,7 @@ export interface StepCause {
 interface PendingStep extends StepCause {
   /** The state after its last step so far. Its effects may cause further steps. */
   state: EntityState | undefined;
+  outcome?: StoredOutcome | undefined;
 }
 
 export interface StateListener {
@@ -126,10 +129,12 @@ export class EntityMachine implements ActorJournal {
   dispatch(
     event: Message,
     { request, undelivered }: StepCause,
-    resolve: (state: EntityState) => void,
+    resolve: (state: EntityState, outcome: StoredOutcome | undefined) => void,
     reject: (error: unknown) => void,
   ): void {
-    const pending = { request, undelivered, state: undefined, reject, resolve: () => resolve(pending.state as never) };
+    const by = request?.operation.by && unpackArgument(request.operation.by);
+    const stored = (): void => resolve(pending.state as never, pending.outcome);
+    const pending = { request, undelivered, by, state: undefined, outcome: undefined, reject, resolve: stored };
     (this.#cell as JournaledCell).dispatch(event, pending);
   }
 
@@ -156,7 +161,7 @@ export class EntityMachine implements ActorJournal {
     row.discardDamage();
     const [expiresAt, deletedAt] = [receiptExpiry(row.host.context), row.state.revision + 1];
     return this.change(
-      { actor: null, isBusy: false, error: null, attempts: undefined, expiresAt, deletedAt },
+      { actor: null, isBusy: false, error: null, attempts: undefined, failures: undefined, expiresAt, deletedAt },
       undefined,
       request,
     );
@@ -211,7 +216,10 @@ export class EntityMachine implements ActorJournal {
       ? reasonOfStep(before, step, unstored, pending?.request?.operation ?? this.origin)
       : undefined;
     const messages = outputs.length > 0 ? outboxMessagesOf(outputs, row.host, state.revision) : NO_MESSAGES;
-    if (pending?.request) recordRequest(state, pending.request, now, isFirst);
+    const failures = failuresAfter(row, step.causes);
+    if (failures) state.failures = failures;
+    if (pending && isFirst) pending.outcome = storedOutcomeOf(step);
+    if (pending?.request) recordRequest(state, pending.request, now, isFirst, pending.outcome);
     const written = row.step(state, messages, reason);
     if (isFirst) row.answers = answersAfter(row.answers, before, row.host, now);
     if (pending?.undelivered) row.outbox?.remove(pending.undelivered);
@@ -234,6 +242,7 @@ export class EntityMachine implements ActorJournal {
 
   failed(failure: JournalFailure): void {
     recordFailure(this.#row, failure, (failure.receipt as PendingStep | undefined)?.request);
+    storePromiseFailure(this.#row, failure);
   }
 
   async parked(cause: unknown): Promise<void> {

@@ -17,7 +17,7 @@ import type { LoadedEntity } from './loaded-entity.ts';
 import type { StepCause } from './machine.ts';
 import { classifyRequest, receiptExpiry, withKey } from './receipts.ts';
 import type { CachedRow } from './row.ts';
-import { type EntityState, entityStatusOf, type KeyReceipt, type OutboxMessage, storedSnapshotOf } from './state.ts';
+import { entityStatusOf, type KeyReceipt, type OutboxMessage, storedSnapshotOf } from './state.ts';
 
 /** With this many unsent messages, an entity refuses events from apps. */
 const MAX_UNSENT = 1_000;
@@ -76,7 +76,7 @@ async function earlierAnswer(row: CachedRow, { caller, sequence }: NumberedReque
   if (!isLatest && !kept) throw entityAnswerLostError(row.label);
   // Large answers are fetched in several tries, which need not each check that the store still has their step.
   if (row.host.context.clock.now() > row.confirmedAt + CONFIRMED_MS) await row.verify();
-  return kept ?? storedSnapshotOf(state);
+  return kept ?? storedSnapshotOf(state, record.outcome);
 }
 
 async function receive(entity: LoadedEntity, request: NumberedRequest): NonNullable<Performed> {
@@ -88,7 +88,7 @@ async function receive(entity: LoadedEntity, request: NumberedRequest): NonNulla
     return null;
   } catch (error) {
     if (isSynodError(error) && FINAL_REJECTIONS.includes(error.code)) {
-      const receipts = withKey(row.state.receipts, operation, error.code);
+      const receipts = withKey(row.state.receipts, operation, { code: error.code });
       await row.update({ receipts, expiresAt: receiptExpiry(row.host.context) });
     }
     throw error;
@@ -159,6 +159,6 @@ function send({ row, machine }: LoadedEntity, event: Message, cause: StepCause):
       if (error.code === 'ACTOR_UNKNOWN' || error.code === 'ACTOR_PARKED') return reject(inactiveError(row) ?? error);
       reject(error.definite && isSynodError(error.cause, 'ENTITY_BUSY') ? error.cause : error);
     };
-    machine.dispatch(event, cause, (state: EntityState) => resolve(storedSnapshotOf(state)), refused);
+    machine.dispatch(event, cause, (state, outcome) => resolve(storedSnapshotOf(state, outcome)), refused);
   });
 }

@@ -1,6 +1,6 @@
 import { wallTime } from '@synod/runtime/internal/hosting';
 import { receiptRowId } from '../ids.ts';
-import type { EntityOperation, NumberedRequest } from '../requests.ts';
+import type { EntityOperation, NumberedRequest, StoredOutcome } from '../requests.ts';
 import type { OwnerContext } from './context.ts';
 import type { CachedRow } from './row.ts';
 import { writeSideRow } from './side-rows.ts';
@@ -36,12 +36,20 @@ export function classifyRequest(state: EntityState, request: NumberedRequest, no
   return record?.applied.some((each) => each > sequence) ? 'overtaken' : 'new';
 }
 
-/** Records the key of a request. With `code`, it was a message that was rejected. */
-export const withKey = (receipts: readonly KeyReceipt[], { key, sender }: EntityOperation, code?: string) =>
-  key === undefined ? receipts : [...receipts, { key, ...(sender && { sender }), ...(code && { code }) }];
+/** Records the key of a request. */
+export const withKey = (
+  receipts: readonly KeyReceipt[],
+  { key, sender }: EntityOperation,
+  result?: Pick<KeyReceipt, 'code' | 'outcome'>,
+) => (key === undefined ? receipts : [...receipts, { key, ...(sender && { sender }), ...result }]);
 
 /** Records that `draft` is the result of a request. Its caller becomes the last one. */
-export function recordCaller(draft: EntityDraft, { caller, floor, sequence, at }: NumberedRequest, now: number): void {
+export function recordCaller(
+  draft: EntityDraft,
+  { caller, floor, sequence, at }: NumberedRequest,
+  now: number,
+  outcome: StoredOutcome | undefined,
+): void {
   const others: CallerRecord[] = [];
   let own: CallerRecord | undefined;
   let excess = draft.callers.length - MAX_CALLERS;
@@ -59,6 +67,7 @@ export function recordCaller(draft: EntityDraft, { caller, floor, sequence, at }
     applied,
     at: Math.max(at, own?.at ?? at),
     revision,
+    outcome,
   });
 }
 

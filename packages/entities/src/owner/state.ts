@@ -4,7 +4,7 @@ import type { HistoryMark } from '../history/format.ts';
 import type { StoredOutcome, StoredSnapshot } from '../requests.ts';
 import type { EntityRow, EntityStatus } from '../store.ts';
 import { unpackBytes } from '../values.ts';
-import type { PromiseFailures } from './unfinished.ts';
+import { type PromiseFailures, promisesOf, timersOf } from './unfinished.ts';
 
 // The content of a row, which is stored as MessagePack.
 
@@ -175,12 +175,16 @@ export const versionOf = (actor: ActorRecord | null): number => (actor ? (actor.
 export const entityStatusOf = ({ actor, error }: EntityState): EntityStatus | null =>
   actor && (error !== null ? 'parked' : actor.snapshot.status === 'active' ? 'active' : 'done');
 
-export function storedSnapshotOf(state: EntityState): StoredSnapshot | null {
+export function storedSnapshotOf(state: EntityState, outcome?: StoredOutcome): StoredSnapshot | null {
   if (!state.actor) return null;
   const { value, context, output } = state.actor.snapshot as ActorRecord['snapshot'] & { output: unknown };
   const status = entityStatusOf(state) as EntityStatus;
   const traits = traitsByKey(state.actor.traits)?.get('snapshot');
-  return { value, context, output, traits, status, error: state.error ?? undefined, revision: state.revision };
+  const { revision, updatedAt } = state;
+  const error = state.error ?? undefined;
+  const timers = timersOf(state.actor);
+  const promises = promisesOf(state.actor.snapshot, state.failures);
+  return { value, context, output, traits, status, error, revision, updatedAt, timers, promises, outcome };
 }
 
 export function firstTimerOf({ actor }: EntityState): number {

@@ -1,6 +1,6 @@
 import type { JournalEntry, JournalStep } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import type { EntityOperation, NumberedRequest } from '../requests.ts';
+import type { EntityOperation, NumberedRequest, StoredOutcome } from '../requests.ts';
 import { stampTimes } from './details.ts';
 import { requestEntry, stepEntry } from './entries.ts';
 import { recordCaller, withKey } from './receipts.ts';
@@ -41,9 +41,23 @@ export function nextDraft(state: EntityState): EntityDraft {
   return draft;
 }
 
-export function recordRequest(draft: EntityDraft, request: NumberedRequest, now: number, isFirst: boolean): void {
-  if (isFirst) draft.receipts = withKey(draft.receipts, request.operation);
-  if (!request.operation.sender) recordCaller(draft, request, now);
+export function recordRequest(
+  draft: EntityDraft,
+  request: NumberedRequest,
+  now: number,
+  isFirst: boolean,
+  outcome?: StoredOutcome,
+): void {
+  const { operation } = request;
+  // An event that repeats the key of a creation or a deletion is not taken.
+  const result = operation.sender ? undefined : { outcome: outcome ?? [] };
+  if (isFirst) draft.receipts = withKey(draft.receipts, operation, result);
+  if (!operation.sender) recordCaller(draft, request, now, outcome);
+}
+
+export function storedOutcomeOf({ causes }: JournalStep): StoredOutcome | undefined {
+  const outcome = causes[0]?.outcome;
+  return outcome && (outcome.taken || outcome.guards);
 }
 
 /** Whether a restore has changed what must survive a crash. A busy entity may wait long for its next step, so its new timers count. */

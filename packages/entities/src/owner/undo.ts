@@ -12,8 +12,8 @@ export async function undoStep(row: CachedRow, undo: StepUndo): Promise<void> {
   // Clients that read the store may have seen the step, and notice a change only by its revision.
   const revision = row.state.revision + 1;
   const receipts = request && withoutReceipt(row.state, request);
-  const { actor, isBusy, updatedAt, enteredAt } = before;
-  await row.update({ actor, isBusy, updatedAt, enteredAt, revision, ...receipts }, undo.reason);
+  const { actor, isBusy, updatedAt, enteredAt, failures } = before;
+  await row.update({ actor, isBusy, updatedAt, enteredAt, failures, revision, ...receipts }, undo.reason);
   if (undos.get(row.id) === undo) undos.delete(row.id);
 }
 
