@@ -25,6 +25,7 @@ import './style/logs.css';
 import './style/calls.css';
 import './style/requests.css';
 import './style/ring.css';
+import './style/entity-counts.css';
 import './style/entities.css';
 import './style/story.css';
 import './style/why.css';

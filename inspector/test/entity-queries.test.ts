@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { WebSocket } from 'ws';
+import { EntityPublisher } from '../src/publisher/entities.ts';
 import { ENTITY_QUERY_TIMEOUT_MS } from '../src/pure/system/entities.ts';
 import { EntityQueries } from '../src/server/entity-queries.ts';
 
@@ -39,3 +40,27 @@ it('each entity query gets exactly one reply, which is a valid answer from the q
     'a did not answer.',
   ]);
 });
+
+it.each([
+  [true, 'ann', 'actions: true', []],
+  [{ history: true }, 'ann', 'actions: true', []],
+  [{ actions: true }, undefined, 'read-only', []],
+  [{ actions: true }, 'ann', '"answer":[]', ['ann']],
+])(
+  'an action needs the permission of the app (%j) and a page that may act (%s)',
+  async (access, operator, text, callers) => {
+    const resume = vi.fn((_query: unknown, _by: string) => []);
+    const readers = new Map([['order', { resume }]]);
+    const trace$ = { subscribe: () => ({ unsubscribe() {} }), [Symbol.for('synod.entityReaders')]: readers };
+    const publisher = new EntityPublisher(trace$, access);
+    const send = (sent: string): void => void publisher.answer(sent, (line) => queries.receive(socket, line));
+    const socket = { bufferedAmount: 0, send } as WebSocket;
+    const queries = new EntityQueries(() => socket);
+    const frame = { type: 'entities.query', id: 1, node: 'a', name: 'order', by: 'someone else' } as const;
+    const reply = await new Promise((resolve) =>
+      queries.ask({ ...frame, query: { kind: 'resume', ids: ['17'] } }, resolve, operator),
+    );
+    expect(JSON.stringify(reply)).toContain(text);
+    expect(resume.mock.calls.map(([, by]) => by)).toEqual(callers);
+  },
+);

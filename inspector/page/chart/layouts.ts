@@ -23,8 +23,9 @@ export function cachedChartLayout(
   detail: ChartDetail,
   folded: readonly string[],
   ratio = 1.7,
+  hasFigures = false,
 ): Promise<Drawing> {
-  const key = JSON.stringify([detail, ratio, [...folded].sort(), chartKey(chart)]);
+  const key = JSON.stringify([detail, ratio, hasFigures, [...folded].sort(), chartKey(chart)]);
   const known = drawings.get(key);
   if (known) return known;
   const drawing = layoutChart(chart, {
@@ -33,6 +34,7 @@ export function cachedChartLayout(
     detail,
     folded: new Set(folded),
     ratio,
+    hasFigures,
   });
   drawings.set(key, drawing);
   return drawing;

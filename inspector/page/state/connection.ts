@@ -1,9 +1,10 @@
+import { computed } from '@preact/signals';
 import { type ControlRequest, controlOf } from '../../src/pure/system/controls.ts';
-import { setEntityQuerySender } from './entities.ts';
+import { abandonEntityQueries, internalActors, setEntityQuerySender, showsInternalActors } from './entities.ts';
 import { ACTIONS_DISABLED_TEXT, isShowingLive } from './faults.ts';
 import { discardFrames, queueFrame, setAckSender } from './frames.ts';
 import { resetLab, setLabSender } from './lab.ts';
-import { connected, notice } from './store.ts';
+import { connected, notice, storedRecordRange } from './store.ts';
 import { WorkerSocket } from './thread-socket.ts';
 import { tourId } from './tours.ts';
 
@@ -33,6 +34,7 @@ export function connectToServer(): void {
     closed() {
       if (socket !== mine) return;
       connected.value = false;
+      abandonEntityQueries();
       retry = setTimeout(connectToServer, retryMs);
       retryMs = Math.min(MAX_RETRY_MS, retryMs * 2);
     },
@@ -48,7 +50,20 @@ export function disconnectFromServer(): void {
   last?.close();
   connected.value = false;
   discardFrames();
+  abandonEntityQueries();
 }
+
+/** Reads the records that the server has kept again, because other actors are now hidden. */
+function reloadTrace(): void {
+  if (!socket) return;
+  disconnectFromServer();
+  connectToServer();
+}
+
+showsInternalActors.subscribe(reloadTrace);
+computed(() => storedRecordRange.value && internalActors.hasLeaked).subscribe(
+  (hasLeaked) => hasLeaked && reloadTrace(),
+);
 
 function sendFrame(frame: object): boolean {
   if (!socket?.isOpen) return false;

@@ -1,4 +1,4 @@
-import { computed } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 import { byName } from '../../src/pure/system/by-name.ts';
 import {
@@ -10,21 +10,19 @@ import {
   permissionAdvice,
   READ_ONLY_ADVICE,
 } from '../../src/pure/system/entities.ts';
-import { canPerformActions, recording, storedRecordRange, trace } from './store.ts';
+import { InternalActors } from '../../src/pure/system/internal-actors.ts';
+import { canPerformActions, recording, storedRecordRange } from './store.ts';
 
 /** The pause between an answer and the next query, in milliseconds. */
 const POLL_MS = 1_000;
 
+export const internalActors = new InternalActors();
+export const showsInternalActors = signal(false);
+
 /** The entries of `nodesByEntityType` as JSON. Strings compare by value, so the signal changes only with the content. */
 const instancesJson = computed(() => {
   void storedRecordRange.value;
-  const found = new Map<string, string[]>();
-  const nodes = recording.value ? [] : Object.values(trace.value.systemAt(Number.POSITIVE_INFINITY));
-  for (const { node, actors } of nodes)
-    for (const { address, context, phase } of Object.values(actors)) {
-      const name = 'shards' in context && /^([\w-]+)\.owner@/.exec(address)?.[1];
-      if (name) found.set(name, [...(found.get(name) ?? []), ...(phase === 'running' ? [node] : [])]);
-    }
+  const found = recording.value ? [] : internalActors.hosts;
   return JSON.stringify([...found].sort(([a], [b]) => byName(a, b)));
 });
 
@@ -48,6 +46,11 @@ export function setEntityQuerySender(sender: typeof send): void {
 
 export const handleEntityAnswer = (frame: EntityAnswerFrame): void => pending.get(frame.id)?.(frame);
 
+/** Ends the queries whose answers were lost with the connection. */
+export function abandonEntityQueries(): void {
+  for (const settle of pending.values()) settle({ error: 'The page is not connected to the inspector.' });
+}
+
 /** Chooses a node that hosts the entity type, preferring the one that has gone longest without a failed query. */
 const healthiest = (name: string): string | undefined =>
   nodesByEntityType.value.get(name)?.toSorted((a, b) => (lastFailures.get(a) ?? 0) - (lastFailures.get(b) ?? 0))[0];
@@ -67,7 +70,9 @@ export async function askEntities<Query extends EntityQuery>(
     setTimeout(resolve, 2 * ENTITY_QUERY_TIMEOUT_MS, { error: 'The inspector did not answer.' });
   });
   pending.delete(id);
-  if (outcome.error !== undefined) lastFailures.set(node, id);
+  // During an upgrade, another node may answer more than one of 0.3.0.
+  const isOld = query.kind === 'overview' && !Object(outcome.answer).permits;
+  if (outcome.error !== undefined || isOld) lastFailures.set(node, id);
   return outcome as Outcome<EntityAnswer<Query['kind']>>;
 }
 
@@ -80,11 +85,11 @@ export function whyForbidden({ permits }: EntityAnswer<'overview'>, permission: 
 
 /**
  * Polls `node` with an entity query while the component is visible. Without `node`, polls any node that hosts the
- * entity type. Keeps the last answer after an error.
+ * entity type. Keeps the last answer after an error. Without a query, it does nothing.
  */
 export function useEntityQuery<Query extends EntityQuery>(
   name: string,
-  query: Query,
+  query: Query | undefined,
   node?: string,
 ): Outcome<EntityAnswer<Query['kind']>> {
   const key = JSON.stringify([name, query, node]);
@@ -92,7 +97,7 @@ export function useEntityQuery<Query extends EntityQuery>(
   useEffect(() => {
     let isCurrent = true;
     void (async () => {
-      for (let answer: unknown; isCurrent; ) {
+      for (let answer: unknown; isCurrent && query; ) {
         if (!document.hidden) {
           const { answer: next = answer, error } = await askEntities(name, query, node);
           answer = next;

@@ -1,10 +1,10 @@
 import { batch } from '@preact/signals';
 import { MAX_LIVE_BYTES } from '../../src/pure/store/trace-store.ts';
 import { readFrame } from '../../src/pure/system/lines.ts';
-import { unpackSystem } from '../../src/pure/system/packed.ts';
+import { type PackedSystem, unpackSystem } from '../../src/pure/system/packed.ts';
 import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../../src/pure/system/wire.ts';
 import { cancelDownload, downloadRecording } from './download.ts';
-import { handleEntityAnswer } from './entities.ts';
+import { handleEntityAnswer, internalActors, showsInternalActors } from './entities.ts';
 import { liveFaults } from './faults.ts';
 import { handleLabFrame } from './lab.ts';
 import { nextTask } from './next-task.ts';
@@ -115,6 +115,27 @@ function draw(): void {
 
 const OTHER_VERSION = { ok: false, text: 'The server has a different version. Reload the page.' } as const;
 
+function shownSystem(packed: PackedSystem) {
+  const all = unpackSystem(packed, chartCache);
+  const filtered = internalActors.filterSystem(all);
+  return showsInternalActors.value ? all : filtered;
+}
+
+function shownLines(all: readonly string[]): readonly string[] {
+  if (recording.value) return all;
+  const filtered = internalActors.filterLines(all);
+  return showsInternalActors.value ? all : filtered;
+}
+
+function beginLiveRun({ world, faults }: Extract<ServerFrame, { type: 'world' }>, all: readonly string[]): void {
+  internalActors.restart();
+  const [base, lines] = [shownSystem(world), shownLines(all)];
+  // Subtract these lines from the count: after a reconnect, the page has usually counted them already.
+  beginRun({ base, inForce: faults, maxBytes: MAX_LIVE_BYTES }, receivedCount.value - lines.length);
+  trace.value.entityTypes = internalActors.types;
+  appendLines(lines);
+}
+
 function apply(text: string): void {
   const { head: frame, lines } = readFrame<ServerFrame>(text);
   if (frame.type === 'world' || frame.type === 'records' || frame.type === 'missed' || frame.type === 'faults')
@@ -131,12 +152,7 @@ function apply(text: string): void {
       liveFaults.value = frame.faults;
       recording.value = undefined;
       cancelDownload();
-      // Subtract these lines from the count: after a reconnect, the page has usually counted them already.
-      beginRun(
-        { base: unpackSystem(frame.world, chartCache), inForce: frame.faults, maxBytes: MAX_LIVE_BYTES },
-        receivedCount.value - lines.length,
-      );
-      return appendLines(lines);
+      return beginLiveRun(frame, lines);
     case 'recording':
       if (frame.version !== PAGE_PROTOCOL_VERSION) {
         notice.value = OTHER_VERSION;
@@ -146,10 +162,10 @@ function apply(text: string): void {
       void downloadRecording(frame.lines);
       return;
     case 'records':
-      return appendLines(lines);
+      return appendLines(shownLines(lines));
     case 'missed':
       skippedCount.value += frame.count;
-      trace.value.jump(unpackSystem(frame.world, chartCache));
+      trace.value.jump(shownSystem(frame.world));
       return;
     case 'trouble':
       notice.value = { ok: false, text: frame.text };

@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import { stepCursor, toggleBookmark, togglePlay } from '../timeline/playback.ts';
+import { changeEntitySelection } from './entity-selection.ts';
 import { stepStoryLine } from './narration.ts';
 import { chosenViews, isPresenting } from './panes.ts';
 import { cursor, follow, following, recording, seek, selectedRecord, selectNode, storedRecordRange } from './store.ts';
@@ -8,7 +9,7 @@ import { toggleTheme } from './theme.ts';
 /** Whether the keyboard shortcuts dialog is open. */
 export const showsShortcuts = signal(false);
 
-interface Binding {
+export interface Binding {
   readonly keys: readonly string[];
   readonly words: string;
   readonly act: () => void;
@@ -48,7 +49,11 @@ export const KEY_BINDINGS: readonly Binding[] = [
   { keys: ['?'], words: 'show or hide this list', act: () => (showsShortcuts.value = !showsShortcuts.value) },
 ];
 
-const actions = new Map(KEY_BINDINGS.flatMap(({ keys, act }) => keys.map((key) => [key, act] as const)));
+export const DASHBOARD_BINDINGS: readonly Binding[] = [
+  { keys: ['/'], words: 'search entities', act: () => focus('.entity-list input') },
+  { keys: ['Escape'], words: 'close the entity', act: () => changeEntitySelection({ id: undefined }) },
+  ...KEY_BINDINGS.filter(({ keys }) => keys.includes('t') || keys.includes('?')),
+];
 
 /** Elements that handle keys themselves. */
 const FIELDS =
@@ -61,7 +66,8 @@ const PRESSES: ReadonlySet<string> = new Set([' ', 'Enter']);
 export function listenForKeys(): void {
   document.addEventListener('keydown', (event) => {
     const { key, target, defaultPrevented, ctrlKey, metaKey, altKey } = event;
-    const act = actions.get(key);
+    const bindings = document.querySelector('.page.dashboard') ? DASHBOARD_BINDINGS : KEY_BINDINGS;
+    const act = bindings.find(({ keys }) => keys.includes(key))?.act;
     if (!act || defaultPrevented || ctrlKey || metaKey || altKey || document.querySelector('dialog[open]')) return;
     // Escape closes an open menu, and does nothing else.
     if (key === 'Escape' && document.querySelector(':popover-open')) return;

@@ -1,5 +1,6 @@
 import { batch, effect, signal } from '@preact/signals';
 import { bookmarks } from '../timeline/playback.ts';
+import { readEntitySelection, writeEntitySelection } from './entity-selection.ts';
 import { detailLevel, type EventDetailLevel, searchQuery } from './filter.ts';
 import { chosenViews } from './panes.ts';
 import {
@@ -71,6 +72,7 @@ function read(): void {
     selectedNode.value = text('node') ?? selectedNode.value;
     selectedActor.value = text('actor') ?? selectedActor.value;
     searchQuery.value = text('q') ?? searchQuery.value;
+    readEntitySelection(parameters);
     const shown = text('level');
     if (isLevel(shown)) detailLevel.value = shown;
     bookmarks.value =
@@ -100,6 +102,7 @@ function written(): string {
   set('node', selectedNode.value);
   set('actor', selectedActor.value);
   set('q', searchQuery.value);
+  writeEntitySelection(parameters);
   if (detailLevel.value !== 'messages') set('level', detailLevel.value);
   if (recording.value) {
     if (!loading.value) set('at', cursor.value);

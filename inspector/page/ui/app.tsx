@@ -2,6 +2,7 @@ import { computed } from '@preact/signals';
 import { DropZone } from '../open/drop-zone.tsx';
 import { openedFile } from '../open/open-file.ts';
 import { showsApp } from '../state/app-runs.ts';
+import { DASHBOARD_BINDINGS, KEY_BINDINGS } from '../state/keys.ts';
 import { COMPACT_NODE_LIST_THRESHOLD } from '../state/membership.ts';
 import { isPresenting } from '../state/panes.ts';
 import { eventListHeight, PANE_WIDTHS } from '../state/sizes.ts';
@@ -12,6 +13,7 @@ import { StartPage, showsStartPage } from '../tours/start-page.tsx';
 import { TourBar } from '../tours/tour-bar.tsx';
 import { EventDetails } from '../views/app/event-details.tsx';
 import { AppSidebar } from '../views/app/sidebar.tsx';
+import { EntitiesView } from '../views/entities/entities-view.tsx';
 import { NarratorBar } from '../views/story/narrator-bar.tsx';
 import { EvidencePanel } from '../views/why/evidence-panel.tsx';
 import { FaultToolbar } from './fault-toolbar.tsx';
@@ -20,13 +22,22 @@ import { NodeList } from './node-list.tsx';
 import { Pane } from './pane.tsx';
 import { Resizer } from './resizer.tsx';
 import { StatusBar } from './status-bar.tsx';
-import { TopBar } from './top-bar.tsx';
-import { showsWhy } from './views.ts';
+import { DashboardTopBar, TopBar } from './top-bar.tsx';
+import { showsDashboard, showsWhy } from './views.ts';
 
 const isMany = computed(() => nodeNames.value.length > COMPACT_NODE_LIST_THRESHOLD);
 const widths = computed(() => PANE_WIDTHS[showsApp.value ? 'app' : showsWhy.value ? 'why' : 'cluster']);
 
 export function App() {
+  if (showsDashboard.value && !showsStartPage.value)
+    return (
+      <div class="page dashboard">
+        <DashboardTopBar />
+        <EntitiesView />
+        <DropZone />
+        <KeysDialog bindings={DASHBOARD_BINDINGS} />
+      </div>
+    );
   const mode = showsStartPage.value ? 'starting' : isPresenting.value && 'presenting';
   return (
     <div
@@ -43,7 +54,7 @@ export function App() {
       {showsStartPage.value ? <StartPage /> : <RunLayout />}
       <StatusBar />
       <DropZone />
-      <KeysDialog />
+      <KeysDialog bindings={KEY_BINDINGS} />
     </div>
   );
 }

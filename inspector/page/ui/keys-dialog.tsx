@@ -1,9 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { KEY_BINDINGS, showsShortcuts } from '../state/keys.ts';
+import { type Binding, showsShortcuts } from '../state/keys.ts';
 
 const NAMES: Readonly<Record<string, string>> = { ' ': 'Space', ArrowRight: '→', ArrowLeft: '←' };
 
-export function KeysDialog() {
+export function KeysDialog({ bindings }: { bindings: readonly Binding[] }) {
   const host = useRef<HTMLDialogElement>(null);
   const isOpen = showsShortcuts.value;
   useEffect(() => {
@@ -22,7 +22,7 @@ export function KeysDialog() {
       <h2>Keyboard shortcuts</h2>
       <table>
         <tbody>
-          {KEY_BINDINGS.map(({ keys, words }) => (
+          {bindings.map(({ keys, words }) => (
             <tr key={words}>
               <td>
                 {keys.map((key) => (

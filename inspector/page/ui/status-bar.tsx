@@ -5,6 +5,7 @@ import { openedFile } from '../open/open-file.ts';
 import { isStandalone } from '../open/standalone.ts';
 import { appActors, appEvents, ineffectiveEvents } from '../state/app-events.ts';
 import { isRunConnected, showsApp } from '../state/app-runs.ts';
+import { nodesByEntityType, showsInternalActors } from '../state/entities.ts';
 import {
   canPerformActions,
   connected,
@@ -29,6 +30,16 @@ export function StatusBar() {
       {showsApp.value ? <AppCounts /> : <NodeCounts />}
       {connected.value && !recording.value && !canPerformActions.value && (
         <span title="This page was opened with an address that does not permit actions.">read-only</span>
+      )}
+      {nodesByEntityType.value.size > 0 && (
+        <label title="The actors that route, own and store entities">
+          <input
+            type="checkbox"
+            checked={showsInternalActors.value}
+            onChange={({ currentTarget }) => (showsInternalActors.value = currentTarget.checked)}
+          />
+          Show internal actors
+        </label>
       )}
       {skippedCount.value > 0 && (
         <span class="bad">{skippedCount.value.toLocaleString('en')} records skipped: this page was too slow</span>

@@ -20,6 +20,7 @@ import { theme, toggleTheme } from '../state/theme.ts';
 import { tours, wantsStartPage } from '../state/tours.ts';
 import { showsStartPage } from '../tours/start-page.tsx';
 import { RunPicker } from '../views/app/run-picker.tsx';
+import { DashboardBar } from '../views/entities/dashboard-bar.tsx';
 import { showsWhy } from './views.ts';
 
 /** The header: the run's name, file actions and the theme switch. */
@@ -28,12 +29,7 @@ export function TopBar() {
   const protocol = typeof declared === 'string' ? declared : protocolOfMost(nodeNames.value);
   return (
     <header class="top-bar">
-      <h1>
-        <svg class="logo" viewBox="0 0 16 16" aria-hidden="true">
-          <path d="M8 1 15 8 8 15 1 8Z" />
-        </svg>
-        Synod
-      </h1>
+      <Logo />
       {!showsStartPage.value && <RunPicker />}
       {protocol && !showsApp.value && !showsStartPage.value && (
         <span class="badge">
@@ -71,20 +67,42 @@ export function TopBar() {
       <button type="button" onClick={() => void savePage()}>
         Save page
       </button>
-      <button
-        type="button"
-        aria-label="Keyboard shortcuts"
-        title="Keyboard shortcuts (?)"
-        onClick={() => {
-          showsShortcuts.value = true;
-        }}
-      >
-        ?
-      </button>
+      <KeysButton />
       <ThemeButton />
     </header>
   );
 }
+
+export const DashboardTopBar = () => (
+  <header class="top-bar">
+    <Logo />
+    <DashboardBar />
+    <KeysButton />
+    <ThemeButton />
+  </header>
+);
+
+const Logo = () => (
+  <h1>
+    <svg class="logo" viewBox="0 0 16 16" aria-hidden="true">
+      <path d="M8 1 15 8 8 15 1 8Z" />
+    </svg>
+    Synod
+  </h1>
+);
+
+const KeysButton = () => (
+  <button
+    type="button"
+    aria-label="Keyboard shortcuts"
+    title="Keyboard shortcuts (?)"
+    onClick={() => {
+      showsShortcuts.value = true;
+    }}
+  >
+    ?
+  </button>
+);
 
 function Liveness() {
   if (showsApp.value && !isRunConnected.value) return <span class="liveness">this run has ended</span>;

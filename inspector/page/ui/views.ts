@@ -50,6 +50,7 @@ const VIEWS: readonly PaneView[] = [
     component: WhyView,
     isOffered: () => shownExplanation.value !== undefined,
   },
+  { id: 'entities', title: 'Entities', panes: ['middle'], component: EntitiesView, isOffered: hasEntities },
   {
     id: 'members',
     title: 'Members',
@@ -57,7 +58,6 @@ const VIEWS: readonly PaneView[] = [
     component: MembersView,
     isOffered: () => membershipActorNames.value.length > 0,
   },
-  { id: 'entities', title: 'Entities', panes: ['middle'], component: EntitiesView, isOffered: hasEntities },
   { id: 'ring', title: 'Ring', panes: ['middle'], component: RingPanel, isOffered: hasRing },
   { id: 'charts', title: 'Charts', panes: ['middle'], component: ChartsView, picture: chartPicture },
   { id: 'topology', title: 'Topology', panes: ['middle'], component: TopologyView },
@@ -135,6 +135,9 @@ export function viewInPane(pane: PaneName): PaneView | undefined {
   const isToured = opening === 'why' && tourId.value !== undefined;
   return find(chosenViews[pane].value) ?? find(isToured ? 'story' : opening) ?? views[0];
 }
+
+/** Whether the Entities view is open. It fills the window. */
+export const showsDashboard = computed(() => hasEntities() && viewInPane('middle')?.id === 'entities');
 
 /** Whether the Why? view is open beside the diagram. The evidence then replaces the node list, which other views need. */
 export const showsWhy = computed(

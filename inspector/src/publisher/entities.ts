@@ -7,10 +7,10 @@ import {
   type EntityQuery,
   type EntityQueryFrame,
   entityQueryFrame,
-  entityTypeOfAddress,
   PERMISSION_OF_QUERY,
   permissionAdvice,
 } from '../pure/system/entities.ts';
+import { entityTypeOfAddress } from '../pure/system/entity-address.ts';
 import type { TraceSource } from './connection.ts';
 
 /** The key on `system.trace$` under which `synod/entities` keeps its query readers, one per entity type. */

@@ -85,7 +85,7 @@ async function startInstance(
     pending: calls.size,
     ownership: withoutClients(ownership.table$.value),
   });
-  cleanUps.push(exposeEntitiesToInspector(settings, opened, { status, get: (id) => api.get(id) }));
+  cleanUps.push(exposeEntitiesToInspector(settings, opened, { status, peers, get: (id) => api.get(id) }));
   cleanUps.push(await listen().catch(abort));
   peers.set(name, {
     table,

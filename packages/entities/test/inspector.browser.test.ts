@@ -34,14 +34,14 @@ it('a read-only page lists entities, and follows one through eviction and a move
   const { page, complaints } = await open(context, inspector.newUrl());
   // The store answers only while virtual time runs.
   const texts = (selector: string) =>
-    expect.poll(() => test.clock.advance(2).then(() => page.locator(selector).allTextContents()));
+    expect.poll(() => test.clock.advance(20).then(() => page.locator(selector).allTextContents()));
   const place = (text: string) => texts('.entity-place').toEqual([expect.stringContaining(text)]);
 
   await texts('.shard-owners li').toEqual([' a 16 shards, 61 in memory']);
-  await texts('.entity-list li').toHaveLength(50);
+  await texts('.entity-list td:first-child').toHaveLength(50);
   expect(Object.keys(inspector.world.a?.actors ?? {}).filter((actor) => actor.startsWith('order/'))).toHaveLength(5);
   await page.getByLabel('Next page').click();
-  await texts('.entity-list li').toHaveLength(11);
+  await texts('.entity-list td:first-child').toHaveLength(11);
   await page.getByLabel('Look up an id').fill(ID);
   await page.keyboard.press('Enter');
   await place('on a · in memory');
@@ -55,10 +55,10 @@ it('a read-only page lists entities, and follows one through eviction and a move
   const publisher = publish('b');
   await test.shutdown('a');
   await test.settle(b.get(ID).send({ type: 'PAY' }));
-  await page.getByLabel('Filter by state').selectOption('paid');
+  await page.getByRole('group', { name: 'States of order' }).getByRole('button', { name: /^paid/ }).click();
   await place('on b · in memory');
   await texts('.entity .leaf.active').toEqual([expect.stringContaining('paid')]);
-  await texts('.entity-list li').toEqual([`${ID} paid`]);
+  await texts('.entity-list td:first-child').toEqual([ID]);
 
   const saved = async (type: 'svg' | 'png') => {
     const [download] = await Promise.all([page.waitForEvent('download'), savePicture(page, 'Entities', type)]);

@@ -1,85 +1,45 @@
-import type { Chart } from '@synod/protocol';
-import { ENTITY_STATUSES, MAX_ENTITY_QUERY_TEXT } from '../../../src/pure/system/one-entity.ts';
-import { nodesByEntityType, useEntityQuery } from '../../state/entities.ts';
+import { useEffect, useRef } from 'preact/hooks';
+import { nodesByEntityType } from '../../state/entities.ts';
+import { entitySelection, shownEntityType } from '../../state/entity-selection.ts';
+import { follow } from '../../state/store.ts';
+import { Attention, DashboardHeadline } from './attention.tsx';
+import { ChartCard } from './counts-chart.tsx';
 import { EntityDetails } from './entity-details.tsx';
 import { EntityList } from './entity-list.tsx';
-import { changeEntitySelection, entitySelection } from './selection.ts';
-import { ShardOwners } from './shard-owners.tsx';
+import { entitySummaries } from './summaries.ts';
 
 export const hasEntities = (): boolean => nodesByEntityType.value.size > 0;
 
-/** The Entities view: the shard owners, the stored entities, and the selected entity's chart. */
+/** The dashboard of one entity type: its chart with counts, a list, and the selected entity. */
 export function EntitiesView() {
-  const names = [...nodesByEntityType.value.keys()];
-  const { id, name: chosen } = entitySelection.value;
-  const name = names.find((each) => each === chosen) ?? names[0] ?? '';
-  const { answer: overview, error } = useEntityQuery(name, { kind: 'overview' });
+  const [name, { id, filter }] = [shownEntityType.value, entitySelection.value];
+  const { overview, counts, error } = entitySummaries.value.get(name) ?? {};
+  useEffect(() => follow(true), []);
+  const side = useRef<HTMLDivElement>(null);
+  // In a narrow window, the entity is below the list.
+  useEffect(() => void (id && side.current?.scrollIntoView({ block: 'nearest' })), [id]);
+  const problem = nodesByEntityType.value.has(name)
+    ? error
+    : `No connected instance has opened the entities "${name}".`;
   return (
-    <div class="entities">
-      <div class="entity-tools">
-        <select
-          aria-label="Entities"
-          value={name}
-          onChange={({ currentTarget }) => {
-            entitySelection.value = { name: currentTarget.value, pages: [] };
-          }}
-        >
-          {names.map((each) => (
-            <option key={each}>{each}</option>
-          ))}
-        </select>
-        {overview && <Filters chart={overview.chart} />}
+    <main class="entities" key={name}>
+      <div class="dashboard-headline">
+        {overview && <DashboardHeadline {...{ name, overview, counts }} />}
+        {problem && <p role="alert">{problem}</p>}
       </div>
-      {error && <p role="alert">{error}</p>}
-      {overview && <ShardOwners {...{ name, overview }} />}
       {overview && (
-        <div class="entity-columns">
-          <EntityList {...{ name, overview }} />
-          {id === undefined ? (
-            <p class="empty">Select an entity to see its chart.</p>
-          ) : (
-            <EntityDetails {...{ name, overview, id }} />
-          )}
+        <div class={id === undefined ? 'dashboard-cards' : 'dashboard-cards with-entity'}>
+          <ChartCard {...{ name, overview, counts }} />
+          <EntityList {...{ name, overview, counts, filter }} />
+          <div class="dashboard-card dashboard-side" ref={side}>
+            {id === undefined ? (
+              <Attention {...{ name, overview, counts }} />
+            ) : (
+              <EntityDetails key={id} {...{ name, overview, id }} />
+            )}
+          </div>
         </div>
       )}
-    </div>
-  );
-}
-
-const statePaths = ({ states }: Chart['root']): string[] =>
-  states
-    .filter(({ kind }) => kind !== 'history')
-    .flatMap((state) => [state.key, ...statePaths(state).map((path) => `${state.key}.${path}`)]);
-
-function Filters({ chart }: { chart: Chart }) {
-  const { state = '', status = '' } = entitySelection.value;
-  const filter = (field: 'state' | 'status', value: string, options: readonly string[]) => (
-    <select
-      aria-label={`Filter by ${field}`}
-      value={value}
-      onChange={({ currentTarget }) => changeEntitySelection({ [field]: currentTarget.value || undefined, pages: [] })}
-    >
-      <option value="">any {field}</option>
-      {options.map((each) => (
-        <option key={each} value={each}>
-          {each}
-        </option>
-      ))}
-    </select>
-  );
-  return (
-    <>
-      {filter('state', state, statePaths(chart.root))}
-      {filter('status', status, ENTITY_STATUSES)}
-      <input
-        aria-label="Look up an id"
-        placeholder="Look up an id ↵"
-        maxLength={MAX_ENTITY_QUERY_TEXT}
-        spellcheck={false}
-        onKeyDown={({ key, currentTarget }) => {
-          if (key === 'Enter') changeEntitySelection({ id: currentTarget.value || undefined });
-        }}
-      />
-    </>
+    </main>
   );
 }

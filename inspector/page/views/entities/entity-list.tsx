@@ -1,64 +1,135 @@
+import { useState } from 'preact/hooks';
+import { leafPaths } from '../../../src/pure/dashboard/states.ts';
+import { pluralOf, waitingText } from '../../../src/pure/dashboard/words.ts';
+import type { EntityFilter, FoundEntity } from '../../../src/pure/system/entity-scans.ts';
+import { formatAge } from '../../../src/pure/time-text.ts';
 import { useEntityQuery } from '../../state/entities.ts';
-import { Name } from '../../ui/name.tsx';
-import { changeEntitySelection, type EntitiesProps, entitySelection } from './selection.ts';
+import { changeEntitySelection, entitySelection } from '../../state/entity-selection.ts';
+import { ListFilters } from './list-filters.tsx';
+import { ResumeAll } from './resume-all.tsx';
+import { type DashboardProps, scanTime } from './summaries.ts';
 
 const PAGE_ROWS = 50;
 
-const leavesOf = (paths: readonly string[]): string =>
-  paths.filter((path) => !paths.some((other) => other.startsWith(`${path}.`))).join(', ');
+type ListProps = DashboardProps & { readonly filter: EntityFilter };
 
-/** One page of the stored entities that match the filters. */
-export function EntityList({ name, overview: { owners } }: EntitiesProps) {
-  const { id: selected, state, status, pages } = entitySelection.value;
+/** The stored entities that match the filter, longest stay first. */
+export const EntityList = (props: ListProps) => (
+  <section class="dashboard-card entity-list" aria-label="Stored entities">
+    <div class="dashboard-tools">
+      <ListFilters {...props} />
+      <ResumeAll {...props} />
+    </div>
+    <Pages key={JSON.stringify(props.filter)} {...props} />
+  </section>
+);
+
+function Pages(props: ListProps) {
+  const { name, overview, filter } = props;
+  /** The last entity of each earlier page. */
+  const [cursors, setCursors] = useState<readonly Pick<FoundEntity, 'id' | 'enteredAt'>[]>([]);
   // The extra row shows whether there is a next page.
-  const { answer: rows, error } = useEntityQuery(name, {
-    kind: 'list',
-    state,
-    status,
-    after: pages.at(-1),
-    limit: PAGE_ROWS + 1,
-  });
+  const [after, limit] = [cursors.at(-1), PAGE_ROWS + 1];
+  const { state, status, where = [] } = filter;
+  const search = useEntityQuery(name, overview.permits && { kind: 'search', filter, after, limit });
+  const list = useEntityQuery(
+    name,
+    overview.permits ? undefined : { kind: 'list', state, status, after: after?.id, limit },
+  );
+  const rows: readonly FoundEntity[] | undefined = search.answer?.result ?? list.answer;
+  const error = search.error ?? search.answer?.failure ?? list.error;
   const last = rows?.[PAGE_ROWS] && rows[PAGE_ROWS - 1];
   return (
-    <section class="entity-list" aria-label="Stored entities">
+    <>
       {error && <p role="alert">{error}</p>}
-      {rows?.length === 0 && <p class="empty">No entities found.</p>}
-      <ul>
-        {rows?.slice(0, PAGE_ROWS).map(({ id, status, states, shard }) => (
-          <li key={id}>
-            <button
-              type="button"
-              aria-pressed={id === selected}
-              title={`${id}\n${leavesOf(states)} (${status})\nshard ${shard}: ${owners[shard] ?? 'no owner'}`}
-              onClick={() => changeEntitySelection({ name, id })}
-            >
-              <bdi>
-                <Name text={id} among={rows.map((row) => row.id)} />
-              </bdi>{' '}
-              <span data-status={status}>{status === 'parked' ? status : leavesOf(states)}</span>
-            </button>
-          </li>
-        ))}
-      </ul>
-      <div class="entity-tools">
+      <div class="entity-rows" key={cursors.length}>
+        {!rows && !error && <p class="empty">Searching …</p>}
+        {rows?.length === 0 && (
+          <p class="empty">
+            No {pluralOf(name)} match.
+            {where.length > 0 && ' A field must come from the option "fields", and its whole value must be equal.'}
+          </p>
+        )}
+        {rows?.[0] && <Rows {...props} rows={rows.slice(0, PAGE_ROWS)} at={scanTime(search.answer)} />}
+      </div>
+      <div class="dashboard-tools">
+        <span class="hint space">{search.answer?.result && `read ${formatAge(search.answer.ageMs)} ago`}</span>
         <button
           type="button"
           aria-label="Previous page"
-          disabled={pages.length === 0}
-          onClick={() => changeEntitySelection({ pages: pages.slice(0, -1) })}
+          disabled={!after}
+          onClick={() => setCursors(cursors.slice(0, -1))}
         >
           ‹
         </button>
-        <span class="hint">Page {pages.length + 1}</span>
+        <span class="hint">Page {cursors.length + 1}</span>
         <button
           type="button"
           aria-label="Next page"
           disabled={!last}
-          onClick={() => last && changeEntitySelection({ pages: [...pages, last.id] })}
+          onClick={() => last && setCursors([...cursors, { id: last.id, enteredAt: last.enteredAt ?? 0 }])}
         >
           ›
         </button>
       </div>
-    </section>
+    </>
+  );
+}
+
+function walkRows(event: KeyboardEvent): void {
+  const row = (event.target as Element).closest('tr');
+  const next = { ArrowDown: row?.nextElementSibling, ArrowUp: row?.previousElementSibling }[event.key];
+  if (!next) return;
+  event.preventDefault();
+  next.querySelector('button')?.focus();
+}
+
+function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly FoundEntity[]; at: number }) {
+  const fields = [...new Set(rows.flatMap((row) => Object.keys(row.fields ?? {})))];
+  const stateOf = ({ states }: FoundEntity) => leafPaths(states).join(', ');
+  const showsState = rows.some((row) => stateOf(row) !== filter.state);
+  return (
+    <table>
+      <thead>
+        <tr>
+          <th>Id</th>
+          {showsState && <th>State</th>}
+          {overview.permits && <th aria-sort="descending">In this state ↓</th>}
+          {fields.map((field) => (
+            <th key={field}>{field}</th>
+          ))}
+          <th>Waiting for</th>
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row) => {
+          const { id, status, enteredAt } = row;
+          const waiting = waitingText(row, overview.chart, at);
+          return (
+            <tr key={id} onClick={() => changeEntitySelection({ id })} onKeyDown={walkRows}>
+              <td>
+                <button type="button" title={id} aria-current={id === entitySelection.value.id}>
+                  <bdi>{id}</bdi>
+                </button>
+              </td>
+              {showsState && <td title={stateOf(row)}>{stateOf(row)}</td>}
+              {overview.permits && <td>{enteredAt === undefined ? 'unknown' : formatAge(at - enteredAt)}</td>}
+              {fields.map((field) => (
+                <td key={field}>{String(row.fields?.[field] ?? '')}</td>
+              ))}
+              <td>
+                {status !== 'active' && (
+                  <span class={status === 'parked' ? 'bad' : 'empty'}>
+                    {status}
+                    {waiting && ': '}
+                  </span>
+                )}
+                {waiting}
+              </td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
   );
 }

@@ -20,7 +20,12 @@ export interface SizingContext extends ChartLettering {
   readonly routes: ChartRoutes;
   readonly detail: ChartDetail;
   readonly folded?: ReadonlyMap<string, FoldedContents> | undefined;
+  readonly hasFigures?: boolean;
 }
+
+/** The room for a state's figures: at the end of its header, and for a parent also beside its title. */
+export const FIGURES_HEIGHT = { leaf: 44, parent: 22 };
+const FIGURES_WIDTH = { leaf: 108, parent: 190, besideTitle: 110 };
 
 const TITLE = 31;
 const SIDE = 12;
@@ -70,7 +75,8 @@ export function stateBox(state: ChartState, depth: number, region: boolean, sizi
   const badges = badgesOf(state, folded?.states, sizing);
   const badgesWidth = badges.reduce((sum, { width }) => sum + width + BADGE_GAP, 0);
   const title = measure(shorten(state.key), 'title') + badgesWidth;
-  const header = rows.length > 0 ? TITLE + 5 + height + 6 : TITLE;
+  const figures = sizing.hasFigures && depth > 0 ? figuresSize(isWide, title) : { width: 0, height: 0 };
+  const header = (rows.length > 0 ? TITLE + 5 + height + 6 : TITLE) + figures.height;
   const hidden = [...(folded?.refs ?? []), ...(detail !== 'full' ? hiddenRefs(state, routes, detail) : [])];
   return {
     ...common,
@@ -79,10 +85,15 @@ export function stateBox(state: ChartState, depth: number, region: boolean, sizi
     header,
     rows,
     hidden,
-    width: Math.ceil(Math.max(title, width) + 2 * SIDE),
+    width: Math.ceil(Math.max(title, width, figures.width) + 2 * SIDE),
     height: header,
   };
 }
+
+const figuresSize = (isParent: boolean, title: number) =>
+  isParent
+    ? { width: Math.max(FIGURES_WIDTH.parent, title + FIGURES_WIDTH.besideTitle), height: FIGURES_HEIGHT.parent }
+    : { width: FIGURES_WIDTH.leaf, height: FIGURES_HEIGHT.leaf };
 
 function rowsOf(state: ChartState, { routes, detail, ...lettering }: SizingContext): TextRow[] {
   const staying = routes.staying.get(state.id) ?? [];

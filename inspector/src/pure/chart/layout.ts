@@ -28,12 +28,14 @@ export interface ChartLayoutOptions {
   readonly folded?: ReadonlySet<string>;
   /** The aspect ratio (width / height) to aim for. */
   readonly ratio?: number;
+  /** Whether each state has room for figures, such as its number of entities. */
+  readonly hasFigures?: boolean;
 }
 
 /** Lays out a chart. Each state whose border no edge crosses is laid out separately, then placed as a box. */
 export async function layoutChart(
   whole: Chart,
-  { elk, measure, detail, folded: ids = new Set(), ratio = 1.3 }: ChartLayoutOptions,
+  { elk, measure, detail, folded: ids = new Set(), ratio = 1.3, hasFigures = false }: ChartLayoutOptions,
 ): Promise<Drawing> {
   const { chart, folded } = foldStates(withActorNames(whole), ids);
   const asRows = detail === 'names' ? everyParent(chart.root) : new Set<string>();
@@ -50,6 +52,7 @@ export async function layoutChart(
       ratio,
       asRows,
       folded,
+      hasFigures,
     };
     const { width, height, boxes, edges, dots } = await layoutState(chart.root, 0, work);
     // Some edges could not be routed and became text rows. That enlarges their boxes, so repeat the layout.

@@ -57,6 +57,8 @@ export class TraceStore {
   readonly #maxBytes: number;
   readonly #blocks: RecordBlock[] = [];
   readonly #open = createLineParser();
+  /** The entity types whose internal actors may be left out of this trace. */
+  entityTypes: ReadonlySet<string> = new Set();
   readonly #axis = new SharedTimeAxis();
   readonly #messages = new MessageLinker();
   readonly #classifier = new ImportanceClassifier();

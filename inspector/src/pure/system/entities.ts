@@ -1,5 +1,6 @@
 import type { Chart } from '@synod/protocol';
 import * as v from 'valibot';
+import { SCAN_ANSWERS, SCAN_QUERIES } from './entity-scans.ts';
 import { count, ONE_ENTITY_ANSWERS, ONE_ENTITY_QUERIES, status, text } from './one-entity.ts';
 import { isChart } from './read.ts';
 
@@ -14,6 +15,7 @@ export type EntityPermission = 'history' | 'actions';
 /** The permission that each kind of query needs from the app. Actions also need a page that may act. */
 export const PERMISSION_OF_QUERY: Readonly<Record<string, EntityPermission>> = {
   history: 'history',
+  parked: 'actions',
   resume: 'actions',
 };
 
@@ -27,6 +29,7 @@ const query = v.variant('kind', [
   // Asks how many entities a node has in memory. The node also starts to trace the entity with the id `follow`.
   v.strictObject({ kind: v.literal('load'), follow: v.optional(text) }),
   ...ONE_ENTITY_QUERIES,
+  ...SCAN_QUERIES,
   v.strictObject({ kind: v.literal('resume'), ids: v.pipe(v.array(text), v.maxLength(100)) }),
   v.strictObject({
     kind: v.literal('list'),
@@ -62,6 +65,7 @@ export const ENTITY_ANSWER_SCHEMAS = {
   }),
   load: v.object({ active: count }),
   ...ONE_ENTITY_ANSWERS,
+  ...SCAN_ANSWERS,
   /** The entities that could not be resumed. */
   resume: v.array(v.object({ id: text, error: v.string() })),
   list: v.array(v.object({ id: text, status, states: v.array(v.string()), shard: count })),
@@ -75,6 +79,3 @@ export const entityAnswerFrame = v.object({
   error: v.optional(v.string()),
 });
 export type EntityAnswerFrame = v.InferOutput<typeof entityAnswerFrame>;
-
-/** The entity type in the address of an entity or its child: `order` for `order/17@a` or `order#HASH@a`. */
-export const entityTypeOfAddress = (address: string): string | undefined => /^([\w-]+)[/#]/.exec(address)?.[1];

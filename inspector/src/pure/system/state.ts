@@ -8,6 +8,7 @@ import {
   type RunningTimers,
   withTimer,
 } from './activity.ts';
+import { entityTypeOfAddress } from './entity-address.ts';
 import { applyMemberEvent, initialSeenMembers, type SeenMembers } from './members.ts';
 
 // The system state derived from a trace. Each page computes it, and so does the server for pages that open later.
@@ -53,7 +54,10 @@ export interface TracedNode {
 /** Whether a node is connected and has neither crashed nor stopped. A simulated node stays connected when all its actors end. */
 export function isNodeRunning({ up, actors }: TracedNode): boolean {
   const all = Object.values(actors);
-  return up && (all.length === 0 || all.some(({ phase }) => phase === 'running'));
+  // Entities leave memory while their node runs.
+  return (
+    up && (all.some(({ phase }) => phase === 'running') || all.every(({ address }) => entityTypeOfAddress(address)))
+  );
 }
 
 /** The state of all nodes, by name. */

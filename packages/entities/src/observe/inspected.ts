@@ -1,14 +1,28 @@
 import { plainJson, redactValue, VIEWER_LIMITS } from '@synod/protocol/internal';
+import type { ActorRecord } from '@synod/statechart/internal/host';
+import { Redactor } from '../history/redact.ts';
+import type { OwnerContext } from '../owner/context.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityTable } from '../store.ts';
+
+const MAX_TEXT = 1_000;
 
 /** The entities of one name, as the inspector's queries reach them. */
 export interface InspectedEntities {
   readonly settings: EntitySettings;
   readonly table: EntityTable;
+  readonly peers: OwnerContext['peers'];
   /** Runs a read of the store. @throws SynodError `ENTITY_BUSY` if the inspector has too many open. */
   limited<T>(read: () => Promise<T>): Promise<T>;
 }
 
-/** Converts a value to JSON of a limited size, without its secrets. */
-export const shownValue = (_: EntitySettings, value: unknown): unknown => plainJson(redactValue(value), VIEWER_LIMITS);
+/** Converts a value to JSON of a limited size, without its secrets and those of `actor`, which an error may quote. */
+export function shownValue({ redact }: EntitySettings, value: unknown, actor?: ActorRecord | null): unknown {
+  if (value === undefined) return undefined;
+  const redactor = new Redactor(redact);
+  if (actor) redactor.actor(actor);
+  const input = typeof value === 'string' ? value : plainJson(redactValue(value), VIEWER_LIMITS);
+  const shown = redactor.entry({ kind: 'created', input }).input;
+  // Cutting a text first could leave a part of a secret.
+  return typeof shown === 'string' ? plainJson(shown, { characters: MAX_TEXT }) : shown;
+}

@@ -1,0 +1,70 @@
+import { useEffect } from 'preact/hooks';
+import { countOf, formatCount } from '../../../src/pure/dashboard/words.ts';
+import { nodesByEntityType, useEntityQuery } from '../../state/entities.ts';
+import { changeEntitySelection, shownEntityType } from '../../state/entity-selection.ts';
+import { chosenViews } from '../../state/panes.ts';
+import type { EntitiesProps } from './selection.ts';
+import { ShardOwners } from './shard-owners.tsx';
+import { entitySummaries } from './summaries.ts';
+
+/** The dashboard's part of the top bar. */
+export function DashboardBar() {
+  const name = shownEntityType.value;
+  const { overview, error } = entitySummaries.value.get(name) ?? {};
+  return (
+    <>
+      <nav class="entity-types" aria-label="Entity types">
+        {[...nodesByEntityType.value.keys()].map((each) => (
+          <TypeButton key={each} name={each} />
+        ))}
+      </nav>
+      {overview && !error && <InstanceCount {...overview} />}
+      <span class="space" />
+      <button type="button" popovertarget="instances" disabled={!overview}>
+        Instances
+      </button>
+      <div id="instances" class="dashboard-dialog" popover="auto">
+        {overview && <ShardOwners {...{ name, overview }} />}
+      </div>
+      <button
+        type="button"
+        title="Nodes, actors and their events"
+        onClick={() => (chosenViews.middle.value = 'charts')}
+      >
+        Trace
+      </button>
+    </>
+  );
+}
+
+function TypeButton({ name }: { name: string }) {
+  const { answer: overview, error: overviewError } = useEntityQuery(name, { kind: 'overview' });
+  const { answer: counts, error: countsError } = useEntityQuery(name, overview?.permits && { kind: 'counts' });
+  const error = overviewError ?? countsError ?? counts?.failure;
+  useEffect(() => {
+    entitySummaries.value = new Map(entitySummaries.peek()).set(name, { overview, counts, error });
+  }, [overview, counts, error]);
+  const { total, parked = 0 } = counts?.result ?? {};
+  return (
+    <button
+      type="button"
+      aria-pressed={name === shownEntityType.value}
+      onClick={() => changeEntitySelection({ name, id: undefined, filter: {} })}
+    >
+      {name} {total !== undefined && formatCount(total)}
+      {parked > 0 && name !== shownEntityType.value && <span class="bad"> · {formatCount(parked)} parked</span>}
+    </button>
+  );
+}
+
+function InstanceCount({ members, owners }: EntitiesProps['overview']) {
+  const versions = [...new Set(members.map(({ version }) => version))].sort((a, b) => a - b);
+  const unowned = owners.filter((owner) => owner === null).length;
+  return (
+    <span class={unowned > 0 ? 'liveness bad' : 'liveness good'}>
+      {countOf(new Set(members.map(({ node }) => node)).size, 'instance')}
+      {versions.length > 0 && `, ${versions.length > 1 ? 'versions' : 'version'} ${versions.join(' and ')}`}
+      {unowned > 0 && `, ${countOf(unowned, 'shard')} without an owner`}
+    </span>
+  );
+}

@@ -1,0 +1,51 @@
+import type { Chart } from '@synod/protocol';
+import type { FoundEntity } from '../system/entity-scans.ts';
+import { formatAge } from '../time-text.ts';
+import { statesByPath } from './states.ts';
+
+export const formatCount = (count: number): string => count.toLocaleString('en');
+
+/** `orders`, or `inbox entities` where an s alone may be wrong. */
+export const pluralOf = (name: string): string => (/[^\d_hsxyz-]$/i.test(name) ? `${name}s` : `${name} entities`);
+
+export const countOf = (count: number, name: string): string =>
+  `${formatCount(count)} ${count === 1 ? name : pluralOf(name)}`;
+
+/** An error without the words that many errors share. */
+export const shortError = (error: string): string =>
+  error
+    .replace(/^Error: /, '')
+    .replace(
+      /^SNAPSHOT_MISMATCH: The stored state of the actor ".*?" (.*?)(\. Nothing was.*)?$/s,
+      'the stored state $1',
+    );
+
+/** Says what can move an entity on. */
+export function waitingText(entity: FoundEntity, chart: Chart, now: number): string {
+  const { status, states, error, waiting } = entity;
+  if (error !== undefined) return shortError(error);
+  if (!waiting) return '';
+  const { dueAt, promises, messages, unsent } = waiting;
+  const parts = messages.map(
+    ({ name, id, type, obstacle }) => `delivery of ${type} to ${name}/${id}${obstacle ? ` (${obstacle})` : ''}`,
+  );
+  if (unsent > messages.length) parts.push(countOf(unsent - messages.length, 'more message'));
+  if (status !== 'active') return parts.join('; ');
+  for (const { src, error } of promises)
+    parts.push(
+      `the result of ${src.startsWith('xstate.') ? 'an invoked actor' : src}${error ? ` (last error: ${shortError(error)})` : ''}`,
+    );
+  const known = statesByPath(chart);
+  const events = [...states.toReversed().flatMap((path) => known.get(path) ?? []), chart.root]
+    .flatMap(({ transitions }) => transitions)
+    .filter(({ kind, event }) => kind === 'event' && !event.startsWith('xstate.'));
+  const leaving = events.filter(({ targets }) => targets.length > 0);
+  const names = (leaving.length > 0 ? leaving : events).map(({ event, guard }) =>
+    guard ? `${event} [${guard}]` : event,
+  );
+  if (names.length > 0) parts.push([...new Set(names)].join(' or '));
+  if (dueAt !== undefined)
+    parts.push(dueAt >= now ? `a timer in ${formatAge(dueAt - now)}` : `a timer, due ${formatAge(now - dueAt)} ago`);
+  if (parts.length > 0) return parts.join('; ');
+  return states.every((path) => known.has(path)) ? 'nothing: its state has no event, timer or promise' : 'a migration';
+}

@@ -1,0 +1,77 @@
+import * as v from 'valibot';
+import { count, status, text } from './one-entity.ts';
+
+// The queries that may read all entities of a type, and their answers. Times are on the app's wall clock.
+
+export const MAX_SEARCHED_FIELDS = 4;
+
+const storable = v.pipe(text, v.excludes('\0'));
+const time = v.optional(v.number());
+const error = v.optional(v.string());
+
+/** Without a condition, a filter selects the unfinished entities. */
+const filter = v.strictObject({
+  state: v.optional(storable),
+  status: v.optional(status),
+  version: v.optional(count),
+  /** The key of a cause in the counts. */
+  cause: v.optional(text),
+  where: v.optional(v.pipe(v.array(v.tuple([storable, storable])), v.maxLength(MAX_SEARCHED_FIELDS))),
+});
+export type EntityFilter = v.InferOutput<typeof filter>;
+
+export const SCAN_QUERIES = [
+  v.strictObject({ kind: v.literal('counts') }),
+  // One page of entities, longest stay first.
+  v.strictObject({
+    kind: v.literal('search'),
+    filter,
+    after: v.optional(v.strictObject({ id: text, enteredAt: v.optional(count) })),
+    limit: v.pipe(count, v.minValue(1), v.maxValue(100)),
+  }),
+  // The ids for "Resume all". A new `request` gets a new scan.
+  v.strictObject({ kind: v.literal('parked'), filter, request: count }),
+] as const;
+
+const counts = v.object({
+  total: count,
+  parked: count,
+  done: count,
+  /** Entities without fields and times count as `unknown`. */
+  versions: v.record(v.string(), count),
+  /** `since` is the earliest entry of an unfinished entity. */
+  states: v.array(v.object({ path: v.string(), count, parked: count, done: count, since: time })),
+  /** The largest groups of parked entities. With `isVaried`, their errors differ in ids or numbers. */
+  causes: v.array(v.object({ key: text, error, count, isVaried: v.boolean(), firstAt: time })),
+  limitation: error,
+});
+export type EntityCounts = v.InferOutput<typeof counts>;
+
+const row = v.object({
+  id: text,
+  status,
+  states: v.array(v.string()),
+  enteredAt: time,
+  fields: v.optional(v.record(v.string(), v.nullable(v.union([v.string(), v.number(), v.boolean()])))),
+  error,
+  waiting: v.optional(
+    v.object({
+      /** The deadline of the next timer. */
+      dueAt: time,
+      promises: v.array(v.object({ src: v.string(), error })),
+      messages: v.array(v.object({ name: text, id: text, type: v.string(), obstacle: error })),
+      unsent: count,
+    }),
+  ),
+});
+export type FoundEntity = v.InferOutput<typeof row>;
+
+/** `result` is missing until the first scan has ended, and stays if a later one fails. */
+const scanned = <Schema extends v.GenericSchema>(result: Schema) =>
+  v.object({ result: v.optional(result), failure: error, ageMs: v.number(), now: v.number() });
+
+export const SCAN_ANSWERS = {
+  counts: scanned(counts),
+  search: scanned(v.array(row)),
+  parked: scanned(v.object({ total: count, ids: v.array(text) })),
+};

@@ -1,0 +1,51 @@
+import { chartOf } from '@synod/protocol';
+import { expect, it } from 'vitest';
+import { createMachine } from 'xstate';
+import { headlineOf } from '../src/pure/dashboard/headline.ts';
+import type { EntityCounts } from '../src/pure/system/entity-scans.ts';
+import { InternalActors } from '../src/pure/system/internal-actors.ts';
+import { connectionRecord } from '../src/pure/system/state.ts';
+
+const chart = chartOf(
+  createMachine({ initial: 'paying', states: { paying: { initial: 'card', states: { card: {} } } } }),
+);
+const inStates = (paths: string, parked = 0) =>
+  paths.split(' ').map((path) => ({ path, count: 2, parked, done: 0, since: 0 }));
+
+it.each<[string, Partial<EntityCounts>]>([
+  ['There are no orders yet.', { total: 0, states: [] }],
+  ['2 orders are active, and none is parked. The longest stay is 2 h, in paying.card.', {}],
+  ['1 order is parked in paying.card.', { parked: 1, states: inStates('paying paying.card', 1) }],
+  ['2 orders are parked. ', { parked: 2, states: inStates('paying old', 1) }],
+  ['2 orders are stored in paying.cash, which', { states: inStates('paying paying.cash paying.cash.coins') }],
+  ['2 orders are stored by version 3, which no instance runs.', { versions: { 3: 2 } }],
+])('the headline says: %s', (text, change) => {
+  const overview = { chart, members: [{ node: 'a', version: 2, isLeaving: false }], owners: ['a'] };
+  const counts = {
+    total: 2,
+    parked: 0,
+    done: 0,
+    versions: { 1: 2 },
+    states: inStates('paying paying.card'),
+    causes: [],
+  };
+  const { title, detail } = headlineOf('order', overview, { ...counts, ...change }, 7_200_000);
+  expect(`${title} ${detail}`).toContain(text);
+});
+
+it('hides the internal actors of entity types only, also a store that starts first', () => {
+  const spawn = (name: string, context = {}) =>
+    JSON.stringify({ type: 'spawn', node: 'a', actor: `${name}@a`, at: 0, chart, state: {}, context });
+  const [store, owner] = [spawn('order.store'), spawn('order.owner', { shards: [] })];
+  const others = [spawn('pet.store'), spawn('pet.owner'), spawn('order/x.store')];
+  const actors = new InternalActors();
+  actors.filterLines([store]);
+  expect(actors.filterLines([owner, ...others])).toEqual(others);
+  expect(actors.hasLeaked).toBe(true);
+  actors.restart();
+  expect(actors.filterLines([store, ...others])).toEqual(others);
+  expect(actors.hasLeaked).toBe(false);
+  expect([...actors.hosts]).toEqual([['order', ['a']]]);
+  actors.filterLines([JSON.stringify(connectionRecord('a', false, {}))]);
+  expect([...actors.hosts]).toEqual([['order', []]]);
+});

@@ -1,0 +1,150 @@
+import { describeError } from '@synod/protocol/internal';
+import { entryTimeOf, longestStays } from '../catalog/filter.ts';
+import { countsOfGroups } from '../catalog/results.ts';
+import { groupRows, pagesOfRows, searchRows } from '../catalog/rows.ts';
+import { entityInvalidError, entityLabel } from '../errors.ts';
+import { idOfRow, rowIdOf } from '../ids.ts';
+import { stateIfReadable, stateOfRow } from '../owner/state.ts';
+import { loadWaiting } from '../owner/waiting.ts';
+import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../store.ts';
+import { countCauses, createCauseFinder } from './causes.ts';
+import { type InspectedEntities, shownValue } from './inspected.ts';
+
+// The scans behind the inspector's dashboard. `inspector/src/pure/system/entity-scans.ts` describes their results.
+
+export interface DashboardFilter extends Pick<RowFilter, 'state' | 'status' | 'version'> {
+  readonly cause?: string;
+  /** The names and values of fields, as a person has typed them. */
+  readonly where?: readonly (readonly [string, string])[];
+}
+
+export type DashboardSearch = Pick<SearchQuery, 'after' | 'limit'> & { readonly filter: DashboardFilter };
+
+/** Keeps an answer below the inspector's limit for a frame. */
+const MAX_IDS_BYTES = 2_000_000;
+
+/** The most promises and messages that a row of the list names. */
+const MAX_WAITS = 3;
+
+export async function countEntities({ settings, table }: InspectedEntities) {
+  const groups = await groupRows(table, {});
+  const states = new Map<string, { path: string; count: number; parked: number; done: number; since?: number }>();
+  for (const { states: paths, status, count, details } of groups)
+    for (const [index, path] of paths.entries()) {
+      const state = states.get(path) ?? { path, count: 0, parked: 0, done: 0 };
+      states.set(path, state);
+      state.count += count;
+      if (status !== 'active') state[status] += count;
+      const at = details?.enteredAt[index];
+      if (at !== undefined && status !== 'done') state.since = Math.min(at, state.since ?? at);
+    }
+  const { total, statuses, versions } = countsOfGroups(groups);
+  const causes = statuses.parked > 0 ? await countCauses(settings, pagesOfRows(table, { status: 'parked' })) : [];
+  for (const cause of causes) {
+    const [row] = await table.load([cause.example]);
+    cause.error = shownValue(settings, cause.error, stateIfReadable(row)?.actor) as string | undefined;
+  }
+  return { total, ...statuses, versions, states: [...states.values()], causes, limitation: table.limitation?.() };
+}
+
+/** The values that a typed text may mean: `20` is a text or a number. */
+function meaningsOf(text: string): EntityFields[string][] {
+  if (['true', 'false', 'null'].includes(text)) return [text, JSON.parse(text)];
+  return /^-?\d+(\.\d+)?$/.test(text) && Number.isFinite(Number(text)) ? [text, Number(text)] : [text];
+}
+
+/** The disjoint filters of the store that together select these rows. Without a condition, they select the unfinished ones. */
+function rowFiltersOf({ settings }: InspectedEntities, filter: DashboardFilter): RowFilter[] {
+  const { state, version, cause, where = [], status = cause === undefined ? undefined : 'parked' } = filter;
+  if ((state ?? status ?? version ?? where[0]) === undefined) return [{ status: 'parked' }, { status: 'active' }];
+  let filters: RowFilter[] = [{ state, status, version }];
+  for (const [name, text] of new Map(where)) {
+    // A search would confirm a guess of the secret.
+    if (JSON.stringify(shownValue(settings, { [name]: text })).includes('(secret)'))
+      throw entityInvalidError(`search for ${JSON.stringify(name)}`, 'use a field that is not secret');
+    filters = filters.flatMap((each) =>
+      meaningsOf(text).map((value) => ({ ...each, where: { ...each.where, [name]: value } })),
+    );
+  }
+  return filters;
+}
+
+async function* matchingPages(entities: InspectedEntities, filter: DashboardFilter) {
+  const causeOf = createCauseFinder(entities.settings);
+  for (const each of rowFiltersOf(entities, filter))
+    for await (const page of pagesOfRows(entities.table, each))
+      yield page.filter((row) => filter.cause === undefined || causeOf(row) === filter.cause);
+}
+
+export async function searchEntities(entities: InspectedEntities, { filter, after, limit }: DashboardSearch) {
+  const { settings, table } = entities;
+  const query = { state: filter.state, after: after && { ...after, id: rowIdOf(after.id) }, limit, isByStay: true };
+  async function* firstPages() {
+    for (const each of rowFiltersOf(entities, filter)) yield searchRows(table, { ...each, ...query });
+  }
+  const found = await longestStays(filter.cause === undefined ? firstPages() : matchingPages(entities, filter), query);
+  const shown = [];
+  const rows =
+    found.length > 0
+      ? await table.load(
+          found.map(({ id }) => id),
+          () => {},
+        )
+      : [];
+  for (const summary of found) {
+    // The store may have postponed a large row.
+    const row = rows.find(({ id }) => id === summary.id) ?? (await table.load([summary.id]))[0];
+    shown.push({
+      id: idOfRow(summary.id),
+      status: summary.status,
+      states: summary.states,
+      enteredAt: summary.details && entryTimeOf(summary, filter.state),
+      fields: shownValue(settings, summary.details?.fields ?? {}),
+      ...(row && (await waitsOf(entities, row))),
+    });
+  }
+  return shown;
+}
+
+async function withObstacle({ settings, peers }: InspectedEntities, message: { name: string; id: string }) {
+  const peer = peers.get(message.name);
+  if (!peer) return { ...message, obstacle: `${settings.system.node} has not opened the entities "${message.name}"` };
+  const receiver = await peer.table.load(rowIdOf(message.id));
+  return receiver?.status === 'parked' ? { ...message, obstacle: 'the receiver is parked' } : message;
+}
+
+async function waitsOf(entities: InspectedEntities, row: EntityRow) {
+  const { settings, table } = entities;
+  try {
+    const content = stateOfRow(row, entityLabel(settings.name, idOfRow(row.id)));
+    const { timers, promises, messages, unsent } = await loadWaiting(table, content);
+    return {
+      error: shownValue(settings, content.error ?? undefined, content.actor),
+      waiting: {
+        dueAt: timers
+          .map(({ dueAt }) => dueAt)
+          .filter(Number.isFinite)
+          .sort((a, b) => a - b)[0],
+        promises: promises
+          .slice(0, MAX_WAITS)
+          .map(({ src, error }) => ({ src, error: shownValue(settings, error, content.actor) })),
+        messages: await Promise.all(messages.slice(0, MAX_WAITS).map((each) => withObstacle(entities, each))),
+        unsent,
+      },
+    };
+  } catch (error) {
+    return { error: shownValue(settings, describeError(error)) };
+  }
+}
+
+export async function findParked(entities: InspectedEntities, filter: DashboardFilter) {
+  const ids: string[] = [];
+  let [total, bytes] = [0, 0];
+  for await (const page of matchingPages(entities, { ...filter, status: 'parked' }))
+    for (const { id } of page) {
+      total++;
+      bytes += Buffer.byteLength(JSON.stringify(id)) + 1;
+      if (bytes <= MAX_IDS_BYTES) ids.push(idOfRow(id));
+    }
+  return { total, ids };
+}

@@ -1,0 +1,58 @@
+import { startInspector } from '@synod/inspector';
+import { publishTrace } from '@synod/inspector/publisher';
+import { expectAccessible } from '@synod/test-support/axe';
+import { useBrowser } from '@synod/test-support/browser';
+import { expect, it, onTestFinished } from 'vitest';
+import { openStuckOrders } from './stuck-orders.ts';
+
+const open = useBrowser();
+
+it('the dashboard explains each stuck order, and resumes those with one error', {
+  tags: 'exhaustive',
+}, async (context) => {
+  const [{ system, orders }, inspector] = [await openStuckOrders(21), await startInspector()];
+  const { publishUrl: url, publisherToken: token } = inspector;
+  const entities = { history: true, actions: true };
+  const publisher = publishTrace({ url, token, node: system.node, trace$: system.trace$, entities });
+  onTestFinished(async () => void (await Promise.all([publisher.stop(), inspector.stop(), system.kill()])));
+  const { page, complaints } = await open(context, inspector.newUrl({ faults: true }));
+  const text = (selector: string) => expect.poll(() => page.locator(selector).first().textContent());
+  const click = (name: RegExp) => page.getByRole('button', { name }).first().click();
+  const firstRow = '.entity-rows tbody tr';
+
+  await text('.dashboard-headline').toMatch(/31 orders are parked\.30 of them failed with errors like “gateway/);
+  for (const [button, explanation] of [
+    [/^30 parked in paying/, /^48.*parked: gateway answered 503/s],
+    [/^printing 1 longest 4\d min/, /^1003.*the result of printLabel/s],
+    [/^paid 4/, /^1004.*delivery of ADD to invoice\/may \(shop has not opened/s],
+    [/^1 basket/, /^1001.*parked: the stored state does not fit.*"basket"/s],
+    [/^held 1/, /^1005.*a timer in 299 days/s],
+    [/^cart 4/, /^1002.*PAY \[canPay\] or HOLD/s],
+  ] as const) {
+    await click(button);
+    await text(firstRow).toMatch(explanation);
+  }
+  await expectAccessible(page);
+
+  await click(/^30 gateway/);
+  await page.keyboard.press('/');
+  await page.keyboard.type('country:UK\n');
+  await page.waitForURL(/where=country/);
+  await page.reload();
+  await click(/^Resume all/);
+  await text('dialog[open] h3').toBe('Resume 10 orders');
+  await click(/^Resume$/);
+  await text('dialog[open] [role=status]').toBe('Resumed 10 of 10.');
+  await click(/^Close$/);
+  await text('.dashboard-headline h2').toBe('21 orders are parked.');
+  const operators = [];
+  for await (const { kind, by } of orders.get('4818').history()) if (kind === 'resumed') operators.push(by);
+  expect(operators).toEqual(['inspector at 127.0.0.1']);
+
+  await click(/^Trace$/);
+  await text('.page').toContain('order/1003');
+  await text('.page').not.toContain('order.owner');
+  await page.getByLabel('Show internal actors').check();
+  await text('.page').toContain('order.owner');
+  expect(complaints).toEqual([]);
+});
