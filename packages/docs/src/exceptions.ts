@@ -24,7 +24,8 @@ export const BLOCKS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [/^packages\/examples\/apps\/shop/, /curl/, 'packages/docs/test/entities.test.ts'],
   [/^packages\/examples\/apps\//, /start\.mjs|curl/, 'packages/examples/test/apps.test.ts'],
   [/^runtime\/README/, /^nginx/, 'inspector/test/websocket-listeners.test.ts'],
-  [/^packages\/entities\/STORES/, /^sql/, 'packages/entities/test/stores/postgres.test.ts'],
+  [/^packages\/entities\/STORES/, /^sql.*GRANT/s, 'packages/entities/test/stores/postgres.test.ts'],
+  [/^packages\/entities\/STORES/, /^sql/, 'packages/entities/test/stores/postgres-data.test.ts'],
   [/^packages\/kv\/API/, /^ts/, 'packages/kv/test/api/manual.test.ts'],
   [/^packages\/kv\/OBSERVE/, /^yaml prometheus/, 'packages/docs/test/clusters.test.ts'],
   [

@@ -111,12 +111,14 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
 export interface MigrationProgress {
   readonly checked: number;
   readonly migrated: number;
-  /** The entities that keep their version, because they are parked or unreadable or do not fit the machine. */
+  /** The entities that keep their version, because they are parked or unreadable or do not fit the machine, and those for which `fields` fails. */
   readonly failed: number;
 }
 
 /** The options of `migrateAll`. */
 export interface MigrateAllOptions {
+  /** The caller, for the history of each migrated entity. */
+  readonly by?: unknown;
   /** Called after each page of at most 100 entities. */
   readonly onProgress?: ((progress: MigrationProgress) => void) | undefined;
   readonly signal?: AbortSignal | undefined;

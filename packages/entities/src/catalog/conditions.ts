@@ -1,11 +1,10 @@
 import { entityInvalidError } from '../errors.ts';
+import { storedFieldOf } from '../fields.ts';
 import type { EntityFields, RowFilter } from '../store.ts';
+import { storableText } from '../values.ts';
 import type { EntityListQuery } from './types.ts';
 
 const CONDITIONS = ['state', 'status', 'where', 'version', 'updatedBefore', 'updatedAfter', 'enteredBefore'];
-
-const isText = (value: unknown): value is string =>
-  typeof value === 'string' && value.isWellFormed() && !value.includes('\0');
 
 /** Stored times are whole numbers, so `round` can keep the meaning of a strict comparison. */
 function timeOf(name: string, value: unknown, round: (time: number) => number): number | undefined {
@@ -17,9 +16,9 @@ function timeOf(name: string, value: unknown, round: (time: number) => number): 
 }
 
 function fieldOf([name, value]: [string, unknown]): [string, unknown] {
-  const stored = value instanceof Date ? (value.toJSON() ?? undefined) : value;
-  if (isText(name) && (stored === null || typeof stored === 'boolean' || Number.isFinite(stored) || isText(stored)))
-    return [name, stored];
+  const stored = storedFieldOf(value);
+  // Undefined, NaN and an invalid Date are stored as null, but in a condition they are likely mistakes.
+  if (value === null || stored != null) return [storableText(name), stored];
   throw entityInvalidError(
     `condition on the field ${JSON.stringify(name)}`,
     value === undefined

@@ -2,47 +2,64 @@ import { isSynodError } from '@synod/protocol';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import { idOfRow } from '../ids.ts';
+import { needsRefresh } from '../owner/details.ts';
 import { stateIfReadable, versionOf } from '../owner/state.ts';
 import type { EntitySettings } from '../settings.ts';
-import type { EntitySummary } from '../store.ts';
+import type { EntityRow, EntitySummary } from '../store.ts';
 import type { MigrateAllOptions, MigrationProgress } from '../types.ts';
-import { pagesOfRows } from './rows.ts';
+import { packCaller } from '../values.ts';
+import { pagesOfRows, type QueriedTable } from './rows.ts';
 
 /** The size of a page whose rows are loaded. */
 export const LOAD_PAGE = 100;
 
-/** Returns 0 for a deleted entity, and Infinity for an unreadable one. */
-async function storedVersion(table: BatchedTable, rowId: string): Promise<number> {
-  const state = stateIfReadable(await table.load(rowId));
-  return state ? versionOf(state.actor) : Infinity;
+type Result = 'migrated' | 'failed' | undefined;
+
+async function migrateRow(
+  settings: EntitySettings,
+  table: BatchedTable,
+  rowId: string,
+  ask: () => ReturnType<EntityCalls['request']>,
+): Promise<Result> {
+  const row = await table.load(rowId);
+  const state = stateIfReadable(row);
+  if (!row || state?.actor === null) return undefined;
+  const isCurrent = state && versionOf(state.actor) === settings.version;
+  let stored: EntityRow | undefined = row;
+  if (!isCurrent || needsRefresh(settings, table, row)) {
+    const [snapshot] = await ask();
+    if (!snapshot) return undefined;
+    if (!isCurrent && snapshot.error !== undefined) return 'failed';
+    if (isCurrent || settings.fields) stored = await table.load(rowId);
+  }
+  if (settings.fields && stored?.details?.fields === null) return 'failed';
+  // An owner with other options than this instance may have found nothing to change.
+  return isCurrent && stored?.revision === row.revision ? undefined : 'migrated';
 }
 
-/** Asks the owners of all entities of an earlier version to store them migrated. */
+/** Asks the owners to store each entity that has an earlier version, or outdated details. */
 export async function migrateEntities(
-  { version, maxActive, maxPending }: EntitySettings,
+  settings: EntitySettings,
   table: BatchedTable,
   calls: EntityCalls,
-  { onProgress, signal }: MigrateAllOptions = {},
+  { onProgress, signal, by }: MigrateAllOptions = {},
 ): Promise<MigrationProgress> {
   const progress = { checked: 0, migrated: 0, failed: 0 };
+  const caller = by !== undefined && { by: packCaller(settings.name, by) };
   const migrate = async ({ id }: EntitySummary) => {
-    if ([0, version].includes(await storedVersion(table, id))) return;
     try {
-      const [snapshot] = await calls.request(idOfRow(id), { type: 'read', isMigration: true });
-      if (snapshot) progress[snapshot.error === undefined ? 'migrated' : 'failed']++;
+      const ask = () => calls.request(idOfRow(id), { type: 'read', isMigration: true, ...caller });
+      const result = await migrateRow(settings, table, id, ask);
+      if (result) progress[result]++;
     } catch (error) {
       if (!isSynodError(error, 'ENTITY_PARKED') && !isSynodError(error, 'ENTITY_UNREADABLE')) throw error;
       progress.failed++;
     }
   };
   // It leaves room for the app's own requests.
-  const limit = Math.ceil(Math.min(LOAD_PAGE, maxActive / 2, maxPending / 2));
-  for await (const page of pagesOfRows(
-    { list: (query) => table.call((store) => store.list(query)) },
-    {},
-    undefined,
-    limit,
-  )) {
+  const limit = Math.ceil(Math.min(LOAD_PAGE, settings.maxActive / 2, settings.maxPending / 2));
+  const rows: QueriedTable = { list: (query) => table.call((store) => store.list(query)) };
+  for await (const page of pagesOfRows(rows, {}, undefined, limit)) {
     signal?.throwIfAborted();
     await Promise.all(page.map(migrate));
     progress.checked += page.length;

@@ -1,8 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer } from '@synod/test-support/postgres';
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { createMachine } from 'xstate';
 import { groupRows, searchRows } from '../../src/catalog/rows.ts';
 import { RELEASE_MARK } from '../../src/ids.ts';
+import { entities } from '../../src/index.ts';
 import type { EntityStore, StorePart } from '../../src/store.ts';
 import { postgresSchema, postgresStore } from '../../src/stores/postgres.ts';
 import { SCHEMA_1 } from './postgres-support.ts';
@@ -189,6 +192,32 @@ function testScans(): void {
   });
 }
 
+function testViews(): void {
+  test('the SQL of the manual finds sums and an approver, and lists use its index', async () => {
+    const manual = readFileSync(new URL('../../STORES.md', import.meta.url), 'utf8');
+    const [sums = '', approver = '', index = ''] = manual.split('### Views')[1]?.match(/(?<=```sql)[^`]+/g) ?? [];
+    const machine = createMachine({
+      context: ({ input }) => input as { country: string; total: number },
+      initial: 'review',
+      states: { review: { on: { APPROVE: 'approved' } }, approved: {} },
+    });
+    const pool = postgresPool(server.url, { idleTimeoutMillis: 100 });
+    const options = { system: await startStoreSystem(), store: postgresStore(pool), name: 'claim', historyMs: 1e9 };
+    const claims = await entities({ ...options, machine, fields: ({ context }) => context });
+    for (const total of [15, 16, 17]) await claims.get(`${total}`).create({ country: 'UK', total });
+    for (const by of ['ann', 'bob']) await claims.get('17').send({ type: 'APPROVE' }, { by });
+    expect((await admin.query(sums)).rows).toEqual([{ country: 'UK', total: '31' }]);
+    expect((await admin.query(approver)).rows).toEqual([{ at: expect.any(Date), approver: 'ann' }]);
+    await admin.query(`INSERT INTO synod.entities SELECT 1, 0, 1, NULL, 7, 'x' || n, 'done', '{}', '', 1, '{}', 1, NULL,
+      '{"country": "FR"}' FROM generate_series(1, 2000) n`);
+    for (const sql of [index, 'ANALYZE synod.entities']) await admin.query(sql);
+    expect((await claims.list({ where: { country: 'UK' } }).next()).value).toMatchObject({ fields: { total: 15 } });
+    await claims.close();
+    const used = `SELECT FROM pg_stat_user_indexes WHERE indexrelname = 'entities_country' AND idx_scan > 0`;
+    await expect.poll(async () => (await admin.query(used)).rowCount).toBe(1);
+  });
+}
+
 describe.skipIf(lacksPostgres)('the data of the PostgreSQL store', { tags: ['exhaustive'] }, () => {
   beforeAll(async () => {
     server = await startPostgresServer({ settings: { fsync: 'off', default_transaction_isolation: 'serializable' } });
@@ -204,4 +233,5 @@ describe.skipIf(lacksPostgres)('the data of the PostgreSQL store', { tags: ['exh
   testRestore();
   testUpgrade();
   testScans();
+  testViews();
 });
