@@ -1,4 +1,5 @@
 // Takes the pictures of the README and the tutorials. Set CHROMIUM to use a browser other than Debian's headless shell.
+// It imports TypeScript, so it needs Node 22.18 or later.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -69,6 +70,28 @@ async function screenshotApp(browser, [name, buttons, outcome]) {
   }
 }
 
+async function screenshotEntities(browser) {
+  const load = (path) => import(pathToFileURL(join(root, path)));
+  const { startInspector } = await load('inspector/dist/index.js');
+  const { publishTrace } = await load('inspector/dist/publisher/publisher.js');
+  const { openStuckOrders } = await load('packages/entities/test/stuck-orders.ts');
+  const [{ system }, inspector] = [await openStuckOrders(2_000), await startInspector()];
+  const { publishUrl: url, publisherToken: token } = inspector;
+  const entities = { history: true, actions: true };
+  const publisher = publishTrace({ url, token, node: system.node, trace$: system.trace$, entities });
+  try {
+    const page = await browser.newPage({ viewport: { width: 1440, height: 850 }, reducedMotion: 'reduce' });
+    await page.goto(inspector.newUrl({ faults: true }));
+    await page.locator('.parked-badge').click();
+    await page.getByRole('button', { name: '4817', exact: true }).click();
+    // Let the history load, and the chart adapt to its new width.
+    await page.waitForTimeout(4_000);
+    await save(page, 'entities');
+  } finally {
+    await Promise.all([publisher.stop(), inspector.stop(), system.kill()]);
+  }
+}
+
 await bootstrap({ site: false });
 const { chromium } = await import('playwright-core');
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell' });
@@ -79,6 +102,7 @@ try {
   await synod('inspect', replay, '--export', 'html', '--out', html);
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
+  await screenshotEntities(browser);
 } finally {
   await browser.close();
   await rm(folder, { recursive: true });

@@ -74,6 +74,7 @@ export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Pr
       system: await host.system('n1'),
     };
   },
+  'inspector/ENTITIES.md': async (host) => ({ system: await host.system('n1') }),
   'machines/README.md': () => ({ rulesFor: protocol.rulesFor }),
   'packages/checker/README.md': async () => ({
     // The tests in machines/ run the full search.
