@@ -15,13 +15,14 @@ it('under faults, steps, messages and timers take effect once, and a seed gives 
   const plan = {
     store: 'database',
     nodes,
-    features: ['messages', 'timers', 'promises', 'throwing actions', 'watchers'],
+    features: ['messages', 'timers', 'promises', 'throwing actions', 'watchers', 'refusals', 'history'],
     faults: ['restart of one node', 'duplicated messages', 'late calls', 'node without store'],
     rounds: ['storm'],
   } as const;
   const first = await run(plan);
   for (const kind of ['request', 'message', 'timer', 'promise'])
     expect(first.counts[`a ${kind} takes effect once`]).toBeGreaterThan(0);
+  for (const kind of ['step', 'refusal']) expect(first.counts[`a history has each ${kind} once`]).toBeGreaterThan(0);
   expect(await run(plan)).toEqual(first);
 });
 

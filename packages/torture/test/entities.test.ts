@@ -37,9 +37,28 @@ describe('the judge of tortured entities', () => {
     expect(judgeEntities(correctHistory())).toEqual({
       problems: [],
       covered: {
-        ...{ acknowledged: 2, keyless: 1, retried: 1, definiteErrors: 1, unknownOutcomes: 3 },
+        ...{ acknowledged: 2, keyless: 1, retried: 1, definiteErrors: 1, unknownOutcomes: 3, records: 0 },
         ...{ messages: 3, timers: 1, dormantTimers: 1, promises: 1, migrations: 1, ownSnapshots: 0, laterSnapshots: 0 },
       },
+    });
+  });
+
+  it.each([
+    [[0, 1, 2, 3], undefined],
+    [[1, 2, 3], 'does not begin with its creation'],
+    [[0, 1, 3], 'differs from its journal at record 2'],
+    [[0, 1, 1, 2, 3], 'differs from its journal at record 2'],
+    [[0, 1, 2], 'ends at entry 2 of 3'],
+  ])('judges a stored history of the steps %j', (steps, problem) => {
+    const history = correctHistory();
+    const records = steps.map((length, sequence) => ({
+      ...{ sequence, length, kind: length ? 'message' : 'created', payment: length || undefined },
+      hash: history.b.entries.slice(0, length).reduce(hashWithEntry, 0),
+    }));
+    Object.assign(history.b, { records });
+    expect(judgeEntities(history)).toMatchObject({
+      problems: problem ? [`the stored history of b ${problem}`] : [],
+      covered: { records: steps.length },
     });
   });
 

@@ -18,6 +18,7 @@ import {
   STATEMENT_TIMEOUT_MS,
   type ToInstance,
 } from './messages.ts';
+import { type AccountRecord, accountRecordOf } from './stored-history.ts';
 
 const cluster = 'torture';
 const addresses = new PeerAddresses();
@@ -75,6 +76,11 @@ async function handle(all: Entities, request: InstanceRequest): Promise<Instance
     return { ids };
   }
   const account = all.get(request.account);
+  if (request.type === 'history') {
+    const records: AccountRecord[] = [];
+    for await (const record of account.history()) records.push(accountRecordOf(record));
+    return { records };
+  }
   if (request.type === 'pay') return { context: (await account.send(request.event, { key: request.key })).context };
   return { context: (await (request.type === 'open' ? account.getOrCreate() : account.getSnapshot()))?.context };
 }

@@ -1,4 +1,5 @@
 import { type AccountEntry, OPENING_BALANCE, type Payment } from './journal.ts';
+import { type AccountRecord, historyProblem } from './stored-history.ts';
 
 export interface RecordedPayment extends Payment {
   /** The Unix time before the first attempt, in milliseconds. */
@@ -17,6 +18,7 @@ export interface FinalAccount {
   readonly balance: number;
   readonly version: number;
   readonly entries: readonly AccountEntry[];
+  readonly records?: readonly AccountRecord[];
 }
 
 export interface EntityHistory {
@@ -30,7 +32,7 @@ export interface EntityHistory {
 }
 
 const nothingCovered = () => ({
-  ...{ acknowledged: 0, keyless: 0, retried: 0, definiteErrors: 0, unknownOutcomes: 0 },
+  ...{ acknowledged: 0, keyless: 0, retried: 0, definiteErrors: 0, unknownOutcomes: 0, records: 0 },
   ...{ messages: 0, timers: 0, dormantTimers: 0, promises: 0, migrations: 0, ownSnapshots: 0, laterSnapshots: 0 },
 });
 
@@ -74,7 +76,7 @@ export function judgeEntities(history: EntityHistory): { problems: string[]; cov
     if (problem) problems.push(`payment ${payment.id} from ${payment.from} to ${payment.to}: ${problem}`);
     count(covered, payment, steps);
   }
-  return { problems: [...problems, ...orderProblems(accounts)], covered };
+  return { problems: [...problems, ...orderProblems(accounts), ...historyProblems(accounts, covered)], covered };
 }
 
 function requestProblem(
@@ -99,6 +101,14 @@ function effectProblem(
   if (received.length !== sent.length) return `its message arrived ${received.length} times, not ${sent.length}`;
   const earlyMs = mode === 'timer' && sent[0] ? at + delayMs - sent[0].at : 0;
   return earlyMs > CLOCK_TOLERANCE_MS ? `its timer fired ${earlyMs} ms early` : undefined;
+}
+
+function* historyProblems(accounts: readonly FinalAccount[], covered: EntityCoverage): Generator<string> {
+  for (const { id, entries, records } of accounts) {
+    const problem = records && historyProblem(records, entries);
+    if (problem) yield `the stored history of ${id} ${problem}`;
+    covered.records += records?.length ?? 0;
+  }
 }
 
 function* orderProblems(accounts: readonly FinalAccount[]): Generator<string> {

@@ -3,9 +3,10 @@ import type { EntityListQuery } from '@synod/entities';
 import type { NetworkFaults } from '@synod/protocol/internal';
 import type { PayEvent } from './account.ts';
 import type { AccountContext } from './journal.ts';
+import type { AccountRecord } from './stored-history.ts';
 
 /** The options of `entities`. The times are short, so that faults outlast leases and requests, and accounts often leave memory. */
-export const ACCOUNT_OPTIONS = { name: 'account', shards: 32, leaseMs: 2_000, timeoutMs: 4_000, idleMs: 300 } as const;
+export const ACCOUNT_OPTIONS = { name: 'account', shards: 32, leaseMs: 2_000, timeoutMs: 4_000, idleMs: 300, historyMs: 365 * 86_400_000 } as const;
 
 /** PostgreSQL's `statement_timeout`. It is shorter than a lease, so it ends a commit for which a client still waits. */
 export const STATEMENT_TIMEOUT_MS = 750;
@@ -17,7 +18,7 @@ export interface InstanceConfig {
 }
 
 export type InstanceRequest =
-  | { readonly type: 'open' | 'read'; readonly account: string }
+  | { readonly type: 'open' | 'read' | 'history'; readonly account: string }
   | { readonly type: 'pay'; readonly account: string; readonly event: PayEvent; readonly key: string | undefined }
   | { readonly type: 'list'; readonly query: EntityListQuery }
   | { readonly type: 'status' };
@@ -25,6 +26,7 @@ export type InstanceRequest =
 export interface InstanceResponse {
   readonly error?: { readonly code: string; readonly message: string; readonly definite: boolean };
   readonly context?: AccountContext | undefined;
+  readonly records?: readonly AccountRecord[];
   readonly ids?: readonly string[];
   readonly status?: { readonly shards: number; readonly active: number };
 }

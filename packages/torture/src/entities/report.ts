@@ -54,6 +54,7 @@ export function describeEntityTorture(report: EntityTortureReport): string {
     `timers      ${count('timers')}, including ${count('dormantTimers')} of dormant accounts`,
     `promises    ${count('promises')}`,
     `migrations  ${count('migrations')}, up to version ${report.version}`,
+    `history     ${count('records')} records`,
     `accounts    ${formatCount(report.accounts)}; the largest context had ${formatCount(report.largestBytes)} bytes`,
     `faults      ${listCounts(report.faults)}`,
     ...(report.store === 'postgres' ? [`failovers   ${formatCount(report.failovers)} to a synchronous standby`] : []),

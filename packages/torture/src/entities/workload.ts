@@ -159,7 +159,9 @@ export class PaymentWorkload {
         const { context, error } = await this.#retry({ type: 'read', account: id });
         if (error) return;
         if (!context) return this.#problem(`${id} was created, but is lost`);
-        accounts.push({ id, balance: context.balance, version: context.version, entries });
+        const { records } = await this.#retry({ type: 'history', account: id });
+        if (!records) return;
+        accounts.push({ id, balance: context.balance, version: context.version, entries, records });
       }
     };
     await Promise.all(Array.from({ length: 16 }, read));

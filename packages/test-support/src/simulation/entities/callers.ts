@@ -1,6 +1,7 @@
 import type { Entity, EntityListQuery, EntitySnapshot, ListedEntity } from '@synod/entities';
+import type { AnyEventObject } from 'xstate';
 import type { Fleet, Instance } from './fleet.ts';
-import { eventOf, type Journal, type JournalInput, type Task } from './machine.ts';
+import { callerFor, eventOf, type Journal, type JournalInput, type Task } from './machine.ts';
 import { isTransient, type Knowledge, type Write } from './oracle.ts';
 
 export interface Outcome<T = EntitySnapshot> {
@@ -32,6 +33,8 @@ export class Callers {
   readonly fleet: Fleet;
   /** Whether the current drill gives an entity a reason to be parked. */
   mayBeParked = (_id: string): boolean => false;
+  /** The events that a guard must refuse. */
+  readonly refusals: { readonly to: string; readonly note: string; readonly write: Write }[] = [];
   #names = 0;
 
   constructor(fleet: Fleet) {
@@ -125,7 +128,7 @@ export class Callers {
     return async (instance) => {
       const isFirst = ++calls === 1;
       write.order = isFirst ? { caller: instance, at: app.oracle.begin(id).at } : undefined;
-      const send = (entity: Entity) => entity.send(eventOf(task, instance.version), hasKey ? { key: note } : {});
+      const send = (entity: Entity) => this.#send(entity, eventOf(task, instance.version), note, hasKey, { taken: true });
       const outcome = await this.#request(instance, id, note, send, write);
       const notes = (outcome.value?.context as Journal | undefined)?.notes;
       if (notes && (isFirst || !isTransient(id)))
@@ -137,6 +140,29 @@ export class Callers {
         );
       return outcome;
     };
+  }
+
+  sendForbidden(id: string, hasKey: boolean): Attempt {
+    const note = this.name('refusal');
+    const write: Write = { open: 0 };
+    this.refusals.push({ to: id, note, write });
+    const send = (entity: Entity) =>
+      this.#send(entity, { type: 'FORBIDDEN', note }, note, hasKey, { taken: false, guards: ['isStranger'] });
+    return async (instance) => {
+      const outcome = await this.#request(instance, id, note, send, write);
+      if (!outcome.error) write.acknowledgedAt = this.fleet.app.oracle.begin(id).at;
+      return outcome;
+    };
+  }
+
+  async #send(entity: Entity, event: AnyEventObject, note: string, hasKey: boolean, expected: object) {
+    const answer = await entity.send(event, { by: callerFor(note), key: hasKey ? note : undefined });
+    const outcome = JSON.stringify(answer.outcome);
+    this.fleet.world.check(
+      'send says whether its event was taken',
+      outcome !== JSON.stringify(expected) && `${note} of ${entity.id} has the outcome ${outcome}`,
+    );
+    return answer;
   }
 
   async list(query: EntityListQuery = {}, ms = ANSWER_MS): Promise<ListedEntity[]> {

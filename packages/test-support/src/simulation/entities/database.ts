@@ -6,13 +6,22 @@ import type { SimulatedWorld } from '../world.ts';
 /** The time for which a commit waits for a locked row, in milliseconds. */
 const LOCK_TIMEOUT_MS = 4_000;
 
+type Records = NonNullable<EntityWrite['history']>['put'];
+
 interface Contents {
   ownership: OwnershipTable;
   rows: Map<string, EntityRow>;
+  histories: Map<string, Records>;
 }
 
 const byId = (a: { id: string }, b: { id: string }) => Number(a.id > b.id) - Number(a.id < b.id);
 const byTime = (a: DueRow, b: DueRow) => a.wakeAt - b.wakeAt || byId(a, b);
+
+function withRecords(stored: Records, put: Records, from = 0): Records {
+  const added = put.map((record) => ({ ...record, data: new Uint8Array(record.data) }));
+  const all = [...stored.filter(({ sequence }) => sequence >= from), ...added];
+  return [...new Map(all.map((record) => [record.sequence, record])).values()].sort((a, b) => a.sequence - b.sequence);
+}
 
 /** A database that all instances share. It implements the contract of `EntityStore` in memory. */
 export class SimulatedDatabase {
@@ -29,7 +38,7 @@ export class SimulatedDatabase {
   storeFor(process: VirtualProcess): EntityStore {
     return {
       open: async ({ name, shards, onReset }) => {
-        const contents = this.#tables.get(name) ?? { ownership: emptyOwnershipTable(shards), rows: new Map() };
+        const contents = this.#tables.get(name) ?? { ownership: emptyOwnershipTable(shards), rows: new Map(), histories: new Map() };
         this.#tables.set(name, contents);
         this.#resetListeners.push(() => process.run(() => onReset?.()));
         return this.#tableOf(contents);
@@ -47,7 +56,7 @@ export class SimulatedDatabase {
 
   /** Takes a backup, and returns the function that restores it. */
   backUp(): () => void {
-    const copies = [...this.#tables.values()].map((table) => [table, { ...table, rows: new Map(table.rows) }] as const);
+    const copies = [...this.#tables.values()].map((table) => [table, { ...table, rows: new Map(table.rows), histories: new Map(table.histories) }] as const);
     return () => {
       for (const [table, copy] of copies) Object.assign(table, copy);
       for (const listener of this.#resetListeners) listener();
@@ -55,12 +64,13 @@ export class SimulatedDatabase {
   }
 
   #tableOf(contents: Contents): EntityTable {
-    const store = ({ token, data, ...row }: EntityWrite): boolean => {
-      const { ownership, rows } = contents;
+    const store = ({ token, data, history, ...row }: EntityWrite): boolean => {
+      const { ownership, rows, histories } = contents;
       if (ownership.shards[row.shard]?.token !== token || (rows.get(row.id)?.revision ?? 0) !== row.revision - 1)
         return false;
       if (data) rows.set(row.id, { ...row, data: new Uint8Array(data) });
       else rows.delete(row.id);
+      if (history) histories.set(row.id, withRecords(histories.get(row.id) ?? [], history.put, history.from));
       return true;
     };
     return {
@@ -96,7 +106,9 @@ export class SimulatedDatabase {
           .filter((row) => state === undefined || row.states.includes(state))
           .sort(byId)
           .slice(0, limit)
-          .map((row) => ({ id: row.id, status: row.status, states: row.states })),
+          .map(({ id, status, states, details }) => ({ id, status, states, ...(details && { details }) })),
+      history: async ({ id, from, limit }) =>
+        (contents.histories.get(id) ?? []).filter(({ sequence }) => sequence >= from).slice(0, limit),
       close: async () => {},
     };
   }

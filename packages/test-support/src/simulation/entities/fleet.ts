@@ -6,7 +6,7 @@ import { localStore } from '../../../../entities/src/stores/local.ts';
 import type { Incarnation, SimulatedWorld, Stop } from '../world.ts';
 import { SimulatedApp } from './app.ts';
 import { SimulatedDatabase } from './database.ts';
-import { journalMachine, MIGRATIONS } from './machine.ts';
+import { type Journal, journalMachine, MIGRATIONS } from './machine.ts';
 import type { EntityPlan } from './plan.ts';
 import { StoreCalls } from './store-calls.ts';
 
@@ -167,6 +167,10 @@ export class Fleet {
       machine: journalMachine(version, app.hooksFor(instance)),
       store: this.storeCalls.wrap(this.#storeOf(instance), instance),
       host: isHost,
+      ...(app.has('history') && {
+        historyMs: app.has('short history') ? 30_000 : 365 * 86_400_000,
+        fields: ({ context }: { context: Journal }) => ({ notes: context.notes.length }),
+      }),
       ...(version > 1 && { version, migrate: MIGRATIONS }),
       ...(plan.store === 'replicated' && { url: null }),
     };

@@ -1,4 +1,4 @@
-import { type EntityUndelivered, sendToEntity } from '@synod/entities';
+import { callerOf, type EntityUndelivered, sendToEntity } from '@synod/entities';
 import { type AnyStateMachine, assign, enqueueActions, fromCallback, fromPromise, setup } from 'xstate';
 
 /** The content of an event. The entity appends `note` to its journal, and does what the other fields ask for. */
@@ -68,6 +68,9 @@ type TaskEvent = ReturnType<typeof eventOf>;
 /** The note that a sender appends when its message with `note` has been rejected. */
 export const bounceOf = (note: string): string => `bounced ${note}`;
 
+/** The caller of the request with `note`. */
+export const callerFor = (note: string): string => `user of ${note}`;
+
 export const MIGRATIONS = {
   1: { context: (old: Journal) => ({ ...old, version: old.version + 1 }), delays: { [YEAR_MS]: 1_000 } },
 };
@@ -83,6 +86,7 @@ export function journalMachine(version: number, hooks: JournalHooks): AnyStateMa
       job: fromPromise<void, { id: string; job: Job }>(({ input }) => hooks.promise(input.id, input.job)),
       listener: fromCallback<TaskEvent, [string, string]>(({ input }) => hooks.callback(...input)),
     },
+    guards: { isStranger: ({ event }) => callerOf(event) !== callerFor(event.note) },
     actions: {
       perform: enqueueActions(({ context, event, enqueue }) => {
         const { task, padding } = event as TaskEvent;
@@ -132,6 +136,7 @@ export function journalMachine(version: number, hooks: JournalHooks): AnyStateMa
       TASK_1: { actions: 'perform' },
       ...(version > 1 && { TASK_2: { actions: 'perform' } }),
       'entity.undelivered': { actions: 'bounce' },
+      FORBIDDEN: { guard: 'isStranger', target: '.finished' },
       FINISH: '.finished',
     },
     initial: 'idle',

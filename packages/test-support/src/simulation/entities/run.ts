@@ -2,6 +2,7 @@ import { type RunResult, SimulatedWorld, type WorldOptions } from '../world.ts';
 import { ANSWER_MS, Callers } from './callers.ts';
 import { checkService, ROUNDS, type Stage } from './drills.ts';
 import { Fleet, READER, SCRIPT } from './fleet.ts';
+import { checkStoredHistory } from './histories.ts';
 import { EntityNemesis } from './nemesis.ts';
 import type { EntityPlan } from './plan.ts';
 import { LASTING, TRAFFIC_IDS, Traffic } from './traffic.ts';
@@ -85,13 +86,13 @@ async function checkRecovery(stage: Stage): Promise<void> {
     Promise.all(TRAFFIC_IDS.map((id) => callers.succeeds('a read succeeds', callers.read(id), fleet.nodes)));
   const [before, listed, after] = [await readAll(), await callers.list(), await readAll()];
   for (const [at, id] of TRAFFIC_IDS.entries()) {
-    const status = listed.find((each) => each.id === id)?.status;
-    if (before[at]?.revision === after[at]?.revision)
-      world.check(
-        'a list agrees with reads',
-        status !== after[at]?.status && `${id} is ${after[at]?.status}, and listed as ${status}`,
-      );
+    const [row, snapshot] = [listed.find((each) => each.id === id), after[at]];
+    const notes = fleet.app.has('history') ? snapshot?.context.notes.length : undefined;
+    const [read, shown] = [`${[snapshot?.status, notes]}`, `${[row?.status, row?.fields?.notes]}`];
+    if (before[at]?.revision === snapshot?.revision)
+      world.check('a list agrees with reads', shown !== read && `${id} is ${read}, and listed as ${shown}`);
   }
+  if (fleet.app.has('history')) await Promise.all(TRAFFIC_IDS.map((id) => checkStoredHistory(callers, id)));
   fleet.app.oracle.checkHistory();
 }
 

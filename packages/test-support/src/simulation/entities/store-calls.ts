@@ -3,7 +3,7 @@ import type { RandomStream } from '@synod/protocol/internal';
 import type { Repair } from '../faults.ts';
 import type { Incarnation, SimulatedWorld } from '../world.ts';
 
-const METHODS = ['updateOwnership', 'load', 'commit', 'due', 'list'] as const;
+const METHODS = ['updateOwnership', 'load', 'commit', 'due', 'list', 'history'] as const;
 type Method = (typeof METHODS)[number];
 
 /** `lost`: the call takes effect, and then fails. `late`: it fails, and takes effect later. `hanging`: it fails after 20 s. */
@@ -41,7 +41,7 @@ export class StoreCalls {
         const table = await store.open(options);
         const methods = METHODS.map((method) => [
           method,
-          (...args: unknown[]) => this.#call(caller, method, () => Reflect.apply(table[method], table, args)),
+          (...args: unknown[]) => this.#call(caller, method, () => Reflect.apply(table[method] as () => Promise<unknown>, table, args)),
         ]);
         return { ...table, ...Object.fromEntries(methods) };
       },

@@ -71,6 +71,7 @@ export class Traffic {
     if (isTransient(id) && this.#uses('deletes', 0.2)) return callers.delete(id, key);
     if (isTransient(id) && random.chance(0.3))
       return random.chance(0.7) ? callers.create(id, key) : callers.getOrCreate(id);
+    if (this.#uses('refusals', 0.15)) return callers.sendForbidden(id, key !== undefined);
     return callers.send(id, this.#task(id, 'n', 3), key !== undefined);
   }
 
