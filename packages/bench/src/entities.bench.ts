@@ -5,6 +5,7 @@ import { MANY_CLIENTS } from './entities/load.ts';
 import {
   type EntitiesBenchPlan,
   measureEntityFailover,
+  measureEntityHistory,
   measureEntityScale,
   measureEntityThroughput,
 } from './entities/measure.ts';
@@ -12,7 +13,12 @@ import { markdownTable } from './kv/report.ts';
 import { BenchWorkspace } from './kv/site.ts';
 
 const STORES = ['postgres', 'local', 'replicated'] as const;
-const PARTS = { throughput: measureEntityThroughput, failover: measureEntityFailover, scale: measureEntityScale };
+const PARTS = {
+  throughput: measureEntityThroughput,
+  history: measureEntityHistory,
+  failover: measureEntityFailover,
+  scale: measureEntityScale,
+};
 
 /** The heading of each field of the report, and its number of decimals. */
 const COLUMNS: Record<string, readonly [string, number?]> = {
@@ -22,6 +28,11 @@ const COLUMNS: Record<string, readonly [string, number?]> = {
   serverCpuUs: ['server µs/step'],
   databaseCpuUs: ['database µs/step'],
   ratio: ['ratio', 2],
+  longRatio: ['step after long / short history', 2],
+  pageMs: ['page ms', 1],
+  countMs: ['count ms'],
+  exportMs: ['export ms'],
+  exportMb: ['export MB', 1],
   leaseMs: ['lease ms'],
   medianMs: ['failover ms'],
   maxMs: ['longest ms'],
@@ -33,13 +44,14 @@ const COLUMNS: Record<string, readonly [string, number?]> = {
 const options = parseArgumentsOrExit({
   name: 'entities',
   about:
-    'Compares entities with hand-written code on PostgreSQL, with one durable step for each HTTP request. Also measures failover, start time and memory.',
+    'Compares entities with hand-written code on PostgreSQL, with one durable step for each HTTP request. Also measures history, failover, queries, start time and memory.',
   options: {
     only: { type: 'string', is: Object.keys(PARTS), about: 'run only this part' },
     store: { type: 'string', is: STORES, about: 'measure only this store; postgres includes the baseline' },
     instances: { type: 'string', is: ['1', '3'], about: 'measure throughput only with this many instances' },
     ids: { type: 'string', is: 'NUMBER', default: '10000', about: 'orders under load' },
     sizes: { type: 'string', default: '1000,100000,1000000', about: 'stored orders for start time and memory' },
+    records: { type: 'string', is: 'NUMBER', default: '100000', about: 'length of the long history' },
     rounds: { type: 'string', is: 'NUMBER', default: '3', about: 'rounds, of which the median is reported' },
     seconds: { type: 'string', is: 'NUMBER', default: '1.5', about: 'length of each load in a round' },
     'lease-ms': { type: 'string', is: 'NUMBER', default: '5000', about: 'the option leaseMs' },
@@ -72,6 +84,7 @@ const numbers = {
     .split(',')
     .map((size) => wholeNumber('sizes', size, MANY_CLIENTS))
     .sort((a, b) => a - b),
+  records: wholeNumber('records', options.records, 1),
   rounds: wholeNumber('rounds', options.rounds, 1),
   leaseMs: wholeNumber('lease-ms', options['lease-ms'], 100),
   idleMs: wholeNumber('idle-ms', options['idle-ms'], 0),

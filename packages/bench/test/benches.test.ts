@@ -58,15 +58,18 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
 
   it('entities measures throughput against the baseline, failover time and start time', async ({ skip }) => {
     skip(!findPostgres() && !process.env.CI, 'PostgreSQL is not installed');
-    const small = '--instances 1 --ids 64 --sizes 600 --rounds 1 --seconds 0.05 --lease-ms 2000'.split(' ');
+    const small = '--instances 1 --ids 64 --sizes 600 --records 200 --rounds 1 --seconds 0.05 --lease-ms 2000'.split(
+      ' ',
+    );
     const positive = expect.toSatisfy((value: number) => value > 0);
     expect(await bench('entities', '--store', 'postgres', ...small)).toMatchObject({
       throughput: [64, 1].flatMap((clients) => [
         { store: 'baseline', clients, perSecond: positive, ratio: 1 },
         { store: 'postgres', clients, perSecond: positive, ratio: positive },
       ]),
+      history: [{ ratio: positive, longRatio: positive }],
       failover: [{ medianMs: positive }],
-      scale: [{ stored: 600, startMs: positive, residentMb: positive }],
+      scale: [{ stored: 600, pageMs: positive, exportMs: positive, startMs: positive, residentMb: positive }],
     });
   });
 

@@ -8,7 +8,8 @@ import type { OrderServerConfig, OrderStoreName } from './types.ts';
 
 const READY_MS = 120_000;
 
-export interface DeploymentOptions extends Pick<OrderServerConfig, 'databaseUrl' | 'leaseMs' | 'idleMs'> {
+export interface DeploymentOptions
+  extends Pick<OrderServerConfig, 'databaseUrl' | 'leaseMs' | 'idleMs' | 'hasHistory'> {
   /** Creates an empty folder with a unique name, and returns its path. */
   folder(): string;
 }
@@ -30,10 +31,18 @@ export class OrderDeployment {
 
   /** Starts the processes, and waits until each has its shards. */
   async start(): Promise<this> {
-    const { databaseUrl, leaseMs, idleMs } = this.#options;
+    const { databaseUrl, leaseMs, idleMs, hasHistory } = this.#options;
     const ports: Record<string, number> = {};
     for (let at = 1; at <= this.instances; at++) ports[`n${at}`] = await freeLoopbackPort();
-    const shared = { store: this.store, ports, databaseUrl, leaseMs, idleMs, schema: `bench${basename(this.#folder)}` };
+    const shared = {
+      store: this.store,
+      ports,
+      databaseUrl,
+      leaseMs,
+      idleMs,
+      hasHistory,
+      schema: `bench${basename(this.#folder)}`,
+    };
     this.servers = await Promise.all(
       Object.keys(ports).map((node) => startServer({ ...shared, node, directory: join(this.#folder, node) })),
     );
@@ -42,6 +51,13 @@ export class OrderDeployment {
 
   async stop(): Promise<void> {
     await Promise.all(this.servers.splice(0).map(({ child }) => child.kill('SIGTERM') && once(child, 'exit')));
+  }
+
+  /** Runs a measurement in the first server. */
+  async probe<T>(name: 'history' | 'queries', size: number): Promise<T> {
+    const response = await fetch(`${this.servers[0]?.url}/${name}`, { method: 'POST', body: `${size}` });
+    if (!response.ok) throw new Error(await response.text());
+    return (await response.json()) as T;
   }
 
   kill(index: number): void {

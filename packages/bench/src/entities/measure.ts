@@ -14,6 +14,7 @@ export interface EntitiesBenchPlan extends DeploymentOptions {
   readonly database: pg.Pool | undefined;
   readonly ids: number;
   readonly sizes: readonly number[];
+  readonly records: number;
   readonly rounds: number;
   readonly seconds: number;
   progress(text: string): void;
@@ -80,6 +81,30 @@ export async function measureEntityThroughput(plan: EntitiesBenchPlan) {
   });
 }
 
+/** Compares the throughput with history and fields to that without them, in alternating turns. */
+export async function measureEntityHistory(plan: EntitiesBenchPlan) {
+  const rows = [];
+  for (const store of plan.stores) {
+    plan.progress(`${store}: with and without history`);
+    const start = async (hasHistory: boolean) => {
+      const deployment = await new OrderDeployment(store, INSTANCES[store][0], { ...plan, hasHistory }).start();
+      const load = await new OrderLoad(deployment, plan.ids).createOrders();
+      await load.run(MANY_CLIENTS, plan.seconds);
+      return { deployment, load, rounds: [] as Round[] };
+    };
+    const [off, on] = [await start(false), await start(true)];
+    for (let round = 0; round < plan.rounds; round++)
+      for (const { load, rounds } of round % 2 ? [off, on] : [on, off])
+        rounds.push(await measureRound(load, MANY_CLIENTS, plan));
+    await off.deployment.stop();
+    const ratio = median(on.rounds.map(({ perSecond }, at) => perSecond / (off.rounds[at] as Round).perSecond));
+    const longRatio = await on.deployment.probe<number>('history', plan.records);
+    rows.push({ store, ...medians(on.rounds), ratio, longRatio });
+    await on.deployment.stop();
+  }
+  return rows;
+}
+
 /** The time from `kill -9` of one of three instances until the others have answered an event for each of 64 orders. */
 export async function measureEntityFailover(plan: EntitiesBenchPlan) {
   const rows = [];
@@ -138,7 +163,7 @@ export async function measureEntityScale(plan: EntitiesBenchPlan) {
           anonymousMb: largestMb(deployment, 'RssAnon'),
         });
       }
-      rows.push({ store, stored, ...medians(rounds) });
+      rows.push({ store, stored, ...medians(rounds), ...(await deployment.probe<object>('queries', stored)) });
       plan.progress(JSON.stringify(rows.at(-1)));
     }
     await deployment.stop();

@@ -45,6 +45,8 @@ export async function startEntitiesService(config: OrderServerConfig): Promise<O
     store,
     leaseMs,
     idleMs,
+    historyMs: config.hasHistory ? 90 * 86_400_000 : undefined,
+    fields: config.hasHistory ? ({ context }) => ({ items: context.items.length, steps: context.steps }) : undefined,
     url: hasDisk ? null : undefined,
   });
   return {
@@ -62,6 +64,10 @@ export async function startEntitiesService(config: OrderServerConfig): Promise<O
         orders.status,
         Array.from({ length: to - from }, (_, at) => `${from + at}`),
       ),
+    async probe(name, size) {
+      const { probeLongHistory, probeQueries } = await import('./probes.ts');
+      return name === 'history' ? probeLongHistory(orders, size) : probeQueries(system, orders, size);
+    },
     close: () => system.shutdown().then(() => pool.end()),
   };
 }

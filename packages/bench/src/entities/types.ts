@@ -13,6 +13,8 @@ export interface OrderServerConfig {
   readonly schema: string;
   readonly leaseMs: number;
   readonly idleMs: number;
+  /** Whether the orders have history and fields. */
+  readonly hasHistory?: boolean | undefined;
 }
 
 type Answer = Promise<{ readonly value: unknown; readonly context: unknown }>;
@@ -25,5 +27,7 @@ export interface OrderService {
   isReady(): boolean;
   /** Stores copies of the order `template`, with the ids in `[from, to)`. */
   copy?(from: number, to: number): Promise<void>;
+  /** Runs a measurement of `probes.ts`. */
+  probe?(name: 'history' | 'queries', size: number): Promise<unknown>;
   close(): Promise<void>;
 }

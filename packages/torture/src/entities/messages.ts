@@ -6,7 +6,14 @@ import type { AccountContext } from './journal.ts';
 import type { AccountRecord } from './stored-history.ts';
 
 /** The options of `entities`. The times are short, so that faults outlast leases and requests, and accounts often leave memory. */
-export const ACCOUNT_OPTIONS = { name: 'account', shards: 32, leaseMs: 2_000, timeoutMs: 4_000, idleMs: 300, historyMs: 365 * 86_400_000 } as const;
+export const ACCOUNT_OPTIONS = {
+  name: 'account',
+  shards: 32,
+  leaseMs: 2_000,
+  timeoutMs: 4_000,
+  idleMs: 300,
+  historyMs: 365 * 86_400_000,
+} as const;
 
 /** PostgreSQL's `statement_timeout`. It is shorter than a lease, so it ends a commit for which a client still waits. */
 export const STATEMENT_TIMEOUT_MS = 750;

@@ -128,7 +128,8 @@ export class Callers {
     return async (instance) => {
       const isFirst = ++calls === 1;
       write.order = isFirst ? { caller: instance, at: app.oracle.begin(id).at } : undefined;
-      const send = (entity: Entity) => this.#send(entity, eventOf(task, instance.version), note, hasKey, { taken: true });
+      const send = (entity: Entity) =>
+        this.#send(entity, eventOf(task, instance.version), note, hasKey, { taken: true });
       const outcome = await this.#request(instance, id, note, send, write);
       const notes = (outcome.value?.context as Journal | undefined)?.notes;
       if (notes && (isFirst || !isTransient(id)))

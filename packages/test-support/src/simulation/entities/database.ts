@@ -38,7 +38,11 @@ export class SimulatedDatabase {
   storeFor(process: VirtualProcess): EntityStore {
     return {
       open: async ({ name, shards, onReset }) => {
-        const contents = this.#tables.get(name) ?? { ownership: emptyOwnershipTable(shards), rows: new Map(), histories: new Map() };
+        const contents = this.#tables.get(name) ?? {
+          ownership: emptyOwnershipTable(shards),
+          rows: new Map(),
+          histories: new Map(),
+        };
         this.#tables.set(name, contents);
         this.#resetListeners.push(() => process.run(() => onReset?.()));
         return this.#tableOf(contents);
@@ -56,7 +60,9 @@ export class SimulatedDatabase {
 
   /** Takes a backup, and returns the function that restores it. */
   backUp(): () => void {
-    const copies = [...this.#tables.values()].map((table) => [table, { ...table, rows: new Map(table.rows), histories: new Map(table.histories) }] as const);
+    const copies = [...this.#tables.values()].map(
+      (table) => [table, { ...table, rows: new Map(table.rows), histories: new Map(table.histories) }] as const,
+    );
     return () => {
       for (const [table, copy] of copies) Object.assign(table, copy);
       for (const listener of this.#resetListeners) listener();

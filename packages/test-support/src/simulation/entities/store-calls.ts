@@ -41,7 +41,8 @@ export class StoreCalls {
         const table = await store.open(options);
         const methods = METHODS.map((method) => [
           method,
-          (...args: unknown[]) => this.#call(caller, method, () => Reflect.apply(table[method] as () => Promise<unknown>, table, args)),
+          (...args: unknown[]) =>
+            this.#call(caller, method, () => Reflect.apply(table[method] as () => Promise<unknown>, table, args)),
         ]);
         return { ...table, ...Object.fromEntries(methods) };
       },

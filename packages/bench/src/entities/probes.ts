@@ -1,0 +1,64 @@
+// Measurements that run in a server's process.
+import { Writable } from 'node:stream';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { type Entities, exportEntities } from '@synod/entities';
+import type { System } from '@synod/runtime';
+import { median } from 'simple-statistics';
+import { type benchOrderMachine, ORDER_EVENTS } from './order.ts';
+
+type Orders = Pick<Entities<typeof benchOrderMachine>, 'get' | 'list' | 'count'>;
+
+const SHORT_HISTORY = 100;
+const STEPS_AT_ONCE = 500;
+const MEMORY_SAMPLE_BYTES = 4_000_000;
+
+async function timed(work: () => Promise<unknown>): Promise<number> {
+  const start = performance.now();
+  await work();
+  return performance.now() - start;
+}
+
+/** The median time of a step after `records` records, divided by that after 100. The two orders take turns. */
+export async function probeLongHistory(orders: Orders, records: number): Promise<number> {
+  const prepare = async (id: string, length: number) => {
+    let steps = 0;
+    const step = () => orders.get(id).send({ type: ORDER_EVENTS[steps++ % ORDER_EVENTS.length] ?? 'EDIT' });
+    await orders.get(id).create();
+    while (steps < length) await Promise.all(Array.from({ length: Math.min(STEPS_AT_ONCE, length - steps) }, step));
+    return { step, times: [] as number[] };
+  };
+  const [long, short] = [await prepare('long', records), await prepare('short', SHORT_HISTORY)];
+  for (let turn = 0; turn < SHORT_HISTORY; turn++)
+    for (const { step, times } of [long, short]) times.push(await timed(step));
+  return median(long.times) / median(short.times);
+}
+
+/** Times a page of a list by state, and the counts of the dashboard. Also finds the most memory that an export retains. */
+export async function probeQueries(system: System, orders: Orders, stored: number): Promise<Record<string, number>> {
+  const pages: number[] = [];
+  for (let after = 10; after < 50; after++)
+    pages.push(await timed(() => orders.list({ state: 'cart', after: `${after}` }).next()));
+  const countMs = await timed(async () => {
+    const { total } = await orders.count();
+    if (total < stored) throw new Error(`the count has ${total} of ${stored} orders`);
+  });
+  setFlagsFromString('--expose-gc');
+  const collect: () => void = runInNewContext('gc');
+  const retained = () => {
+    collect();
+    const { heapUsed, arrayBuffers } = process.memoryUsage();
+    return heapUsed + arrayBuffers;
+  };
+  const before = retained();
+  let [peak, bytes] = [before, 0];
+  const to = new Writable({
+    write(chunk: Uint8Array, _encoding, done) {
+      bytes += chunk.length;
+      if (bytes >= MEMORY_SAMPLE_BYTES) [peak, bytes] = [Math.max(peak, retained()), 0];
+      done();
+    },
+  });
+  const exportMs = await timed(() => exportEntities({ system, to }));
+  return { pageMs: median(pages), countMs, exportMs, exportMb: (peak - before) / 1e6 };
+}
