@@ -21,11 +21,20 @@ function withItems(like: unknown, items: unknown[]): unknown {
   return like instanceof Map ? new Map(entries) : Object.fromEntries(entries);
 }
 
+/** A shortcut for the most common items of a large context. */
+function hasSameFields(from: object, to: object): boolean {
+  const keys = Object.keys(from);
+  let at = 0;
+  for (const key in to) if (key !== keys[at++] || !Object.is(from[key as never], to[key as never])) return false;
+  return at === keys.length;
+}
+
 /** Returns undefined for equal values. With `isTest`, it stops at the first difference. */
 export function createPatch(from: unknown, to: unknown, isTest = false): Patch | undefined {
   if (Object.is(from, to)) return undefined;
   if (to instanceof Uint8Array) return from instanceof Uint8Array && Buffer.compare(from, to) === 0 ? undefined : [to];
   if (!classOf(to) || classOf(from) !== classOf(to)) return [to];
+  if (classOf(to) === Object.prototype && hasSameFields(from as object, to as object)) return undefined;
   const [old, items] = [itemsOf(from), itemsOf(to)];
   const isResized = old.length !== items.length;
   if (isTest && isResized) return [to];

@@ -1,7 +1,7 @@
 import { assign, createMachine, fromCallback, fromPromise } from 'xstate';
-import type { Entity, HistoryRecord } from '../src/index.ts';
+import type { EntitiesOptions, Entity, HistoryRecord } from '../src/index.ts';
 import { sendToEntity } from '../src/index.ts';
-import type { TestInstances } from './instances.ts';
+import { TestInstances } from './instances.ts';
 
 export const HOUR = 3_600_000;
 
@@ -62,3 +62,12 @@ export const storedRecords = async ({ tables }: TestInstances, id = '1') =>
   (await tables.get('claim')?.history?.({ id, from: 0, limit: 1_000 })) ?? [];
 
 export const storedRow = async ({ tables }: TestInstances, id = '1') => (await tables.get('claim')?.load([id]))?.[0];
+
+/** Opens claims with a history, and creates one. */
+export async function start(input: object = {}, options: Partial<EntitiesOptions<typeof claim>> = {}) {
+  const t = new TestInstances();
+  const claims = await t.open('a', claim, { historyMs: HOUR, ...options });
+  const entity = claims.get('1');
+  await t.settle(entity.create(input, { by: 'ann' }));
+  return { t, claims, entity };
+}

@@ -3,7 +3,7 @@ import { unredactedJson } from '@synod/protocol/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { applyPatch, type Patch } from '../patch.ts';
 import type { HistoryRow } from '../store.ts';
-import { decodeStored, packBytes, storableText, unpackBytes } from '../values.ts';
+import { decodeStored, packBytes, packTransient, storableText, unpackBytes } from '../values.ts';
 import type { RecordedStep } from './types.ts';
 
 // The stored form of a history. The `data` of a record is MessagePack, and holds the whole actor or a patch.
@@ -73,7 +73,7 @@ const cut = ({ event, input: _, further: __, ...entry }: HistoryEntry): HistoryE
 
 function dataOf(content: RecordContent): Uint8Array {
   const { since, revision, status, entry, base, body } = content;
-  const plain = packBytes([FORMAT, since, revision, status, entry, base, body]);
+  const plain = packTransient([FORMAT, since, revision, status, entry, base, body]);
   if (plain.length <= MAX_DATA_BYTES) return plain;
   const compressed = packBytes([COMPRESSED_FORMAT, brotliCompressSync(plain, COMPRESSION)]);
   return compressed.length <= MAX_DATA_BYTES || entry.isCut ? compressed : dataOf({ ...content, entry: cut(entry) });

@@ -70,7 +70,7 @@ export async function* readHistory(
   if (!mark) return;
   const wanted = Math.max(mark.first, after + 1, mark.next - last);
   if (wanted >= mark.next) return;
-  let from = wanted >= mark.base ? mark.base : wanted;
+  let from = Math.min(wanted, mark.base);
   if (from > mark.first && from !== mark.base)
     for await (const row of historyRows(table, rowId, wanted, wanted + 1))
       from = Math.min(wanted, readable(label, () => decodeRecord(row)).base);

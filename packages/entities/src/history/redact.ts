@@ -16,7 +16,7 @@ type Fields = Record<string, unknown>;
 const STRUCTURE = new Set(['status', 'value', 'historyValue', 'ended']);
 
 /** Hidden texts of at least this length are also hidden where the same record repeats them, up to this many. */
-const MIN_ECHO_LENGTH = 6;
+const MIN_ECHO_LENGTH = 8;
 const MAX_ECHOES = 32;
 
 /** The names that no built-in rule concerns. A lookup is faster than the rules. */
@@ -54,13 +54,26 @@ export class Redactor {
   }
 
   actor(actor: ActorRecord): ActorRecord {
+    const shown = this.#actor(actor);
+    return this.#hidden ? this.#withoutEchoes(() => this.#actor(shown)) : shown;
+  }
+
+  /** An error may quote a credential, and a promise may return one without a name. */
+  #withoutEchoes<T>(redact: () => T): T {
+    this.#echoes = [...(this.#hidden ?? [])].sort((a, b) => b.length - a.length);
+    const shown = redact();
+    this.#echoes = undefined;
+    return shown;
+  }
+
+  #actor(actor: ActorRecord): ActorRecord {
     const snapshot = this.#snapshot(actor.snapshot);
     if (actor.timers.length === 0 && snapshot === actor.snapshot) return actor;
     const timers = actor.timers.map((timer) => ({ ...timer, event: this.#value(timer.event) }));
     return { ...actor, snapshot, timers };
   }
 
-  /** Call it after `actor`. An error may quote a credential, and a promise may return one without a name. */
+  /** Call it after `actor`, whose credentials it also looks for. */
   entry(entry: HistoryEntry): HistoryEntry {
     const shown: Fields = {};
     for (const key in entry) {
@@ -68,9 +81,8 @@ export class Redactor {
       if (value !== undefined) shown[key] = key === 'outcome' || key === 'target' ? value : this.#value(value);
     }
     if (!this.#hidden) return shown as HistoryEntry;
-    this.#echoes = [...this.#hidden].sort((a, b) => b.length - a.length);
-    for (const key of ['event', 'input', 'error', 'further']) if (key in shown) shown[key] = this.#value(shown[key]);
-    if (entry.event) shown.event = { ...(shown.event as object), type: entry.event.type };
+    for (const key of ['event', 'input', 'error', 'further'])
+      if (key in shown) shown[key] = this.#withoutEchoes(() => this.#value(shown[key]));
     return shown as HistoryEntry;
   }
 
@@ -96,8 +108,10 @@ export class Redactor {
     return mapFields(value, this.#plainField);
   }
 
-  readonly #plainField = (value: unknown, key: string): unknown =>
-    isListedName(this.#names, key) ? this.#hide(value) : this.#value(value);
+  readonly #plainField = (value: unknown, key: string): unknown => {
+    if (this.#echoes && key === 'type') return value;
+    return isListedName(this.#names, key) ? this.#hide(value) : this.#value(value);
+  };
 
   #text(text: string): string {
     if (!this.#echoes) return withoutCredentials(text, this.#names);

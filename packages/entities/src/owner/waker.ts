@@ -14,6 +14,9 @@ export const WAKE_AHEAD_MS = 2 * WAKE_SCAN_MS;
 /** How often a shared store is scanned from the beginning, for rows that were changed behind their owner's back. */
 const FULL_SCAN_MS = 300_000;
 
+/** The row of an entity that a migration has parked may stay due, so only a full scan lets its history expire. */
+const EXPIRY_SCAN_MS = 3_600_000;
+
 const PAGE = 512;
 
 /** The most entities with overdue timers that are loading or running their promises. */
@@ -101,13 +104,14 @@ export class EntityWaker {
   }
 
   #check(): void {
-    const { clock, leaseMs } = this.#context;
+    const { clock, leaseMs, historyMs } = this.#context;
     const now = Math.ceil(wallTime(clock));
     this.#checkAt = Infinity;
     if (clock.now() >= this.#fullScanAt) {
       this.#backlogUntil = now;
       // An exclusive store has an endless lease, and no other writer.
-      this.#fullScanAt = clock.now() + Math.max(FULL_SCAN_MS, leaseMs);
+      this.#fullScanAt =
+        clock.now() + Math.max(FULL_SCAN_MS, historyMs > 0 ? Math.min(leaseMs, EXPIRY_SCAN_MS) : leaseMs);
       this.#unfinished.include(0);
       this.#timely.include(1);
     }
