@@ -29,6 +29,7 @@ export const OVERVIEW = {
     status: 'show the nodes of the running cluster',
     stop: 'stop the running cluster, and keep its data',
     kv: 'use and operate the key-value store: put, get, watch, backup, node, doctor, ...',
+    entities: "operate your app's entities: list, show, resume, migrate, export, import",
     fault: 'inject a fault into the running cluster: kill, pause, partition, delay, ...',
     torture: 'test the store, elections or entities under random faults',
     history: 'check a history of reads and writes for linearizability and weaker consistency',

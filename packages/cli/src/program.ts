@@ -6,6 +6,7 @@ import { VERSION } from '@synod/terminal/version';
 import { Command, CommanderError } from 'commander';
 import { addCheckCommand } from './commands/check.ts';
 import { addClusterCommands } from './commands/cluster.ts';
+import { addEntitiesCommand } from './commands/entities.ts';
 import { addExperimentCommand } from './commands/experiment.ts';
 import { addExplainCommand } from './commands/explain.ts';
 import { addFaultCommand } from './commands/faults.ts';
@@ -55,6 +56,7 @@ export function createProgram(): Command {
   addMutateCommand(program);
   addValidateCommand(program);
   addExperimentCommand(program);
+  addEntitiesCommand(program);
   addExplainCommand(program);
   addKvCommand(program);
   addFaultCommand(program);
@@ -76,7 +78,8 @@ const RUNNING_MODULES = [
 ];
 
 /** Whether a command may run the user's modules, which may print, and leave timers and servers running. */
-export const runsModules = ([command = '']: readonly string[]): boolean => RUNNING_MODULES.includes(command);
+export const runsModules = ([command = '', action]: readonly string[]): boolean =>
+  RUNNING_MODULES.includes(command) || (command === 'entities' && action === 'migrate');
 
 /** Commander's `help` reads only one name, so `help kv put` becomes `kv put --help`. */
 const withNestedHelp = (args: readonly string[]): readonly string[] =>

@@ -9,6 +9,7 @@ import { HostHealth } from './health.ts';
 import type { EntityServer } from './owner/server.ts';
 import { type Ownership, startOwnership } from './ownership.ts';
 import { EntityListener } from './routing/listener.ts';
+import { EDITOR_NODE } from './routing/members.ts';
 import type { EntitySettings } from './settings.ts';
 
 /** How long a starting host waits to be reached by the others, in milliseconds. It keeps trying afterwards. */
@@ -48,6 +49,7 @@ export async function startHostRole(
       const { contacts } = health;
       const listener = await new EntityListener(settings, server, ownership).listen(contacts);
       ownership.table$.subscribe(() => contacts.probe());
+      revalidateAfterEdits(ownership, server);
       await admission(settings, ownership);
       // A host keeps its process alive, also if it sends no heartbeats.
       const keepAlive = settings.clock.setTimer(() => {}, Infinity);
@@ -57,6 +59,16 @@ export async function startHostRole(
       };
     },
   };
+}
+
+/** An owner does not poll the store, so an entity that the command has resumed would wait for the next full scan. */
+function revalidateAfterEdits({ table$ }: Ownership, server: EntityServer): void {
+  let known: string[] = [];
+  table$.subscribe(({ members }) => {
+    const editors = members.filter(({ node }) => node === EDITOR_NODE).map(({ id }) => id);
+    if (editors.some((id) => !known.includes(id))) server.revalidate();
+    known = editors;
+  });
 }
 
 /** Waits until the host can take over, because a deployment may stop its predecessor next. */

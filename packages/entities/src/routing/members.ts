@@ -7,6 +7,9 @@ import type { EntitySettings } from '../settings.ts';
 /** The version with which a client is listed. No machine has it. */
 export const CLIENT_VERSION = 0;
 
+/** The node name under which `synod entities` is listed as a client, after it has changed rows. */
+export const EDITOR_NODE = 'synod-entities-command';
+
 export const isHostMember = ({ version }: OwnershipMember): boolean => version !== CLIENT_VERSION;
 
 export const withoutClients = ({ members, shards }: OwnershipTable): OwnershipTable => ({

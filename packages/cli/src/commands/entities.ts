@@ -1,0 +1,125 @@
+import { collectRepeated, parseDirectory, parseFilePath, parseName, wholeNumber } from '@synod/terminal/options';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { parseDuration } from '../keys/options.ts';
+
+const EXIT_HELP = `
+Exit status:
+  0  success
+  1  the store refused or failed, or some entities could not be changed
+  2  invalid input: flags, arguments, a module or a file
+  3  incomplete: stopped by Ctrl-C, entities left to the app, or an unknown outcome`;
+
+const count = wholeNumber(1, Number.MAX_SAFE_INTEGER);
+
+/** Parses `NAME=VALUE`. The value is text unless it is a number, a boolean, null or quoted text in JSON. */
+function parseCondition(text: string, before: object = {}): object {
+  const [, name, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (!name) throw new InvalidArgumentError('Expected a field and its value, such as country=UK.');
+  if (Object.hasOwn(before, name)) throw new InvalidArgumentError('Expected each field only once.');
+  try {
+    return { ...before, [name]: /^[[{]/.test(value) ? value : JSON.parse(value) };
+  } catch {
+    return { ...before, [name]: value };
+  }
+}
+
+function parseMoment(text: string): number {
+  const time = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Date.now() - parseDuration(text);
+  if (Number.isNaN(time)) throw new InvalidArgumentError('Expected a date such as 2026-03-01 or 2026-03-01T12:00Z.');
+  return time;
+}
+
+const addCommand = (parent: Command, name: string, about: string, examples: readonly string[]): Command =>
+  parent
+    .command(name)
+    .description(about)
+    .optionsGroup('Store:')
+    .option('--postgres <url>', 'the database (default: the variable DATABASE_URL)')
+    .option('--schema <name>', 'the schema in PostgreSQL (default: synod)')
+    .addOption(
+      new Option('--data <directory>', 'the data directory of a stopped app with the local store')
+        .argParser(parseDirectory)
+        .conflicts(['postgres', 'schema']),
+    )
+    .optionsGroup('Options:')
+    .option('--json', 'print JSON')
+    .addHelpText(
+      'after',
+      `\nExamples:\n${examples.map((each) => `  synod entities ${name} ${each}\n`).join('')}${EXIT_HELP}`,
+    );
+
+const withFilters = (command: Command): Command =>
+  command
+    .optionsGroup('Filters (a time is a date such as 2026-03-01, or an age such as 7d):')
+    .option('--state <path>', 'in this state, such as paying.card')
+    .option('--where <field=value>', 'with this value of a field; may be repeated', parseCondition)
+    .option('--machine-version <number>', 'stored by this version of the machine', count)
+    .option('--updated-before <time>', 'last changed before this time', parseMoment)
+    .option('--updated-after <time>', 'last changed after this time', parseMoment)
+    .option('--entered-before <time>', 'in its state since before this time', parseMoment);
+
+const KIND = 'the option name of entities(), such as order';
+const BY = ['--by <name>', 'the caller that the history records (default: your user name)'] as const;
+
+/** Adds `synod entities` and its subcommands. */
+export function addEntitiesCommand(program: Command): void {
+  const entities = program
+    .command('entities')
+    .description('see, repair, back up and move the entities in PostgreSQL or in a stopped local store')
+    .addHelpText('after', '\nThe command owns no shard, and runs no action, promise or timer of a machine.');
+  const list = addCommand(entities, 'list', 'list the entities of a kind, or count all kinds by state', [
+    '--data data',
+    'order --status parked',
+    'order --state review --entered-before 7d --where country=UK',
+  ])
+    .argument('[kind]', KIND)
+    .option('--limit <count>', 'list at most this many (default: 100 at a terminal, otherwise all)', count);
+  withFilters(list)
+    .addOption(new Option('--status <status>', 'with this status').choices(['active', 'done', 'parked']))
+    .action(async (kind, flags) => (await import('../entities/list.ts')).runList(kind, flags));
+
+  addCommand(entities, 'show', 'show the state, pending work and history of an entity', ['order 17'])
+    .argument('<kind>', KIND)
+    .argument('<id>', 'the id of the entity')
+    .option('--last <count>', 'number of history records', count, 20)
+    .option('--redact <name>', 'also hide the fields with this name; may be repeated', collectRepeated)
+    .action(async (kind, id, flags) => (await import('../entities/show.ts')).runShow(kind, id, flags));
+
+  const resume = addCommand(entities, 'resume', 'let parked entities run again', [
+    'order 17',
+    'order --all --state paying',
+  ])
+    .argument('<kind>', KIND)
+    .argument('[id]', 'the id of one entity')
+    .option('--all', 'resume all parked entities that pass the filters')
+    .option(...BY);
+  withFilters(resume).action(async (kind, id, flags) =>
+    (await import('../entities/repair.ts')).runResume(kind, id, flags),
+  );
+
+  addCommand(entities, 'migrate', 'store the migrations and new fields of a kind; this rules out a rollback', [
+    './order.ts#orderOptions',
+  ])
+    .argument('<module>', 'FILE#EXPORT with the options of entities(): { name, machine, version, migrate, ... }')
+    .option(...BY)
+    .action(async (module, flags) => (await import('../entities/repair.ts')).runMigrate(module, flags));
+  addTransferCommands(entities);
+}
+
+function addTransferCommands(entities: Command): void {
+  addCommand(entities, 'export', 'save all kinds as they are at one moment; the file is not redacted', [
+    'shop.jsonl.gz --data data',
+  ])
+    .argument('<file>', 'the file to write, with gzip if it ends in .gz; "-" is standard output', parseFilePath)
+    .option('--overwrite', 'replace the file if it exists')
+    .action(async (file, flags) => (await import('../entities/transfer.ts')).runExport(file, flags));
+
+  addCommand(entities, 'import', 'fill an empty store from an export, whole or not at all', [
+    'shop.jsonl.gz --postgres postgres://localhost/shop',
+    'shop.jsonl.gz --data restored --node main --cluster shop',
+  ])
+    .argument('<file>', 'an export; "-" is standard input', parseFilePath)
+    .option('--node <name>', "for a new data directory: the app's option node of createSystem", parseName)
+    .option('--cluster <name>', "for a new data directory: the app's option cluster of createLmdbStorage", parseName)
+    .action(async (file, flags) => (await import('../entities/transfer.ts')).runImport(file, flags));
+}

@@ -1,0 +1,91 @@
+import type { EntityListQuery, ListedEntity } from '@synod/entities';
+import {
+  countStored,
+  listStored,
+  openKind,
+  type StoreAccess,
+  type StoredKind,
+  warningsOf,
+} from '@synod/entities/internal/operator';
+import { redactValue, truncateText } from '@synod/protocol/internal';
+import { usageError } from '@synod/terminal/options';
+import { formatCount, Output } from '@synod/terminal/output';
+import { writeOut } from '@synod/terminal/stdout';
+import { type StoreFlags, withStore } from './store.ts';
+import { entitiesText, fieldsText, printWarning, tableText, timeText } from './text.ts';
+
+export interface FilterFlags extends StoreFlags, Omit<EntityListQuery, 'version' | 'after'> {
+  readonly machineVersion?: number;
+}
+
+type ListFlags = FilterFlags & { readonly limit?: number };
+
+const TERMINAL_LIMIT = 100;
+const HEADINGS = ['ID', 'STATUS', 'STATE', 'UPDATED', 'VERSION', 'FIELDS', 'ERROR'];
+
+export function queryOf(flags: FilterFlags): EntityListQuery {
+  const { state, status, where, machineVersion, updatedBefore, updatedAfter, enteredBefore } = flags;
+  return { state, status, where, version: machineVersion, updatedBefore, updatedAfter, enteredBefore };
+}
+
+export async function printQueryWarnings(kind: StoredKind, flags: FilterFlags): Promise<void> {
+  for (const warning of await warningsOf(kind, queryOf(flags))) printWarning(flags, warning);
+}
+
+const cellsOf = ({ id, status, states, updatedAt, version, fields, error }: ListedEntity): string[] => [
+  id,
+  status,
+  states.filter((path) => !states.some((other) => other.startsWith(`${path}.`))).join(' & '),
+  timeText(updatedAt),
+  String(version ?? '-'),
+  fieldsText(fields),
+  truncateText(error ?? '', 100),
+];
+
+async function listKind(kind: StoredKind, flags: ListFlags, output: Output): Promise<void> {
+  const { json, limit = process.stdout.isTTY && !json ? TERMINAL_LIMIT : Infinity } = flags;
+  await printQueryWarnings(kind, flags);
+  let count = 0;
+  for await (const page of listStored(kind, queryOf(flags))) {
+    const rows = page.slice(0, limit - count).map((row) => ({ ...row, fields: redactValue(row.fields) }));
+    const text = json
+      ? rows.map((row) => JSON.stringify(row)).join('\n')
+      : tableText([HEADINGS, ...rows.map(cellsOf)])
+          .split('\n')
+          .slice(count > 0 ? 1 : 0)
+          .join('\n');
+    if (text) await new Promise((resolve) => writeOut(`${text}\n`, resolve));
+    count += page.length;
+    if (count > limit) return output.remark(`These are the first ${formatCount(limit)}; raise --limit for more.`);
+  }
+  if (count > 0) return output.remark(entitiesText(count));
+  const states = flags.state === undefined ? [] : Object.keys((await countStored(kind, {})).states);
+  output.remark(`No entity matches.${states.length > 0 ? ` The states in use are ${states.join(', ')}.` : ''}`);
+}
+
+async function countKinds(access: StoreAccess, flags: ListFlags, output: Output): Promise<void> {
+  const names = await access.kinds();
+  if (names.length === 0) output.remark('This store has no entities.');
+  for (const name of names)
+    await openKind(access, name, async (kind) => {
+      await printQueryWarnings(kind, flags);
+      const counts = await countStored(kind, queryOf(flags));
+      const statuses = Object.entries(counts.statuses).map(([status, count]) => `${formatCount(count)} ${status}`);
+      const width = formatCount(counts.total).length;
+      const states = Object.entries(counts.states).map(([path, count = 0]) => [
+        '',
+        path,
+        formatCount(count).padStart(width),
+      ]);
+      const text = `${name}: ${entitiesText(counts.total)} (${statuses.join(', ')})\n${tableText(states)}`;
+      output.result(text.trimEnd(), { kind: name, ...counts });
+    });
+}
+
+export function runList(name: string | undefined, flags: ListFlags): Promise<void> {
+  const output = new Output(flags.json === true);
+  if (name === undefined && (flags.where || flags.limit))
+    throw usageError('--where and --limit need a kind, as in "list order".');
+  if (name === undefined) return withStore(flags, 'count', (access) => countKinds(access, flags, output));
+  return withStore(flags, 'list', (access) => openKind(access, name, (kind) => listKind(kind, flags, output)));
+}

@@ -1,0 +1,85 @@
+import { type EntityReport, openKind, reportEntity } from '@synod/entities/internal/operator';
+import { describeState, formatCompact, plainJson, redactValue, truncateText } from '@synod/protocol/internal';
+import { countWithNoun, Output } from '@synod/terminal/output';
+import { printQueryWarnings } from './list.ts';
+import { type StoreFlags, withStore } from './store.ts';
+import { fieldsText, tableText, timeText } from './text.ts';
+
+type ShowFlags = StoreFlags & { readonly last: number; readonly redact?: readonly string[] };
+type Step = EntityReport['history'][number];
+
+const valueText = (value: unknown, length: number) =>
+  value === undefined ? '' : truncateText(formatCompact(value), length);
+
+/** Converts the app's values to JSON, and leaves the names of states as they are. */
+function withPlainValues<T extends object>(source: T, names: readonly string[] | undefined): T {
+  const values = Object.entries(source)
+    .filter(([key, value]) => value !== undefined && ['context', 'output', 'event', 'input', 'by'].includes(key))
+    .map(([key, value]) => [key, plainJson(redactValue(value, names), {})]);
+  return { ...source, ...Object.fromEntries(values) };
+}
+
+function waitingLines({ timers, promises, messages, unsent }: EntityReport['waiting']): string[] {
+  return [
+    ...timers.map(({ event, dueAt }) => `timer ${event}, due ${timeText(dueAt)}`),
+    ...promises.map(
+      ({ src, error, failures = 1 }) =>
+        `promise ${src}${error ? `, after ${countWithNoun(failures, 'failure')}: ${error}` : ''}`,
+    ),
+    ...messages.map(({ name, id, type }) => `message ${type} to ${name} ${JSON.stringify(id)}`),
+    ...(unsent > messages.length ? [countWithNoun(unsent - messages.length, 'more message')] : []),
+  ];
+}
+
+function resultText({ outcome, error, value }: Step): string {
+  if (error !== undefined) return truncateText(error, 200);
+  if (outcome?.taken !== false) return `→ ${describeState(value)}`;
+  return outcome.guards.length > 0 ? `refused by ${outcome.guards.join(', ')}` : 'not handled';
+}
+
+/** XState's own events repeat their actor's id, and a failed step has its error as its result. */
+function eventText({ type, ...payload }: NonNullable<Step['event']>, hasFailed: boolean): string {
+  if (!type.startsWith('xstate.')) return `${type} ${fieldsText(payload)}`;
+  const name = type.replace(/^xstate\.|\(machine\)\./g, '');
+  return `${name} ${valueText(hasFailed ? payload.output : (payload.output ?? payload.error), 60)}`;
+}
+
+function stepCells(step: Step): string[] {
+  const { sequence, at, kind, event, input, by, sender } = step;
+  const what = event ? truncateText(eventText(event, kind === 'failed').trimEnd(), 60) : valueText(input, 60);
+  const who = sender ? `${sender.name} ${JSON.stringify(sender.id)}` : valueText(by, 40);
+  return [String(sequence), timeText(at), kind, what, who, resultText(step)];
+}
+
+function reportText(name: string, report: EntityReport): string {
+  const { id, status, value, error = '', fields, history } = report;
+  const waiting = status === 'active' ? ['an event'] : [];
+  const work = waitingLines(report.waiting);
+  const facts = [
+    [name, id],
+    ['status', status],
+    ['error', error],
+    ['state', describeState(value)],
+    ['entered', timeText(report.enteredAt)],
+    ['updated', timeText(report.updatedAt)],
+    ['version', String(report.version)],
+    ['fields', fieldsText(fields)],
+    ['context', valueText(report.context, 2_000)],
+    ['output', valueText(report.output, 2_000)],
+    ...(work.length > 0 ? work : waiting).map((line, at) => [at === 0 ? 'waits for' : '', line]),
+  ];
+  const steps = tableText([['#', 'TIME', 'KIND', 'EVENT', 'BY', 'RESULT'], ...history.map(stepCells)]);
+  return `${tableText(facts.filter(([, text]) => text))}\n\n${history.length > 0 ? steps : 'It has no history; the option historyMs records one.'}`;
+}
+
+export async function runShow(name: string, id: string, flags: ShowFlags): Promise<void> {
+  const output = new Output(flags.json === true);
+  const stored = await withStore(flags, 'getSnapshot() and history', (access) =>
+    openKind(access, name, (kind) => printQueryWarnings(kind, flags).then(() => reportEntity(kind, id, flags))),
+  );
+  const history = stored.history.map((step) => withPlainValues(step, flags.redact));
+  const report = { ...withPlainValues(stored, flags.redact), history };
+  output.result(reportText(name, report), { kind: name, ...report });
+  if (history.length === flags.last && history[0]?.kind !== 'created')
+    output.remark('Raise --last for earlier records.');
+}

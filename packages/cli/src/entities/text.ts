@@ -1,0 +1,27 @@
+import { escapeLine, formatCompact, withoutCredentials } from '@synod/protocol/internal';
+import { formatCount, formatTable, paint } from '@synod/terminal/output';
+import { writeErr } from '@synod/terminal/stdout';
+
+export const entitiesText = (count: number): string => `${formatCount(count)} ${count === 1 ? 'entity' : 'entities'}`;
+
+export const timeText = (time: number | undefined): string =>
+  new Date(time ?? Number.NaN).toJSON()?.replace(/\.\d+Z$/, 'Z') ?? '-';
+
+export const fieldsText = (fields: object): string =>
+  Object.entries(fields)
+    .map(([name, value]) => `${name}=${formatCompact(value)}`)
+    .join(' ');
+
+/** Escapes the cells in a pipe too, because the app's users choose ids and events. */
+export const tableText = (rows: readonly (readonly string[])[]): string =>
+  formatTable(
+    rows.map((row) => row.map((cell) => escapeLine(cell))),
+    () => undefined,
+  );
+
+/** Unlike a remark, a warning also appears with `--json`. */
+export function printWarning({ json }: { readonly json?: boolean }, text: string, id?: string): void {
+  const warning = withoutCredentials(text);
+  const line = escapeLine(id === undefined ? warning : `${id}: ${warning}`);
+  writeErr(`${json ? JSON.stringify({ warning, id }) : `${paint('yellow', 'warning')} ${line}`}\n`);
+}

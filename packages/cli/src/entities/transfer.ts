@@ -1,0 +1,50 @@
+import { stat } from 'node:fs/promises';
+import { exportEntities, importEntities } from '@synod/entities';
+import { SynodError } from '@synod/protocol';
+import { interruptible } from '@synod/terminal/interrupt';
+import { countWithNoun, EXIT, formatCount, Output } from '@synod/terminal/output';
+import { createStatusLine } from '@synod/terminal/progress';
+import { outStream } from '@synod/terminal/stdout';
+import { type StoreFlags, withStore } from './store.ts';
+import { entitiesText } from './text.ts';
+
+type Totals = Awaited<ReturnType<typeof exportEntities>>;
+type Transfer = (options: Omit<Parameters<typeof exportEntities>[0], 'to'>) => Promise<Totals>;
+
+function totalsText({ kinds, entities, records }: Totals): string {
+  const counts = Object.entries(kinds).map(([name, count]) => `${name}: ${formatCount(count)}`);
+  return `${entitiesText(entities)} (${counts.join(', ')}) and ${countWithNoun(records, 'history record')}`;
+}
+
+function runTransfer(verb: 'export' | 'import', file: string, flags: StoreFlags, transfer: Transfer): Promise<void> {
+  const output = new Output(flags.json === true);
+  const status = createStatusLine(output);
+  const onProgress = (totals: Totals) => totals.entities > 0 && status.update(`${totalsText(totals)} so far`);
+  return interruptible(async (signal) => {
+    try {
+      const totals = await withStore(flags, `${verb}Entities`, ({ system, store }) =>
+        transfer({ system, store, signal, onProgress }),
+      ).finally(status.stop);
+      const text = `${verb}ed ${totalsText(totals)}`;
+      if (verb === 'export' && file === '-') output.remark(text);
+      else output.result(text, { file, ...totals });
+    } catch (error) {
+      if (!signal.aborted || error !== signal.reason) throw error;
+      output.remark(`Stopped by Ctrl-C; nothing was ${verb}ed.`);
+      process.exitCode = EXIT.unknown;
+    }
+  });
+}
+
+export async function runExport(file: string, flags: StoreFlags & { readonly overwrite?: boolean }): Promise<void> {
+  if (!flags.overwrite && file !== '-' && (await stat(file).catch(() => undefined))?.isFile())
+    throw new SynodError('FILE_EXISTS', `${file} already exists; choose another path, or replace it with --overwrite.`);
+  await runTransfer('export', file, flags, (options) =>
+    exportEntities({ ...options, to: file === '-' ? outStream() : file }),
+  );
+}
+
+export const runImport = (file: string, flags: StoreFlags): Promise<void> =>
+  runTransfer('import', file, flags, (options) =>
+    importEntities({ ...options, from: file === '-' ? process.stdin : file }),
+  );

@@ -1,0 +1,162 @@
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { type Entities, type EntitiesOptions, entities } from '@synod/entities';
+import { postgresStore } from '@synod/entities/postgres';
+import { createLmdbStorage, createSystem, createVirtualClock, type SystemOptions } from '@synod/runtime';
+import { startCommand, synod, synodJson, WITHIN } from '@synod/test-support/command/synod';
+import { temporaryFile } from '@synod/test-support/nats-server';
+import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
+import { expect, it, onTestFinished } from 'vitest';
+import { bank, first, second } from './fixtures/operated-orders.ts';
+
+const MODULE = fileURLToPath(new URL('fixtures/operated-orders.ts', import.meta.url));
+const ODD_ID = 'x\x1b[2J\ny';
+
+const newPath = () => `${temporaryFile('')}.new`;
+const onDisk = (directory: string) => ({ storage: createLmdbStorage({ directory, cluster: 'shop' }) });
+const refusal = (code: number, text: string) => ({ code, err: expect.stringContaining(text) });
+
+/** The subcommands for one store. */
+function commandsFor(...store: string[]) {
+  const args = (line: string, more: string[]) => ['entities', ...line.split(' '), ...more, ...store];
+  return {
+    run: (line: string, ...more: string[]) => synod(...args(line, more)),
+    json: (line: string, ...more: string[]) => synodJson(...args(line, more)),
+  };
+}
+
+async function startApp(options: Partial<SystemOptions>, kind: object = {}) {
+  const system = await createSystem({ node: 'main', log: () => {}, ...options });
+  onTestFinished(() => system.shutdown());
+  const orders: Entities = await entities({ system, ...first, ...kind } as EntitiesOptions);
+  return { system, orders };
+}
+
+/** Returns the directory of a stopped app with two carts, two parked orders, and one whose promise runs. */
+async function stoppedShop(): Promise<string> {
+  Object.assign(bank, { isUp: false, charges: 0 });
+  const [directory, clock] = [newPath(), createVirtualClock(Date.now())];
+  const ticks = setInterval(() => clock.advance(500), 1);
+  onTestFinished(() => clearInterval(ticks));
+  const { system, orders } = await startApp({ ...onDisk(directory), clock }, { timeoutMs: 36e5, leaseMs: 36e5 });
+  for (const [id, country, type] of [
+    ['1', 'UK', 'WAIVE'],
+    ['2', 'UK', 'PAY'],
+    ['3', 'DE', 'PAY'],
+    ['4', 'DE', 'HOLD'],
+    [ODD_ID, 'DE', ODD_ID],
+  ] as const) {
+    await orders.get(id).create(country);
+    await orders.get(id).send({ type }, { by: 'ada' });
+  }
+  await expect.poll(async () => (await orders.count()).statuses.parked, WITHIN).toBe(2);
+  await system.shutdown();
+  clearInterval(ticks);
+  bank.isUp = true;
+  return directory;
+}
+
+it('lists, shows and resumes the entities of a stopped app', async () => {
+  const directory = await stoppedShop();
+  const { run, json } = commandsFor('--data', directory);
+  expect((await run('list')).out).toBe(
+    'order: 5 entities (3 active, 0 done, 2 parked)\n  cart    2\n  held    1\n  paying  2\n',
+  );
+  expect(await json('list order --status parked --where country=UK --updated-after 1d')).toMatchObject({ id: '2' });
+  expect(await run('list order --limit 2')).toMatchObject({
+    out: expect.stringMatching(/^ID .*\n1 .*\n2 .*\n$/),
+    ...refusal(0, '--limit'),
+  });
+  expect(await run('list order --state crat')).toMatchObject(refusal(0, 'in use are cart, held, paying'));
+  expect(await run('list order --where contry=UK')).toMatchObject(refusal(2, 'no entity has this field'));
+  expect(await run('list ordr')).toMatchObject(refusal(2, 'this store has order.'));
+  expect(await run('show order 9')).toMatchObject(refusal(1, 'ENTITY_NOT_FOUND'));
+  expect((await run('show order 1')).out).toMatch(/waits for +timer .*WAIVE +ada +refused by isManager/s);
+  expect((await run('show order 2')).out).toMatch(/error .*the bank refused.*promise charge/s);
+  for (const line of ['list order', 'show order 2', 'show order 2 --json', `show order ${ODD_ID}`]) {
+    const { out } = await run(line);
+    expect(out).toContain('country');
+    for (const text of ['hunter2', 'DE0212', '\x1b', '\ny']) expect(out, line).not.toContain(text);
+  }
+
+  expect(await run('resume order')).toMatchObject(refusal(2, '--all'));
+  expect((await run('resume order 1')).out).toBe('resumed 0 entities; 1 not parked\n');
+  expect(await json('resume order --all --where country=UK --by grace')).toMatchObject({ resumed: 1 });
+  expect(await json('show order 2 --last 1')).toMatchObject({
+    status: 'active',
+    value: 'paying',
+    fields: { country: 'UK' },
+    history: [{ kind: 'resumed', by: 'grace' }],
+  });
+  const { orders } = await startApp(onDisk(directory));
+  await expect.poll(async () => (await orders.count()).statuses, WITHIN).toEqual({ active: 3, done: 1, parked: 1 });
+  expect(bank.charges).toBe(1);
+  expect(await run('export', newPath())).toMatchObject(refusal(1, 'call exportEntities() in the app'));
+});
+
+it('migrates without effects, and keeps what the module does not mention', { tags: 'exhaustive' }, async () => {
+  const { run, json } = commandsFor('--data', await stoppedShop());
+  const before = await json('show order 1');
+  const migrate = async (name: string) => (await run('migrate --by grace', `${MODULE}#${name}`)).out;
+  expect(await run('migrate', MODULE)).toMatchObject(refusal(2, 'name one'));
+  expect(await migrate('first')).toBe('migrated 0 entities; 5 up to date\n');
+  expect(await run('migrate', `${MODULE}#unfit`)).toMatchObject(refusal(1, '1: SNAPSHOT_MISMATCH'));
+  expect(await json('show order 1')).toEqual(before);
+  expect(await migrate('second')).toBe('migrated 2 entities; 1 left to the app; 2 failed\n');
+  expect(await json('show order 1 --last 1')).toMatchObject({
+    value: 'basket',
+    fields: before.fields,
+    updatedAt: before.updatedAt,
+    waiting: { timers: [{ dueAt: (before.waiting as { timers: [{ dueAt: number }] }).timers[0].dueAt }] },
+    history: [{ kind: 'migrated', sequence: 3, by: 'grace', version: 2 }],
+  });
+  expect(await migrate('withNewField')).toMatch(/^migrated 2 /);
+  expect(await migrate('withNewField')).toMatch(/^migrated 0 /);
+  expect(await json('list order --where rank=1 --limit 1')).toMatchObject({ id: '1' });
+});
+
+it('refuses a missing directory and a replica', async () => {
+  const directory = newPath();
+  const { run } = commandsFor('--data', directory);
+  expect(await run('list')).toMatchObject(refusal(2, 'holds no data'));
+  expect(await run('import', newPath())).toMatchObject(refusal(2, '--node and --cluster'));
+  expect(existsSync(directory)).toBe(false);
+  const { system, orders } = await startApp(onDisk(directory), { peers: [] });
+  await orders.get('1').create('UK');
+  await system.shutdown();
+  expect(await run('resume order 1')).toMatchObject(refusal(1, 'replicated store; call resume() in the app'));
+});
+
+it.skipIf(lacksPostgres)('repairs entities beside a lone host on PostgreSQL', { tags: 'exhaustive' }, async () => {
+  const [{ url }, directory] = await Promise.all([startPostgres(), stoppedShop()]);
+  const [pool, { run, json }] = [postgresPool(url), commandsFor('--postgres', url)];
+  const select = async (what: string) => (await pool.query(`SELECT ${what}`)).rows;
+  for (const line of ['list', 'list order', 'show order 1', `export ${newPath()}`])
+    expect((await run(line)).err).toMatch(/has no /);
+  expect(await select("FROM pg_namespace WHERE nspname = 'synod'")).toEqual([]);
+  const denied = await commandsFor('--postgres', Object.assign(new URL(url), { password: 'hunter2' }).href).run('list');
+  expect(denied).toMatchObject(refusal(1, 'POSTGRES_FAILED'));
+  expect(denied.err).not.toContain('hunter2');
+
+  const { out } = await startCommand(['entities', 'export', '-', '--data', directory]).ended;
+  expect((await startCommand(['entities', 'import', '-', '--postgres', url], out).ended).out).toMatch(/^imported 5 /);
+  const store = postgresStore(pool);
+  const old = await startApp({}, { store });
+  expect(await old.orders.get('2').getSnapshot()).toMatchObject({ status: 'parked' });
+  const ownership = await select('owners, tokens FROM synod.entity_sets');
+  expect(await json('resume order --all')).toMatchObject({ resumed: 2 });
+  await expect.poll(async () => (await old.orders.count()).statuses.done, WITHIN).toBe(2);
+  expect(bank.charges).toBe(2);
+  expect(await select('owners, tokens FROM synod.entity_sets')).toEqual(ownership);
+  expect(await run('migrate', `${MODULE}#second`)).toMatchObject(refusal(2, 'main runs version 1'));
+  await old.system.shutdown();
+
+  const order = (await startApp({}, { store, ...second })).orders.get('1');
+  await order.getSnapshot();
+  expect((await run('migrate', `${MODULE}#second`)).out).toMatch(/^migrated 4 /);
+  // The host still has its copy from before the migration.
+  await order.send({ type: 'PAY' });
+  await order.waitFor(({ status }) => status === 'done');
+  const history = ['created', 'event', 'migrated', 'event', 'result'].map((kind) => ({ kind }));
+  expect([await json('show order 1'), bank.charges]).toMatchObject([{ history }, 3]);
+});

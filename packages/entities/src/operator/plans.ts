@@ -1,0 +1,104 @@
+import { isDeepStrictEqual } from 'node:util';
+import { entityLabel, entityParkedError, entityStrandedError, entityTooLargeError } from '../errors.ts';
+import type { HistoryEntry } from '../history/format.ts';
+import { idOfRow } from '../ids.ts';
+import { answersAfter, packAnswers, unpackAnswers } from '../owner/answers.ts';
+import { detailsOf, fieldsOf, stampTimes } from '../owner/details.ts';
+import { hasGap, recordChange } from '../owner/recording.ts';
+import { wakeColumnOf } from '../owner/retention.ts';
+import {
+  type EntityState,
+  entityStatusOf,
+  MAX_REQUEST_AGE_MS,
+  type RowContent,
+  stateOfRow,
+  statePathsOf,
+  versionOf,
+} from '../owner/state.ts';
+import { viewOf } from '../owner/view.ts';
+import type { EntitySettings } from '../settings.ts';
+import type { EntityRow } from '../store.ts';
+import { MAX_VALUE_BYTES, packBytes, packTransient } from '../values.ts';
+import type { RowEdit } from './row-editor.ts';
+import type { StoredKind } from './store-access.ts';
+
+// The rows after an operator's changes. No effect of a machine runs here.
+
+export interface PlanContext {
+  readonly kind: StoredKind;
+  readonly row: EntityRow;
+  readonly now: number;
+  readonly by: string;
+  /** The app's options. Where they are missing, the row keeps its fields, its history and its expiry. */
+  readonly settings?: EntitySettings;
+}
+
+const UNPARKED = { error: null, parkedBy: undefined };
+
+const labelOf = ({ kind, row }: PlanContext) => entityLabel(kind.name, idOfRow(row.id));
+
+/** A recent caller may repeat its request, and must then get the snapshot that this change replaces. */
+function withAnswers({ answers, ...state }: RowContent, before: RowContent, now: number): RowContent {
+  const mayRepeat = () => before.callers.some(({ at }) => at > now - MAX_REQUEST_AGE_MS);
+  const kept = answersAfter(unpackAnswers(answers, before), before, { mayRepeat }, now);
+  if (kept.length === 0) return state;
+  return { ...state, answers: packAnswers(kept, state, MAX_VALUE_BYTES - packTransient(state).length) };
+}
+
+/** The cause `start` only renews the columns and begins a history. It is no step. */
+function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['kind'], change: Partial<EntityState>) {
+  const { kind, row, now, by, settings } = context;
+  const isStep = cause !== 'start';
+  const draft = { ...before, ...change, revision: before.revision + Number(isStep) };
+  stampTimes(draft, before, now, cause === 'resumed');
+  const rules = {
+    historyMs: settings?.historyMs || (hasGap(before) ? 0 : (before.history?.historyMs ?? 0)),
+    redact: [...new Set([...(before.history?.redact ?? []), ...(settings?.redact ?? [])])],
+    keepDoneMs: settings?.keepDoneMs ?? Infinity,
+  };
+  const isLimited = !!kind.opened.limitation?.();
+  const records =
+    rules.historyMs > 0 && !isLimited ? recordChange(draft, before, { entry: { kind: cause, by } }, rules, now) : [];
+  const fields =
+    settings?.fields && draft.actor ? fieldsOf(settings, row.id, draft.actor, row.details) : row.details?.fields;
+  const details = !isLimited && detailsOf(draft, fields ?? null, rules.redact);
+  const keepsExpiry = row.status === 'done' && rules.keepDoneMs === Infinity && row.wakeAt !== null;
+  return {
+    status: entityStatusOf(draft),
+    states: statePathsOf(draft),
+    wakeAt: keepsExpiry ? row.wakeAt : wakeColumnOf(rules, draft, draft.outbox.length + (draft.pages?.length ?? 0)),
+    data: packBytes(isStep ? withAnswers(draft, before, now) : draft),
+    ...(details && { details }),
+    ...(records.length > 0 && { history: { put: records.map((each) => each.row) } }),
+  } satisfies RowEdit;
+}
+
+/** `running` is the newest version among the hosts. */
+export function planResume(context: PlanContext, running: number): RowEdit | 'unchanged' {
+  const state = stateOfRow(context.row, labelOf(context));
+  if (versionOf(state.actor) > running) throw entityStrandedError(labelOf(context), versionOf(state.actor), running);
+  return entityStatusOf(state) === 'parked' ? editOf(context, state, 'resumed', UNPARKED) : 'unchanged';
+}
+
+/** `deferred`: only a host can make the change, because the entity has running work, or would start some. */
+export function planMigration(context: Required<PlanContext>): RowEdit | 'unchanged' | 'deferred' {
+  const { row, settings } = context;
+  const label = labelOf(context);
+  const state = stateOfRow(row, label);
+  if (!state.actor) return 'unchanged';
+  if (versionOf(state.actor) > settings.version)
+    throw entityStrandedError(label, versionOf(state.actor), settings.version);
+  if (versionOf(state.actor) === settings.version) {
+    const edit = editOf(context, state, 'start', {});
+    if (!edit.history && edit.wakeAt === row.wakeAt && isDeepStrictEqual(edit.details, row.details)) return 'unchanged';
+    return state.isBusy && row.status === 'active' ? 'deferred' : edit;
+  }
+  const { actor, mismatch, hasEffects } = viewOf(settings, idOfRow(row.id), state.actor);
+  if (mismatch !== undefined) throw mismatch;
+  if (state.error !== null && !state.error.startsWith('SNAPSHOT_MISMATCH'))
+    throw entityParkedError(label, row.details?.error ?? state.error);
+  if (hasEffects || state.isBusy) return 'deferred';
+  const bytes = packTransient(actor).length;
+  if (bytes > MAX_VALUE_BYTES) throw entityTooLargeError(`The entity ${label}`, bytes, MAX_VALUE_BYTES);
+  return editOf(context, state, 'migrated', { ...UNPARKED, actor });
+}

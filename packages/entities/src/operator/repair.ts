@@ -1,0 +1,89 @@
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError, withoutCredentials } from '@synod/protocol/internal';
+import { filterOfQuery } from '../catalog/conditions.ts';
+import { LOAD_PAGE } from '../catalog/migrate.ts';
+import { pagesOfRows } from '../catalog/rows.ts';
+import type { EntityListQuery } from '../catalog/types.ts';
+import { entityLabel, entityNotFoundError } from '../errors.ts';
+import { checkEntityId, idOfRow, rowIdOf } from '../ids.ts';
+import { readEntitySettings } from '../settings.ts';
+import type { EntitiesOptions } from '../types.ts';
+import { type PlanContext, planMigration, planResume } from './plans.ts';
+import { RowEditor } from './row-editor.ts';
+import type { StoredKind } from './store-access.ts';
+
+/** The numbers of entities by the result of their change. `deferred` ones are left to the app. */
+export type RepairResult = Record<'changed' | 'unchanged' | 'deferred' | 'failed', number>;
+
+export interface RepairOptions {
+  readonly by: string;
+  /** Ends the work after the current page, without an error. */
+  readonly signal: AbortSignal;
+  onProgress(result: RepairResult): void;
+  onFailure(id: string, reason: string): void;
+}
+
+type Page = readonly { readonly id: string }[];
+
+interface Repair {
+  readonly pages: AsyncIterable<Page> | Iterable<Page>;
+  readonly version?: number;
+  plan(context: PlanContext): ReturnType<typeof planMigration>;
+}
+
+async function repair(kind: StoredKind, { pages, version, plan }: Repair, options: RepairOptions) {
+  const { by, signal, onProgress, onFailure } = options;
+  const editor = new RowEditor(kind, version);
+  const result: RepairResult = { changed: 0, unchanged: 0, deferred: 0, failed: 0 };
+  const change = async ({ id }: Page[number]) => {
+    try {
+      result[await editor.edit(id, (row, now) => (row ? plan({ kind, row, now, by }) : 'unchanged'))]++;
+    } catch (error) {
+      if (isSynodError(error, 'ENTITY_STORE_UNAVAILABLE')) throw error;
+      result.failed++;
+      onFailure(idOfRow(id), withoutCredentials(describeError(error)));
+    }
+  };
+  try {
+    for await (const page of pages) {
+      if (signal.aborted) break;
+      for (const each of await Promise.allSettled(page.map(change))) if (each.status === 'rejected') throw each.reason;
+      onProgress(result);
+    }
+  } finally {
+    // Without it, the hosts find the rows in their next full scan.
+    await editor.announce().catch(() => {});
+  }
+  return result;
+}
+
+/** Makes one parked entity active, or all that match a query. Their owners then start them. */
+export async function resumeStored(kind: StoredKind, which: string | EntityListQuery, options: RepairOptions) {
+  const { hosts = [] } = (await kind.access.deployment?.(kind.name)) ?? {};
+  const running = hosts.length > 0 ? Math.max(...hosts.map(({ version }) => version)) : Infinity;
+  const plan = (context: PlanContext) => planResume(context, running);
+  if (typeof which !== 'string') {
+    const filter = filterOfQuery({ ...which, status: 'parked' });
+    return repair(kind, { pages: pagesOfRows(kind.opened, filter, undefined, LOAD_PAGE), plan }, options);
+  }
+  checkEntityId(which);
+  const row = await kind.table.load(rowIdOf(which));
+  if (!row?.status) throw entityNotFoundError(entityLabel(kind.name, which));
+  return repair(kind, { pages: [[row]], plan }, options);
+}
+
+/** Stores the migrations and fields that need no effect. `app` has the app's options of `entities`. */
+export async function migrateStored(kind: StoredKind, app: Omit<EntitiesOptions, 'system'>, options: RepairOptions) {
+  const { name, access, opened } = kind;
+  const settings = readEntitySettings({ ...app, system: access.system, peers: undefined, url: null });
+  const { version } = settings;
+  const { hosts = [], versions = [version] } = (await access.deployment?.(name)) ?? {};
+  const other = hosts.find((host) => host.version !== version);
+  if (other || Math.max(...versions) < version)
+    throw new SynodError(
+      'ENTITY_INVALID',
+      `The module has version ${version} of "${name}", but ${other ? `${other.node} runs version ${other.version}` : 'no host has run it'}; deploy it on all hosts first.`,
+    );
+  const pages = pagesOfRows(opened, {}, undefined, LOAD_PAGE);
+  return repair(kind, { pages, version, plan: (context) => planMigration({ ...context, settings }) }, options);
+}

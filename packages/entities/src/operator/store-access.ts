@@ -1,0 +1,85 @@
+import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
+import { SynodError } from '@synod/protocol';
+import type { System } from '@synod/runtime';
+import { BatchedTable } from '../batched-table.ts';
+import { entityInvalidError } from '../errors.ts';
+import { isHostMember } from '../routing/members.ts';
+import type { EntityStore, EntityTable } from '../store.ts';
+import { localStore } from '../stores/local.ts';
+import { storedKinds } from '../stores/node-data.ts';
+import { type PostgresPool, postgresStore } from '../stores/postgres.ts';
+import { createPostgresQuery } from '../stores/postgres-query.ts';
+
+/** The time limit of each call to a store, in milliseconds. */
+const CALL_MS = 60_000;
+
+/** The ownership of a kind in a shared store. */
+export interface Deployment {
+  readonly hosts: readonly OwnershipMember[];
+  readonly tokens: readonly number[];
+  /** The highest version of the machine that has owned each shard. */
+  readonly versions: readonly number[];
+}
+
+/** A store for a process that is no instance. Its methods write nothing. */
+export interface StoreAccess {
+  readonly system: System;
+  readonly store: EntityStore;
+  kinds(): Promise<readonly string[]>;
+  /** Missing for the local store, which no host can have open. */
+  deployment?(name: string): Promise<Deployment>;
+}
+
+/** An existing kind of entities, without its machine. */
+export interface StoredKind {
+  readonly name: string;
+  readonly access: StoreAccess;
+  readonly opened: EntityTable;
+  readonly table: BatchedTable;
+}
+
+/** `advice` says what to do for a replicated store. @throws SynodError `ENTITY_UNSUPPORTED`. */
+export async function localAccess(system: System, advice: string): Promise<StoreAccess> {
+  const kinds = await storedKinds(system);
+  if (kinds.some(({ isReplicated }) => isReplicated))
+    throw new SynodError('ENTITY_UNSUPPORTED', `The directory holds one replica of a replicated store; ${advice}.`);
+  return { system, store: localStore(), kinds: async () => kinds.map(({ name }) => name).sort() };
+}
+
+export function postgresAccess(system: System, pool: PostgresPool, schema = 'synod'): StoreAccess {
+  // This call also checks the name of the schema.
+  const store = postgresStore(pool, { schema, timeoutMs: CALL_MS });
+  const query = createPostgresQuery(() => pool.connect(), CALL_MS);
+  const sets = `"${schema}".entity_sets`;
+  return {
+    system,
+    store,
+    async kinds() {
+      const [exists] = await query<boolean>('SELECT to_json(to_regclass($1) IS NOT NULL)', sets);
+      return exists ? (await query<string>(`SELECT to_json(name) FROM ${sets}`)).sort() : [];
+    },
+    async deployment(name) {
+      const [[members, tokens, versions] = [[], [], []]] = await query<[OwnershipMember[], number[], number[]]>(
+        `SELECT json_build_array(ARRAY(SELECT member FROM "${schema}".entity_members WHERE set_id = s.id), tokens, versions)
+        FROM ${sets} s WHERE name = $1`,
+        name,
+      );
+      return { hosts: members.filter(isHostMember), tokens, versions };
+    },
+  };
+}
+
+/** Opens a kind while `work` runs. It never creates one. @throws SynodError `ENTITY_INVALID`. */
+export async function openKind<T>(access: StoreAccess, name: string, work: (kind: StoredKind) => Promise<T>) {
+  const { system, store } = access;
+  const names = await access.kinds();
+  if (!names.includes(name))
+    throw entityInvalidError(`kind ${JSON.stringify(name)}`, `this store has ${names.join(', ') || 'no entities'}`);
+  const opened = await store.open({ system, name, shards: 1 });
+  try {
+    const table = new BatchedTable(opened, { system, leaseMs: CALL_MS, timeoutMs: CALL_MS });
+    return await work({ name, access, opened, table });
+  } finally {
+    await opened.close();
+  }
+}
