@@ -32,6 +32,7 @@ import './style/why.css';
 import './style/tours.css';
 import './style/app.css';
 import './style/outcomes.css';
+import './style/entity-panel.css';
 import './style/hidden-events.css';
 import './style/names.css';
 import './style/resizer.css';

@@ -49,6 +49,7 @@ const MAX_UNASKED_DEPTH = 8;
 export function missingParts(root: unknown, loaded: LoadedParts, isAsked = true): readonly OmittedValue[] {
   const missing: OmittedValue[] = [];
   withLoadedParts(root, loaded, (part, depth) => {
+    if (part.id === '') return;
     if (isAsked || (depth <= MAX_UNASKED_DEPTH && !isGetter(part))) missing.push(part);
   });
   return missing;

@@ -35,6 +35,9 @@ export interface RecordingOptions {
   readonly guards?: boolean;
 }
 
+/** With `showsEmpty`, a field with a listed name is not hidden while it is empty, as in an entity's history. */
+export type EncodingOptions = RecordingOptions & { readonly showsEmpty?: boolean };
+
 /** A class instance counts as this many levels, because it often leads into a framework's internals. */
 export const INSTANCE_LEVELS = 3;
 

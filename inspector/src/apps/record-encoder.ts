@@ -2,9 +2,18 @@ import type { TracedGuard, TraceEvent } from '@synod/protocol/internal';
 import { withoutCredentials } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import type { RawRead } from './guard-reads.ts';
-import { type RecordingOptions, redactedNames } from './options.ts';
+import { type EncodingOptions, type RecordingOptions, redactedNames } from './options.ts';
 import { firstAppPosition } from './stack.ts';
 import { type KeepOmitted, LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
+
+/** Encodes the values that a guard read. */
+export function encodeGuard(each: TracedGuard, options: EncodingOptions, keep: KeepOmitted): TracedGuard {
+  const reads = each.reads?.map((read) => ({
+    path: read.path.map((key) => withoutCredentials(key, redactedNames(options))),
+    value: new ValueEncoder(options, keep, read.path.slice(0, 1)).read(read as RawRead),
+  }));
+  return reads ? { ...each, reads } : each;
+}
 
 /** Replaces the app's values in a record with their encoding, so that the record is plain JSON. */
 export function encodeAppValues(record: TraceEvent, options: RecordingOptions, keep: KeepOmitted): TraceEvent {
@@ -12,13 +21,7 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
     new ValueEncoder(options, keep, path, isInput ? LARGE_SCALE : 1).fields(Object(value));
   const event = (value: EventObject, isInput = false) =>
     Object.assign(fields(value, ['event'], isInput), { type: String(value.type) });
-  const guard = (each: TracedGuard): TracedGuard => {
-    const reads = each.reads?.map((read) => ({
-      path: read.path.map((key) => withoutCredentials(key, redactedNames(options))),
-      value: new ValueEncoder(options, keep, read.path.slice(0, 1)).read(read as RawRead),
-    }));
-    return reads ? { ...each, reads } : each;
-  };
+  const guard = (each: TracedGuard) => encodeGuard(each, options, keep);
   switch (record.type) {
     case 'spawn': {
       const { input: _, startedWith: input, ...rest } = record;

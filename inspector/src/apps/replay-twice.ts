@@ -1,6 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { looksGenerated, RANDOM_UUID } from '../pure/app/generated-values.ts';
+import { withClock } from './clock.ts';
 
 /** The second replay's clock is ahead by 400 days, an hour, a minute and a second, so each part of a date differs. */
 const CLOCK_OFFSET_MS = 400 * 86_400_000 + 3_661_001;
@@ -83,19 +84,8 @@ function hasSharedWords(recorded: string, first: string, second: string): boolea
 const withoutUuids = (value: unknown): string => String(comparable(value)).replace(RANDOM_UUID, '(uuid)');
 
 function withLaterClock<T>(run: () => T): T {
-  const real = Date;
-  let time = real.now() + CLOCK_OFFSET_MS;
-  const now = () => (time += CLOCK_STEP_MS);
-  globalThis.Date = new Proxy(real, {
-    get: (target, key) => (key === 'now' ? now : Reflect.get(target, key)),
-    apply: () => String(new real(now())),
-    construct: (target, args, subclass) => Reflect.construct(target, args.length > 0 ? args : [now()], subclass),
-  });
-  try {
-    return run();
-  } finally {
-    globalThis.Date = real;
-  }
+  let time = Date.now() + CLOCK_OFFSET_MS;
+  return withClock(() => (time += CLOCK_STEP_MS), run);
 }
 
 /** Copies plain objects, arrays, maps and sets. `structuredClone` would refuse functions and actors. */

@@ -3,6 +3,7 @@ import { type ActorLike, describeLogic, logicKindOf, preferredActorName, timersO
 import {
   type ActorStep,
   filterActorActions,
+  pathOf,
   standInLogic,
   type TimerStep,
   takeActorStep,
@@ -17,6 +18,7 @@ import type {
   Snapshot,
 } from 'xstate';
 import * as xstate from 'xstate';
+import { startEntityReplay } from './replay-host.ts';
 
 export { replayTwice } from './replay-twice.ts';
 
@@ -25,6 +27,11 @@ export interface ReplayOptions {
   readonly input?: unknown;
   /** A persisted snapshot to start from. */
   readonly snapshot?: unknown;
+  /**
+   * Runs the machine as the entity with this name, such as `order/17`. Then `snapshot` has the stored form, with timers.
+   * The name of a child is its path of ids, such as `pay/retry`. A step that fails is undone, and throws.
+   */
+  readonly entity?: string;
 }
 
 /**
@@ -56,10 +63,11 @@ export interface MachineReplay {
 }
 
 /** Returns logic that does nothing by itself. */
-function inert(logic: AnyActorLogic): AnyActorLogic {
+function inert(logic: AnyActorLogic, isEntity: boolean): AnyActorLogic {
   const kind = logicKindOf(logic);
   // `setGuards` changes this copy.
   if (kind === 'machine') return (logic as AnyStateMachine).provide({});
+  if (kind === 'other' && isEntity) return standInLogic();
   return kind === 'transition' || kind === 'other' ? logic : standInLogic(logic);
 }
 
@@ -75,11 +83,32 @@ function fireTimer(owner: AnyActorRef, id: string, isRestored: boolean): void {
   (Reflect.get(timer, 'target') as AnyActorRef).send(timer.event);
 }
 
+function namesOf(actor: AnyActor): readonly string[] {
+  const { systemId, parent, snapshot: restored } = actor.options;
+  const logic = typeof actor.src === 'string' ? actor.src : describeLogic(actor as ActorLike).protocol;
+  return [systemId ?? preferredActorName(actor as ActorLike), ...(parent && !restored ? [`${logic}*`] : [])];
+}
+
+function startActor(
+  machine: AnyStateMachine,
+  { input, snapshot }: ReplayOptions,
+  inspect: (event: InspectionEvent) => void,
+) {
+  const clock = { setTimeout: () => 0, clearTimeout: () => {} };
+  const root = xstate.createActor(machine, { input, snapshot: snapshot as Snapshot<unknown>, clock, inspect });
+  // A test reads an error from the snapshot.
+  root.subscribe({ error: () => {} });
+  return root.start();
+}
+
 /**
  * Starts a machine for a test that the inspector has written. Guards, built-in actions and child machines are real.
  * Promises, callbacks, observables, timers and custom actions do not run, so the test needs no network or DOM.
  */
-export function replayMachine(machine: AnyStateMachine, { input, snapshot }: ReplayOptions = {}): MachineReplay {
+export function replayMachine(
+  machine: AnyStateMachine,
+  { input, snapshot, entity }: ReplayOptions = {},
+): MachineReplay {
   const names = new WeakMap<object, readonly string[]>();
   const started: AnyActor[] = [];
   let runsActions = false;
@@ -96,29 +125,27 @@ export function replayMachine(machine: AnyStateMachine, { input, snapshot }: Rep
     }
     if (inspection.type !== '@xstate.actor') return;
     // XState reports a new actor before it uses the logic. This also reaches inline logic, which `provide` cannot replace.
-    const { systemId, parent, snapshot: restored } = actor.options;
-    const logic = typeof actor.src === 'string' ? actor.src : describeLogic(actor as ActorLike).protocol;
-    names.set(actor, [
-      systemId ?? preferredActorName(actor as ActorLike),
-      ...(parent && !restored ? [`${logic}*`] : []),
-    ]);
-    actor.logic = inert(actor.logic);
+    names.set(actor, namesOf(actor));
+    actor.logic = inert(actor.logic, Boolean(entity));
     filterActorActions(actor, (type) => runsActions || /^xstate\.(?!log$)/.test(type));
   };
-  const clock = { setTimeout: () => 0, clearTimeout: () => {} };
-  const root = xstate.createActor(machine, { input, snapshot: snapshot as Snapshot<unknown>, clock, inspect });
-  // A test reads an error from the snapshot.
-  root.subscribe({ error: () => {} });
-  root.start();
+  const hosted =
+    entity && startEntityReplay(machine, { entity, input, snapshot, inspect, runsActions: () => runsActions });
+  const root = hosted ? hosted.root : startActor(machine, { input, snapshot }, inspect);
 
   const actor = (name?: string): AnyActorRef => {
     if (name === undefined) return root;
     const [, base = '', number = 0] = /^(.*?)(?:#(\d+))?$/s.exec(name) ?? [];
-    const found = started.filter((each) => names.get(each)?.includes(base)).at(Number(number) - 1);
+    const found = hosted
+      ? started.findLast((each) => pathOf(each) === name)
+      : started.filter((each) => names.get(each)?.includes(base)).at(Number(number) - 1);
     if (!found) throw divergedError(`No actor "${name}" has started`);
     return found;
   };
-  const fire = (id: string, name?: string): void => fireTimer(actor(name), id, Boolean(snapshot));
+  const fire = (id: string, name?: string): void => {
+    if (!hosted) fireTimer(actor(name), id, Boolean(snapshot));
+    else if (!hosted.fire(actor(name), id)) throw divergedError(`The timer "${id}" is not running`);
+  };
   return {
     actor,
     take: (step) => ('fire' in step ? fire(step.fire, step.of) : takeActorStep(step, actor)),

@@ -21,7 +21,7 @@ import { FieldBudget } from './field-budget.ts';
 import type { RawRead } from './guard-reads.ts';
 import { detachedText } from './kept-values.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
-import { INSTANCE_LEVELS, limitsOf, type RecordingOptions, redactedNames, type ValueLimits } from './options.ts';
+import { type EncodingOptions, INSTANCE_LEVELS, limitsOf, redactedNames, type ValueLimits } from './options.ts';
 import { GETTER, isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
 
 /** Keeps the function that encodes an omitted part of `owner`, and returns its id. */
@@ -49,7 +49,7 @@ const listOf = (owner: object): ArrayLike<unknown> =>
 
 /** Encodes one value of an app, within limits and without its secrets. */
 export class ValueEncoder {
-  readonly #options: RecordingOptions;
+  readonly #options: EncodingOptions;
   readonly #keep: KeepOmitted;
   readonly #limits: Required<ValueLimits>;
   readonly #path: string[];
@@ -62,7 +62,7 @@ export class ValueEncoder {
   /** Whether the current value is inside a reactive object of Vue, where a ref stands for its value. */
   #unwrapsRefs = false;
 
-  constructor(options: RecordingOptions, keep: KeepOmitted, path: string[], scale = 1) {
+  constructor(options: EncodingOptions, keep: KeepOmitted, path: string[], scale = 1) {
     this.#options = options;
     this.#keep = keep;
     this.#path = path;
@@ -124,11 +124,11 @@ export class ValueEncoder {
 
   /** Applies `redact` and `serialize` to the field at the current path, and sets its secrecy. */
   #prepare(holder: object, key: string, value: unknown): unknown {
-    const { redact, serialize } = this.#options;
+    const { redact, serialize, showsEmpty } = this.#options;
     const name = (key === '1' && Number(this.#path.at(-2)) >= 0 && entryName(holder)) || key;
     const isHidden =
       typeof redact === 'function' ? redact(value, [...this.#path]) : isListedName(redact, name) || undefined;
-    if (isHidden) return SECRET_PLACEHOLDER;
+    if (isHidden) return showsEmpty && (value ?? '') === '' ? value : SECRET_PLACEHOLDER;
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
     else if (this.#secrecy === 'default' && isCredentialField(holder, name, value)) this.#secrecy = 'credential';
     return serialize ? serialize(value, [...this.#path]) : value;

@@ -1,6 +1,8 @@
 import { type Address, actorOf, type TraceRecord } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import * as v from 'valibot';
+import { EntityDebugger } from '../apps/entities/debugger.ts';
+import type { EntitySource } from '../apps/entities/source.ts';
 import { tryParseJson } from '../json.ts';
 import {
   type EntityPermission,
@@ -11,14 +13,16 @@ import {
   permissionAdvice,
 } from '../pure/system/entities.ts';
 import { entityTypeOfAddress } from '../pure/system/entity-address.ts';
+import { isDebuggerQuery } from '../pure/system/one-entity.ts';
 import type { TraceSource } from './connection.ts';
 
 /** The key on `system.trace$` under which `synod/entities` keeps its query readers, one per entity type. */
 const READERS = Symbol.for('synod.entityReaders');
 
-/** Has a method for each kind of query. */
+/** Has a method for each kind of query that `EntityDebugger` does not answer. */
 type EntityReader = Record<EntityQuery['kind'], (query: EntityQuery, by?: string) => object> & {
   actorName(id: string): string;
+  readonly source: EntitySource;
 };
 
 /**
@@ -36,6 +40,7 @@ export class EntityPublisher implements TraceSource {
   /** The actor names of the traced entities, and of their running children. */
   readonly #traced = new Set<string>();
   readonly #children = new Set<string>();
+  readonly #debugger: EntityDebugger;
   #next: ((record: TraceRecord) => void) | undefined;
 
   constructor(trace$: TraceSource, access: boolean | Partial<Record<EntityPermission, unknown>>) {
@@ -43,6 +48,7 @@ export class EntityPublisher implements TraceSource {
     this.#isEnabled = Boolean(access);
     const { history, actions } = Object(access);
     this.#permits = { history: history === true, actions: actions === true };
+    this.#debugger = new EntityDebugger(trace$, this.#permits.history);
   }
 
   get #readers(): ReadonlyMap<string | undefined, EntityReader> | undefined {
@@ -53,10 +59,12 @@ export class EntityPublisher implements TraceSource {
   subscribe(next: (record: TraceRecord) => void): { unsubscribe(): void } {
     this.#traced.clear();
     this.#children.clear();
+    this.#debugger.clear();
     let seq = 0;
     // Renumber `seq`, because this publisher drops and inserts records.
     this.#next = (record) => next({ ...record, seq: ++seq });
     const subscription = this.#trace$.subscribe((record) => {
+      this.#debugger.next(record);
       if (!this.#readers) {
         seq = record.seq;
         next(record);
@@ -90,6 +98,7 @@ export class EntityPublisher implements TraceSource {
       );
     const needed = PERMISSION_OF_QUERY[query.kind];
     if (needed && !this.#permits[needed]) throw new Error(permissionAdvice(needed));
+    if (isDebuggerQuery(query)) return this.#debugger.answer(reader.source, query);
     if (query.kind === 'load' && query.follow !== undefined) this.#follow(reader.actorName(query.follow));
     const answer = reader[query.kind](query, by);
     return query.kind === 'overview' ? { ...answer, permits: this.#permits } : answer;

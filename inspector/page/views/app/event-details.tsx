@@ -133,7 +133,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
   );
 }
 
-const Fact = ({ name, children }: { name: string; children: ComponentChildren }) => (
+export const Fact = ({ name, children }: { name: string; children: ComponentChildren }) => (
   <>
     <dt>{name}</dt>
     <dd>{children}</dd>

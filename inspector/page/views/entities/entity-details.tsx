@@ -1,65 +1,108 @@
-import { formatStateValue } from '../../../src/pure/chart/active.ts';
-import { noTimers, noTransitionCounts } from '../../../src/pure/system/activity.ts';
-import { noMembers } from '../../../src/pure/system/members.ts';
-import type { TracedActor } from '../../../src/pure/system/state.ts';
-import { actorHue } from '../../state/actor-status.ts';
-import { nodesByEntityType, useEntityQuery } from '../../state/entities.ts';
-import { following, system } from '../../state/store.ts';
-import { InteractiveChart } from '../charts/detailed-chart.tsx';
+import { describeState } from '@synod/protocol/internal';
+import { useState } from 'preact/hooks';
+import { explainEntity } from '../../../src/pure/app/entity-status.ts';
+import type { EntityRow, StoredEntity } from '../../../src/pure/system/one-entity.ts';
+import { nodesByEntityType, useEntityQuery, whyForbidden } from '../../state/entities.ts';
+import { finalSystem } from '../../state/store.ts';
 import { ContextTree } from '../state/context-tree.tsx';
+import { CopyHistoryTest, ResumeEntity, ShowOnChart } from './entity-actions.tsx';
+import { Explanation } from './entity-explanation.tsx';
+import { HistoryRecord } from './history-record.tsx';
+import { HistoryTable } from './history-table.tsx';
 import type { EntitiesProps } from './selection.ts';
+import { type StepSource, useHistory, useRecord } from './use-history.ts';
 
-/** Default `TracedActor` fields for an entity that is read from the entity store instead of the trace. */
-const UNTRACED = {
-  phase: 'running',
-  at: 0,
-  lastTransitions: [],
-  lastGuards: [],
-  counts: noTransitionCounts,
-  timers: noTimers,
-  members: noMembers,
-} as const;
+const NO_HISTORY = 'No history is stored. To keep one, give entities() the option "historyMs".';
 
-/** An entity's chart and context: from the trace while its machine runs, and otherwise from the store. */
-export function EntityDetails({ name, id, overview: { chart, owners } }: EntitiesProps & { id: string }) {
-  const { answer: stored, error } = useEntityQuery(name, { kind: 'entity', id });
-  const alert = error && <p role="alert">{error}</p>;
-  if (!stored)
-    return alert || <p class="empty">{stored === null ? `There is no ${name} with this id.` : 'Loading …'}</p>;
-  const { actor: address, shard, state, status, revision } = stored;
-  const owner = owners[shard] ?? '';
-  // When following a live run, check only the current owner. A paused former owner may still appear to run the
-  // entity.
-  const traced = [owner, ...(following.value ? [] : Object.keys(system.value))]
-    .map((node) => system.value[node]?.actors[`${address}@${node}`])
-    .find((each) => each?.phase === 'running');
-  const actor: TracedActor = traced ?? {
-    ...UNTRACED,
-    address,
-    protocol: name,
-    chart,
-    state,
-    context: Object(stored.context),
-  };
-  const isIdle = following.value && status === 'active' && nodesByEntityType.value.get(name)?.includes(owner);
-  const source = traced ? 'in memory' : `${isIdle ? 'idle, ' : ''}stored revision ${revision}`;
+/** One entity: why it is where it is, its steps, and the selected step. */
+export function EntityDetails({ name, id, overview }: EntitiesProps & { id: string }) {
+  const { answer: entity, error } = useEntityQuery(name, { kind: 'entity', id });
+  if (!entity && error) return <p role="alert">{error}</p>;
+  if (!entity) return <p class="empty">{entity === null ? `There is no ${name} with this id.` : 'Loading …'}</p>;
+  const whyLive = entity.hasHistory === false ? NO_HISTORY : whyForbidden(overview, 'history');
+  const source = { name, id, liveOn: whyLive && (overview.owners[entity.shard] ?? '') };
+  return <Panel key={JSON.stringify(source)} {...{ source, overview, entity, whyLive, error }} />;
+}
+
+interface PanelProps extends Pick<EntitiesProps, 'overview'> {
+  readonly source: StepSource;
+  readonly entity: StoredEntity;
+  /** Says why the stored history is not shown. */
+  readonly whyLive: string | undefined;
+  readonly error: string | undefined;
+}
+
+function Panel({ source, overview, entity, whyLive, error }: PanelProps) {
+  const [{ name, id }, { chart }] = [source, overview];
+  const { rows, hasOlder, loadOlder, error: historyError } = useHistory(source, entity);
+  const [chosen, choose] = useState<EntityRow>();
+  const selected = chosen ? (rows.find(({ sequence }) => sequence === chosen.sequence) ?? chosen) : rows.at(-1);
+  const { answer: record, error: recordError } = useRecord(source, selected);
+  const alert = error ?? historyError ?? recordError;
+  const explanation = explainEntity(
+    entity,
+    entity.hasGap && !whyLive ? [] : rows,
+    entity.isOtherVersion ? undefined : chart,
+  );
   return (
-    <section class={`large entity ${actorHue(actor, true)}`} aria-label="Selected entity">
-      <div class="card-title">
-        <span class="dot" aria-hidden="true" />
-        <bdi title={id}>{id}</bdi>
-        <span class="words">{formatStateValue(actor.state)}</span>
-      </div>
-      <p class="hint entity-place">
-        Shard {shard} {owner ? `on ${owner}` : 'has no owner'} · {source}
-      </p>
-      {alert}
-      {status === 'parked' && <p data-status="parked">Parked: {stored.error}</p>}
-      <InteractiveChart actor={actor} highlighted />
-      <details>
-        <summary>Context</summary>
-        <ContextTree label="Context of the entity" value={actor.context} />
-      </details>
+    <section class="entity-panel" aria-label="Selected entity">
+      <header>
+        <h2 title={id}>
+          {name} <bdi>{id}</bdi>
+        </h2>
+        <span>
+          {describeState(entity.state)}
+          {entity.version !== undefined && ` · version ${entity.version}`}
+        </span>
+        <ShowOnChart
+          address={entity.actor}
+          protocol={name}
+          chart={chart}
+          state={chosen ? record?.state : entity.state}
+        />
+        {entity.status === 'parked' && <ResumeEntity {...{ name, id, overview }} />}
+        {!whyLive && selected && <CopyHistoryTest {...{ name, id }} sequence={selected.sequence} />}
+      </header>
+      <Explanation {...{ source, entity, explanation }} />
+      {alert && <p role="alert">{alert}</p>}
+      {whyLive && (
+        <p class="hint">
+          {whyLive} {overview.permits && 'Events appear here from the moment that the entity is opened.'}
+        </p>
+      )}
+      {!whyLive && entity.hasGap && <p class="hint">The entity's latest steps were not recorded.</p>}
+      {rows.length > 0 && (
+        <HistoryTable
+          {...{ rows, selected }}
+          onSelect={(row) => choose(row.sequence === rows.at(-1)?.sequence ? undefined : row)}
+          onOlder={hasOlder ? loadOlder : undefined}
+        />
+      )}
+      {selected && <HistoryRecord key={selected.sequence} row={selected} record={record} />}
+      {(!selected || (entity.hasGap && !whyLive)) && (
+        <div class="entity-record">
+          <p class="hint">Current context</p>
+          <ContextTree label="Context of the entity" isCompact value={entity.context} />
+        </div>
+      )}
+      <Place {...{ name, overview, entity }} />
     </section>
+  );
+}
+
+function Place({
+  name,
+  overview,
+  entity: { actor, shard, status, revision },
+}: EntitiesProps & { entity: StoredEntity }) {
+  const owner = overview.owners[shard] ?? '';
+  // Only the current owner counts. A paused former owner may still appear to run the entity.
+  const isRunning = finalSystem.value[owner]?.actors[`${actor}@${owner}`]?.phase === 'running';
+  const isIdle = status === 'active' && nodesByEntityType.value.get(name)?.includes(owner);
+  return (
+    <p class="hint entity-place">
+      Shard {shard} {owner ? `on ${owner}` : 'has no owner'} ·{' '}
+      {isRunning ? 'in memory' : `${isIdle ? 'idle, ' : ''}stored revision ${revision}`}
+    </p>
   );
 }

@@ -1,5 +1,6 @@
 import { type Signal, useSignal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
+import type { OmittedValue } from '../../../src/pure/app/values.ts';
 import { fullTextOf, isOmitted, previewOf } from '../../../src/pure/values/shape.ts';
 import { type TreeExpansion, type TreeRow, treePathOf, treeRows } from '../../../src/pure/values/tree.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
@@ -28,6 +29,9 @@ interface TreeProps {
   /** Called when the user activates a top-level field. */
   readonly onField?: (name: string) => void;
 }
+
+/** The omitted parts of an entity's values have no id. */
+const canLoad = (value: unknown): value is OmittedValue => isOmitted(value) && value.id !== '';
 
 const MAX_COMPACT_ROWS = 6;
 /** A selected text that is longer than this is repeated in full below the tree. */
@@ -70,7 +74,7 @@ export function ContextTree(props: TreeProps) {
   const text = typeof selected?.value === 'string' && selected.value.length > SHORT_TEXT && selected.value;
   const isSmall = isCompact && rows.length <= MAX_COMPACT_ROWS && search === '' && opened.value.open.size === 0;
   const activate = (row: TreeRow): void => {
-    const omitted = [row.value, row.other].filter(isOmitted);
+    const omitted = [row.value, row.other].filter(canLoad);
     if (omitted.length > 0) void load(omitted);
     else if (row.name === '…') showsAll.value = true;
     if (row.depth === 0) onField?.(row.name);
@@ -241,7 +245,7 @@ function Row({ row, names, props, beside, isCurrent, isMarked, onEnter }: RowOf)
         </>
       )}
       {isCut && (
-        <span class="hint">{isOmitted(value) ? 'click to load' : value === '(secret)' ? 'hidden' : 'truncated'}</span>
+        <span class="hint">{canLoad(value) ? 'click to load' : value === '(secret)' ? 'hidden' : 'truncated'}</span>
       )}
     </div>
   );

@@ -28,7 +28,7 @@ const POSITION_FIELD = /^(fileName|lineNumber|columnNumber|line|column|sourceURL
 /** Where the values of a run come from. */
 interface Origins {
   /** The strings and numbers that the test passes in. */
-  readonly given: ReadonlySet<unknown>;
+  readonly given: Pick<ReadonlySet<unknown>, 'has'>;
   /** The actors' first contexts. A module may compute them once, so a second replay cannot tell what varies in them. */
   readonly initial: readonly unknown[];
   /** The fields of `snapshot.context` that the test does not check. */
@@ -36,6 +36,9 @@ interface Origins {
   /** Whether the machine's module is known, so that the test can load it a second time. */
   readonly canReload: boolean;
 }
+
+/** The origins of a run in which no value varies. */
+const ALL_GIVEN: Origins = { given: { has: () => true }, initial: [], unchecked: {}, canReload: false };
 
 /** Converts recorded values to arguments of `toEqual`, with matchers for what was not recorded or may vary. */
 export class ExpectedValues {
@@ -49,7 +52,7 @@ export class ExpectedValues {
   readonly #ids: ReadonlyMap<unknown, string>;
   readonly #initial: ReadonlySet<unknown>;
 
-  constructor(origins: Origins) {
+  constructor(origins = ALL_GIVEN) {
     this.#origins = origins;
     this.#ids = idsIn(origins.unchecked, 'snapshot.context');
     this.#initial = new Set(Array.from(placesIn(origins.initial, ''), ([value]) => value));
@@ -125,7 +128,7 @@ export class ExpectedValues {
   #typedArray(name: string, items: readonly unknown[]): unknown {
     if (lostPartOf(items)) return matcher('objectContaining', { length: lengthOf(items) });
     const array = new SourceCode(`new ${name}`, [items.map((item) => decodeWith(item, String, String))]);
-    return this.#recorded(array, true);
+    return this.#origins === ALL_GIVEN ? array : this.#recorded(array, true);
   }
 
   #recorded(value: unknown, mayBeDrawnOnce: boolean): SourceCode {

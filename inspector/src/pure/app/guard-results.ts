@@ -1,6 +1,9 @@
 import type { TraceRecord } from '@synod/protocol';
 import type { TracedGuard } from '@synod/protocol/internal';
 import * as v from 'valibot';
+import { joinWithAnd } from '../narrator/phrases.ts';
+import { previewOf } from '../values/shape.ts';
+import { valuePathText } from './changes.ts';
 
 const guardSchema = v.object({
   transition: v.string(),
@@ -10,14 +13,16 @@ const guardSchema = v.object({
   code: v.optional(v.string()),
 });
 
+export const isTracedGuard = (guard: unknown): guard is TracedGuard => v.is(guardSchema, guard);
+
 /** The well-formed guard results in a record. */
 export function guardsOf(record: TraceRecord): readonly TracedGuard[] {
   const guards: unknown = 'guards' in record ? record.guards : undefined;
-  return Array.isArray(guards) ? guards.filter((guard): guard is TracedGuard => v.is(guardSchema, guard)) : [];
+  return Array.isArray(guards) ? guards.filter(isTracedGuard) : [];
 }
 
 /** The condition that decided the composed guard at `at`. A guard comes after its conditions, the last of which decided. */
-export function decidingCondition(guards: readonly TracedGuard[], at: number): TracedGuard | undefined {
+function decidingCondition(guards: readonly TracedGuard[], at: number): TracedGuard | undefined {
   const [last, whole] = [guards[at - 1], guards[at]];
   return last?.transition === whole?.transition && last?.condition !== whole?.condition ? last : undefined;
 }
@@ -33,4 +38,16 @@ export function guardVerdict(guards: readonly TracedGuard[], at: number): { text
   const whole = [guard, guards[at + 1]].find((each) => each?.condition === last?.condition);
   if (!whole || whole.threw) return { text: String(guard.outcome) };
   return { text: `${whole.outcome ? '✓' : '✗'} ${guard.outcome}`, passed: whole.outcome };
+}
+
+/** Maximum number of values named in a sentence. */
+const MAX_READS = 3;
+
+/** Says why a guard was false. `asked` has the results of its conditions, and then its own. */
+export function explainFalseGuard(name: string, asked: readonly TracedGuard[]) {
+  const part = decidingCondition(asked, asked.length - 1);
+  const reads = ((part ?? asked.at(-1))?.reads ?? []).slice(-MAX_READS);
+  const values = reads.map(({ path, value }) => `${valuePathText(path)} is ${previewOf(value, 40)}`);
+  if (part && !part.reads) values.push(`${part.condition} is ${part.outcome}`);
+  return { reads, sentence: `The guard ${name} was false${values.length > 0 ? `: ${joinWithAnd(values)}` : ''}.` };
 }

@@ -15,11 +15,10 @@ import type { Narration } from '../narrator/lines.ts';
 import { joinWithAnd, withFullStop } from '../narrator/phrases.ts';
 import { shortEventName } from '../store/record-text.ts';
 import { formatDelay } from '../time-text.ts';
-import { previewOf } from '../values/shape.ts';
 import { actionsByResult } from './actions.ts';
-import { changeSummary, changeText, valuePathText } from './changes.ts';
+import { changeSummary, changeText } from './changes.ts';
 import { closestEventType } from './closest-event.ts';
-import { decidingCondition } from './guard-results.ts';
+import { explainFalseGuard } from './guard-results.ts';
 import type { AppEvent } from './log.ts';
 import { exitedIn, routeOf, type StepRoute } from './microsteps.ts';
 import { decodeFieldName } from './values.ts';
@@ -57,7 +56,7 @@ export interface EventOutcome extends Narration {
 export const actorName = (address: string): string => address.replace(/@[^@]*$/, '');
 
 /** An event's type, with plain words for XState's own events. */
-export function eventLabel({ type, chart, delayMs }: AppEvent): string {
+export function eventLabel({ type, chart, delayMs }: Pick<AppEvent, 'type' | 'chart' | 'delayMs'>): string {
   if (type === 'xstate.init') return 'start';
   // XState names an invocation without an id after its position and state. The chart shows its logic instead.
   const [, prefix, position, state] = /^(xstate\.\w+\.actor\.)(\d+)\.(.+)$/.exec(type) ?? [];
@@ -278,20 +277,11 @@ function refusal({ refusals }: AppEvent, candidates: readonly PlacedTransition[]
       asked: refusals.filter(({ transition }) => transition === ref),
     }))
     .filter(({ asked }) => asked.length > 0 || refusals.length === 0)
-    .map(({ ref, name, asked }) => {
-      const part = decidingCondition(asked, asked.length - 1);
-      const reads = (part ?? asked.at(-1))?.reads ?? [];
-      return { ref, name, part, reads: reads.slice(-MAX_NAMED) };
-    });
-  const sentences = guards.map(({ name, part, reads }) => {
-    const values = reads.map(({ path, value }) => `${valuePathText(path)} is ${previewOf(value, 40)}`);
-    if (part && !part.reads) values.push(`${part.condition} is ${part.outcome}`);
-    return `The guard ${name} was false${values.length > 0 ? `: ${joinWithAnd(values)}` : ''}.`;
-  });
+    .map(({ ref, name, asked }) => ({ ref, name, ...explainFalseGuard(name, asked) }));
   return {
     kind: 'refused' as const,
     summary: guards.map(({ name }) => name).join(', '),
-    detail: sentences.join(' '),
+    detail: guards.map(({ sentence }) => sentence).join(' '),
     refused: guards.map(({ ref }) => ref),
     decidedBy: guards.flatMap(({ reads }) => reads.slice(-1)),
   };

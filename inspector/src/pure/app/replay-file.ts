@@ -29,7 +29,7 @@ interface TestParts {
   /** The code that reads the actor to check. */
   readonly actor: string;
   readonly checks: readonly string[];
-  readonly needs: { readonly emptyActor: boolean; readonly secondReplay: boolean; readonly reload: boolean };
+  readonly needs: Readonly<Partial<Record<'emptyActor' | 'secondReplay' | 'reload' | 'clock' | 'callers', boolean>>>;
 }
 
 /** Lays out the file of a copied test. */
@@ -55,14 +55,15 @@ export function testFileOf(parts: TestParts): string {
   ];
   return [
     ...[...warnings].map((warning) => `// ${warning}`),
+    ...(needs.callers ? ["import { withCaller } from '@synod/entities';"] : []),
     `import { replayMachine${needs.secondReplay ? ', replayTwice' : ''} } from '@synod/inspector/replay';`,
-    `import { expect, test${needs.reload ? ', vi' : ''} } from 'vitest';`,
+    `import { expect, ${needs.clock ? 'onTestFinished, ' : ''}test${needs.reload || needs.clock ? ', vi' : ''} } from 'vitest';`,
     ...(needs.emptyActor ? ["import { createEmptyActor } from 'xstate';"] : []),
     `import { ${name === local ? name : `${name} as ${local}`} } from ${path};`,
     '',
     ...(needs.reload ? reload : []),
     `test(${stringLiteral(title)}, () => {`,
-    indent([...body, ...checks]),
+    indent([...(needs.clock ? ['onTestFinished(() => void vi.useRealTimers());'] : []), ...body, ...checks]),
     '});\n',
   ].join('\n');
 }

@@ -16,6 +16,8 @@ export type EntityPermission = 'history' | 'actions';
 export const PERMISSION_OF_QUERY: Readonly<Record<string, EntityPermission>> = {
   history: 'history',
   parked: 'actions',
+  record: 'history',
+  test: 'history',
   resume: 'actions',
 };
 

@@ -1,25 +1,92 @@
+import { setImmediate } from 'node:timers/promises';
+import { unredactedJson } from '@synod/protocol/internal';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityLabel } from '../errors.ts';
+import { hasRecords } from '../history/append.ts';
+import { readHistory } from '../history/read.ts';
+import { Redactor } from '../history/redact.ts';
+import type { HistoryRange, RecordedStep } from '../history/types.ts';
 import { checkEntityId, entityActorName, rowIdOf, shardOfRow } from '../ids.ts';
-import { stateOfRow, storedSnapshotOf } from '../owner/state.ts';
+import { stateOfRow, storedSnapshotOf, versionOf } from '../owner/state.ts';
+import { loadWaiting } from '../owner/waiting.ts';
+import type { EntityWaiting } from '../snapshot-types.ts';
+import type { EntityRow } from '../store.ts';
 import { decodeStored } from '../values.ts';
 import { type InspectedEntities, shownValue } from './inspected.ts';
 
+/** The most timers, and the most promises, in an answer. */
+const MAX_LISTED = 5;
+
+const LARGE_BYTES = 50_000;
+
+function shownWaiting({ timers, promises, ...outbox }: EntityWaiting, shownError: (error: unknown) => unknown) {
+  const due = timers.filter(({ dueAt }) => Number.isFinite(dueAt));
+  return {
+    ...outbox,
+    timers: due.slice(0, MAX_LISTED),
+    promises: promises
+      .toSorted((a, b) => (b.failures ?? 0) - (a.failures ?? 0))
+      .slice(0, MAX_LISTED)
+      .map((each) => ({ ...each, error: shownError(each.error) })),
+    omitted: Math.max(0, due.length - MAX_LISTED) + Math.max(0, promises.length - MAX_LISTED),
+  };
+}
+
 /** Answers the inspector's queries about one entity. */
-export const oneEntityReader = ({ settings, table, limited }: InspectedEntities) => ({
-  async entity({ id }: { id: string }) {
+export function oneEntityReader({ settings, table, limited }: InspectedEntities) {
+  const { name, shards, machine, version, redact, clock } = settings;
+  const actorName = (id: string) => {
     checkEntityId(id);
-    const { name, shards } = settings;
-    const [row] = await limited(() => table.load([rowIdOf(id)]));
-    const snapshot = storedSnapshotOf(stateOfRow(row, entityLabel(name, id)));
-    if (!snapshot) return null;
-    return {
-      actor: entityActorName(name, id),
-      shard: shardOfRow(rowIdOf(id), shards),
-      state: decodeStored(snapshot.value),
-      context: shownValue(settings, decodeStored(snapshot.context)),
-      status: snapshot.status,
-      error: shownValue(settings, snapshot.error),
-      revision: snapshot.revision,
-    };
-  },
-});
+    return entityActorName(name, id);
+  };
+  const redactError = (error: string, values: unknown) =>
+    new Redactor(redact).entry({ kind: 'failed', error, input: unredactedJson(values) }).error;
+  const read = (id: string, range: HistoryRange, visit: (step: RecordedStep) => boolean) =>
+    limited(async () => {
+      checkEntityId(id);
+      for await (const step of readHistory({ call: async (work) => work(table) }, name, id, range)) {
+        if (!visit(step)) return;
+        // The app's requests must not wait for a whole page of large records.
+        await setImmediate();
+      }
+    });
+  // A page asks each second, and the redaction of a large context takes long.
+  let large: { readonly data: Uint8Array; readonly shown: unknown } | undefined;
+  const shownContext = ({ data }: EntityRow, context: unknown): unknown => {
+    if (large && Buffer.compare(large.data, data) === 0) return large.shown;
+    const shown = shownValue(settings, decodeStored(context));
+    if (data.length > LARGE_BYTES) large = { data: new Uint8Array(data), shown };
+    return shown;
+  };
+  return {
+    /** The inspector explains and replays the steps itself; see its `EntitySource`. */
+    source: { name, machine, version, redact, actorName, read, redactError },
+    entity: ({ id }: { id: string }) =>
+      limited(async () => {
+        const actor = actorName(id);
+        const [row] = await table.load([rowIdOf(id)]);
+        const content = stateOfRow(row, entityLabel(name, id));
+        const snapshot = storedSnapshotOf(content);
+        if (!row || !snapshot) return null;
+        const shownError = (error: unknown) => error && shownValue(settings, error, content.actor);
+        const hasHistory = hasRecords(content.history);
+        return {
+          actor,
+          shard: shardOfRow(row.id, shards),
+          state: decodeStored(snapshot.value),
+          context: shownContext(row, snapshot.context),
+          status: snapshot.status,
+          error: shownError(snapshot.error),
+          revision: snapshot.revision,
+          version: versionOf(content.actor),
+          isOtherVersion: versionOf(content.actor) !== version,
+          writes: row.revision,
+          hasHistory: hasHistory || settings.historyMs > 0,
+          hasGap: content.history?.revision !== content.revision,
+          now: wallTime(clock),
+          enteredAt: row.details?.enteredAt.length ? Math.max(...row.details.enteredAt) : undefined,
+          waiting: shownWaiting(await loadWaiting(table, content), shownError),
+        };
+      }),
+  };
+}

@@ -36,7 +36,7 @@ const NOTHING: Asked = { found: [], outcomes: [] };
 /**
  * Finds the guard outcomes in a live actor's steps, which XState does not report, by evaluating the guards again as `snapshot.can(event)`
  * does. If an impure guard selects different transitions the second time, nothing is reported.
- * Only released programs use this class; `GuardRecorder` replaces it.
+ * It serves released programs, and explains the past refusals of entities. Traces use `GuardRecorder`.
  */
 export class GuardReplay {
   readonly #machine: AnyStateMachine;

@@ -1,0 +1,78 @@
+import { useEffect, useState } from 'preact/hooks';
+import { noTimers, noTransitionCounts } from '../../../src/pure/system/activity.ts';
+import { noMembers } from '../../../src/pure/system/members.ts';
+import type { TracedActor } from '../../../src/pure/system/state.ts';
+import { askEntities, whyForbidden } from '../../state/entities.ts';
+import { notice } from '../../state/store.ts';
+import { CopyButton } from '../../ui/copy-button.tsx';
+import { InteractiveChart } from '../charts/detailed-chart.tsx';
+import { chartOverride, type EntitiesProps } from './selection.ts';
+
+/** Default `TracedActor` fields for an entity that is read from the entity store instead of the trace. */
+const UNTRACED = {
+  phase: 'running',
+  at: 0,
+  context: {},
+  lastTransitions: [],
+  lastGuards: [],
+  counts: noTransitionCounts,
+  timers: noTimers,
+  members: noMembers,
+} as const;
+
+/** Replaces the chart of all entities with one that shows this state. The state is undefined while it loads. */
+export function ShowOnChart(shown: Pick<TracedActor, 'address' | 'protocol' | 'chart' | 'state'>) {
+  const isShown = chartOverride.value !== undefined;
+  const show = (): void => {
+    if (shown.state !== undefined)
+      chartOverride.value = <InteractiveChart actor={{ ...UNTRACED, ...shown }} highlighted />;
+  };
+  const hide = (): void => {
+    chartOverride.value = undefined;
+  };
+  useEffect(() => {
+    if (chartOverride.peek()) show();
+  }, [JSON.stringify(shown.state)]);
+  useEffect(() => hide, []);
+  return (
+    <button type="button" aria-pressed={isShown} onClick={isShown ? hide : show}>
+      Show on chart
+    </button>
+  );
+}
+
+export function ResumeEntity({ name, id, overview }: EntitiesProps & { id: string }) {
+  const [isBusy, setBusy] = useState(false);
+  const obstacle = whyForbidden(overview, 'actions');
+  const resume = async (): Promise<void> => {
+    setBusy(true);
+    const outcome = obstacle ? undefined : await askEntities(name, { kind: 'resume', ids: [id] });
+    const error = obstacle ?? outcome?.error ?? outcome?.answer?.[0]?.error;
+    notice.value = { ok: error === undefined, text: error ?? `Resumed ${name} ${id}.` };
+    setBusy(false);
+  };
+  return (
+    <button type="button" disabled={isBusy} title={obstacle} onClick={() => void resume()}>
+      Resume
+    </button>
+  );
+}
+
+export function CopyHistoryTest({ name, id, sequence }: { name: string; id: string; sequence: number }) {
+  const text = async (): Promise<string> => {
+    const { answer, error } = await askEntities(name, { kind: 'test', id, sequence });
+    if (!answer) throw new Error(error);
+    notice.value = {
+      ok: true,
+      text: `Save the test as ${answer.file}, beside the machine. Read the comment at its top.`,
+    };
+    return answer.code;
+  };
+  return (
+    <CopyButton
+      label="Copy as test"
+      title="Copy a Vitest test that replays the history up to the selected record"
+      text={text}
+    />
+  );
+}

@@ -1,0 +1,151 @@
+import type { Chart } from '@synod/protocol';
+import { describeState } from '@synod/protocol/internal';
+import { activeStates } from '../chart/active.ts';
+import { transitionsByRef } from '../chart/lookup.ts';
+import type { EntityRow, StoredEntity } from '../system/one-entity.ts';
+import { formatAge } from '../time-text.ts';
+import { eventLabel } from './outcome.ts';
+
+/** Says why an entity is where it is. */
+export interface EntityExplanation {
+  readonly isProblem: boolean;
+  readonly title: string;
+  readonly error?: string | undefined;
+  /** The refused event whose guards explain the title. */
+  readonly refusal?: EntityRow;
+  readonly notes: readonly string[];
+}
+
+type Waiting = NonNullable<StoredEntity['waiting']>;
+
+/** A line of the history, which stands for `count` equal failures from the row `first` to this one. */
+export interface FoldedRow extends EntityRow {
+  readonly count: number;
+  readonly first: EntityRow;
+}
+
+const isFailure = ({ error, tone }: EntityRow): boolean =>
+  error !== undefined || tone === 'refused' || tone === 'unhandled';
+
+const contentOf = ({ sequence, at, count, first, ...content }: Partial<FoldedRow>): string => JSON.stringify(content);
+
+/** Folds repeated failures, except in the groups that begin at a sequence number in `unfolded`. */
+export function foldFailures(rows: readonly EntityRow[], unfolded: readonly number[] = []): readonly FoldedRow[] {
+  const lines: FoldedRow[] = [];
+  for (const row of rows) {
+    const last = lines.at(-1);
+    if (!last || !isFailure(row) || contentOf(last) !== contentOf(row)) lines.push({ ...row, count: 1, first: row });
+    else if (unfolded.includes(last.first.sequence)) lines.push({ ...row, count: 1, first: last.first });
+    else lines[lines.length - 1] = { ...row, count: last.count + 1, first: last.first };
+  }
+  return lines;
+}
+
+export const stateText = (value: unknown): string => describeState(value) || 'its only state';
+
+const times = (count = 1): string => (count === 1 ? 'once' : `${count.toLocaleString('en')} times`);
+
+/** XState names an invocation without an id after its position and state. */
+function promiseName({ id, src }: Waiting['promises'][number]): string {
+  if (!/(^|\/)\d+\./.test(id)) return id;
+  return src.startsWith('xstate.') ? `the invoke of ${id.split('.').at(-1)}` : src;
+}
+
+const MAX_EVENTS = 8;
+
+function acceptedEvents(chart: Chart, value: unknown): string {
+  const active = activeStates(chart, value);
+  const types = [...transitionsByRef(chart).values()]
+    .filter(
+      ({ state, transition: { kind, event } }) =>
+        active.includes(state.id) && kind === 'event' && !/^(xstate|entity)\./.test(event),
+    )
+    .map(({ transition }) => transition.event);
+  const all = [...new Set(types)].sort();
+  const named =
+    all.length > MAX_EVENTS + 1 ? [...all.slice(0, MAX_EVENTS), `${all.length - MAX_EVENTS} other events`] : all;
+  return new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(named);
+}
+
+function timerNotes({ waiting, now = 0, status }: StoredEntity): string[] {
+  if (!waiting || status === 'done') return [];
+  const notes = waiting.timers.map(({ event, dueAt }) => {
+    const when = dueAt >= now ? `is due in ${formatAge(dueAt - now)}` : `was due ${formatAge(now - dueAt)} ago`;
+    return `The timer “${eventLabel({ type: event, chart: undefined, delayMs: undefined })}” ${when}.`;
+  });
+  if (notes.length === 0) notes.push('It has no timer.');
+  else if (status === 'parked') notes.push('No timer fires until it is resumed.');
+  return waiting.omitted > 0 ? [...notes, `${waiting.omitted} more timers and promises are not listed.`] : notes;
+}
+
+type Problem = Pick<EntityExplanation, 'title' | 'error' | 'refusal'>;
+
+/** A timer that is later than this many milliseconds is a problem. */
+const OVERDUE_MS = 10_000;
+
+/** The entity's problems, the gravest first. */
+function* problemsOf(
+  { status, error, waiting, now = 0 }: StoredEntity,
+  rows: readonly EntityRow[],
+): Generator<Problem> {
+  const ago = ({ at }: EntityRow) => formatAge(now - at);
+  const lines = foldFailures(rows.filter(({ kind }) => kind !== 'migrated'));
+  const [previous, last] = [lines.at(-2), lines.at(-1)];
+  if (status === 'parked') {
+    const isRecorded = last?.kind === 'parked';
+    const failed =
+      previous?.event === 'failed'
+        ? 'its start'
+        : previous?.event.replace(/ failed$/, '').replace(/^(.*) done$/, 'the step after $1');
+    const cause = isRecorded && previous?.kind === 'failed' ? `: ${failed} failed ${times(previous.count)}` : '';
+    yield { title: `Parked${isRecorded ? ` for ${ago(last)}` : ''}${cause}.`, error };
+  } else if (status === 'active') {
+    const failing = waiting?.promises.filter((each) => each.error !== undefined) ?? [];
+    for (const promise of failing) {
+      const name = promiseName(promise);
+      const first = rows.filter(({ event }) => event === `${name} failed`).at(-(promise.failures ?? 1));
+      yield {
+        title: `${name} has failed ${times(promise.failures)}${first ? ` in the last ${ago(first)}` : ''}.`,
+        error: promise.error,
+      };
+    }
+    if (last?.tone === 'refused')
+      yield { title: `${last.event} was refused by ${last.summary}, ${ago(last)} ago.`, refusal: last };
+    else if (last?.tone === 'unhandled')
+      yield { title: `${last.event} was not handled ${last.summary}, ${ago(last)} ago.` };
+    else if (last?.error !== undefined && failing.length === 0)
+      yield {
+        title: `${last.event}${last.event.endsWith('failed') ? '' : ' threw'} ${ago(last)} ago.`,
+        error: last.error,
+      };
+    if (waiting?.timers.some(({ dueAt }) => dueAt < now - OVERDUE_MS)) yield { title: 'A timer is overdue.' };
+  }
+  if (waiting?.unsent)
+    yield {
+      title: `${waiting.unsent.toLocaleString('en')} of its messages ${waiting.unsent === 1 ? 'is' : 'are'} not delivered yet.`,
+    };
+}
+
+/** `rows` are the entity's latest steps. `chart` is undefined if another version of the machine has stored the entity. */
+export function explainEntity(
+  entity: StoredEntity,
+  rows: readonly EntityRow[],
+  chart: Chart | undefined,
+): EntityExplanation {
+  const { state, status, waiting, now = 0, enteredAt } = entity;
+  const stay = `${stateText(state)}${enteredAt === undefined ? '' : ` for ${formatAge(now - enteredAt)}`}`;
+  const events = chart && acceptedEvents(chart, state);
+  const running = waiting?.promises.map(promiseName).join(', ');
+  const awaited = running ? `${running} to finish` : events;
+  const place =
+    status === 'done'
+      ? `Done, in ${stay}.`
+      : `In ${stay}${awaited && status === 'active' ? `, waiting for ${awaited}` : ''}.`;
+  const notes = timerNotes(entity);
+  if (status === 'active' && events === '') notes.push('This state handles no event from outside.');
+  if (status === 'active' && running && events) notes.push(`It also handles ${events}.`);
+  if (!chart) notes.push(`Version ${entity.version} has stored it, and the chart shows another version.`);
+  const [first, ...others] = problemsOf(entity, rows);
+  if (!first) return { isProblem: false, title: place, notes };
+  return { isProblem: true, ...first, notes: [...others.map(({ title }) => title), place, ...notes] };
+}
