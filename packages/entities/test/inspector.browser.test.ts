@@ -48,7 +48,8 @@ it('a read-only page lists entities, and follows one through eviction and a move
 
   await test.until(() => a.status().active === 0);
   await place('on a · idle');
-  await texts('.entity .leaf.active').toEqual([expect.stringContaining('open')]);
+  await page.getByRole('button', { name: 'Show on chart' }).click();
+  await texts('.leaf.active').toEqual([expect.stringContaining('open')]);
   expect(a.status().active).toBe(0);
 
   const b = await test.open('b', orderMachine);
@@ -57,7 +58,7 @@ it('a read-only page lists entities, and follows one through eviction and a move
   await test.settle(b.get(ID).send({ type: 'PAY' }));
   await page.getByRole('group', { name: 'States of order' }).getByRole('button', { name: /^paid/ }).click();
   await place('on b · in memory');
-  await texts('.entity .leaf.active').toEqual([expect.stringContaining('paid')]);
+  await texts('.leaf.active').toEqual([expect.stringContaining('paid')]);
   await texts('.entity-list td:first-child').toEqual([ID]);
 
   const saved = async (type: 'svg' | 'png') => {
