@@ -3,7 +3,7 @@
 import { assert } from '@synod/protocol';
 import type { RecordOperation } from './field-writes.ts';
 import type { LoggedFile } from './logged-file.ts';
-import { addChecksum, decodeHead, encodeHead, keyAfterPrefix, RecordError, TABLES_PREFIX } from './records.ts';
+import { addChecksum, decodeBytesHead, encodeHead, keyAfterPrefix, RecordError, TABLES_PREFIX } from './records.ts';
 import type { TableChange, TableReader } from './storage.ts';
 import { storageCorruptError } from './storage-errors.ts';
 
@@ -13,6 +13,8 @@ const MAX_KEY_BYTES = 1_978;
 const PREFIX = TABLES_PREFIX.toString();
 const keyStart = (table: string, text: string): Buffer => Buffer.from(`${PREFIX}${table}\0${text}`);
 const keyOf = (table: string, key: string): Buffer => keyStart(table, `${key}\0\0`);
+
+const fromLatin1 = (text: string): string => (/[\x80-\xff]/.test(text) ? Buffer.from(text, 'latin1').toString() : text);
 
 export const tableWrites = (table: string, changes: readonly TableChange[]): RecordOperation[] =>
   changes.map(([text, value]) => {
@@ -32,7 +34,7 @@ export const tableReader = (file: LoggedFile, table: string): TableReader => ({
     file.unchecked.checkAt(key);
     const record = logged ? logged.record && addChecksum(key, logged.record) : file.database.get(key);
     try {
-      return record && (decodeHead(key, record) as { value: Uint8Array }).value;
+      return record && decodeBytesHead(key, record);
     } catch (error) {
       throw error instanceof RecordError ? storageCorruptError(file.path, error.message) : error;
     }
@@ -55,7 +57,7 @@ export const tableReader = (file: LoggedFile, table: string): TableReader => ({
     return found
       .sort()
       .slice(0, limit)
-      .map((text) => Buffer.from(text.slice(skipped, -2), 'latin1').toString());
+      .map((text) => fromLatin1(text.slice(skipped, -2)));
   },
 });
 

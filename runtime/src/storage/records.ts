@@ -170,3 +170,13 @@ export function decodeHead(key: Buffer, record: Buffer): FieldHead {
   const stale: readonly IndexRange[] = typeof rest !== 'number' ? rest : rest > length ? [[length, rest]] : [];
   return kind === 0 ? { kind: 'value', value: content, stale } : { kind: 'sequence', start, length, stale };
 }
+
+/** MessagePack for `[0, [], …]` and the tag of bytes with a length of 8 bits. The next two tags have 16 and 32 bits. */
+const BYTES_HEAD = 0x93_00_90_c4;
+
+/** The value of a head that holds bytes. A Buffer is not copied. */
+export function decodeBytesHead(key: Buffer, record: Buffer): Uint8Array {
+  const width = record.length > CRC_BYTES + 4 ? record.readUInt32BE(CRC_BYTES) - BYTES_HEAD : -1;
+  if (width < 0 || width > 2) return (decodeHead(key, record) as { value: Uint8Array }).value;
+  return checkRecord(key, record).subarray(4 + 2 ** width);
+}

@@ -8,6 +8,8 @@ import { isDamaged, readRow, STATUSES, statePrefix, statusPrefix, timePrefix, wa
 
 /** The number of keys that a scan reads at once, if its first read did not fill the page. */
 const SCAN_KEYS = 2_048;
+/** A list lets other work run after it has read this much data. */
+const SCAN_BYTES = 4_194_304;
 
 export function loadRow(reader: TableReader, id: string, shards: number): EntityRow | undefined {
   const row = readRow(reader, id);
@@ -59,8 +61,11 @@ async function listRows(system: System, read: StorageTable['read'], query: Summa
   /** Adds the matching rows among `count` ids, and returns the id at which to continue, if any. */
   const scan = (reader: TableReader, from: string, count: number): string | undefined => {
     const ids = indexedIds(reader, listPrefixes(query), from, count);
+    let bytes = 0;
     for (const id of ids) {
-      const { status = null, states = [], details } = readRow(reader, id) ?? {};
+      if (bytes > SCAN_BYTES) return id;
+      const { status = null, states = [], details, data } = readRow(reader, id) ?? {};
+      bytes += data?.length ?? 0;
       const matches =
         status !== null && status === (query.status ?? status) && (state === undefined || states.includes(state));
       if (matches && rows.push(details ? { id, status, states, details } : { id, status, states }) === limit)

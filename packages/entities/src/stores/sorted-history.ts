@@ -1,13 +1,14 @@
 /*
  * The history of entities, in the sorted map of their rows.
  *   h LENGTH : ID SEQUENCE  a record: its time, the size of its JSON, the JSON, and its data
- *   g ID                    the entity's floor: records before this sequence number are deleted, but still take space
+ *   f ID                    two sequence numbers: records before the floor are deleted, and those before the second are also removed
+ *   g ID                    marks an entity with deleted records that still take space
  * A commit removes a limited number of records. It hides the others behind a floor, and later sweeps remove them.
  */
 
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import type { HistoryQuery, HistoryRow, HistoryWrite } from '../store.ts';
-import { bufferOf, NUMBER_DIGITS, numberIn, PAGE_BYTES, sortableNumber } from './sorted-keys.ts';
+import { bufferOf, NO_BYTES, NUMBER_DIGITS, PAGE_BYTES, sortableNumber } from './sorted-keys.ts';
 
 /** The most records that one commit or sweep removes. */
 const [COMMIT_RECORDS, SWEEP_RECORDS] = [128, 1_024];
@@ -17,7 +18,14 @@ const [SIZE_AT, HEAD_BYTES] = [8, 12];
 const prefixOf = (id: string) => `h${id.length}:${id}`;
 const keyOf = (id: string, sequence: number) => prefixOf(id) + sortableNumber(sequence);
 const sequenceOf = (key: string) => Number.parseInt(key.slice(-NUMBER_DIGITS), 16);
-const floorOf = (reader: TableReader, id: string) => numberIn(reader.get(`g${id}`));
+
+function limitsOf(reader: TableReader, id: string): { readonly floor: number; readonly removed: number } {
+  const stored = reader.get(`f${id}`);
+  const [floor, removed] = stored ? bufferOf(stored).toString().split(' ').map(Number) : [];
+  return { floor: floor || 0, removed: removed || 0 };
+}
+
+const floorOf = (reader: TableReader, id: string) => limitsOf(reader, id).floor;
 
 export function recordEntry(id: string, { sequence, at, record, data }: HistoryRow): [string, Uint8Array] {
   const size = Buffer.byteLength(record);
@@ -91,14 +99,21 @@ export class ExtraChanges {
       if (this.#removals > 0) this.#trim(id, floorOf(this.#reader, id), this.#removals);
   }
 
+  /** Removes up to `most` records. Without a limit, it also removes the floor. */
   #trim(id: string, floor: number, most: number): void {
-    const keysUpTo = (count: number) => this.#reader.keys(prefixOf(id), prefixOf(id), count);
+    // A scan from the first key would pass all recent removals again, which the storage still has in its log.
+    const { removed } = limitsOf(this.#reader, id);
+    const keysUpTo = (count: number) => this.#reader.keys(prefixOf(id), keyOf(id, removed), count);
     const [first] = keysUpTo(1);
-    const span = first === undefined ? 0 : floor - sequenceOf(first);
-    const keys = span > 0 ? keysUpTo(Math.min(span, most + 1)).filter((key) => sequenceOf(key) < floor) : [];
-    for (const key of keys.slice(0, most)) this.#set(key, undefined);
-    this.#removals = Math.max(0, this.#removals - keys.length);
-    this.#set(`g${id}`, keys.length > most ? Buffer.from(`0x${sortableNumber(floor)}`) : undefined);
+    const keys = first === undefined ? [] : keysUpTo(1 + Math.min(most, Math.max(0, floor - sequenceOf(first))));
+    const gone = keys.filter((key) => sequenceOf(key) < floor).slice(0, most);
+    for (const key of gone) this.#set(key, undefined);
+    this.#removals = Math.max(0, this.#removals - gone.length);
+    const kept = keys[gone.length];
+    const next = kept === undefined ? floor : Math.min(floor, sequenceOf(kept));
+    const hasFloor = next < floor || (kept !== undefined && removed > 0 && Number.isFinite(most));
+    this.#set(`f${id}`, hasFloor ? Buffer.from(`${floor} ${next}`) : undefined);
+    this.#set(`g${id}`, next < floor ? NO_BYTES : undefined);
   }
 
   #set(key: string, value: Uint8Array | undefined, isNew = false): void {

@@ -13,7 +13,7 @@ import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import type { EntityDetails, EntityRow, EntityWrite } from '../store.ts';
 import { ExtraChanges, isExpiry } from './sorted-history.ts';
-import { NO_BYTES, sortableNumber, tolerantReader } from './sorted-keys.ts';
+import { bufferOf, NO_BYTES, sortableNumber, tolerantReader } from './sorted-keys.ts';
 
 type Columns = Omit<EntityRow, 'data'>;
 
@@ -23,7 +23,6 @@ const NEWLINE = 10;
 export const STATUSES = ['active', 'done', 'parked'];
 /** The columns of a row whose own ones cannot be read. Its revision is higher than any that it had. */
 const DAMAGED = { shard: -1, revision: 2 ** 40, status: 'parked', states: [], wakeAt: null } as const;
-const decoder = new TextDecoder();
 
 export const statePrefix = (state: string) => `s${JSON.stringify(state.slice(0, STATE_UNITS))}`;
 export const statusPrefix = (status: string) => `t"${status}"`;
@@ -51,10 +50,11 @@ const packDetails = ({ updatedAt, enteredAt, version, error, fields }: EntityDet
   fields,
 ];
 
-function withDetails(row: EntityRow, packed: unknown): EntityRow {
+function withDetails(row: Omit<EntityRow, 'details'> & { details?: EntityDetails }, packed: unknown): EntityRow {
   if (!Array.isArray(packed) || !Array.isArray(packed[1])) return row;
   const [updatedAt, enteredAt, version, error, fields] = packed;
-  return Object.assign(row, { details: { updatedAt, enteredAt, version, error, fields } });
+  row.details = { updatedAt, enteredAt, version, error, fields };
+  return row;
 }
 
 function encodeRow(
@@ -75,7 +75,7 @@ function encodeRow(
 function decodeRow(id: string, bytes: Uint8Array): EntityRow {
   const end = bytes.indexOf(NEWLINE);
   try {
-    const [shard, revision, status, states, wakeAt, details] = JSON.parse(decoder.decode(bytes.subarray(0, end)));
+    const [shard, revision, status, states, wakeAt, details] = JSON.parse(bufferOf(bytes).toString('utf8', 0, end));
     const hasNumbers = typeof shard === 'number' && typeof revision === 'number' && typeof (wakeAt ?? 0) === 'number';
     if (hasNumbers && wakeAt !== undefined && (status === null || STATUSES.includes(status)) && states.every(isText))
       return withDetails({ id, shard, revision, status, states, wakeAt, data: bytes.subarray(end + 1) }, details);
@@ -95,7 +95,7 @@ export function readRow(reader: TableReader, id: string): EntityRow | undefined 
   const apart = tolerantReader(reader).get(statusPrefix(row.status) + id);
   if (!apart?.length) return row;
   try {
-    const [revision, details] = JSON.parse(decoder.decode(apart));
+    const [revision, details] = JSON.parse(bufferOf(apart).toString());
     return revision === row.revision ? withDetails(row, details) : row;
   } catch {
     // The next write replaces the damaged details.
@@ -109,20 +109,10 @@ export const rowEntries = (row: EntityRow): TableChange[] => [
   ...indexKeys(row).map((key) => [key, NO_BYTES] as const),
 ];
 
-/** Replaces the details in the key for the status. */
-function writeDetailsApart(
-  reader: TableReader,
-  extra: ExtraChanges,
-  before: EntityRow | undefined,
-  write: EntityWrite,
-): void {
-  const { id, revision, status, details, data } = write;
-  const oldBytes = (before?.status && reader.get(statusPrefix(before.status) + id)?.length) || 0;
-  extra.growth -= oldBytes;
-  if (!data || !status || !(details || oldBytes)) return;
-  const value = details ? Buffer.from(JSON.stringify([revision, packDetails(details)])) : NO_BYTES;
-  extra.changes.push([statusPrefix(status) + id, value]);
-  extra.growth += value.length;
+/** These details do not count toward the size of the map, which saves a read in each step. */
+function writeDetailsApart({ changes }: ExtraChanges, { id, revision, status, details, data }: EntityWrite): void {
+  if (data && status && details)
+    changes.push([statusPrefix(status) + id, Buffer.from(JSON.stringify([revision, packDetails(details)]))]);
 }
 
 export const hasRows = (reader: TableReader): boolean => reader.keys('r', 'r', 1).length > 0;
@@ -145,8 +135,7 @@ export function planCommit(
   writes: readonly EntityWrite[],
   details: 'in rows' | 'apart',
 ) {
-  const tolerant = tolerantReader(reader);
-  const extra = new ExtraChanges(tolerant);
+  const extra = new ExtraChanges(tolerantReader(reader));
   if (writes.length === 0) extra.sweep();
   const changes: TableChange[] = [];
   const refused: string[] = [];
@@ -167,7 +156,7 @@ export function planCommit(
     growth += bytesOfRow(id, row) - bytesOfRow(id, stored);
     if (!isRepair && !(history && isExpiry(history))) addsData ||= enlarges(before, write) || !!history?.put.length;
     if (history) extra.writeHistory(id, history);
-    if (details === 'apart') writeDetailsApart(tolerant, extra, before, write);
+    if (details === 'apart') writeDetailsApart(extra, write);
     if (before && row && haveSameKeys(before, write)) continue;
     const oldKeys = isRepair ? STATUSES.map((status) => statusPrefix(status) + id) : before ? indexKeys(before) : [];
     const newKeys = row ? indexKeys(write) : [];

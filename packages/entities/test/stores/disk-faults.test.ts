@@ -4,7 +4,7 @@ import type { TableReader } from '@synod/runtime/internal';
 import { expect, test } from 'vitest';
 import { localStore } from '../../src/stores/local.ts';
 import { replicatedStore } from '../../src/stores/replicated.ts';
-import { ALL_DUE, entityWrite, numberedIds, openOrders, revisionOf, startStoreSystem } from './support.ts';
+import { ALL_DUE, DETAILS, entityWrite, numberedIds, openOrders, revisionOf, startStoreSystem } from './support.ts';
 import { VirtualNodes } from './virtual-nodes.ts';
 
 const IDS = numberedIds(12);
@@ -90,7 +90,10 @@ async function interceptedTable(intercept: (key: string, value: Uint8Array | und
 test('a list reads neither receipts nor tombstones', async () => {
   const read: string[] = [];
   const table = await interceptedTable((key, value) => (read.push(key) > 0 ? value : undefined));
-  await table.commit([entityWrite('x'), ...['\x01key', 'deleted'].map((id) => entityWrite(id, { status: null }))]);
+  await table.commit([
+    entityWrite('x', { details: DETAILS }),
+    ...['\x01key', 'deleted'].map((id) => entityWrite(id, { status: null })),
+  ]);
   read.length = 0;
   await table.list({ limit: 9 });
   expect(read).toEqual(['rx']);

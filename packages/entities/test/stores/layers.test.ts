@@ -1,0 +1,23 @@
+import { systemClock } from '@synod/runtime';
+import { expect, test } from 'vitest';
+import type { EntityWrite } from '../../src/store.ts';
+import { entityTableMachine } from '../../src/stores/replicated-state.ts';
+import { RowTables } from '../../src/stores/row-tables.ts';
+import { storageTableOf } from '../../src/stores/storage-tables.ts';
+import { DETAILS, entityWrite, historyRows, SHARDS, startStoreSystem } from './support.ts';
+
+test('a replica that drops details and history ends its layers at the same commands', async () => {
+  const system = await startStoreSystem();
+  const machine = entityTableMachine(new RowTables('order', (name) => storageTableOf(system, name), systemClock));
+  const layersAfter = (extra: (revision: number) => Partial<EntityWrite>) => {
+    let state = machine.initial;
+    return Array.from({ length: 50 }, (_, at) => {
+      const write = entityWrite('x', { revision: at + 1, data: new Uint8Array((at * 37) % 200), ...extra(at + 1) });
+      [state] = machine.apply(state, { type: 'commit', shards: SHARDS, layerBytes: 500, writes: [write] }, at);
+      return [state.rows.open, state.rows.filled];
+    });
+  };
+  const layers = layersAfter((from) => ({ details: DETAILS, history: { from, put: historyRows(from, 2) } }));
+  expect(layers).toEqual(layersAfter(() => ({})));
+  expect(layers.at(-1)?.[0]).toBeGreaterThan(9);
+});
