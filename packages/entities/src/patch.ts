@@ -5,6 +5,9 @@ export type Patch =
   | readonly [value: unknown]
   | readonly [length: number, tail: number, changes: readonly (readonly [index: number, patch: Patch])[]];
 
+/** A patch nests deeper than its value, and could overflow the encoder's stack. Below this level, it replaces values whole. */
+const MAX_DEPTH = 48;
+
 const classOf = (value: unknown): unknown => (typeof value === 'object' && value ? Object.getPrototypeOf(value) : null);
 
 function itemsOf(value: unknown): readonly unknown[] {
@@ -30,11 +33,12 @@ function hasSameFields(from: object, to: object): boolean {
 }
 
 /** Returns undefined for equal values. With `isTest`, it stops at the first difference. */
-export function createPatch(from: unknown, to: unknown, isTest = false): Patch | undefined {
+export function createPatch(from: unknown, to: unknown, isTest = false, depth = 0): Patch | undefined {
   if (Object.is(from, to)) return undefined;
   if (to instanceof Uint8Array) return from instanceof Uint8Array && Buffer.compare(from, to) === 0 ? undefined : [to];
   if (!classOf(to) || classOf(from) !== classOf(to)) return [to];
   if (classOf(to) === Object.prototype && hasSameFields(from as object, to as object)) return undefined;
+  if (depth > MAX_DEPTH && !isTest) return createPatch(from, to, true);
   const [old, items] = [itemsOf(from), itemsOf(to)];
   const isResized = old.length !== items.length;
   if (isTest && isResized) return [to];
@@ -43,7 +47,7 @@ export function createPatch(from: unknown, to: unknown, isTest = false): Patch |
   while (tail < maxTail && !createPatch(old.at(-1 - tail), items.at(-1 - tail), true)) tail++;
   const changes: [number, Patch][] = [];
   for (let at = 0; at < items.length - tail; at++) {
-    const patch = createPatch(old[at], items[at], isTest);
+    const patch = createPatch(old[at], items[at], isTest, depth + 1);
     if (patch && isTest) return [to];
     if (patch) changes.push([at, patch]);
   }

@@ -121,6 +121,13 @@ test('a small step of a large context is small, also after an unload, and any ra
   await expect(historyOf(t, entity, { last: -1 })).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
 });
 
+test('records a change in a deeply nested context', async () => {
+  const nested = (leaf: number) => range(380).reduce<object>((inner) => ({ inner }), { leaf });
+  const { t, entity } = await start({ tree: nested(1), text: 'x'.repeat(20_000) });
+  await t.settle(entity.send(set({ tree: nested(2) })));
+  expect(JSON.stringify((await historyOf(t, entity))[1]?.context.tree)).toBe(JSON.stringify(nested(2)));
+});
+
 test('the largest events and contexts fit into commits of 2 MiB', async () => {
   const blobs = range(3).map(() => new Uint8Array(randomBytes(990_000)));
   const { t, claims, entity } = await start();
