@@ -174,7 +174,7 @@ test('stores no credential, and leaves states and children with such names alone
   const machine = createMachine({
     id: 'claim',
     context: ({ input }) => input as object,
-    entry: raise({ type: 'LATER', apiKey: 'LEAK-timer' }, { delay: HOUR }),
+    entry: raise({ type: 'LATER', apiKey: 'LEAK-timer' } as { type: string }, { delay: HOUR }),
     invoke: [
       { id: 'token', src: fromCallback(() => {}), input: { secret: 'LEAK-child' } },
       {
