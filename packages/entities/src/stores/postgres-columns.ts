@@ -36,23 +36,25 @@ export const entitiesSql = (schema: string, isMigrated: boolean): string =>
       NULL::bigint[] AS entered_at, NULL::bigint AS version, NULL::text AS error, NULL::jsonb AS fields
       FROM ${schema}.entities) entities`;
 
-/** The keys are in the order of jsonb, which saves the server a sort for each row. */
+/**
+ * The keys are in the order of jsonb, which saves the server a sort for each row.
+ * Numbers are sent as text, because the server would convert each to numeric and back.
+ */
 export function encodeRow(row: EntityRow | EntityWrite, bytes: JoinedBytes): object {
-  const { id, shard, token, revision, status, states, wakeAt, data, details } = row as EntityWrite;
+  const { id, shard, revision, status, states, wakeAt, data, details } = row;
   return {
     id,
-    size: data?.length,
+    size: data?.length.toString(),
     error: details?.error?.toWellFormed().replaceAll('\0', '\ufffd'),
-    shard,
-    start: data ? bytes.add(data) : undefined,
-    token,
+    shard: `${shard}`,
+    start: data ? `${bytes.add(data)}` : undefined,
+    token: 'token' in row ? `${row.token}` : undefined,
     fields: details?.fields ?? undefined,
     states,
     status,
-    version: details?.version,
-    wake_at: wakeAt === null ? undefined : safeTime(wakeAt),
-    revision,
-    // The server would convert a JSON number to numeric and back to text.
+    version: details && `${details.version}`,
+    wake_at: wakeAt === null ? undefined : `${safeTime(wakeAt)}`,
+    revision: `${revision}`,
     entered_at: details && `{${details.enteredAt}}`,
     updated_at: details && `${details.updatedAt}`,
   };
@@ -64,16 +66,33 @@ export const encodedRowsSql = (json: string, bytes: string): string => `
       states text[], wake_at bigint, start integer, size integer,
       updated_at bigint, entered_at bigint[], version bigint, error text, fields jsonb)`;
 
-/** The JSON of a record is sent as bytes, so that it needs no escapes and is parsed once. */
-export function encodeRecord(id: string, { sequence, at, record, data }: HistoryRow, bytes: JoinedBytes): object {
-  const start = bytes.add(Buffer.from(record));
-  return { at, id, size: data.length, split: bytes.add(data), start, sequence };
+/** Valid JSON cannot contain this character. */
+const RECORD_SEPARATOR = '\x1e';
+
+/** The server parses columns faster than objects. The JSON of a record is sent as bytes, so that it needs no escapes. */
+export function encodeRecords(ids: readonly string[], records: readonly HistoryRow[], bytes: JoinedBytes): object {
+  const column = (numberOf: (row: HistoryRow) => number) => `{${records.map(numberOf)}}`;
+  const texts = Buffer.from(records.map(({ record }) => record).join(RECORD_SEPARATOR));
+  return {
+    ids,
+    sequences: column(({ sequence }) => sequence),
+    times: column(({ at }) => at),
+    starts: column(({ data }) => bytes.add(data)),
+    sizes: column(({ data }) => data.length),
+    texts: bytes.add(texts),
+  };
 }
 
+/** The texts of the records are the end of `bytes`. */
 export const encodedRecordsSql = (json: string, bytes: string): string => `
-    SELECT id, sequence, at, convert_from(substr(${bytes}, start, split - start), 'UTF8')::jsonb AS record,
-      substr(${bytes}, split, size) AS data
-    FROM jsonb_to_recordset(${json}) AS (id text, sequence bigint, at bigint, start integer, split integer, size integer)`;
+    SELECT id, sequence, at, record::json, substr(${bytes}, start, size) AS data FROM ROWS FROM (
+      jsonb_array_elements_text(${json}->'ids'),
+      unnest((${json}->>'sequences')::bigint[]),
+      unnest((${json}->>'times')::bigint[]),
+      unnest((${json}->>'starts')::integer[]),
+      unnest((${json}->>'sizes')::integer[]),
+      unnest(string_to_array(convert_from(substr(${bytes}, (${json}->>'texts')::integer), 'UTF8'), chr(${RECORD_SEPARATOR.charCodeAt(0)})))
+    ) columns (id, sequence, at, start, size, record)`;
 
 type DetailsJson = [number, number[], number, string | null, EntityDetails['fields']];
 

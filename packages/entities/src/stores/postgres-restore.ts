@@ -7,7 +7,7 @@ import type { StorePart } from '../store.ts';
 import {
   encodedRecordsSql,
   encodedRowsSql,
-  encodeRecord,
+  encodeRecords,
   encodeRow,
   JoinedBytes,
   ROW_COLUMNS,
@@ -76,8 +76,8 @@ function insertionOf(schema: string, part: Exclude<StorePart, { type: 'table' }>
       items: part.rows.map((row) => encodeRow(row, bytes)),
     };
   return {
-    sql: `INSERT INTO ${schema}.entity_history SELECT $1, * FROM (${encodedRecordsSql('$2', '$3::bytea')}) r`,
-    items: part.records.map((record) => encodeRecord(record.id, record, bytes)),
+    sql: `INSERT INTO ${schema}.entity_history SELECT $1, * FROM (${encodedRecordsSql('$2::jsonb', '$3::bytea')}) r`,
+    items: encodeRecords(part.records.map(({ id }) => id), part.records, bytes),
   };
 }
 

@@ -1,9 +1,9 @@
-import { type EntityTable, type EntityWrite, MAX_ROW_BYTES, type SummaryQuery } from '../store.ts';
+import { type EntityTable, type EntityWrite, type HistoryRow, MAX_ROW_BYTES, type SummaryQuery } from '../store.ts';
 import {
   decodeRecord,
   decodeRow,
   decodeSummary,
-  encodeRecord,
+  encodeRecords,
   encodeRow,
   entitiesSql,
   JoinedBytes,
@@ -31,15 +31,19 @@ const MAX_INTEGER = 2 ** 31 - 1;
 function encodeWrites(writes: readonly EntityWrite[]): [rows: object[], data: Buffer, history: object | undefined] {
   const [sorted, bytes] = [writes.toSorted(byId), new JoinedBytes()];
   const rows = sorted.map((write) => encodeRow(write, bytes));
-  const [put, cuts]: [object[], object[]] = [[], []];
+  const [ids, put, cuts]: [string[], HistoryRow[], object[]] = [[], [], []];
   for (const { id, history } of sorted) {
     if (!history) continue;
     if (history.from !== undefined) cuts.push({ id, kept: Math.min(history.from, Number.MAX_SAFE_INTEGER) });
     // One statement cannot write a record twice.
     const records = history.put.length > 1 ? new Map(history.put.map((each) => [each.sequence, each])) : history.put;
-    for (const record of records.values()) put.push(encodeRecord(id, record, bytes));
+    for (const record of records.values()) {
+      ids.push(id);
+      put.push(record);
+    }
   }
-  return [rows, bytes.all(), put.length + cuts.length > 0 ? { put, cuts } : undefined];
+  const history = put.length + cuts.length > 0 ? { cuts, ...encodeRecords(ids, put, bytes) } : undefined;
+  return [rows, bytes.all(), history];
 }
 
 /** Reads the primary key where it leads to entities. Elsewhere it uses the index of states, which has only entities but is slower. */

@@ -30,7 +30,7 @@ CREATE TABLE ${schema}.entity_history (
   id text COLLATE "C",
   sequence bigint,
   at bigint NOT NULL,
-  record jsonb NOT NULL,
+  record json NOT NULL,
   data bytea NOT NULL,
   PRIMARY KEY (set_id, id, sequence)
 );
@@ -40,7 +40,7 @@ CREATE VIEW ${schema}.entities_view AS
     (SELECT to_timestamp(max(at) / 1e3) FROM unnest(entered_at) at) AS entered_at, error, fields
   FROM ${schema}.entity_sets s JOIN ${schema}.entities e ON set_id = s.id WHERE status IS NOT NULL;
 CREATE VIEW ${schema}.entity_history_view AS
-  SELECT s.name, h.id, sequence, to_timestamp(at / 1e3) AS at, record
+  SELECT s.name, h.id, sequence, to_timestamp(at / 1e3) AS at, record::jsonb
   FROM ${schema}.entity_sets s JOIN ${schema}.entity_history h ON set_id = s.id;`;
 
 const WRITES = encodedRowsSql('writes', 'bytes');
@@ -109,10 +109,10 @@ BEGIN
     DELETE FROM ${schema}.entity_history WHERE ctid = ANY (ARRAY(
       SELECT h.ctid FROM jsonb_to_recordset(history->'cuts') AS cut (id text, kept bigint), LATERAL (
         SELECT ctid FROM ${schema}.entity_history WHERE set_id = the_set AND id = cut.id AND sequence < kept OFFSET 0) h
-      WHERE NOT jsonb_exists(refused, cut.id)));
+      WHERE NOT refused @> to_jsonb(cut.id)));
   END IF;
-  INSERT INTO ${schema}.entity_history SELECT the_set, * FROM (${encodedRecordsSql("history->'put'", 'bytes')}) r
-    WHERE NOT jsonb_exists(refused, id)
+  INSERT INTO ${schema}.entity_history SELECT the_set, * FROM (${encodedRecordsSql('history', 'bytes')}) r
+    WHERE NOT refused @> to_jsonb(id)
     ON CONFLICT (set_id, id, sequence) DO UPDATE SET at = excluded.at, record = excluded.record, data = excluded.data;
 END
 $$;
