@@ -77,7 +77,11 @@ function insertionOf(schema: string, part: Exclude<StorePart, { type: 'table' }>
     };
   return {
     sql: `INSERT INTO ${schema}.entity_history SELECT $1, * FROM (${encodedRecordsSql('$2::jsonb', '$3::bytea')}) r`,
-    items: encodeRecords(part.records.map(({ id }) => id), part.records, bytes),
+    items: encodeRecords(
+      part.records.map(({ id }) => id),
+      part.records,
+      bytes,
+    ),
   };
 }
 

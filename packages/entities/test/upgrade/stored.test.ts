@@ -117,6 +117,14 @@ async function storeOrders(orders: Orders): Promise<void> {
   await orders.get('deleted').delete();
 }
 
+/** It polls, because a store keeps details only once it knows that 0.3.0 is gone. */
+async function expectDetailsFilled(orders: Awaited<ReturnType<typeof openAll>>): Promise<void> {
+  const { total, versions } = await orders.count();
+  expect(versions.unknown).toBeGreaterThan(0);
+  const migrated = () => orders.migrateAll().then(() => orders.count({ updatedAfter: 0 }));
+  await expect.poll(migrated).toMatchObject({ total, versions: { 1: total } });
+}
+
 describe.skipIf(lacksOldBuild)('entities that 0.3.0 stored', { tags: 'exhaustive' }, () => {
   it.for(['local', ...SHARED_STORES] as const)('open and go on, on the %s store', async (kind) => {
     const old = await loadOldBuild();
@@ -170,10 +178,12 @@ describe.skipIf(lacksOldBuild)('entities that 0.3.0 stored', { tags: 'exhaustive
     await orders.get('deleted').create();
     expect((await orders.get('deleted').send({ type: 'ADD' }, { key: KEYS[0] })).context.items).toEqual([]);
 
+    if (kind !== 'custom' && kind !== 'restricted postgres') await expectDetailsFilled(orders);
     if (kind !== 'postgres') return;
     // The migration of the schema alone does not prevent a rollback.
     await expect.poll(isSchemaMigrated).toBe(true);
     const after = await openAll(await restart(old, HOUR_MS), 'order');
     expect((await after.get('timer').send({ type: 'ADD', item: 1 })).context.items).toEqual(['due', 1]);
+    expect(await listedIds(after.list({ status: 'done' }))).toEqual(['finished']);
   });
 });
