@@ -7,6 +7,7 @@ import * as v from 'valibot';
 const values = v.array(v.unknown());
 const schema = v.strictObject({
   inputs: v.optional(values),
+  callers: v.optional(values),
   events: v.optional(v.record(v.string(), values)),
   actors: v.optional(
     v.record(

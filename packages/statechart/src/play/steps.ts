@@ -1,4 +1,5 @@
 import type { AnyEventObject, EventObject } from 'xstate';
+import { withCaller } from '../sender.ts';
 
 /** Any event. The index signature lets event literals in tests have extra fields. */
 export type AnyEvent = EventObject | { readonly type: string; readonly [field: string]: unknown };
@@ -8,8 +9,8 @@ export type ActorPath = string;
 
 /** A step that one actor takes. Generated, saved and copied tests all use it. */
 export type ActorStep =
-  /** Sends an event to the machine, or to the child machine `to`. */
-  | { readonly send: AnyEvent; readonly to?: ActorPath }
+  /** Sends an event to the machine, or to the child machine `to`. `callerOf` returns `by` for it. */
+  | { readonly send: AnyEvent; readonly to?: ActorPath; readonly by?: unknown }
   /** Finishes an actor with an output, as when a promise resolves or an observable completes. */
   | { readonly done: ActorPath; readonly output?: unknown }
   /** Makes an actor fail. */
@@ -18,6 +19,10 @@ export type ActorStep =
   | { readonly relay: ActorPath; readonly event: AnyEvent }
   /** Makes an observable yield a value. */
   | { readonly next: ActorPath; readonly value: unknown };
+
+/** Returns the event of a step as its machine receives it. */
+export const eventWithCaller = ({ send, by }: { readonly send: AnyEvent; readonly by?: unknown }): AnyEvent =>
+  by === undefined ? send : withCaller(send, by);
 
 /** Advances time by this many milliseconds. Due timers fire in order. With `late`, the process is first suspended for that long. */
 export type WaitStep = { readonly wait: number; readonly late?: number };

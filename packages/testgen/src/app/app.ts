@@ -168,13 +168,14 @@ export class App {
   #add(place: DeployedMachine | undefined): AppMember {
     const machine = place?.machine ?? this.#machine;
     const cases = {
+      ...(this.options.cases?.callers && { callers: this.options.cases.callers }),
       ...(machine === this.#machine && this.options.cases),
       ...place?.cases,
       ...(place && 'input' in place && { inputs: [place.input] }),
     };
     const member = new AppMember(
       machine,
-      createCheckPayloads(machine, { seed: 1, ...cases }, !this.options.seeds),
+      createCheckPayloads(machine, { seed: 1, ...cases }, !this.options.seeds, this.properties),
       this.#outsideOf(machine),
       place,
       constantsComparedIn(this.properties.flatMap((each) => [each.holds, Object(each).when])),

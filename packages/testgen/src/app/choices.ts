@@ -6,6 +6,7 @@ import { parseFunction } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { sendStepsOf } from '../steps/step.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
@@ -220,15 +221,16 @@ class ActorChoices {
     // The runtime offers no way to reach a child.
     if (path !== '' && this.#member.name !== '') return [];
     const isOutside = (type: string) => this.#member.outside.offers(type, path);
-    const steps: AppStep[] = [];
-    const add = (send: EventObject) => steps.push(path === '' ? { send } : { send, to: path });
+    const events: EventObject[] = [];
+    const add = (event: EventObject) => events.push(event);
     for (const descriptor of typesOf(activeStates(actor.snapshot))) {
       if (descriptor.endsWith('*')) {
         const types = outside?.filter((type) => fitsDescriptor(type, descriptor)) ?? (path === '' ? [descriptor] : []);
         for (const event of types.flatMap((type) => this.#events(type, actor))) if (isOutside(event.type)) add(event);
       } else if (isOutside(descriptor)) this.#events(descriptor, actor).forEach(add);
     }
-    return steps;
+    const steps = sendStepsOf(this.#member, events, actor.snapshot);
+    return path === '' ? steps : steps.map((step) => ({ ...step, to: path }));
   }
 
   #relays(actor: PureActorState, typesOf = typesTaken): readonly AppStep[] {

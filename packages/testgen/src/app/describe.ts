@@ -74,7 +74,8 @@ function tellStep(
   before: AppState | undefined,
   showPath: PathTitle,
 ): string {
-  if ('send' in step) return `${showEvent(step.send)} arrives${step.to ? ` at ${showPath(step.to)}` : ''}`;
+  if ('send' in step)
+    return `${showEvent(step.send)}${step.by === undefined ? '' : ` by ${show(step.by)}`} arrives${step.to ? ` at ${showPath(step.to)}` : ''}`;
   if ('wait' in step) return `${step.wait} ms have passed`;
   if ('overdue' in step) return `the time for "${step.overdue}" is over`;
   if ('fire' in step)

@@ -13,6 +13,7 @@ import {
 import type { EventObject } from 'xstate';
 import { NO_ERRORS, violationOfError } from '../properties/errors.ts';
 import type { MachineViolation } from '../properties/property.ts';
+import { withoutCaller } from '../steps/step.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitGuardedInput } from '../values/guarded-input.ts';
@@ -192,7 +193,7 @@ export class AppDraft {
       return;
     }
     if (forEntity && !from.isEntity) throw appOptionsError(`${from.name} uses sendToEntity, so deploy it as an entity`);
-    const event: EventObject = forEntity?.event ?? message;
+    const event = withoutCaller(forEntity?.event ?? message);
     if (event.type !== received || to.machine !== from.machine) this.#app.noteSent(to, event.type, '');
     const isAtRisk = !forEntity && this.state.down.includes(to.node);
     const isCopy = (each: MessageInFlight) =>

@@ -33,6 +33,8 @@ export class AppMember extends MachineModel<MemberInput> {
   readonly isEntity: boolean;
   readonly isDurable: boolean;
   readonly payloads: CheckPayloads;
+  /** Under Synod's runtime, only the events of entities have callers. */
+  readonly callers: CheckPayloads['callers'];
   readonly outside: OutsideEvents;
 
   constructor(
@@ -51,6 +53,7 @@ export class AppMember extends MachineModel<MemberInput> {
     this.isEntity = entity !== undefined;
     this.isDurable = this.isEntity || actor?.persist === true;
     this.payloads = payloads;
+    this.callers = actor ? undefined : payloads.callers;
     this.outside = outside;
   }
 

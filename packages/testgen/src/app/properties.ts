@@ -3,6 +3,7 @@ import type { RunEnd } from '../properties/explain.ts';
 import { type Judgement, judgeProperties } from '../properties/monitor.ts';
 import { MachineView } from '../properties/view.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { stimulusForProperties } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
@@ -39,7 +40,9 @@ class AppView extends MachineView implements AppSnapshot {
 /** Converts a step for `step` properties. Those that a single machine cannot have appear as the time that has passed. */
 function stimulusOfAppStep(step: AppStep, wait: number): Stimulus {
   if ('deliver' in step) return { send: step.deliver };
-  return 'send' in step || 'done' in step || 'fail' in step || 'relay' in step || 'next' in step ? step : { wait };
+  return 'send' in step || 'done' in step || 'fail' in step || 'relay' in step || 'next' in step
+    ? stimulusForProperties(step)
+    : { wait };
 }
 
 /** Returns the end of a run as its properties see it. */

@@ -5,7 +5,7 @@ import { ACTOR_RESULT_EVENTS } from '../payloads/options.ts';
 import type { SampleSpace } from '../payloads/space.ts';
 import { type AppStep, causeOf, type StepCause } from '../steps/app-step.ts';
 import { splitGuardedInput, withGuards } from '../values/guarded-input.ts';
-import { distinctByValue } from '../values/identity.ts';
+import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { displayValueOnOneLine, literal } from '../values/literal.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
@@ -68,7 +68,7 @@ export function chosenPayloads(app: App, state: AppState, causes?: readonly Step
     const payload = member && causes?.includes(causeOf(step)) !== false && payloadOf(state, member, step);
     if (!payload || !planStep(app, state, step)?.input) continue;
     const { slot, value, stepWith, path, ...rest } = payload;
-    const key = `${member.name} ${path} ${rest.type}`;
+    const key = `${member.name} ${path} ${rest.type} ${structuralKey(Object(step).by)}`;
     const chosen: ChosenPayload = found.get(key) ?? {
       ...rest,
       member,

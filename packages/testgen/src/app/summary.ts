@@ -1,5 +1,6 @@
 import { machineAndDescendants, truncateText } from '@synod/protocol/internal';
 import { NO_ERRORS } from '../properties/errors.ts';
+import type { CallerSource } from '../steps/subject.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
 import { confirmSuspect } from './confirm.ts';
 import { counted } from './describe.ts';
@@ -74,10 +75,13 @@ function* gapsOf({ coverage, options, members, used, relevance }: App): Generato
     yield `A delay of ${coverage.longestDelayMs} ms is over the 24.8 days that setTimeout allows, so it fires at once; split it, or set "deploy" if Synod's runtime runs the machine.`;
   if (coverage.isNondeterministic)
     yield 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.';
-  yield* new Set([...members.values()].flatMap(({ gaps }) => gaps));
+  yield* new Set([...members.values()].flatMap(({ gaps, callers }) => [...gaps, ...(callers?.gaps ?? [])]));
   for (const name of Object.keys(options.fakes ?? {}))
     if (!used.has(name)) yield `No run started a promise "${name}", which has a fake; check its name.`;
 }
+
+const describeCallers = ({ isGiven, known }: CallerSource): string =>
+  `Callers: each outside event comes from ${isGiven ? counted(known.length, 'given caller') : 'callers inferred from the code'}, and without a caller.`;
 
 function* boundsOf({
   options,
@@ -100,6 +104,7 @@ function* boundsOf({
   if (maxEvents !== undefined) yield `A run has at most ${counted(maxEvents, 'event')} from outside or from callbacks.`;
   if (options.seeds) yield `A run has at most ${counted(maxDepth, 'step')}.`;
   yield `Values: ${counted(inputs.get(main)?.length ?? 0, 'input')}; for each event and result, its cases, or up to ${counted(maxValues, 'sample')} and those that guards need.`;
+  yield* new Set(all.flatMap(({ callers }) => (callers ? describeCallers(callers) : [])));
   const throwing = [...new Set(all.flatMap(({ payloads }) => payloads.slots.namesWithSamplesLeftOut()))].sort();
   if (throwing.length > 0)
     yield `Guessed samples on which a guard or assignment throws were not tried; give cases for ${throwing.join(', ')}.`;

@@ -144,6 +144,7 @@ export class ValueSearch {
       // An `enqueueActions` can check any named guard.
       ...constantsUsedBy([condition.fn, ...(collect ? Object.values(machine.implementations.guards) : [])]),
       Object(guard).params,
+      ...(member.callers?.known ?? []),
       ...examples.flatMap(({ call }) => [...fields].map((field) => Object(call.args.context)[field])),
       ...constantsUsedBy(place[0] === 'inputs' ? [contextFactoryOf(member.machine)] : handlers.map(({ fn }) => fn)),
     ];

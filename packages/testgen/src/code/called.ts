@@ -1,6 +1,7 @@
 import type { AnyNode, CallExpression, Super } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withBindings } from './bind.ts';
+import { isCallerOf } from './caller.ts';
 import { variablesOf } from './captured.ts';
 import { type Callable, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { constantTerm, type SymbolicTerm, tryReadProperty, type VariableBindings } from './term.ts';
@@ -26,6 +27,17 @@ export const closureBindings = memoizeWeak(
 
 const active: FunctionNode[] = [];
 let followed = 0;
+
+/** Whether a call is one of `callerOf`. */
+export function isCallerCall({ callee }: CallExpression, names: VariableBindings): boolean {
+  const node = callee.type === 'SequenceExpression' ? (callee.expressions.at(-1) as AnyNode) : callee;
+  const root = node.type === 'MemberExpression' ? node.object : node;
+  const term = root.type === 'Identifier' ? names.get(root.name) : undefined;
+  if (term?.kind !== 'known') return false;
+  return isCallerOf(
+    node.type === 'MemberExpression' ? tryReadProperty(term.value, propertyKeyName(node.property) ?? '') : term.value,
+  );
+}
 
 /** Calls `work` with the callee of a call. Returns undefined if the callee is unknown or recursive, or a limit is reached. */
 export function followCall<T>(
@@ -84,6 +96,6 @@ function functionOf(callee: AnyNode | Super, names: VariableBindings, resolve: R
 function written(value: unknown): ResolvedCallee | undefined {
   if (typeof value !== 'function' || Function.prototype.toString.call(value).length > MAX_SOURCE_LENGTH)
     return undefined;
-  const syntax = parseFunction(value as Callable);
+  const syntax = isCallerOf(value) ? undefined : parseFunction(value as Callable);
   return syntax && { syntax, names: closureBindings(value as Callable) };
 }

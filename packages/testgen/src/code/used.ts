@@ -3,6 +3,7 @@ import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 import { closureBindings } from './called.ts';
+import { isCallerOf } from './caller.ts';
 import { unbound } from './captured.ts';
 import { type Callable, isFunctionNode, nodesIn, parseFunction, propertyKeyName } from './source.ts';
 import { tryReadProperty } from './term.ts';
@@ -39,6 +40,19 @@ export const membersUsedBy = memoizeWeak((machine: AnyStateMachine) => membersIn
 
 /** Returns the property names that a function and its helpers access on any object. */
 export const membersUsedByFunction = (fn: Callable): ReadonlySet<string> => membersIn(nodesOf([fn]));
+
+const callerReadsOf = (nodes: ReadonlyMap<AnyNode, Callable>): readonly AnyNode[] =>
+  [...nodes.keys()].filter(
+    (node) =>
+      node.type === 'CallExpression' &&
+      [node.callee, ...node.arguments].some((part) => isCallerOf(valueAround(part, nodes.get(node) as Callable))),
+  );
+
+/** Returns the calls of `callerOf` in a machine's functions and their helpers. */
+export const callerReadsBy = memoizeWeak((machine: AnyStateMachine) => callerReadsOf(nodesRunBy(machine)));
+
+/** The same for other functions, such as those of properties. */
+export const callerReadsIn = (functions: readonly unknown[]): readonly AnyNode[] => callerReadsOf(nodesOf(functions));
 
 /** Whether a function or one of its helpers writes to some object. */
 export const writesWithHelpers = (fn: Callable): boolean =>

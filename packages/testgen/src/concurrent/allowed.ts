@@ -4,7 +4,7 @@ import { IdFields, keyOfId } from '../play/id-fields.ts';
 import { sendsRefused } from '../play/refusals.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { ClientCommand } from '../steps/race.ts';
-import { isRefusal } from '../steps/step.ts';
+import { isRefusal, sendStepOf } from '../steps/step.ts';
 import type { SubjectState } from '../steps/subject.ts';
 
 /** Maximum partial orders of one set of commands. It bounds the work of judging a run. */
@@ -29,9 +29,9 @@ export function findObstacle(
   const orders = new Map([['', { world: start, left: [...commands.keys()] }]]);
   for (const { world, left } of orders.values())
     for (const at of left) {
-      const { client, send } = commands[at] as ClientCommand;
+      const { client, send, by } = commands[at] as ClientCommand;
       if (left.some((other) => other < at && commands[other]?.client === client)) continue;
-      const edge = graph.step(world, { send });
+      const edge = graph.step(world, sendStepOf({ send, by }));
       if (!edge || mixer?.hasDoubtfulFraction([edge])) return 'model';
       if (isRefusal(edge.taken) && !sendsRefused(refusals, send.type)) return 'refusal';
       const rest = left.filter((other) => other !== at);

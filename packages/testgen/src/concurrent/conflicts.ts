@@ -5,6 +5,7 @@ import { partsOfPayload } from '../conformance/parts.ts';
 import type { ModelSurvey } from '../conformance/survey.ts';
 import { stimulusKey } from '../explore/stimuli.ts';
 import type { ClientCommand } from '../steps/race.ts';
+import { type SendStep, sendStepOf } from '../steps/step.ts';
 import type { SubjectState } from '../steps/subject.ts';
 import type { AnyEvent, Stimulus } from '../steps/test-case.ts';
 
@@ -29,7 +30,7 @@ interface Pair {
 
 type IsAllowed = (world: SubjectState, commands: readonly ClientCommand[]) => boolean;
 
-const eventOf = ({ stimulus }: ModelEdge) => (stimulus as { readonly send: AnyEvent }).send;
+const commandOf = ({ stimulus }: ModelEdge) => sendStepOf(stimulus as SendStep);
 const changesState = ({ from, taken }: ModelEdge): boolean => from.key !== taken.world.key;
 const isRead = (edge: ModelEdge): boolean => !edge.isRefused && !changesState(edge);
 const isCommand = (stimulus: Stimulus): boolean => 'send' in stimulus && !stimulus.to && !stimulus.guards;
@@ -56,16 +57,16 @@ export class ConflictChooser {
     const pairs = [...new Set([...cuts, random.integer(0, Math.min(2, path.edges.length))])]
       .flatMap((at) => this.#pairsAt(path, at))
       .sort((a, b) => b.score - a.score);
-    const commandsOf = ({ edges }: Pair) => edges.map((edge, client) => ({ client, send: eventOf(edge) }));
+    const commandsOf = ({ edges }: Pair) => edges.map((edge, client) => ({ client, ...commandOf(edge) }));
     const best = pairs.find((pair) => this.#isAllowed(pair.prefix.world, commandsOf(pair)));
     if (!best) return undefined;
     for (const [feature] of best.features) this.#counts.set(feature, (this.#counts.get(feature) ?? 0) + 1);
     const commands = commandsOf(best);
     for (const [client, edge] of this.#furtherCommands(best)) {
-      const next = { client, send: eventOf(edge) };
+      const next = { client, ...commandOf(edge) };
       if (this.#isAllowed(best.prefix.world, [...commands, next])) commands.push(next);
     }
-    const longestMs = Math.max(...best.edges.map((edge) => durationOf(eventOf(edge))));
+    const longestMs = Math.max(...best.edges.map((edge) => durationOf(commandOf(edge).send)));
     return { prefix: best.prefix, commands: this.#withOffsets(commands, longestMs) };
   }
 

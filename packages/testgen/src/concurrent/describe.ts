@@ -2,7 +2,7 @@ import { drawHistory, type Operation } from '@synod/checker/history';
 import { redactValue } from '@synod/protocol/internal';
 import { describeOutcome } from '../play/results.ts';
 import type { ClientCoverage, FailedRace } from '../steps/race.ts';
-import { displayValueOnOneLine } from '../values/literal.ts';
+import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
 import type { Misfit, Order } from './orders.ts';
 import type { Call } from './send.ts';
 
@@ -30,6 +30,9 @@ export const describeMisfit = ({ after, call, text }: Misfit, calls: readonly Ca
 export const describeNearest = (order: Order, calls: readonly Call[], differences: string): string =>
   `No order of the commands explains the final state. After ${numbersOf(order.calls, calls) || 'none of them'}, ${differences}`;
 
+const inputOf = ({ send, by }: Call['command']): unknown =>
+  by === undefined ? send : displayValueOnOneLine(send) + describeCaller({ by });
+
 /** Outputs become text, because a system may return values that no file can hold. */
 export function historyOf(
   calls: readonly Call[],
@@ -38,7 +41,7 @@ export function historyOf(
 ): readonly Operation[] {
   const history = calls.map(
     ({ command, outcome, ...times }, operation): Operation => ({
-      ...{ client: `client ${command.client}`, operation, input: redactValue(command.send), ...times },
+      ...{ client: `client ${command.client}`, operation, input: inputOf(redactValue(command)), ...times },
       outcome: outcome ? 'returned' : 'unknown',
       ...(outcome &&
         (showsResults || outcome.threw) && { output: describeOutcome(outcome.threw ? outcome : redactValue(outcome)) }),

@@ -5,6 +5,7 @@ import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
 import type { IdBindings } from '../play/ids.ts';
 import { describeOutcome, expectedOutcome, hasResults, judgeOutcome, modelStepOf } from '../play/results.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';
+import { sendStepOf } from '../steps/step.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Expectation } from '../steps/test-case.ts';
 import { anything } from '../values/instance.ts';
@@ -90,11 +91,11 @@ function extend(
 ): Order | string {
   const { command, outcome } = call;
   const { send } = command;
-  const taken = subject.step(order.world, { send });
+  const taken = subject.step(order.world, sendStepOf(command));
   const next = { ...order, calls: [...order.calls, call], world: taken.world, seen: [...order.seen, taken.seen] };
   if (!outcome) return next;
   if (!hasResults(system)) return outcome.threw ? `expected no error, received ${describeOutcome(outcome)}` : next;
-  const expected = expectedOutcome(system, modelStepOf(order.world, send, taken));
+  const expected = expectedOutcome(system, modelStepOf(order.world, command, taken));
   const { mismatch, ids } = judgeOutcome(send, expected, outcome, order.ids);
   if (mismatch) return mismatch.text + ids.describe(mismatch.text);
   return { ...next, ids, ...(expected.value !== anything && { comparesResults: true }) };

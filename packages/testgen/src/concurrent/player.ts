@@ -1,6 +1,7 @@
 import type { Operation } from '@synod/checker/history';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { withPatchedGlobals } from '@synod/protocol/internal';
+import { eventWithCaller } from '@synod/statechart/internal';
 import { StepTimer } from '../conformance/step-timer.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import { findMismatch, mismatchOf, type SystemMismatch } from '../conformance/system.ts';
@@ -114,11 +115,11 @@ export class RacePlayer {
     if (!system.send)
       throw new SynodError('ADAPTER_INCOMPLETE', 'Clients send events, but the adapter has no method "send"; add it.');
     let { ids } = played;
-    const events = commands.map(({ send }) => {
+    const events = commands.map(({ send, by }) => {
       assertIdsShown(ids, world.context, { send }, () => `The concurrent command ${describeStimulus({ send })}`);
       const substituted = ids.substitute({ send });
       ids = substituted.ids;
-      return deepCopy((substituted.stimulus as { readonly send: AnyEvent }).send);
+      return eventWithCaller(deepCopy({ ...(substituted.stimulus as { readonly send: AnyEvent }), by }));
     });
     await system.setGuards?.({});
     const log = new CallLog();

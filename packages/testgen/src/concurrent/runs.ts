@@ -7,6 +7,7 @@ import { mismatchOf, type SystemMismatch } from '../conformance/system.ts';
 import { LINGER_MS } from '../play/uncaught.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import { type ClientCoverage, MAX_CLIENTS } from '../steps/race.ts';
+import { sendStepOf } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { realTime } from '../values/real-time.ts';
@@ -107,7 +108,7 @@ export class ClientRuns {
     const since = (this.#recent[0]?.endedAt ?? 0) - LINGER_MS;
     this.#recent = [{ ...result, endedAt: realTime.now() }, ...this.#recent.filter(({ endedAt }) => endedAt >= since)];
     const { graph } = this.#survey;
-    const commands = result.order?.calls.map(({ command: { send } }) => ({ send })) ?? [];
+    const commands = result.order?.calls.map(({ command }) => sendStepOf(command)) ?? [];
     const steps = result.timedOut ? [] : [...race.prefix, ...commands];
     const path = withPatchedGlobals(() => graph.follow(graph.start(race.input) as ModelPath, steps));
     const error = await this.#series.uncaught(isLast);

@@ -2,7 +2,7 @@ import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
 import { IdRenumberer } from '../conformance/renumber.ts';
 import type { ModelSurvey } from '../conformance/survey.ts';
-import { stimulusOfStep } from '../steps/step.ts';
+import { sendStepOf, stimulusOfStep } from '../steps/step.ts';
 import type { AnyEvent } from '../steps/test-case.ts';
 import { realTime } from '../values/real-time.ts';
 import { findObstacle, sendablePath } from './allowed.ts';
@@ -69,7 +69,7 @@ function smallerRaces(survey: ModelSurvey, { rules }: RacePlayer, race: Race): r
   const start = graph.start(input);
   if (!start || commands.length === 0) return [];
   const { world, edges } = graph.follow(start, prefix);
-  const sent = commands.map(({ send }) => ({ send }));
+  const sent = commands.map(sendStepOf);
   const known = states.get(world.key);
   const prefixes = [
     [],
@@ -98,7 +98,7 @@ function smallerRaces(survey: ModelSurvey, { rules }: RacePlayer, race: Race): r
     ...pairsOf(race),
     ...renumbered(new IdRenumberer(graph, rules), start, graph.follow(start, [...prefix, ...sent]), race),
     ...[...alike, ...prefixes].map((each) => ({ prefix: each })),
-    { commands: commands.map(({ client, send }) => ({ client, send })) },
+    { commands: commands.map((each) => ({ client: each.client, ...sendStepOf(each) })) },
   ];
   return changes.flatMap((change) => {
     const path = sendablePath(graph, graph.follow(start, change.prefix ?? prefix), rules);
@@ -122,8 +122,8 @@ function renumbered(ids: IdRenumberer, start: ModelPath, { edges }: ModelPath, {
 function pairsOf({ prefix, commands }: Race): readonly Partial<Race>[] {
   const pairs = commands.flatMap((a) => commands.flatMap((b) => (a.client === b.client ? [] : [[a, b]])));
   return (commands.length > 2 ? pairs : []).flatMap((pair) => {
-    const together = pair.map(({ send }, client) => ({ client, send }));
-    const others = commands.filter((each) => !pair.includes(each)).map(({ send }) => ({ send }));
+    const together = pair.map((each, client) => ({ client, ...sendStepOf(each) }));
+    const others = commands.filter((each) => !pair.includes(each)).map(sendStepOf);
     return [{ commands: together }, { prefix: [...prefix, ...others], commands: together }];
   });
 }

@@ -9,7 +9,7 @@ import { ChartIndex, relativeStateName } from '../targets/chart-index.ts';
 import { greedyCover } from '../targets/greedy-cover.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import { structuralKey } from '../values/identity.ts';
-import { displayValueOnOneLine } from '../values/literal.ts';
+import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
 import { effectOfEdge, outlastedTimers } from './features.ts';
 import { extendPath, isUnhandled, type ModelEdge, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
@@ -85,6 +85,29 @@ function* refusals(survey: ModelSurvey): CandidateSearch {
   for (const path of survey.behaviours.values()) {
     const targets = path.edges.slice(-1).filter(isIgnored).flatMap(newTargets);
     if (targets.length > 0) yield { path: withNextTransition(survey, path), targets };
+  }
+  yield* accessRules(survey);
+}
+
+/** Sends the event of each transition as each caller. The refused callers share a test. */
+function* accessRules(survey: ModelSurvey): CandidateSearch {
+  const covered = new Set<string>();
+  for (const { input, edges } of survey.behaviours.values()) {
+    const last = edges.at(-1) as ModelEdge;
+    const all = survey.byEachCaller(last);
+    const accepted = all.find(({ isRefused }) => !isRefused);
+    if (!accepted) continue;
+    const target = ({ from, stimulus, isRefused, label }: ModelEdge) => {
+      const event = stimulusKind(stimulus, from) + (describeCaller(stimulus) || ' without a caller');
+      const title = `${stateValueTitle(from.value) || 'the machine'} ${isRefused ? 'refuses' : 'accepts'} ${event}`;
+      return targetOf('refusals', `${isRefused ? accepted.label : label} ${isRefused} ${event}`, title);
+    };
+    const fresh = all.filter((edge) => covered.size < covered.add(target(edge).id).size);
+    const before: ModelPath = { input, edges: edges.slice(0, -1), world: last.from };
+    const refused = fresh.filter(isIgnored);
+    if (refused.length > 0)
+      yield { path: [...refused, accepted].reduce(extendPath, before), targets: refused.map(target) };
+    for (const edge of fresh) if (!edge.isRefused) yield { path: extendPath(before, edge), targets: [target(edge)] };
   }
 }
 

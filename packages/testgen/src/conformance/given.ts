@@ -7,6 +7,7 @@ import { payloadValidatorOf } from '../payloads/values.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { splitInput } from '../values/guarded-input.ts';
+import { structuralKey } from '../values/identity.ts';
 import { toPureStepInput } from '../world/subject.ts';
 
 /** The user's cases, schema and type for one payload. */
@@ -43,6 +44,9 @@ export class GivenValues {
   /** Whether a test may use a stimulus with a changed payload. Lists of cases and arbitraries allow no other values. */
   allows(stimulus: Stimulus, world: SubjectState): boolean {
     if ('wait' in stimulus) return Number.isInteger(stimulus.wait) && stimulus.wait > 0;
+    const callers = this.#options?.callers;
+    if (stimulus.by !== undefined && callers?.every((each) => structuralKey(each) !== structuralKey(stimulus.by)))
+      return false;
     const event = 'send' in stimulus ? stimulus.send : 'relay' in stimulus ? stimulus.event : undefined;
     const value = 'done' in stimulus ? stimulus.output : 'next' in stimulus ? stimulus.value : undefined;
     return this.#allows(this.#declarationOf(stimulus, world), event ? [withoutType(event), event] : [value]);

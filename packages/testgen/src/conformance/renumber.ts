@@ -69,7 +69,7 @@ export class IdRenumberer {
     this.fields.map(dataOfExpectation(taken.seen), [], add);
     try {
       if (hasResults(this.#system) && 'send' in stimulus && !stimulus.to) {
-        const { value } = expectedOutcome(this.#system, modelStepOf(from, stimulus.send, taken));
+        const { value } = expectedOutcome(this.#system, modelStepOf(from, stimulus, taken));
         this.fields.map(value, pathOfResult(stimulus.send), add);
       }
     } catch (error) {

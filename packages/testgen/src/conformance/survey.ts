@@ -1,7 +1,8 @@
 import { StateSearch, stepsTo } from '../explore/search.ts';
-import { possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
+import { possibleInputs, possibleStimuli, stimuliFor, stimulusKey } from '../explore/stimuli.ts';
 import type { SearchBounds } from '../search/bounds.ts';
 import type { SearchNode } from '../search/run.ts';
+import { sendStepsOf } from '../steps/step.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
@@ -148,7 +149,15 @@ export class ModelSurvey {
   /** Returns events of a type that the model accepts in some state. A system that checks only the payload would accept them anywhere. */
   validEvents(type: string, world: SubjectState): readonly Stimulus[] {
     const accepted = this.#accepted.get(type);
-    return accepted ? [...accepted.values()] : this.#payloads.events(type, world, 1).map((send) => ({ send }));
+    return accepted ? [...accepted.values()] : stimuliFor(this.#payloads, world, 1, type);
+  }
+
+  /** Repeats the event of a step with each caller, and without one. Empty if events have no callers. */
+  byEachCaller({ from, stimulus }: ModelEdge): readonly ModelEdge[] {
+    if (!this.#payloads.callers || !('send' in stimulus) || stimulus.to) return [];
+    const { by: _, ...rest } = stimulus;
+    const steps = sendStepsOf(this.#payloads, [stimulus.send], from);
+    return steps.flatMap((step) => this.graph.step(from, { ...step, ...rest }) ?? []);
   }
 
   /** Counts the known transitions that can still be taken from a state value, whatever the context. */

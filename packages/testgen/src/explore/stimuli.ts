@@ -1,3 +1,4 @@
+import { sendStepsOf } from '../steps/step.ts';
 import type { Payloads, PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { distinctByValue, orderedKey } from '../values/identity.ts';
@@ -14,7 +15,7 @@ export function stimuliFor(
   limit: number,
   choice: string | PendingStimulus,
 ): readonly Stimulus[] {
-  if (typeof choice === 'string') return payloads.events(choice, world, limit).map((send) => ({ send }));
+  if (typeof choice === 'string') return sendStepsOf(payloads, payloads.events(choice, world, limit), world);
   if (choice.kind === 'wait') return [{ wait: choice.ms }];
   const { kind, actor } = choice;
   return payloads.values(kind, actor, world, limit).map((value) => stimulusOf(kind, actor.path, value));
@@ -74,7 +75,9 @@ export function directStimuliOf(
     const types = subject.accepts(world, to).filter((type) => wanted.has(type));
     const errors = wanted.has(CHILD_FAILURE_EVENT_TYPE) ? payloads.values('fail', actor, world, limit) : [];
     return withGuardVariants(subject, world, [
-      ...types.flatMap((type) => payloads.events(type, world, limit, actor)).map((send) => ({ send, to })),
+      ...types
+        .flatMap((type) => sendStepsOf(payloads, payloads.events(type, world, limit, actor), actor))
+        .map((step) => ({ ...step, to })),
       ...errors.map((error) => stimulusOf('fail', to, error)),
     ]);
   });

@@ -2,6 +2,8 @@ import type { AnyStateMachine, EventObject } from 'xstate';
 import { membersUsedBy } from '../code/used.ts';
 import type { ActorView, Payloads, PayloadVariants, SubjectState } from '../steps/subject.ts';
 import type { StubCalls } from '../values/returns.ts';
+import type { Predicates } from './callers/analyse.ts';
+import { createCallers } from './callers/callers.ts';
 import { atStart, parentContextOf } from './contexts.ts';
 import { inputsOf } from './inputs.ts';
 import { inferenceNotes } from './notes.ts';
@@ -45,8 +47,9 @@ export function createCheckPayloads(
   machine: AnyStateMachine,
   options: PayloadOptions,
   isBounded: boolean,
+  properties: readonly Predicates[] = [],
 ): CheckPayloads {
-  const source = atStart(() => new PayloadGenerator(machine, options, samplesForCheck, isBounded));
+  const source = atStart(() => new PayloadGenerator(machine, options, samplesForCheck, isBounded, properties));
   return {
     ...sourceOf(source, options),
     slots: source.slots,
@@ -60,6 +63,7 @@ function sourceOf(source: PayloadGenerator, options: PayloadOptions): PayloadSou
   return {
     inputs: source.inputs,
     notes: source.notes,
+    ...(source.callers && { callers: source.callers }),
     options,
     events: (type, world, limit, to) => source.events(type, to ?? world, limit),
     values: (kind, actor, world, limit) => atStart(() => source.values(kind, actor, world, limit)),
@@ -73,6 +77,7 @@ class PayloadGenerator implements PayloadSource {
   readonly notes: readonly string[];
   readonly inputSpace: SampleSpace | undefined;
   readonly slots: PayloadSlots;
+  readonly callers: Payloads['callers'];
   readonly #machine: AnyStateMachine;
   readonly #options: PayloadOptions;
   readonly #schemas: MachineSchemas;
@@ -84,6 +89,7 @@ class PayloadGenerator implements PayloadSource {
     options: PayloadOptions,
     samplesOf: typeof samplesForTests,
     isBounded: boolean,
+    properties: readonly Predicates[] = [],
   ) {
     rejectUnknownPayloads(machine, options);
     this.#machine = machine;
@@ -91,13 +97,16 @@ class PayloadGenerator implements PayloadSource {
     this.#schemas = schemasOf(machine, options.schemas);
     this.#values = samplesOf;
     this.#wildcards = new WildcardExpander(machine, options);
+    this.callers = createCallers(machine, options.callers, properties);
     const { inputs, space } = inputsOf(machine, options, this.#schemas.input);
     this.inputs = inputs;
     this.inputSpace = space;
-    this.slots = new PayloadSlots(machine, options, this.inputs[0], isBounded);
+    this.slots = new PayloadSlots(machine, options, this.inputs[0], isBounded, this.callers?.known);
     // Report invalid cases and schemas before anything runs.
     for (const type of Object.keys({ ...options.events, ...this.#schemas.events })) this.slots.event(type);
-    this.notes = inferenceNotes(machine, options, this.#schemas);
+    const ofCallers =
+      this.callers?.isGiven === false ? ['Callers were inferred from the code; give cases as "callers".'] : [];
+    this.notes = [...inferenceNotes(machine, options, this.#schemas), ...ofCallers];
   }
 
   events(descriptor: string, { context }: Pick<ActorView, 'context'>, limit: number): readonly EventObject[] {

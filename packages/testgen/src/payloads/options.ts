@@ -26,6 +26,8 @@ export interface PayloadOptions {
   readonly inputs?: ValueSource;
   /** Payloads by event type, with or without their `type`. */
   readonly events?: Readonly<Record<string, ValueSource>>;
+  /** Values of `callerOf(event)`. Each event from outside is tried with each of them, and without a caller. */
+  readonly callers?: readonly unknown[];
   /** Values by actor id, path or name. */
   readonly actors?: Readonly<Record<string, ActorSources>>;
   /** Schemas that validate the cases. Those in the machine's `setup({ schemas })` are used automatically. */

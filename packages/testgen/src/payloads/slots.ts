@@ -6,6 +6,7 @@ import { deepCopy } from '../values/deep-copy.ts';
 import { structuralKey } from '../values/identity.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { PayloadCache } from './cache.ts';
+import { evaluatorsWithCallers, modelWithCallers } from './callers/slot.ts';
 import { type EventEvaluators, eventEvaluatorsOf } from './choose.ts';
 import { atStart, tryInitialContext } from './contexts.ts';
 import { eventFromCase, toActorError, withoutType } from './events.ts';
@@ -32,10 +33,18 @@ export class PayloadSlots {
   /** The machine's initial context, used to infer the types of fields. */
   readonly #context: unknown;
   readonly #isBounded: boolean;
+  readonly #callers: readonly unknown[];
   readonly #places = new Map<string, PayloadSlot>();
   readonly #contexts = new ValueInterner();
 
-  constructor(machine: AnyStateMachine, options: PayloadOptions, input: unknown, isBounded: boolean) {
+  constructor(
+    machine: AnyStateMachine,
+    options: PayloadOptions,
+    input: unknown,
+    isBounded: boolean,
+    callers: readonly unknown[] = [],
+  ) {
+    this.#callers = callers;
     this.#machine = machine;
     this.#options = options;
     this.#schemas = schemasOf(machine, options.schemas);
@@ -89,7 +98,7 @@ export class PayloadSlots {
     const place: PayloadSlot = {
       ...this.#given(given, validateEvent, what, (value) => eventFromCase(type, value, what)),
       model: this.#model(type, []),
-      evaluators: eventEvaluatorsOf(this.#machine, type),
+      evaluators: evaluatorsWithCallers(eventEvaluatorsOf(this.#machine, type), this.#callers),
       isEvent: true,
       eventOf: errorClassesUsedBy(this.#machine).size === 0 ? same : (event) => withErrorClasses(this.#machine, event),
     };
@@ -150,7 +159,7 @@ export class PayloadSlots {
   }
 
   #model(type: string, at: readonly string[]): PayloadModel {
-    const model = inferEventModel(this.#machine, type, at, this.#context);
+    const model = modelWithCallers(inferEventModel(this.#machine, type, at, this.#context), this.#callers);
     if (!this.#isBounded) return model;
     return withFiniteValues(at[0] === 'error' ? withTextMessage(model) : model, this.#machine);
   }

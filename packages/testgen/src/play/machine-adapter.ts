@@ -3,6 +3,7 @@ import { describeLogicAs, isMachine, withPatchedGlobals } from '@synod/protocol/
 import {
   ActorStandIn,
   type ActorStep,
+  callerOf,
   logicKindOf,
   nameUnnamed,
   PARENT,
@@ -131,7 +132,7 @@ export class MachineRun implements Implementation {
 
   send(event: EventObject): void {
     // XState ignores events in a final state, but warns about each.
-    if (this.#running.getSnapshot().status !== 'done') this.#take({ send: event });
+    if (this.#running.getSnapshot().status !== 'done') this.#take({ send: event, by: callerOf(event) });
   }
 
   wait(ms: number): void {
@@ -144,7 +145,7 @@ export class MachineRun implements Implementation {
     this.step(() => this.#clock.advance(ms));
   }
 
-  readonly sendTo = (to: ActorPath, send: EventObject): void => this.#take({ send, to });
+  readonly sendTo = (to: ActorPath, send: EventObject): void => this.#take({ send, to, by: callerOf(send) });
   readonly done = (done: ActorPath, output: unknown): void => this.#take({ done, output });
   readonly fail = (fail: ActorPath, error: unknown): void => this.#take({ fail, error });
   readonly relay = (relay: ActorPath, event: EventObject): void => this.#take({ relay, event });

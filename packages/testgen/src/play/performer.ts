@@ -1,4 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
+import { eventWithCaller } from '@synod/statechart/internal';
 import type { AnyImplementation, ModelStep } from '../steps/implementation.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Expectation, Stimulus, TestStep } from '../steps/test-case.ts';
@@ -37,7 +38,8 @@ export class StepPerformer {
     const { stimulus, ids } = observer.ids.substitute(stimulusOfStep(step));
     observer.ids = ids;
     if (!hasResults(system) || !('send' in step) || step.to) return this.#apply(system, stimulus);
-    const { send: event, refused, emitted = [] } = step;
+    const { refused, emitted = [] } = step;
+    const event = eventWithCaller(step);
     const expected = expectedOutcome(system, { event, accepted: !refused, before, after: this.#model, emitted });
     if (expected.value === anything && !expected.threw) return this.#apply(system, stimulus);
     const actual = await outcomeOf(() => this.#apply(system, stimulus));

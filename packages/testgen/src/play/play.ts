@@ -1,10 +1,11 @@
 import { SynodError } from '@synod/protocol';
+import { eventWithCaller } from '@synod/statechart/internal';
 import type { AnyAdapter, AnyImplementation } from '../steps/implementation.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Expectation, GuardResults, Stimulus, TestCase, TestStep } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput } from '../values/guarded-input.ts';
-import { displayValueOnOneLine } from '../values/literal.ts';
+import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { hasTestContext } from './assertions.ts';
 import type { ExpectationChecker } from './compare.ts';
@@ -185,7 +186,7 @@ export const describeStimulus = (stimulus: Stimulus): string =>
 
 function describeAction(stimulus: Stimulus): string {
   if ('send' in stimulus)
-    return `send ${displayValueOnOneLine(stimulus.send)}${stimulus.to ? ` to ${stimulus.to}` : ''}`;
+    return `send ${displayValueOnOneLine(stimulus.send)}${describeCaller(stimulus)}${stimulus.to ? ` to ${stimulus.to}` : ''}`;
   if ('wait' in stimulus) return `wait ${stimulus.wait} ms${stimulus.late ? `, ${stimulus.late} ms late` : ''}`;
   if ('done' in stimulus) return `${stimulus.done} ends with ${displayValueOnOneLine(stimulus.output)}`;
   if ('fail' in stimulus) return `${stimulus.fail} fails with ${displayValueOnOneLine(stimulus.error)}`;
@@ -227,8 +228,13 @@ function afterGuards(
 
 function applyAction(to: AnyImplementation, step: Stimulus): void | Promise<void> {
   if ('send' in step && step.to)
-    return needed(to.sendTo, 'sendTo', `sends an event to the actor "${step.to}"`).call(to, step.to, step.send);
-  if ('send' in step) return needed(to.send, 'send', 'sends events').call(to, step.send) as void | Promise<void>;
+    return needed(to.sendTo, 'sendTo', `sends an event to the actor "${step.to}"`).call(
+      to,
+      step.to,
+      eventWithCaller(step),
+    );
+  if ('send' in step)
+    return needed(to.send, 'send', 'sends events').call(to, eventWithCaller(step)) as void | Promise<void>;
   if ('wait' in step && step.late)
     return needed(to.waitLate, 'waitLate', 'fires a timer late').call(to, step.wait, step.late);
   if ('wait' in step) return needed(to.wait, 'wait', 'lets time pass').call(to, step.wait);

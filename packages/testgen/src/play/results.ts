@@ -1,6 +1,8 @@
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
+import { callerOf, eventWithCaller } from '@synod/statechart/internal';
 import type { Implementation, ModelStep } from '../steps/implementation.ts';
+import type { SendStep } from '../steps/step.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { AnyEvent } from '../steps/test-case.ts';
 import { onOneLine } from '../values/constants.ts';
@@ -32,8 +34,8 @@ export async function outcomeOf(call: () => unknown): Promise<Outcome> {
 }
 
 /** Builds the argument of `expectedResult` from a step of the model. */
-export const modelStepOf = (from: SubjectState, event: AnyEvent, taken: SubjectStep): ModelStep => ({
-  event,
+export const modelStepOf = (from: SubjectState, step: SendStep, taken: SubjectStep): ModelStep => ({
+  event: eventWithCaller(step),
   accepted: taken.transitions.length > 0,
   before: { state: from.value, context: Object(from.context) },
   after: { state: taken.world.value, context: Object(taken.world.context) },
@@ -46,7 +48,8 @@ export const pathOfResult = ({ type }: AnyEvent): ValuePath => [...type.split('.
 export function expectedOutcome(system: Pick<Implementation, 'expectedResult'>, step: ModelStep): Outcome {
   let value: unknown;
   try {
-    value = system.expectedResult?.(deepCopy(step));
+    const { by, ...copy } = deepCopy({ ...step, by: callerOf(step.event) });
+    value = system.expectedResult?.({ ...copy, event: eventWithCaller({ send: copy.event, by }) });
   } catch (cause) {
     if (!isError(cause) || !MISTAKES.includes(cause.constructor.name)) return { threw: true, value: cause };
     throw new SynodError(

@@ -5,6 +5,7 @@ import { RunSeries } from '../conformance/run-series.ts';
 import { runPaced } from '../explore/pace.ts';
 import { startingFrom, startNotes } from '../explore/starting-point.ts';
 import { possibleInputs } from '../explore/stimuli.ts';
+import { withCallersFor } from '../payloads/callers/callers.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { forModel, metaTestNotes, runsMetaTests } from '../play/assertions.ts';
 import { validateProperties } from '../properties/monitor.ts';
@@ -34,7 +35,8 @@ export async function explore(
   const { runs = 100, seed = 1, errors = true } = options;
   validateClients(options);
   const subject = options.adapter ? toTestSubject(machine) : toAppSubject(machine);
-  const values = options.payloads ?? createPayloads(subject.machine, { seed, ...options.values });
+  const supplied = options.payloads ?? createPayloads(subject.machine, { seed, ...options.values });
+  const values = withCallersFor(validateProperties(options.properties ?? []), subject.machine, supplied);
   const { adapter: given, from, clients: _, ...ofModel } = options;
   const adapter = given && forModel(given, subject.machine);
   const unrun = metaTestNotes(subject.machine);

@@ -65,7 +65,8 @@ export class PropertyWalkRunner {
     const properties = this.#settings.properties.filter(({ kind }) => kind === 'sometimes');
     const { notes: inferred = [] } = this.#settings.payloads as Partial<PayloadSource>;
     const notes = [...this.#refused, ...inferred];
-    const gaps = this.#settings.properties.length > 0 ? (modelOf(this.#settings.subject)?.gaps ?? []) : [];
+    const sources = [modelOf(this.#settings.subject), this.#settings.payloads.callers];
+    const gaps = this.#settings.properties.length > 0 ? sources.flatMap((each) => each?.gaps ?? []) : [];
     const isJudged = (name: string) => gaps.length === 0 || this.broken.some(({ broken }) => broken.property === name);
     return {
       runs: this.#runs,

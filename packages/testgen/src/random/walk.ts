@@ -11,7 +11,7 @@ import {
   type PropertyExplanation,
 } from '../properties/property.ts';
 import { MachineView } from '../properties/view.ts';
-import { toTestStep } from '../steps/step.ts';
+import { stimulusForProperties, toTestStep } from '../steps/step.ts';
 import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus, TestStep } from '../steps/test-case.ts';
 import { actorTitle } from '../targets/titles.ts';
@@ -139,7 +139,7 @@ export class PropertyWalk {
     if ('wait' in stimulus) this.#atMs += stimulus.wait;
     this.steps.push(toTestStep(stimulus, taken.seen));
     this.#enter(taken.world);
-    this.#end = { after: this.#state(taken.world), step: { before: was, stimulus } };
+    this.#end = { after: this.#state(taken.world), step: { before: was, stimulus: stimulusForProperties(stimulus) } };
     this.#note(this.#monitor.judge(this.#end, this.#atMs));
     this.#compareWithShadow((shadow) => shadow.step(stimulus, before, taken.world));
   }
@@ -153,7 +153,9 @@ export class PropertyWalk {
       const { name, kind } = property;
       if (kind !== 'step' || this.#broken.some(({ broken }) => broken.property === name)) continue;
       const stimulus = unhandledEvents(subject, payloads, world).find(
-        (each) => !evaluateProperty(name, () => property.holds(state, state, each)) && isIgnored(subject, world, each),
+        (each) =>
+          !evaluateProperty(name, () => property.holds(state, state, stimulusForProperties(each))) &&
+          isIgnored(subject, world, each),
       );
       if (!stimulus) continue;
       this.#monitor.decided.add(name);

@@ -90,6 +90,7 @@ const upTo = (max: number) => v.pipe(v.number(), v.minValue(0), v.maxValue(max))
 const COMMAND = v.strictObject({
   client: v.pipe(upTo(MAX_CLIENTS - 1), v.integer()),
   send: v.looseObject({ type: text }),
+  by: v.optional(v.unknown()),
   delayMs: v.optional(upTo(60_000)),
   ticks: v.optional(upTo(1_000)),
 });

@@ -27,7 +27,10 @@ export type IdNames = readonly string[] | Readonly<Record<string, readonly strin
 export interface Implementation {
   /** `from` has the state and the whole context, if the run has a starting point. */
   start(input: unknown, from?: StartingPoint): void | Promise<void>;
-  /** Its result is checked only if the implementation has `expectedResult`. A concurrent command comes with the number of its `client`, from 0. */
+  /**
+   * Its result is checked only if the implementation has `expectedResult`. `callerOf(event)` is the user to act as. A concurrent command
+   * comes with the number of its `client`, from 0.
+   */
   send?(event: EventObject, client?: number): unknown;
   /** Returns what `send` should return, or throws what it should throw. `anything` matches any returned value. It must be pure. */
   expectedResult?(step: ModelStep): unknown;

@@ -8,6 +8,7 @@ export interface ClientCommand {
   /** The number of the client, from 0. */
   readonly client: number;
   readonly send: AnyEvent;
+  readonly by?: unknown;
   /** How long the client waits before it sends the event. */
   readonly delayMs?: number;
   /** How many microtasks the client waits before it sends the event. */

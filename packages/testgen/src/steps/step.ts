@@ -1,6 +1,7 @@
 import { assert } from '@synod/protocol';
-import type { SubjectStep } from './subject.ts';
-import type { Expectation, Stimulus, TestStep } from './test-case.ts';
+import { callerOf, eventWithCaller } from '@synod/statechart/internal';
+import type { Payloads, SubjectStep } from './subject.ts';
+import type { AnyEvent, Expectation, Stimulus, TestStep } from './test-case.ts';
 
 /** Extracts the stimulus from a test step. */
 export const stimulusOfStep = (step: TestStep): Stimulus => ({
@@ -8,8 +9,34 @@ export const stimulusOfStep = (step: TestStep): Stimulus => ({
   ...(step.guards && { guards: step.guards }),
 });
 
+export interface SendStep {
+  readonly send: AnyEvent;
+  readonly by?: unknown;
+}
+
+/** Extracts the event and its caller from a step or a command. */
+export const sendStepOf = ({ send, by }: SendStep): SendStep => (by === undefined ? { send } : { send, by });
+
+/** Returns a step for each event and caller. The steps without a caller come last. */
+export function sendStepsOf(
+  { callers }: Pick<Payloads, 'callers'>,
+  events: readonly AnyEvent[],
+  receiver: { readonly context?: unknown },
+): readonly SendStep[] {
+  const anonymous = events.map((send) => ({ send }));
+  if (!callers) return anonymous;
+  return [...events.flatMap((send) => callers.of(send, receiver.context).map((by) => ({ send, by }))), ...anonymous];
+}
+
+/** Returns a stimulus for properties, which may read its caller with `callerOf`. */
+export const stimulusForProperties = (stimulus: Stimulus): Stimulus =>
+  stimulus.by !== undefined && 'send' in stimulus ? { ...stimulus, send: eventWithCaller(stimulus) } : stimulus;
+
+/** A message has no caller, even if it forwards an event that has one. */
+export const withoutCaller = (event: AnyEvent): AnyEvent => (callerOf(event) === undefined ? event : { ...event });
+
 function actionOf(step: TestStep): Stimulus {
-  if ('send' in step) return step.to ? { send: step.send, to: step.to } : { send: step.send };
+  if ('send' in step) return step.to ? { ...sendStepOf(step), to: step.to } : sendStepOf(step);
   if ('wait' in step) return step.late ? { wait: step.wait, late: step.late } : { wait: step.wait };
   if ('done' in step) return 'output' in step ? { done: step.done, output: step.output } : { done: step.done };
   if ('fail' in step) return 'error' in step ? { fail: step.fail, error: step.error } : { fail: step.fail };

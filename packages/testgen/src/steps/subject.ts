@@ -96,10 +96,22 @@ export type PendingStimulus =
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'done' | 'fail' | 'relay' | 'next'; readonly actor: ActorView };
 
+/** Supplies the callers of events from outside. */
+export interface CallerSource {
+  /** The callers that do not depend on a state. */
+  readonly known: readonly unknown[];
+  readonly isGiven: boolean;
+  /** Describes the callers that may matter, and were not supplied so far. */
+  readonly gaps: readonly string[];
+  of(event: EventObject, context: unknown): readonly unknown[];
+}
+
 /** Supplies values for inputs, events and actors. The same seed gives the same values in the same order. */
 export interface Payloads {
   /** Inputs to start the machine with; `[undefined]` if it takes no input. */
   readonly inputs: readonly unknown[];
+  /** Absent if events have no callers. */
+  readonly callers?: CallerSource | undefined;
   /** Returns events of one type, simplest first. They may use values from the context. `to` is the receiving child machine, if any. */
   events(type: string, world: SubjectState, limit: number, to?: ActorView): readonly EventObject[];
   /** Returns candidate outputs, errors, sent events or yielded values for an actor, depending on `kind`. */

@@ -5,8 +5,8 @@ import type { GuardResults } from '../values/guarded-input.ts';
 
 export type { ActorPath, AnyEvent, GuardResults };
 
-/** The action that a test step performs on the machine. `guards` holds for this step only. */
-export type Stimulus = (ActorStep | WaitStep) & { readonly guards?: GuardResults };
+/** The action that a test step performs on the machine. `guards` holds for this step only, and `by` is the caller of `send`. */
+export type Stimulus = (ActorStep | WaitStep) & { readonly guards?: GuardResults; readonly by?: unknown };
 
 /**
  * The expected result of a step. If omitted, `state` is not checked; `actions`, `emitted` and `told` must be empty; and `context` and

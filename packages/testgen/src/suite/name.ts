@@ -4,7 +4,7 @@ import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { actorTitle, triggerTitle } from '../targets/titles.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
-import { displayValue } from '../values/literal.ts';
+import { describeCaller, displayValue } from '../values/literal.ts';
 
 /** A test name with more parts than this is shortened in the middle. */
 const MAX_PARTS = 5;
@@ -89,8 +89,8 @@ export function lastPayloadText(steps: readonly SearchStep[]): string {
   if (!last) return '';
   const carried =
     'send' in last ? rest(last.send) : 'done' in last ? last.output : 'fail' in last ? last.error : undefined;
-  if (carried === undefined) return '';
-  const text = displayValue(carried).replaceAll(/\s+/g, ' ');
+  const payload = carried === undefined ? '' : displayValue(carried).replaceAll(/\s+/g, ' ');
+  const text = last.by === undefined ? payload : `${payload || 'a call'}${describeCaller(last)}`;
   return text.length > 80 ? `${text.slice(0, 77)}…` : text;
 }
 

@@ -199,3 +199,7 @@ function madeBy(value: object, name: string): { readonly helper: TestHelperName;
   const isImmutable = '@@__IMMUTABLE_ITERABLE__@@' in value && !('@@__IMMUTABLE_RECORD__@@' in value);
   return isImmutable && known.includes(name) ? { helper: 'immutable', text: `immutable.${name}` } : undefined;
 }
+
+/** Returns the words that follow an event with a caller. */
+export const describeCaller = ({ by }: { readonly by?: unknown }): string =>
+  by === undefined ? '' : ` by ${displayValueOnOneLine(by)}`;

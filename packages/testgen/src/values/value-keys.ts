@@ -6,6 +6,8 @@ import {
   isReadable,
   withSymbolFields,
 } from '@synod/protocol/internal';
+import { callerOf } from '@synod/statechart/internal';
+import type { EventObject } from 'xstate';
 import type { ValueInterner } from './interner.ts';
 import { memoizeWeak } from './memoize.ts';
 import { isActorRef } from './refs.ts';
@@ -152,6 +154,8 @@ export class ValueKeys {
   #read(value: object, node: ObjectNode): number {
     if (node.actor) return this.#values.of(value);
     if (Array.isArray(value)) return this.#listId('list', value, node);
+    const by = Object.hasOwn(value, 'type') ? callerOf(value as EventObject) : undefined;
+    if (by !== undefined) return this.#listId('called', [{ ...value }, by], node);
     if (isPlainObject(value))
       return this.#listId(this.#values.shapeOf(value).id, withSymbolFields(value, Object.values(value)), node);
     const hidden = this.#hiddenPartsOf(value);

@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import {
+  callerOf,
   createPureMachine,
   isMachine,
   machineAndDescendants,
@@ -7,6 +8,7 @@ import {
   type PureStepInput,
   type PureStepResult,
   type WholeAppOptions,
+  withCaller,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { actionTitle, sendingOf } from '../code/actions.ts';
@@ -207,7 +209,10 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
 
   /** Copies an action for the machine. Protocols need no copy, because they never mutate messages. */
   prepare({ action }: TInput): ModelInput['action'] {
-    return this.hosted ? action : withErrorClasses(this.#original, deepCopy(action));
+    if (this.hosted) return action;
+    const copy = withErrorClasses(this.#original, deepCopy(action));
+    const by = action.kind === 'send' ? callerOf(action.event) : undefined;
+    return by === undefined || copy.kind !== 'send' ? copy : { ...copy, event: withCaller(copy.event, deepCopy(by)) };
   }
 
   #compute(before: LazySubjectState | undefined, input: TInput): PureStepResult {

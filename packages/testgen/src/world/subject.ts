@@ -6,7 +6,7 @@ import {
   type PureStepInput,
   snapshotOf,
 } from '@synod/protocol/internal';
-import { activeStates } from '@synod/statechart/internal';
+import { activeStates, eventWithCaller } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { ActorPath, Stimulus } from '../steps/test-case.ts';
@@ -76,7 +76,8 @@ export const toTestSubject = (machine: AnyStateMachine | TestSubject): TestSubje
     : createSubject(machine as AnyStateMachine);
 
 export function toPureStepInput(stimulus: Stimulus): Exclude<PureStepInput, { kind: 'fire' }> {
-  if ('send' in stimulus) return { kind: 'send', event: stimulus.send, ...(stimulus.to && { path: stimulus.to }) };
+  if ('send' in stimulus)
+    return { kind: 'send', event: eventWithCaller(stimulus), ...(stimulus.to && { path: stimulus.to }) };
   if ('wait' in stimulus) return { kind: 'wait', ms: stimulus.wait, lateMs: stimulus.late };
   if ('done' in stimulus) return { kind: 'done', path: stimulus.done, output: stimulus.output };
   if ('fail' in stimulus) return { kind: 'fail', path: stimulus.fail, error: stimulus.error };

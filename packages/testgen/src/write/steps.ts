@@ -4,7 +4,7 @@ import { literal, type SourceLiteral, type TestHelperName, type UnwritableValue 
 import type { OmittedTest } from './contents.ts';
 
 /** The fields of a step whose values are passed to the machine. They need real values, not matchers. */
-const PAYLOAD_FIELDS = new Set(['send', 'output', 'error', 'event', 'value', 'request']);
+const PAYLOAD_FIELDS = new Set(['send', 'by', 'output', 'error', 'event', 'value', 'request']);
 
 /** Formats values for one file, and collects the required imports and the unwritable values. */
 export class TestSourceWriter {

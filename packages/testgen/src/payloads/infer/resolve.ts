@@ -1,6 +1,7 @@
 import type { AnyNode, CallExpression, MemberExpression } from 'acorn';
 import { bindPattern } from '../../code/bind.ts';
-import { followCall } from '../../code/called.ts';
+import { followCall, isCallerCall } from '../../code/called.ts';
+import { CALLER_TERM } from '../../code/caller.ts';
 import {
   applyArithmetic,
   arithmeticLens,
@@ -251,6 +252,7 @@ export const initialiserTerm = (node: AnyNode, names: VariableBindings): Symboli
   resolveTerm(node, names) ?? { kind: 'named', node, names };
 
 function call(node: CallExpression, names: VariableBindings): SymbolicTerm {
+  if (isCallerCall(node, names)) return CALLER_TERM;
   return (
     followCall(node, names, resolveTerm, ({ syntax, names: inner }) => resultOf(syntax, inner)) ?? builtIn(node, names)
   );

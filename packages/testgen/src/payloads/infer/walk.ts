@@ -1,6 +1,6 @@
 import type { AnyNode, CallExpression } from 'acorn';
 import { bindPattern, withBindings } from '../../code/bind.ts';
-import { followCall } from '../../code/called.ts';
+import { followCall, isCallerCall } from '../../code/called.ts';
 import { IDENTITY_LENS, NUMBER_LENS } from '../../code/lens.ts';
 import { type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
 import { elementTerm, type FieldTerm, nestedField, type SymbolicTerm, type VariableBindings } from '../../code/term.ts';
@@ -70,7 +70,7 @@ class FactCollector {
         }
         return;
       case 'CallExpression':
-        return this.#call(node, names);
+        return isCallerCall(node, names) ? undefined : this.#call(node, names);
       case 'Identifier':
       case 'MemberExpression':
         return this.#read(node, names);

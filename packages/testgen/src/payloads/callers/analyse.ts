@@ -1,0 +1,91 @@
+import { functionsOf, type MachineFunction, machineAndDescendants } from '@synod/protocol/internal';
+import type { AnyStateMachine } from 'xstate';
+import { ARGUMENTS_TERM, termFromValue, withBindings } from '../../code/bind.ts';
+import { closureBindings } from '../../code/called.ts';
+import { CALLER_TERM, CALLERS_FIELD } from '../../code/caller.ts';
+import { unbound } from '../../code/captured.ts';
+import { type Callable, parseFunction } from '../../code/source.ts';
+import { type CompositeTerm, fieldTerm, type SymbolicTerm } from '../../code/term.ts';
+import { callerReadsBy, callerReadsIn, membersUsedByFunction } from '../../code/used.ts';
+import { onlyMutatesContext } from '../../code/writes.ts';
+import { USE_DEFAULT_VALUE } from '../infer/candidate.ts';
+import { resolveTerm } from '../infer/resolve.ts';
+import { analyseFunction } from '../infer/walk.ts';
+import { CallerUses, type ValueUse } from './uses.ts';
+
+/** The functions of a property. */
+export interface Predicates {
+  readonly holds: Callable;
+  readonly when?: Callable;
+}
+
+interface Code {
+  readonly fn: Callable;
+  readonly args: readonly SymbolicTerm[];
+  readonly use: ValueUse;
+}
+
+const objectTerm = (fields: Readonly<Record<string, SymbolicTerm>>): CompositeTerm => ({
+  kind: 'shape',
+  list: false,
+  fields: new Map(Object.entries(fields)),
+});
+
+const STATE_TERM = objectTerm({ context: fieldTerm('context') });
+const PROPERTY_ARGUMENTS = [STATE_TERM, STATE_TERM, objectTerm({ send: fieldTerm('event'), by: CALLER_TERM })];
+
+/** Finds how a machine and its properties use callers. */
+export function analyseCallers(machine: AnyStateMachine, properties: readonly Predicates[]): CallerUses {
+  const uses = new CallerUses();
+  const predicates = properties.flatMap(({ holds, when }) => (when ? [holds, when] : [holds])).map(unbound);
+  const reads = [...callerReadsBy(machine), ...callerReadsIn(predicates)];
+  if (reads.length === 0 && !predicates.some((fn) => membersUsedByFunction(fn).has('by'))) return uses;
+  const all: readonly Code[] = [
+    ...machineAndDescendants(machine).flatMap(functionsOf).flatMap(codeOf),
+    ...predicates.map((fn) => ({ fn, args: PROPERTY_ARGUMENTS, use: 'test' as const })),
+  ];
+  for (let known = -1; known < uses.stored.size; ) {
+    known = uses.stored.size;
+    for (const code of all) {
+      const opened = open(code);
+      if (opened) uses.visit(opened.body, opened.names, code.use);
+    }
+  }
+  const readsOthers = (fn: Callable) =>
+    ['machines', 'actors', 'output'].some((name) => membersUsedByFunction(fn).has(name));
+  if (reads.some((node) => !uses.calls.has(node)) || (uses.fields.size > 0 && predicates.some(readsOthers))) {
+    uses.field([]);
+    uses.isUnderstood = false;
+  }
+  if (!uses.isUnderstood) for (const code of all) addGuesses(uses, code);
+  return uses;
+}
+
+function open({ fn, args }: Code) {
+  const syntax = parseFunction(fn);
+  const names = syntax?.params.reduce((known, each, at) => withBindings(known, each, args[at]), closureBindings(fn));
+  return syntax && { body: syntax.body, names: new Map(names) };
+}
+
+function codeOf({ fn, params, role, action, field }: MachineFunction): readonly Code[] {
+  if (role === 'action' && action === undefined && !onlyMutatesContext(fn)) return [];
+  if (action === 'xstate.log' || action === 'xstate.emit') return [];
+  const place = field === undefined ? [] : [field];
+  const use = role === 'guard' ? 'test' : action === 'xstate.assign' ? place : 'unknown';
+  if (typeof params !== 'function') return [{ fn, args: [ARGUMENTS_TERM, termFromValue(params)], use }];
+  const ofParams: Code = { fn: params as Callable, args: [ARGUMENTS_TERM], use: 'unknown' };
+  const opened = open(ofParams);
+  const term = opened && resolveTerm(opened.body, opened.names);
+  return [ofParams, { fn, args: [ARGUMENTS_TERM, term], use }];
+}
+
+/** Adds the values that inference proposes for other conditions, such as `email.endsWith('@example.com')`. */
+function addGuesses(uses: CallerUses, { fn, args }: Code): void {
+  const syntax = parseFunction(fn);
+  const constraints = syntax ? analyseFunction(syntax, args, undefined, closureBindings(fn)).ways.flat(2) : [];
+  for (const { path, draw } of constraints) {
+    if (path[0] !== CALLERS_FIELD) continue;
+    const [value] = draw(() => []).filter((each) => each && each !== USE_DEFAULT_VALUE);
+    if (value) uses.field(path.slice(CALLER_TERM.path.length)).constants.add(value);
+  }
+}
