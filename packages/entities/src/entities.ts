@@ -19,6 +19,7 @@ import { startClientRole, startHostRole } from './roles.ts';
 import { withoutClients } from './routing/members.ts';
 import { type EntitySettings, readEntitySettings } from './settings.ts';
 import type { EntityFields, EntityTable } from './store.ts';
+import { exposeStoredEntities } from './stored-entities.ts';
 import type { Entities, EntitiesOptions, Entity } from './types.ts';
 
 /** The open entities of each system, by name. */
@@ -119,6 +120,7 @@ async function startInstance(
     status,
     close,
   };
+  exposeStoredEntities(api, table);
   partsOfEntities.set(api, { owner, server, calls });
   return api;
 }

@@ -35,6 +35,8 @@ export interface RestoreResult {
   readonly actor: HostedActor;
   /** The timers, invokes and context fields that the restore has added, such as `the context field "discount"`. */
   readonly added: readonly string[];
+  /** Finds an actor by its path in the record, even if a migration has renamed it. */
+  actorAt(path: ActorIdPath): InternalActor | undefined;
   /** Sets the timers, and takes the first step. */
   start(): StepTransaction;
 }
@@ -117,6 +119,10 @@ class Restoration implements RestoreResult {
     this.#collect(this.actor.root, plan, snapshot);
     if (this.#decoder.hasLinks) for (const { actor } of this.#actors.values()) this.#link(actor);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
+  }
+
+  actorAt(path: ActorIdPath): InternalActor | undefined {
+    return this.#actors.get(keyOf(path))?.actor;
   }
 
   start(): StepTransaction {

@@ -41,6 +41,8 @@ export const membersUsedBy = memoizeWeak((machine: AnyStateMachine) => membersIn
 /** Returns the property names that a function and its helpers access on any object. */
 export const membersUsedByFunction = (fn: Callable): ReadonlySet<string> => membersIn(nodesOf([fn]));
 
+export const withHelpers = (fn: Callable): ReadonlySet<Callable> => new Set(nodesOf([fn]).values());
+
 const callerReadsOf = (nodes: ReadonlyMap<AnyNode, Callable>): readonly AnyNode[] =>
   [...nodes.keys()].filter(
     (node) =>

@@ -1,22 +1,14 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import {
-  type ActorTreeState,
-  describeError,
-  isMachine,
-  type PureActorRef,
-  withPatchedGlobals,
-} from '@synod/protocol/internal';
+import { type ActorTreeState, isMachine, type PureActorRef, withPatchedGlobals } from '@synod/protocol/internal';
 import { activeStates } from '@synod/statechart/internal';
 import {
-  type ActorHost,
   type ActorTree,
   checkVersions,
   type Migration,
-  restoreActor,
   saveActor,
   type Versions,
 } from '@synod/statechart/internal/host';
-import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
 import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
 import { possibleStimuli } from '../explore/stimuli.ts';
 import { createPayloads } from '../payloads/create.ts';
@@ -24,10 +16,10 @@ import type { PayloadOptions } from '../payloads/options.ts';
 import { describeStimulus } from '../play/play.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { memoizeWeak } from '../values/memoize.ts';
 import { createSubject } from '../world/subject.ts';
-import { stepOrError } from '../world/try-step.ts';
 import type { LazySubjectState } from '../world/world.ts';
+import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
+import { reasonOfFailure, restorerOf, unlessRefused } from './restore.ts';
 
 /**
  * Options of `checkUpgrade`. `version` and `migrate` are as for `spawn`. The payload options supply values for
@@ -65,21 +57,36 @@ interface Reached extends RunNode<Stimulus> {
 }
 
 /**
- * Explores the old machine, and restores each snapshot in the new one as `spawn` would. No promise or callback runs.
- * @throws SynodError `UPGRADE_FAILED` with each kind of mismatch and the steps that lead to it; `UPGRADE_UNCHECKED`
- * for states that the search did not reach; `MIGRATION_INVALID`.
+ * Restores each stored entity in the new machine, and repeats its recorded steps there. It runs no effect, and writes nothing.
+ * @throws SynodError `UPGRADE_FAILED` if an unfinished entity would not restore, with the report in `details.report`;
+ * `UPGRADE_UNCHECKED` if there are no entities; `MIGRATION_INVALID`.
  */
 export function checkUpgrade(
   before: AnyStateMachine,
   after: AnyStateMachine,
-  options: UpgradeOptions = {},
-): UpgradeReport {
+  options: EntityUpgradeOptions,
+): Promise<EntityUpgradeReport>;
+/**
+ * Explores the old machine, and restores each snapshot in the new one as `spawn` would. No promise or callback runs.
+ * @throws SynodError `UPGRADE_FAILED` with each kind of mismatch and the steps that lead to it; `UPGRADE_UNCHECKED`
+ * for states that the search did not reach; `MIGRATION_INVALID`.
+ */
+export function checkUpgrade(before: AnyStateMachine, after: AnyStateMachine, options?: UpgradeOptions): UpgradeReport;
+export function checkUpgrade(
+  before: AnyStateMachine,
+  after: AnyStateMachine,
+  options: UpgradeOptions | EntityUpgradeOptions = {},
+): UpgradeReport | Promise<EntityUpgradeReport> {
+  return 'entities' in options ? checkEntityUpgrade(before, after, options) : checkReachable(before, after, options);
+}
+
+function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options: UpgradeOptions): UpgradeReport {
   checkVersions(options);
   const { version = 1, from = Math.max(1, version - 1), maxSnapshots = 1_000, unreachable = [] } = options;
   const [states, added, failures] = [new Set<string>(), new Set<string>(), new Map<string, string>()];
   const childIds = new Set<string>();
   const machines = new Map([['', before]]);
-  const fieldsOf = memoizeWeak((machine: AnyStateMachine) => initialFields(machine, options));
+  const restore = restorerOf(after, options);
   let [snapshots, isComplete] = [0, true];
   for (const reached of reachable(before, options)) {
     isComplete = snapshots < maxSnapshots;
@@ -94,12 +101,9 @@ export function checkUpgrade(
       for (const { path } of activeStates(snapshot)) if (path.length > 0) states.add(prefix + path.join('.'));
     }
     try {
-      const restored = restoreActor(after.id, after, saveActor(before.id, treeOf(open), from), options, IDLE_HOST);
-      saveActor(after.id, restored.actor, version);
-      for (const each of restored.added) added.add(each);
-      checkFields(restored.actor.snapshot, 'its context', fieldsOf);
+      for (const each of restore(saveActor(before.id, treeOf(open), from)).added) added.add(each);
     } catch (error) {
-      const reason = isSynodError(error, 'SNAPSHOT_MISMATCH') ? String(error.details.reason) : describeError(error);
+      const reason = reasonOfFailure(error);
       const way = reached.step ? `After ${stepsTo(reached).map(describeStimulus).join(', ')}` : 'At the start';
       const kind = isSynodError(error, 'NOT_SERIALISABLE') ? error.code : reason;
       if (!failures.has(kind)) failures.set(kind, `${way}: ${reason}`);
@@ -138,40 +142,6 @@ function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generato
         add(() => subject.step(reached.world, step), reached, step);
     });
   }
-}
-
-/** Takes a step. Returns undefined if it fails, because the runtime never stores a failed step. */
-function unlessRefused(take: () => SubjectStep): SubjectState | undefined {
-  const taken = stepOrError(take);
-  if (!isSynodError(taken)) return taken.world.status === 'error' ? undefined : taken.world;
-  if (/_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/.test(taken.code)) return undefined;
-  throw taken;
-}
-
-/** Returns the fields that the initial context has for every input tried, except those that are always undefined. */
-function initialFields(machine: AnyStateMachine, { inputs }: PayloadOptions): readonly string[] {
-  const subject = createSubject(machine);
-  const tried = [...(Array.isArray(inputs) ? inputs : []), ...createPayloads(machine).inputs];
-  const contexts = tried.flatMap((input) => unlessRefused(() => subject.start(input))?.context ?? []) as Record<
-    string,
-    unknown
-  >[];
-  return Object.keys(contexts[0] ?? {}).filter(
-    (field) => contexts.every((each) => field in each) && contexts.some((each) => each[field] !== undefined),
-  );
-}
-
-/** Throws if a restored machine, or a child machine, lacks a field that a new one has. */
-function checkFields(
-  { machine, context, children }: AnyMachineSnapshot,
-  what: string,
-  fieldsOf: (machine: AnyStateMachine) => readonly string[],
-): void {
-  if (!machine) return;
-  const lacking = fieldsOf(machine).filter((field) => !(field in context));
-  if (lacking.length > 0) throw new Error(`${what} lacks ${lacking.join(', ')}; add that in "context"`);
-  for (const child of Object.values<AnyActorRef>(children))
-    checkFields(child.getSnapshot(), `the context of its actor ${child.src}`, fieldsOf);
 }
 
 /**
@@ -229,16 +199,6 @@ function treeOf({ actors, timers }: ActorTreeState): ActorTree {
   };
   return tree as unknown as ActorTree;
 }
-
-/** The restored actors are never started. */
-const IDLE_HOST: ActorHost = {
-  defersEffects: true,
-  wallTime: () => 0,
-  setTimer: () => ({ cancel() {} }),
-  request() {},
-  log() {},
-  inspect() {},
-};
 
 const failed = ({ id }: AnyStateMachine, failures: readonly string[]) =>
   new SynodError(

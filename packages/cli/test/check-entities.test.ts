@@ -1,0 +1,140 @@
+import { callerOf, type Entities, entities, sendToEntity } from '@synod/entities';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
+import { checkUpgrade, searchMachine } from '@synod/testgen';
+import { expect, it, onTestFinished } from 'vitest';
+import { type AnyEventObject, type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+
+type Args = { context: Record<string, string>; event: AnyEventObject };
+
+async function open(machine: AnyStateMachine, options: object = { historyMs: 60_000 }): Promise<Entities> {
+  const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
+  onTestFinished(() => system.shutdown());
+  return entities({ system, name: 'claim', machine, ...options });
+}
+
+const effects: string[] = [];
+const claimWith = ({ role = 'manager', paying = 'paying', delay = 1, fee = 0 } = {}): AnyStateMachine =>
+  createMachine({
+    context: ({ input }) => ({ total: 0, ...(input as object) }),
+    entry: () => effects.push('start'),
+    initial: 'review',
+    states: {
+      review: {
+        on: {
+          APPROVE: {
+            guard: ({ event }) => callerOf(event) === role,
+            target: paying,
+            actions: () => effects.push('mail'),
+          },
+        },
+      },
+      [paying]: {
+        invoke: {
+          src: fromPromise(async () => effects.push('pay') && 7),
+          input: ({ context }: Args) => context.password?.trim(),
+          onDone: { target: 'paid', actions: assign({ total: ({ event }) => event.output + fee }) },
+        },
+      },
+      paid: { after: { [delay]: 'closed' } },
+      closed: { type: 'final' },
+    },
+  });
+
+it('repeats events, results and timers across a migration, without effects or writes', async () => {
+  const claims = await open(claimWith());
+  const claim = claims.get('1');
+  await claim.create({ password: 'correct horse' });
+  for (const by of ['clerk', 'manager']) await claim.send({ type: 'APPROVE' }, { by });
+  const { revision } = await claim.waitFor(({ status }) => status === 'done', { timeoutMs: 20_000 });
+  effects.length = 0;
+  const migrate = { 1: { states: { paying: 'sending' }, delays: { 1: 9 } } };
+  const renamed = claimWith({ paying: 'sending', delay: 9 });
+  expect(await checkUpgrade(claimWith(), renamed, { version: 2, migrate, entities: claims })).toMatchObject({
+    ...{ entities: 1, withHistory: 1, different: [], unchecked: [] },
+    steps: { same: 5 },
+  });
+  const { different } = await checkUpgrade(claimWith(), claimWith({ role: 'clerk', fee: 1 }), { entities: claims });
+  expect(different).toMatchObject([
+    { cause: 'APPROVE was refused, and would be taken', ids: ['1'], example: { sequence: 2 } },
+    { cause: 'APPROVE was taken, and would be refused' },
+    { example: { detail: 'context.total was 7, and would be 8' } },
+  ]);
+  expect([effects, (await claim.getSnapshot())?.revision]).toEqual([[], revision]);
+});
+
+const lockWith = (GO: object): AnyStateMachine =>
+  createMachine({
+    context: ({ input }) => ({ n: 0, ...(input as object) }),
+    initial: 'a',
+    states: { a: { on: { GO } }, b: {}, c: {} },
+  });
+const keeps = { actions: assign(({ context, event }: Args) => ({ ...context, password: event.password })) };
+const sets = (n: (args: Args) => unknown) => ({ actions: assign({ n }) });
+const guarded = (guard: (args: Args) => boolean) => ({ guard, target: 'b' });
+const isRight = ({ password: given }: AnyEventObject) => given === 'third';
+let counter = 0;
+
+it.each<[string, object, object, string]>([
+  ['copies a secret', keeps, keeps, 'same'],
+  ['tests that a secret is set', { target: 'b' }, guarded(({ event }) => !!event.password), 'same'],
+  ['has another target', { ...keeps, target: 'b' }, { ...keeps, target: 'c' }, "led to 'b', and would lead to 'c'"],
+  ['throws', keeps, sets(({ event }) => event.no.field), 'would throw'],
+  ['no longer throws', sets(({ event }) => event.no.field), keeps, 'threw, and would be taken'],
+  [
+    'compares secrets',
+    { target: 'b' },
+    guarded(({ context, event }) => context.password === event.password),
+    'redacted',
+  ],
+  ['compares a secret in a helper', guarded(() => false), guarded(({ event }) => isRight(event)), 'redacted'],
+  ['measures the whole event', sets(() => 1), sets(({ event }) => JSON.stringify(event).length), 'redacted'],
+  ['keeps another secret', keeps, sets(() => 0), 'redacted'],
+  ['reads the clock', { target: 'b' }, guarded(() => Date.now() > 0), 'time'],
+  ['drew a number', sets(() => Math.random()), sets(() => 2), 'random'],
+  ['reads a variable', sets(() => ++counter), sets(() => ++counter), 'outside the machine'],
+  ['had an action that threw', { actions: () => JSON.parse('') }, { target: 'b' }, 'old machine'],
+])('judges a step that %s', async (_, old, next, expected) => {
+  const locks = await open(lockWith(old));
+  await locks.get('1').create({ password: 'first' });
+  await Promise.allSettled([locks.get('1').send({ type: 'GO', password: 'second' })]);
+  await locks.get('1').send({ type: 'OTHER' });
+  const { steps, different, unchecked } = await checkUpgrade(lockWith(old), lockWith(next), { entities: locks });
+  expect([...different, ...unchecked].map(({ cause }) => cause).join() || 'same').toContain(expected);
+  expect(steps.same).toBe(expected === 'same' ? 3 : 2);
+});
+
+it('groups the entities that would not restore, and can be cancelled', async () => {
+  const old = lockWith({ target: 'b' });
+  const locks = await open(old, {});
+  await expect(checkUpgrade(old, old, { entities: locks })).rejects.toMatchObject({ code: 'UPGRADE_UNCHECKED' });
+  await expect(checkUpgrade(old, old, { entities: undefined as never })).rejects.toThrow('"entities" is invalid');
+  await Promise.all(Array.from({ length: 102 }, (_, id) => locks.get(`${id}`).create({})));
+  for (const id of ['0', '99']) await locks.get(id).send({ type: 'GO' });
+  await expect(
+    checkUpgrade(old, createMachine({ initial: 'a', states: { a: {} } }), { entities: locks }),
+  ).rejects.toMatchObject({
+    code: 'UPGRADE_FAILED',
+    details: { report: { entities: 102, withHistory: 0, unrestorable: [{ count: 2, ids: ['0', '99'] }] } },
+  });
+  const abort = new AbortController();
+  const onProgress = (progress: { entities: number }) => abort.abort(progress.entities);
+  await expect(checkUpgrade(old, old, { entities: locks, onProgress, signal: abort.signal })).rejects.toBe(1);
+});
+
+it('check gives a forwarded message no caller', async () => {
+  const sender = lockWith({ target: 'b', actions: sendToEntity('lock', '1', ({ event }) => event) });
+  const lock = lockWith([guarded(({ event }) => callerOf(event) === 'ann'), { target: 'c' }]);
+  const { failures } = await searchMachine(sender, {
+    cases: { callers: ['ann'] },
+    deploy: [
+      { entity: 'sender', id: '1' },
+      { entity: 'lock', id: '1', machine: lock },
+    ],
+    properties: ['b', 'c'].map((name) => ({
+      name,
+      kind: 'always',
+      holds: ({ machines }) => machines['lock/1']?.value !== name,
+    })),
+  });
+  expect(failures.map(({ property }) => property)).toEqual(['c']);
+});

@@ -1,0 +1,185 @@
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError, redactValue, withPatchedGlobals } from '@synod/protocol/internal';
+import { type ActorRecord, checkVersions, type Versions } from '@synod/statechart/internal/host';
+import type { AnyStateMachine } from 'xstate';
+import type { PayloadOptions } from '../payloads/options.ts';
+import { judgeStep } from './judge.ts';
+import type { Release } from './repeat.ts';
+import { reasonOfFailure, restorerOf } from './restore.ts';
+import { STORED_ENTITIES, type StoredEntity } from './stored.ts';
+
+/** Options of `checkUpgrade` for stored entities. */
+export interface EntityUpgradeOptions extends Versions, Pick<PayloadOptions, 'inputs'> {
+  /** The result of `entities`, usually with `host: false`. It is only read. */
+  readonly entities: { readonly name: string; get(id: string): unknown };
+  /** The version of the old machine. Default: the one before `version`. */
+  readonly from?: number;
+  /** Called after each entity. */
+  readonly onProgress?: (progress: { readonly entities: number; readonly steps: number }) => void;
+  readonly signal?: AbortSignal;
+}
+
+/** The entities or steps with one cause. */
+interface UpgradeFinding {
+  readonly cause: string;
+  count: number;
+  /** The first 100 entities. */
+  readonly ids: string[];
+  /** For steps: the first one, as a record in the history of the first entity. */
+  readonly example?: { readonly sequence: number; readonly detail?: string };
+}
+
+/** The findings and the coverage of `checkUpgrade` for stored entities. */
+export interface EntityUpgradeReport {
+  readonly entities: number;
+  /** The entities that have a recorded step. */
+  readonly withHistory: number;
+  readonly steps: { readonly same: number; readonly different: number; readonly unchecked: number };
+  /** The running and parked entities that would not restore. */
+  readonly unrestorable: readonly UpgradeFinding[];
+  /** The finished entities that would not restore. They stay readable with their old context. */
+  readonly outdated: readonly UpgradeFinding[];
+  readonly different: readonly UpgradeFinding[];
+  readonly unchecked: readonly UpgradeFinding[];
+  /** The timers, invokes and context fields that a restore adds. */
+  readonly added: readonly string[];
+}
+
+const [MAX_IDS, MAX_CAUSES] = [100, 200];
+
+class Findings {
+  total = 0;
+  readonly #byCause = new Map<string, UpgradeFinding>();
+
+  add(given: string, id: string, example?: UpgradeFinding['example']): void {
+    const cause = this.#byCause.size < MAX_CAUSES || this.#byCause.has(given) ? given : 'other causes';
+    const finding = this.#byCause.get(cause) ?? { cause, count: 0, ids: [], ...(example && { example }) };
+    this.#byCause.set(cause, finding);
+    this.total++;
+    finding.count++;
+    if (finding.ids.length < MAX_IDS && finding.ids.at(-1) !== id) finding.ids.push(id);
+  }
+
+  get list(): readonly UpgradeFinding[] {
+    return [...this.#byCause.values()].sort((a, b) => b.count - a.count);
+  }
+}
+
+/** The kinds of records that are no step of the machine. */
+const NO_STEPS = ['start', 'parked', 'resumed', 'migrated'];
+
+class EntityCheck {
+  readonly progress = { entities: 0, steps: 0 };
+  readonly #found = {
+    unrestorable: new Findings(),
+    outdated: new Findings(),
+    different: new Findings(),
+    unchecked: new Findings(),
+  };
+  readonly #added = new Set<string>();
+  readonly #releases: readonly [Release, Release];
+  readonly #restore: ReturnType<typeof restorerOf>;
+  #withHistory = 0;
+  #same = 0;
+
+  constructor(before: AnyStateMachine, after: AnyStateMachine, options: EntityUpgradeOptions) {
+    const { version = 1, from = Math.max(1, version - 1), migrate = {} } = options;
+    this.#releases = [
+      { machine: before, version: from, migrate },
+      { machine: after, version, migrate },
+    ];
+    this.#restore = restorerOf(after, options);
+  }
+
+  async check(entity: StoredEntity, signal: AbortSignal | undefined): Promise<void> {
+    let record: ActorRecord | null = null;
+    try {
+      record = entity.actor();
+      if (!record) return;
+      const restored = this.#restore(record);
+      const { failure } = restored.start();
+      if (failure) throw failure.error;
+      for (const each of restored.added) this.#added.add(each);
+    } catch (error) {
+      const cause = record ? redactValue(reasonOfFailure(error)) : 'its row is unreadable';
+      this.#found[record?.snapshot.status === 'done' ? 'outdated' : 'unrestorable'].add(cause, entity.id);
+    }
+    this.progress.entities++;
+    const { steps } = this.progress;
+    try {
+      if (record) await this.#checkHistory(entity, signal);
+    } catch (error) {
+      if (!isSynodError(error, 'ENTITY_UNREADABLE')) throw error;
+      this.#found.unchecked.add(`the history is unreadable: ${describeError(error.cause)}`, entity.id);
+    }
+    if (this.progress.steps > steps) this.#withHistory++;
+  }
+
+  async #checkHistory(entity: StoredEntity, signal: AbortSignal | undefined): Promise<void> {
+    let last: ActorRecord | undefined;
+    for await (const step of entity.history()) {
+      signal?.throwIfAborted();
+      const [before, isCreation] = [last, step.kind === 'created'];
+      last = step.actor;
+      if (NO_STEPS.includes(step.kind)) continue;
+      this.progress.steps++;
+      const { kind, cause, ...example } =
+        isCreation || (before && step.event)
+          ? withPatchedGlobals(() => judgeStep(...this.#releases, { before: isCreation ? undefined : before, step }))
+          : ({ kind: 'unchecked', cause: 'was not recorded in full' } as const);
+      const name = isCreation ? 'the creation' : (step.event?.type ?? 'a step');
+      if (kind === 'same') this.#same++;
+      else this.#found[kind].add(`${name} ${cause}`, entity.id, { sequence: step.sequence, ...example });
+    }
+  }
+
+  get report(): EntityUpgradeReport {
+    const { unrestorable, outdated, different, unchecked } = this.#found;
+    return {
+      entities: this.progress.entities,
+      withHistory: this.#withHistory,
+      steps: { same: this.#same, different: different.total, unchecked: unchecked.total },
+      unrestorable: unrestorable.list,
+      outdated: outdated.list,
+      different: different.list,
+      unchecked: unchecked.list,
+      added: [...this.#added],
+    };
+  }
+}
+
+export async function checkEntityUpgrade(
+  before: AnyStateMachine,
+  after: AnyStateMachine,
+  options: EntityUpgradeOptions,
+): Promise<EntityUpgradeReport> {
+  checkVersions(options);
+  const { entities, signal, onProgress } = options;
+  const read: (() => AsyncIterable<StoredEntity>) | undefined = Object(entities)[STORED_ENTITIES];
+  if (!read)
+    throw new SynodError(
+      'UPGRADE_UNCHECKED',
+      'The option "entities" is invalid; pass the result of await entities(…).',
+    );
+  const check = new EntityCheck(before, after, options);
+  for await (const entity of read()) {
+    signal?.throwIfAborted();
+    await check.check(entity, signal);
+    onProgress?.({ ...check.progress });
+  }
+  const { report } = check;
+  if (report.entities === 0)
+    throw new SynodError(
+      'UPGRADE_UNCHECKED',
+      `The store has no entities "${entities.name}"; check the name and the store.`,
+    );
+  if (report.unrestorable.length === 0) return report;
+  const failures = report.unrestorable.map(({ cause, count, ids }) => {
+    const some = ids.slice(0, 3).map((id) => JSON.stringify(id));
+    return `${count} of ${report.entities}, such as ${some.join(', ')}: ${cause}`;
+  });
+  const heading = `Stored entities "${entities.name}" would not restore in the new machine:`;
+  throw new SynodError('UPGRADE_FAILED', [heading, ...failures.slice(0, 20)].join('\n- '), {
+    details: { failures, report },
+  });
+}

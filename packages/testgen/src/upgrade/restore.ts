@@ -1,0 +1,78 @@
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import {
+  type ActorHost,
+  type ActorRecord,
+  restoreActor,
+  saveActor,
+  type Versions,
+} from '@synod/statechart/internal/host';
+import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import { createPayloads } from '../payloads/create.ts';
+import type { PayloadOptions } from '../payloads/options.ts';
+import type { SubjectState, SubjectStep } from '../steps/subject.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { createSubject } from '../world/subject.ts';
+import { stepOrError } from '../world/try-step.ts';
+
+/** A host that runs no effect and fires no timer. */
+export const IDLE_HOST: ActorHost = {
+  defersEffects: true,
+  restoresSilently: true,
+  wallTime: () => 0,
+  setTimer: () => ({ cancel() {} }),
+  request() {},
+  log() {},
+  inspect() {},
+};
+
+/** Returns a function that restores a record in a machine. It throws if the result cannot be stored, or lacks a field. */
+export function restorerOf(
+  machine: AnyStateMachine,
+  options: Versions & PayloadOptions,
+): (record: ActorRecord) => ReturnType<typeof restoreActor> {
+  const fieldsOf = memoizeWeak((each: AnyStateMachine) => initialFields(each, options));
+  return (record) => {
+    const restored = restoreActor(machine.id, machine, record, options, IDLE_HOST);
+    saveActor(machine.id, restored.actor, options.version);
+    checkFields(restored.actor.snapshot, 'its context', fieldsOf);
+    return restored;
+  };
+}
+
+export const reasonOfFailure = (error: unknown): string =>
+  isSynodError(error, 'SNAPSHOT_MISMATCH') ? String(error.details.reason) : describeError(error);
+
+/** Takes a step. Returns undefined if it fails, because the runtime never stores a failed step. */
+export function unlessRefused(take: () => SubjectStep): SubjectState | undefined {
+  const taken = stepOrError(take);
+  if (!isSynodError(taken)) return taken.world.status === 'error' ? undefined : taken.world;
+  if (/_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/.test(taken.code)) return undefined;
+  throw taken;
+}
+
+/** Returns the fields that the initial context has for every input tried, except those that are always undefined. */
+function initialFields(machine: AnyStateMachine, { inputs }: PayloadOptions): readonly string[] {
+  const subject = createSubject(machine);
+  const tried = [...(Array.isArray(inputs) ? inputs : []), ...createPayloads(machine).inputs];
+  const contexts = tried.flatMap((input) => unlessRefused(() => subject.start(input))?.context ?? []) as Record<
+    string,
+    unknown
+  >[];
+  return Object.keys(contexts[0] ?? {}).filter(
+    (field) => contexts.every((each) => field in each) && contexts.some((each) => each[field] !== undefined),
+  );
+}
+
+/** Throws if a restored machine, or a child machine, lacks a field that a new one has. */
+function checkFields(
+  { machine, context, children }: AnyMachineSnapshot,
+  what: string,
+  fieldsOf: (machine: AnyStateMachine) => readonly string[],
+): void {
+  if (!machine) return;
+  const lacking = fieldsOf(machine).filter((field) => !(field in context));
+  if (lacking.length > 0) throw new Error(`${what} lacks ${lacking.join(', ')}; add that in "context"`);
+  for (const child of Object.values<AnyActorRef>(children))
+    checkFields(child.getSnapshot(), `the context of its actor ${child.src}`, fieldsOf);
+}
