@@ -15,7 +15,7 @@ async function open(machine: AnyStateMachine, options: object = { historyMs: 60_
 const effects: string[] = [];
 const claimWith = ({ role = 'manager', paying = 'paying', delay = 1, fee = 0 } = {}): AnyStateMachine =>
   createMachine({
-    context: ({ input }) => ({ total: 0, ...(input as object) }),
+    context: ({ input }: { input: unknown }) => ({ total: 0, ...(input as object) }),
     entry: () => effects.push('start'),
     initial: 'review',
     states: {
@@ -64,7 +64,7 @@ it('repeats events, results and timers across a migration, without effects or wr
 
 const lockWith = (GO: object): AnyStateMachine =>
   createMachine({
-    context: ({ input }) => ({ n: 0, ...(input as object) }),
+    context: ({ input }: { input: unknown }) => ({ n: 0, ...(input as object) }),
     initial: 'a',
     states: { a: { on: { GO } }, b: {}, c: {} },
   });

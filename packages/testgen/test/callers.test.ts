@@ -7,7 +7,7 @@ import { generateTests } from '../src/generate/generate.ts';
 import { createPayloads } from '../src/payloads/create.ts';
 import { play } from '../src/play/guarded-play.ts';
 import { machineAdapter } from '../src/play/machine-adapter.ts';
-import type { MachineProperty } from '../src/properties/property.ts';
+import type { MachineProperty, MachineStepProperty } from '../src/properties/property.ts';
 import { explore } from '../src/random/explore.ts';
 import { checkRun } from '../src/saved/check-run.ts';
 import { encodeSavedRun, parseSavedRun, savedRunOf } from '../src/saved/file.ts';
@@ -104,6 +104,24 @@ it.each<[string, Guard]>([
   ['a payload behind a role', (args) => isManager(args) && args.event.code === 'x7' && args.event.n === 91],
 ])('infers the caller for a guard on %s', async (_, guard) => {
   expect((await searchMachine(claimWith(guard), { properties: never })).verdict).toBe('violated');
+});
+
+it('inferred callers decide a rule about a stored caller', async () => {
+  const machine = (guard: Guard): AnyStateMachine =>
+    createMachine({
+      context: { owner: '' },
+      initial: 'draft',
+      states: {
+        draft: { on: { SUBMIT: { target: 'review', actions: assign({ owner: ({ event }) => userOf(event)?.id }) } } },
+        review: { on: { APPROVE: { guard, target: 'approved' } } },
+        approved: {},
+      },
+    } as never);
+  const holds: MachineStepProperty<{ owner: string }>['holds'] = (before, after, { by }) =>
+    !before.matches('review') || after.matches('review') || (by as User).id !== before.context.owner;
+  const options = { properties: [{ name: 'P', kind: 'step' as const, holds }] };
+  expect(await searchMachine(machine(isOther), options)).toMatchObject({ gaps: [], verdict: 'holds' });
+  expect((await searchMachine(machine(isManager), options)).verdict).toBe('violated');
 });
 
 it('takes payloads from given callers', async () => {

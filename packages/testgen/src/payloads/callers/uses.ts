@@ -182,7 +182,8 @@ export class CallerUses {
     const isMembership = !isFollowed && isMethod && (method === 'includes' || method === 'has');
     if (isMembership && args[0]) this.#membership(resolveTerm(callee.object, names), resolveTerm(args[0], names));
     const isRead = (each: AnyNode) => this.#isResolved(each, names) || resolveTerm(each, names)?.kind === 'shape';
-    for (const each of [...(isMethod ? [callee.object] : []), ...args])
+    const readsReceiver = isMethod && method !== 'matches' && method !== 'hasTag';
+    for (const each of [...(readsReceiver ? [callee.object] : []), ...args])
       this.visit(each, names, (isFollowed || isMembership) && isRead(each) ? 'recorded' : 'unknown');
   }
 
