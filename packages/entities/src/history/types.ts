@@ -1,11 +1,6 @@
-import type { ActorRecord } from '@synod/statechart/internal/host';
+import type { ActorRecord, EventOutcome } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyStateMachine, ContextFrom, StateValue } from 'xstate';
 import type { EntityStatus } from '../store.ts';
-
-/** Whether an event took a transition. If not, `guards` names those that refused it, and is empty if the state does not handle it. */
-export type EventOutcome =
-  | { readonly taken: true; readonly guards?: undefined }
-  | { readonly taken: false; readonly guards: readonly string[] };
 
 /** One record of an entity's history. Credentials in it are redacted. */
 export interface HistoryRecord<TMachine extends AnyStateMachine = AnyStateMachine> {

@@ -19,13 +19,13 @@ export function timersOf({ snapshot, timers }: ActorRecord): EntityWaiting['time
 }
 
 export function promisesOf(
-  { status, children }: ActorRecord['snapshot'],
+  { status, children = {} }: ActorRecord['snapshot'],
   failures: PromiseFailures = NONE,
   parents: readonly string[] = NONE,
 ): EntityWaiting['promises'] {
   if (status !== 'active') return NONE;
   return Object.entries(children).flatMap(([key, { id: own = key, src, snapshot }]) => {
-    if (snapshot?.children) return promisesOf(snapshot, failures, [...parents, own]);
+    if (snapshot?.historyValue) return promisesOf(snapshot, failures, [...parents, own]);
     // An actor with effects stores its input, so that it can start again.
     if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
     const id = childPathOf(parents, own);

@@ -39,15 +39,13 @@ export async function loadOutbox(
   return outbox;
 }
 
-/** Omits the messages in pages, which a row with over 128 of them has. `loadWaiting` reads those too. */
-export const waitingOf = ({ actor, failures, outbox }: RowContent): EntityWaiting => ({
-  timers: actor ? timersOf(actor) : [],
-  promises: actor ? promisesOf(actor.snapshot, failures) : [],
-  messages: describeMessages(outbox),
-  unsent: outbox.length,
-});
-
 export async function loadWaiting(table: Pick<EntityTable, 'load'>, content: RowContent): Promise<EntityWaiting> {
-  const { messages } = await loadOutbox(content, async (id) => (await table.load([id]))[0]);
-  return waitingOf({ ...content, outbox: messages });
+  const { actor, failures } = content;
+  const outbox = await loadOutbox(content, async (id) => (await table.load([id]))[0]);
+  return {
+    timers: actor ? timersOf(actor) : [],
+    promises: actor ? promisesOf(actor.snapshot, failures) : [],
+    messages: describeMessages(outbox),
+    unsent: outbox.size,
+  };
 }
