@@ -14,7 +14,9 @@ const valueText = (value: unknown, length: number) =>
 /** Converts the app's values to JSON, and leaves the names of states as they are. */
 function withPlainValues<T extends object>(source: T, names: readonly string[] | undefined): T {
   const values = Object.entries(source)
-    .filter(([key, value]) => value !== undefined && ['context', 'output', 'event', 'input', 'by'].includes(key))
+    .filter(
+      ([key, value]) => value !== undefined && ['context', 'output', 'event', 'further', 'input', 'by'].includes(key),
+    )
     .map(([key, value]) => [key, plainJson(redactValue(value, names), {})]);
   return { ...source, ...Object.fromEntries(values) };
 }

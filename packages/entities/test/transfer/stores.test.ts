@@ -131,7 +131,7 @@ it.for(['local', 'replicated', 'postgres'])(
   },
 );
 
-it('keeps deadlines, old keys, pages of unsent messages and history', async () => {
+it('keeps deadlines, old keys, pages of unsent messages and history', { tags: 'exhaustive' }, async () => {
   const [source, target, file] = [{ system: await startSystem() }, { system: await startSystem() }, temporaryFile('')];
   const south = await open(source, 'south', 'north');
   await south.get('a').create();
