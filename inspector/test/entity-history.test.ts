@@ -83,6 +83,7 @@ it('does not explain a refusal by hidden values or by another machine', async ()
   await app.send({ type: 'PAY' });
   await app.send({ type: 'WAIVE', password: 'guess' });
   expect(await record(3)).not.toHaveProperty('reason');
+  expect(JSON.stringify(await record(3))).not.toMatch(/guess|sesame/);
   expect((await record(3)).caveat).toContain('hidden value');
   for (const [options, caveat] of [
     [{ machine: shop.machine.provide({ guards: { canPay: () => true } }) }, 'does not refuse the same event'],
@@ -161,5 +162,6 @@ it('without permission for history, shows the live steps of a selected entity, w
     ]
   `);
   expect((await ask({ kind: 'liveRecord', id, sequence: 1 })).reason).toContain('context.address.zip is undefined');
+  expect((await ask({ kind: 'liveRecord', id, sequence: 1 })).guards[0]).not.toHaveProperty('code');
   expect(JSON.stringify(await ask({ kind: 'liveRecord', id, sequence: 2 }))).not.toContain('GB00');
 });

@@ -1,5 +1,7 @@
 import { describeState } from '@synod/protocol/internal';
+import { useMemo } from 'preact/hooks';
 import type { EntityRecord, EntityRow } from '../../../src/pure/system/one-entity.ts';
+import { isJsonEqual } from '../../../src/pure/values/tree.ts';
 import { AskedGuards } from '../app/asked-guards.tsx';
 import { Fact } from '../app/event-details.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
@@ -28,8 +30,14 @@ export function HistoryRecord({ row, record }: { row: EntityRow; record: EntityR
   );
 }
 
+function withChangesFirst({ before, context }: EntityRecord): object {
+  const changed = Object.entries(Object(context)).filter(([name, value]) => !isJsonEqual(Object(before)[name], value));
+  return { ...Object.fromEntries(changed), ...Object(context) };
+}
+
 function Values({ row, record }: { row: EntityRow; record: EntityRecord }) {
-  const { guards, caveat, key, caller, before, context, further } = record;
+  const { guards, caveat, key, caller, before, further } = record;
+  const context = useMemo(() => withChangesFirst(record), [record]);
   const { type: _, ...payload } = Object(record.payload);
   const tree = (label: string, value: unknown) =>
     Object.keys(value ?? {}).length > 0 && (

@@ -18,12 +18,12 @@ const actorNameOf = (record: TraceRecord): string => ('actor' in record && recor
 /** Answers the queries about the steps of one entity. */
 export class EntityDebugger {
   readonly #trace$: Trace;
-  readonly #showsCallers: boolean;
+  readonly #permitsHistory: boolean;
   readonly #live = new Map<string, LiveSteps>();
 
-  constructor(trace$: Trace, showsCallers: boolean) {
+  constructor(trace$: Trace, permitsHistory: boolean) {
     this.#trace$ = trace$;
-    this.#showsCallers = showsCallers;
+    this.#permitsHistory = permitsHistory;
   }
 
   /** Takes each record of the trace. */
@@ -58,7 +58,7 @@ export class EntityDebugger {
   }
 
   #follow(source: EntitySource, name: string): LiveSteps {
-    const steps = this.#live.get(name) ?? new LiveSteps(source, this.#showsCallers);
+    const steps = this.#live.get(name) ?? new LiveSteps(source, this.#permitsHistory);
     const isNew = !this.#live.delete(name);
     this.#live.set(name, steps);
     // A new subscriber gets the current state of all running actors at once.

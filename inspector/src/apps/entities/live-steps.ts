@@ -16,15 +16,15 @@ interface OpenStep {
 /** Collects the latest steps of one entity from its trace, for a page that cannot read a stored history. */
 export class LiveSteps {
   readonly #source: EntitySource;
-  readonly #showsCallers: boolean;
+  readonly #permitsHistory: boolean;
   readonly #steps = new Map<number, { readonly row: EntityRow; readonly record: EntityRecord }>();
   #state: StepOrigin | undefined;
   #open: OpenStep | undefined;
   #count = 0;
 
-  constructor(source: EntitySource, showsCallers: boolean) {
+  constructor(source: EntitySource, permitsHistory: boolean) {
     this.#source = source;
-    this.#showsCallers = showsCallers;
+    this.#permitsHistory = permitsHistory;
   }
 
   get page() {
@@ -44,7 +44,7 @@ export class LiveSteps {
     } else if (record.type === 'receive' && before) {
       const { event } = record;
       const kind = event.type.startsWith('xstate.') ? 'internal' : 'event';
-      const by = this.#showsCallers ? callerOf(event) : undefined;
+      const by = this.#permitsHistory ? callerOf(event) : undefined;
       const cause = { kind, event, by, sequence: ++this.#count, at: Date.now(), target: [] };
       this.#open = { cause, before, refusal: { guards: [] } };
     } else if (record.type === 'transition' && before) {
@@ -72,7 +72,7 @@ export class LiveSteps {
         this.#source,
         { ...open.before, machine: this.#source.machine },
         open.cause.event,
-        this.#showsCallers,
+        this.#permitsHistory,
       );
   }
 

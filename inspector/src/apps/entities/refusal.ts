@@ -29,6 +29,8 @@ const unknown = (reason: string): Refusal => ({
 const isHidden = (guards: readonly TracedGuard[]): boolean =>
   JSON.stringify(guards.map(({ reads }) => reads)).includes(SECRET_PLACEHOLDER);
 
+const withoutCode = ({ code, definedAt, ...guard }: TracedGuard): TracedGuard => guard;
+
 /** A call of `callerOf` counts as a read of the whole event, whose fields do not include the caller. */
 function withCallerRead(guard: TracedGuard, event: AnyEventObject): TracedGuard {
   const { code, reads = [] } = guard;
@@ -41,16 +43,18 @@ export function explainRefusal(
   { redact }: EntitySource,
   before: Pick<AnyMachineSnapshot, 'machine' | 'value' | 'context'>,
   event: AnyEventObject,
-  showsCaller = true,
+  permitsHistory = true,
 ): Refusal {
   const machine = copies.get(before.machine) ?? before.machine.provide({});
   copies.set(before.machine, machine);
   const guards = new GuardReplay(machine, explainGuard)
     .failed(machine.resolveState({ value: before.value, context: before.context }), event)
-    .map((guard) => (showsCaller ? withCallerRead(guard, event) : guard))
+    .map((guard) => (permitsHistory ? withCallerRead(guard, event) : guard))
     .map((guard) =>
       encodeGuard(guard, { redact, showsEmpty: true, limits: { values: 50, characters: 200 } }, keepNothing),
-    );
+    )
+    // The code of a guard that reads a secret may contain that secret.
+    .map((guard) => (permitsHistory && !isHidden([guard]) ? guard : withoutCode(guard)));
   // A guard comes after its conditions.
   const whole = [...new Map(guards.map((guard) => [guard.transition, guard])).values()];
   if (whole.length > 0 && whole.every(({ outcome, threw }) => !outcome && !threw)) return { guards };
