@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { and, createMachine, not } from 'xstate';
+import { and, createMachine, type MachineContext, not } from 'xstate';
 import { explainEntity, foldFailures } from '../src/pure/app/entity-status.ts';
 import type { EntityRow } from '../src/pure/system/one-entity.ts';
 import { Shop } from './support/shop.ts';
@@ -137,7 +137,8 @@ it('pages cover each record once', { tags: 'exhaustive' }, async () => {
 it('without permission for history, shows the live steps of a selected entity, without callers and secrets', async () => {
   const shop = new Shop();
   let calls = 0;
-  const machine = shop.machine.provide({ guards: { canPay: ({ context }) => ++calls > 0 && context.address.zip } });
+  const canPay = ({ context }: { context: MachineContext }) => ++calls > 0 && context.address.zip;
+  const machine = shop.machine.provide({ guards: { canPay } });
   const { send, ask } = await shop.open({ machine, redact: ['iban'] }, false);
   for (const query of [{ kind: 'history' }, { kind: 'record', sequence: 1 }, { kind: 'test', sequence: 1 }] as const)
     await expect(ask({ ...query, id })).rejects.toThrow('does not permit history');

@@ -9,7 +9,7 @@ import { ENTITY_ANSWER_SCHEMAS, type EntityAnswer, type EntityQuery } from '../.
 
 export const stockMachine = createMachine({
   id: 'stock',
-  on: { RESERVE: { actions: sendToEntity('order', ({ event }) => event.order, { type: 'RESERVED' }) } },
+  on: { RESERVE: { actions: sendToEntity('order', ({ event }) => Object(event).order, { type: 'RESERVED' }) } },
 });
 
 const courier = createMachine({

@@ -56,9 +56,10 @@ it('a read-only page lists entities, and follows one through eviction and a move
   const publisher = publish('b');
   await test.shutdown('a');
   await test.settle(b.get(ID).send({ type: 'PAY' }));
-  await page.getByRole('group', { name: 'States of order' }).getByRole('button', { name: /^paid/ }).click();
   await place('on b · in memory');
   await texts('.leaf.active').toEqual([expect.stringContaining('paid')]);
+  await page.getByRole('button', { name: 'Show on chart' }).click();
+  await page.getByRole('group', { name: 'States of order' }).getByRole('button', { name: /^paid/ }).click();
   await texts('.entity-list td:first-child').toEqual([ID]);
 
   const saved = async (type: 'svg' | 'png') => {

@@ -20,6 +20,10 @@ const UNTRACED = {
   members: noMembers,
 } as const;
 
+export function hideEntityChart(): void {
+  chartOverride.value = undefined;
+}
+
 /** Replaces the chart of all entities with one that shows this state. The state is undefined while it loads. */
 export function ShowOnChart(shown: Pick<TracedActor, 'address' | 'protocol' | 'chart' | 'state'>) {
   const isShown = chartOverride.value !== undefined;
@@ -27,15 +31,11 @@ export function ShowOnChart(shown: Pick<TracedActor, 'address' | 'protocol' | 'c
     if (shown.state !== undefined)
       chartOverride.value = <InteractiveChart actor={{ ...UNTRACED, ...shown }} highlighted />;
   };
-  const hide = (): void => {
-    chartOverride.value = undefined;
-  };
   useEffect(() => {
     if (chartOverride.peek()) show();
   }, [JSON.stringify(shown.state)]);
-  useEffect(() => hide, []);
   return (
-    <button type="button" aria-pressed={isShown} onClick={isShown ? hide : show}>
+    <button type="button" aria-pressed={isShown} onClick={isShown ? hideEntityChart : show}>
       Show on chart
     </button>
   );

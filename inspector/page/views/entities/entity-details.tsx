@@ -1,11 +1,11 @@
 import { describeState } from '@synod/protocol/internal';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { explainEntity } from '../../../src/pure/app/entity-status.ts';
 import type { EntityRow, StoredEntity } from '../../../src/pure/system/one-entity.ts';
 import { nodesByEntityType, useEntityQuery, whyForbidden } from '../../state/entities.ts';
 import { finalSystem } from '../../state/store.ts';
 import { ContextTree } from '../state/context-tree.tsx';
-import { CopyHistoryTest, ResumeEntity, ShowOnChart } from './entity-actions.tsx';
+import { CopyHistoryTest, hideEntityChart, ResumeEntity, ShowOnChart } from './entity-actions.tsx';
 import { Explanation } from './entity-explanation.tsx';
 import { HistoryRecord } from './history-record.tsx';
 import { HistoryTable } from './history-table.tsx';
@@ -17,6 +17,7 @@ const NO_HISTORY = 'No history is stored. To keep one, give entities() the optio
 /** One entity: why it is where it is, its steps, and the selected step. */
 export function EntityDetails({ name, id, overview }: EntitiesProps & { id: string }) {
   const { answer: entity, error } = useEntityQuery(name, { kind: 'entity', id });
+  useEffect(() => hideEntityChart, [entity === null]);
   if (!entity && error) return <p role="alert">{error}</p>;
   if (!entity) return <p class="empty">{entity === null ? `There is no ${name} with this id.` : 'Loading …'}</p>;
   const whyLive = entity.hasHistory === false ? NO_HISTORY : whyForbidden(overview, 'history');
