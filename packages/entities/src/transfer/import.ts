@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { addAbortSignal, Readable } from 'node:stream';
+import { ReadableStream } from 'node:stream/web';
 import { isSystemError, unreadable } from '@synod/files/internal';
 import { linesOf } from '@synod/files/internal/text';
 import { isSynodError } from '@synod/protocol';
