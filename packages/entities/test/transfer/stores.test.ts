@@ -4,7 +4,7 @@ import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { expect, it, onTestFinished } from 'vitest';
-import { assign, createMachine } from 'xstate';
+import { type AnyEventObject, assign, createMachine } from 'xstate';
 import {
   type Entities,
   type EntitiesOptions,
@@ -31,7 +31,7 @@ const account = (other: string) =>
       PAY: {
         actions: [
           assign({ balance: ({ context }) => context.balance - 1 }),
-          sendToEntity(other, ({ event }) => event.to, { type: 'CREDIT' }),
+          sendToEntity(other, ({ event }: { event: AnyEventObject }) => event.to, { type: 'CREDIT' }),
         ],
       },
       CREDIT: { actions: assign({ balance: ({ context }) => context.balance + 1 }) },
@@ -56,9 +56,10 @@ async function storesOf(type: string): Promise<() => Promise<[Place, ...Place[]]
       const [nodes, names] = [new MemoryNodes({ serialise: true }), ['a', 'b', 'c']];
       for (const name of names) await nodes.start(name, { log });
       onTestFinished(async () => void (await Promise.all(names.map((name) => nodes.kill(name)))));
-      return names.map((name) => ({ system: nodes.system(name), peers: names.filter((each) => each !== name) })) as [
-        Place,
-      ];
+      return names.map((name) => ({
+        system: nodes.system(name),
+        peers: names.filter((each) => each !== name),
+      })) as Place[] as [Place];
     };
   const pool = postgresPool((await startPostgres()).url);
   let count = 0;
