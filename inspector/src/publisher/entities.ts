@@ -22,6 +22,8 @@ const READERS = Symbol.for('synod.entityReaders');
 /** Has a method for each kind of query that `EntityDebugger` does not answer. */
 type EntityReader = Record<EntityQuery['kind'], (query: EntityQuery, by?: string) => object> & {
   actorName(id: string): string;
+  /** Applies the option `redact`. Missing if that is empty. */
+  readonly hide?: (value: unknown) => unknown;
   readonly source: EntitySource;
 };
 
@@ -31,6 +33,9 @@ type EntityReader = Record<EntityQuery['kind'], (query: EntityQuery, by?: string
  */
 const SAMPLE = 5;
 const MAX_TRACED = 1_000;
+
+/** The fields of trace records that hold an app's data. */
+const DATA_FIELDS = ['context', 'input', 'output', 'changed', 'event', 'message', 'error'];
 
 /** Answers the inspector's queries about entities, and removes most entities from the trace, which they would flood. */
 export class EntityPublisher implements TraceSource {
@@ -62,12 +67,12 @@ export class EntityPublisher implements TraceSource {
     this.#debugger.clear();
     let seq = 0;
     // Renumber `seq`, because this publisher drops and inserts records.
-    this.#next = (record) => next({ ...record, seq: ++seq });
+    this.#next = (record) => next({ ...this.#redacted(record), seq: ++seq });
     const subscription = this.#trace$.subscribe((record) => {
       this.#debugger.next(record);
       if (!this.#readers) {
         seq = record.seq;
-        next(record);
+        next(this.#redacted(record));
       } else if (this.#admit(record)) this.#next?.(record);
     });
     return {
@@ -102,6 +107,17 @@ export class EntityPublisher implements TraceSource {
     if (query.kind === 'load' && query.follow !== undefined) this.#follow(reader.actorName(query.follow));
     const answer = reader[query.kind](query, by);
     return query.kind === 'overview' ? { ...answer, permits: this.#permits } : answer;
+  }
+
+  #redacted(record: TraceRecord): TraceRecord {
+    const readers: ReadonlyMap<string | undefined, EntityReader> | undefined = Reflect.get(this.#trace$, READERS);
+    if (!readers) return record;
+    const shown: Record<string, unknown> = { ...record };
+    for (const address of [shown.actor, shown.from, shown.to]) {
+      const hide = readers.get(/^([\w-]+)(?:[/#]|\.requests@)/.exec(String(address))?.[1])?.hide;
+      if (hide) for (const field of DATA_FIELDS) if (field in shown) shown[field] = hide(shown[field]);
+    }
+    return shown as unknown as TraceRecord;
   }
 
   #follow(name: string): void {

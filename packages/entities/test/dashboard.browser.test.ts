@@ -33,6 +33,11 @@ it('the dashboard explains each stuck order, and resumes those with one error', 
     await text(firstRow).toMatch(explanation);
   }
   await expectAccessible(page);
+  await click(/^1002$/);
+  await text('.entity-panel').toMatch(/Refused.*canPay/);
+  await page.keyboard.press('t');
+  await expectAccessible(page);
+  await page.keyboard.press('Escape');
 
   await click(/^30 gateway/);
   await page.keyboard.press('/');
@@ -54,5 +59,6 @@ it('the dashboard explains each stuck order, and resumes those with one error', 
   await text('.page').not.toContain('order.owner');
   await page.getByLabel('Show internal actors').check();
   await text('.page').toContain('order.owner');
+  expect(inspector.world.shop?.actors['order/1003@shop']?.context).toMatchObject({ id: 1003, phone: '(secret)' });
   expect(complaints).toEqual([]);
 });

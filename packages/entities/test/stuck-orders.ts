@@ -25,7 +25,7 @@ const orderMachineOf = (gateway: { isDown: boolean }) =>
     },
   }).createMachine({
     id: 'order',
-    context: ({ input }) => input,
+    context: ({ input }) => ({ ...input, phone: '555-0100' }),
     initial: 'cart',
     states: {
       cart: {
@@ -66,6 +66,7 @@ export async function openStuckOrders(healthy: number) {
     ...common,
     machine: orderMachineOf(gateway),
     version: 2,
+    redact: ['phone'],
     migrate: { 1: {} },
     fields: ({ context }) => ({ country: context.country, total: context.total }),
   });

@@ -58,6 +58,7 @@ function createReader(settings: EntitySettings, table: EntityTable, { status, ge
   };
   return {
     actorName,
+    hide: settings.redact.length > 0 ? (value: unknown) => shownValue(settings, value) : undefined,
     load: () => ({ active: status().active }),
     overview() {
       const { members, shards: owners } = status().ownership;
