@@ -1,11 +1,14 @@
 import { formatStateValue, stateHue, topLevelStateText } from '../../src/pure/chart/active.ts';
 import { endStatusOf } from '../../src/pure/system/end-status.ts';
 import type { TracedActor } from '../../src/pure/system/state.ts';
+import { nodesByEntityType } from './entities.ts';
 import { leaderWarningOf } from './leader-warnings.ts';
 
 /** An actor's status text: its state with any leadership warning, or how it ended. */
 export function actorStatusText(actor: TracedActor | undefined, up: boolean, formatState = formatStateValue): string {
   if (!up) return 'down';
+  // A host of entities may run only hidden actors.
+  if (!actor && nodesByEntityType.value.size > 0) return 'up';
   if (actor?.phase === 'stopped') return endStatusOf(actor);
   if (actor?.phase !== 'running') return actor?.phase ?? 'starting';
   const warning = leaderWarningOf(actor);

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { startInspector } from '@synod/inspector';
 import { publishTrace } from '@synod/inspector/publisher';
-import { savePicture, useBrowser } from '@synod/test-support/browser';
+import { savePicture, showView, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';
 import { TestInstances } from './instances.ts';
 import { orderMachine } from './machines.ts';
@@ -54,6 +54,17 @@ it('a read-only page lists entities, and follows one through eviction and a move
 
   const b = await test.open('b', orderMachine);
   const publisher = publish('b');
+  await page.getByRole('button', { name: 'Trace', exact: true }).click();
+  await texts('.status-bar').toEqual([expect.stringContaining('2 of 2 nodes up')]);
+  await test.settle(Promise.all(ids.flatMap((id) => [a.get(id).getSnapshot(), b.get(id).getSnapshot()])));
+  await showView(page, 'Statistics');
+  await page.getByLabel('Show internal actors').check();
+  await texts('.pane.side').toEqual([expect.stringContaining('Answer')]);
+  await page.getByLabel('Show internal actors').uncheck();
+  await texts('.pane.side').toEqual([expect.not.stringMatching(/Question|Answer/)]);
+  await page.getByRole('tab', { name: 'Entities' }).click();
+  await place('Shard');
+  await page.getByRole('button', { name: 'Show on chart' }).click();
   await test.shutdown('a');
   await test.settle(b.get(ID).send({ type: 'PAY' }));
   await place('on b · in memory');

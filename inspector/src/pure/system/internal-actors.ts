@@ -7,6 +7,9 @@ const INTERNAL_ADDRESS = /^([\w-]+)\.(?:owner|requests|store|rows)@/;
 /** Only lines that match need to be parsed. Notes tell when a node connects or disconnects. */
 const RELEVANT_LINE = /\.(?:owner|requests|store|rows)@|"type":"note"/;
 
+/** The system sends the replies of `NAME.requests`, so their records do not name that actor. */
+const REPLY_LINE = /"from":"system@[^"]*","to":"[^"]*","message":(?:\{"type":)?"(?:Answer|Refusal)"/;
+
 const LIFE_CYCLE: readonly TraceRecord['type'][] = ['spawn', 'stop', 'crash', 'restart', 'note'];
 
 /** Finds the entity types of a live system by their internal actors, and removes these actors from its trace. */
@@ -53,7 +56,8 @@ export class InternalActors {
     );
     const changes = records.flatMap((record) => (record && LIFE_CYCLE.includes(record.type) ? record : []));
     if (changes.length > 0) this.#learn(applyRecords(this.#system, changes));
-    return lines.filter((_, at) => {
+    return lines.filter((line, at) => {
+      if (this.types.size > 0 && REPLY_LINE.test(line)) return false;
       const record = records[at];
       if (!record || record.type === 'note') return true;
       const { actor, from, to } = record as Partial<Record<'actor' | 'from' | 'to', string>>;
