@@ -38,6 +38,7 @@ const ALLOWED_IMPORTS = {
   'packages/ntp': ['packages/protocol', 'machines', 'runtime'],
   'packages/rpc': ['packages/protocol', 'machines', 'runtime'],
   'packages/entities': [
+    'packages/files',
     'packages/statechart',
     'packages/protocol',
     'packages/quorum',
@@ -89,6 +90,7 @@ const ALLOWED_IMPORTS = {
     'runtime',
     'inspector',
     'packages/replicated',
+    'packages/entities',
     'packages/kv',
     'packages/nats',
     'packages/cluster',

@@ -19,8 +19,7 @@ export interface EntityWaiting {
   readonly unsent: number;
 }
 
-/** A stored state of an entity. It is a copy, and has no children. */
-export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> = Pick<
+type SnapshotFields<TMachine extends AnyStateMachine> = Pick<
   SnapshotFrom<TMachine>,
   keyof SnapshotFrom<TMachine> & ('value' | 'context' | 'matches' | 'hasTag' | 'can')
 > & {
@@ -36,8 +35,15 @@ export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> =
   readonly waiting: EntityWaiting;
 };
 
+/** A stored state of an entity. It is a copy, and has no children. */
+export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> = SnapshotFields<TMachine> & {
+  /** Undefined, except in the result of `send`. */
+  // biome-ignore lint/suspicious/noExplicitAny: Released programs assign other snapshots to a variable that holds the result of `send`.
+  readonly outcome: any;
+};
+
 /** The snapshot after an event. */
-export type SentSnapshot<TMachine extends AnyStateMachine> = EntitySnapshot<TMachine> & {
+export type SentSnapshot<TMachine extends AnyStateMachine> = SnapshotFields<TMachine> & {
   /** A repeated key gets its first outcome. Missing if a host of Synod 0.3.0 has handled the request or its key. */
   readonly outcome: EventOutcome;
 };
