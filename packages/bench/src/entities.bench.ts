@@ -28,6 +28,7 @@ const COLUMNS: Record<string, readonly [string, number?]> = {
   serverCpuUs: ['server µs/step'],
   databaseCpuUs: ['database µs/step'],
   ratio: ['ratio', 2],
+  cpuRatio: ['ratio by CPU time', 2],
   longRatio: ['step after long / short history', 2],
   pageMs: ['page ms', 1],
   countMs: ['count ms'],

@@ -99,7 +99,8 @@ export async function measureEntityHistory(plan: EntitiesBenchPlan) {
     await off.deployment.stop();
     const ratio = median(on.rounds.map(({ perSecond }, at) => perSecond / (off.rounds[at] as Round).perSecond));
     const longRatio = await on.deployment.probe<number>('history', plan.records);
-    rows.push({ store, ...medians(on.rounds), ratio, longRatio });
+    const cpuOf = (rounds: Round[]) => median(rounds.map((round) => round.serverCpuUs + round.databaseCpuUs));
+    rows.push({ store, ...medians(on.rounds), ratio, cpuRatio: cpuOf(off.rounds) / cpuOf(on.rounds), longRatio });
     await on.deployment.stop();
   }
   return rows;
