@@ -24,29 +24,45 @@ function withItems(like: unknown, items: unknown[]): unknown {
   return like instanceof Map ? new Map(entries) : Object.fromEntries(entries);
 }
 
-/** A shortcut for the most common items of a large context. */
-function hasSameFields(from: object, to: object): boolean {
+/** The levels that `isPlainCopy` compares. Each level above a change repeats the comparison. */
+const SHORTCUT_DEPTH = 3;
+
+/** A shortcut for the most common items of a large context. It may return false for equal values. */
+function isPlainCopy(from: unknown, to: unknown, levels: number): boolean {
+  if (typeof to !== 'object' || typeof from !== 'object' || !to || !from || levels === 0) return Object.is(from, to);
+  if (Array.isArray(to)) {
+    if (!Array.isArray(from) || from.length !== to.length) return false;
+    for (let at = 0; at < to.length; at++) if (!isPlainCopy(from[at], to[at], levels - 1)) return false;
+    return true;
+  }
+  if (to.constructor !== Object || from.constructor !== Object) return false;
   const keys = Object.keys(from);
   let at = 0;
-  for (const key in to) if (key !== keys[at++] || !Object.is(from[key as never], to[key as never])) return false;
+  for (const key in to)
+    if (key !== keys[at++] || !isPlainCopy(from[key as never], to[key as never], levels - 1)) return false;
   return at === keys.length;
 }
+
+const isEqual = (from: unknown, to: unknown): boolean =>
+  isPlainCopy(from, to, SHORTCUT_DEPTH) || !createPatch(from, to, true);
 
 /** Returns undefined for equal values. With `isTest`, it stops at the first difference. */
 export function createPatch(from: unknown, to: unknown, isTest = false, depth = 0): Patch | undefined {
   if (Object.is(from, to)) return undefined;
   if (to instanceof Uint8Array) return from instanceof Uint8Array && Buffer.compare(from, to) === 0 ? undefined : [to];
   if (!classOf(to) || classOf(from) !== classOf(to)) return [to];
-  if (classOf(to) === Object.prototype && hasSameFields(from as object, to as object)) return undefined;
   if (depth > MAX_DEPTH && !isTest) return createPatch(from, to, true);
   const [old, items] = [itemsOf(from), itemsOf(to)];
   const isResized = old.length !== items.length;
   if (isTest && isResized) return [to];
   const maxTail = isResized ? Math.min(old.length, items.length) : 0;
   let tail = 0;
-  while (tail < maxTail && !createPatch(old.at(-1 - tail), items.at(-1 - tail), true)) tail++;
+  while (tail < maxTail && isEqual(old.at(-1 - tail), items.at(-1 - tail))) tail++;
+  // A pair is most often an entry, which the level above has just compared.
+  const isPair = items.length === 2;
   const changes: [number, Patch][] = [];
   for (let at = 0; at < items.length - tail; at++) {
+    if (!isPair && isPlainCopy(old[at], items[at], SHORTCUT_DEPTH)) continue;
     const patch = createPatch(old[at], items[at], isTest, depth + 1);
     if (patch && isTest) return [to];
     if (patch) changes.push([at, patch]);

@@ -3,7 +3,14 @@
 import { assert } from '@synod/protocol';
 import type { RecordOperation } from './field-writes.ts';
 import type { LoggedFile } from './logged-file.ts';
-import { addChecksum, decodeBytesHead, encodeHead, keyAfterPrefix, RecordError, TABLES_PREFIX } from './records.ts';
+import {
+  checkRecord,
+  decodeBytesHead,
+  encodeBytesHead,
+  keyAfterPrefix,
+  RecordError,
+  TABLES_PREFIX,
+} from './records.ts';
 import type { TableChange, TableReader } from './storage.ts';
 import { storageCorruptError } from './storage-errors.ts';
 
@@ -20,21 +27,32 @@ export const tableWrites = (table: string, changes: readonly TableChange[]): Rec
   changes.map(([text, value]) => {
     const key = keyOf(table, text);
     assert(key.length <= MAX_KEY_BYTES && !text.includes('\0'), 'a key of a table is too long or contains NUL');
-    return { key, record: value && encodeHead({ kind: 'value', value, stale: [] }) };
+    return { key, record: value && encodeBytesHead(value) };
   });
+
+/** Copies a small record into Node's pool of buffers. LMDB's `get` allocates memory for each record, which is slower. */
+function storedRecord({ database }: LoggedFile, key: Buffer): Buffer | undefined {
+  const reused = database.getBinaryFast(key);
+  if (!reused) return undefined;
+  const record = Buffer.allocUnsafe(reused.length);
+  record.set(reused.subarray(0, record.length));
+  return record;
+}
 
 /** Reads the data file together with the logged operations that it lacks, so no read needs a checkpoint. */
 export const tableReader = (file: LoggedFile, table: string): TableReader => ({
   get(text) {
     const key = keyOf(table, text);
-    const logged = file.unapplied.reduce<RecordOperation | undefined>(
-      (older, each) => each.get(key) ?? older,
-      undefined,
-    );
+    let logged: RecordOperation | undefined;
+    for (const each of file.unapplied) if (!each.isEmpty) logged = each.get(key) ?? logged;
     file.unchecked.checkAt(key);
-    const record = logged ? logged.record && addChecksum(key, logged.record) : file.database.get(key);
+    // A logged record is in memory, and has no checksum yet.
+    if (logged) return logged.record && decodeBytesHead(logged.record);
+    const record = storedRecord(file, key);
+    if (!record) return undefined;
     try {
-      return record && decodeBytesHead(key, record);
+      checkRecord(key, record);
+      return decodeBytesHead(record);
     } catch (error) {
       throw error instanceof RecordError ? storageCorruptError(file.path, error.message) : error;
     }

@@ -174,9 +174,20 @@ export function decodeHead(key: Buffer, record: Buffer): FieldHead {
 /** MessagePack for `[0, [], …]` and the tag of bytes with a length of 8 bits. The next two tags have 16 and 32 bits. */
 const BYTES_HEAD = 0x93_00_90_c4;
 
-/** The value of a head that holds bytes. A Buffer is not copied. */
-export function decodeBytesHead(key: Buffer, record: Buffer): Uint8Array {
+/** Gives the same record as `encodeHead`, and is faster for a Buffer. */
+export function encodeBytesHead(value: Uint8Array): Buffer {
+  if (!Buffer.isBuffer(value)) return encodeHead({ kind: 'value', value, stale: [] });
+  const width = value.length < 0x100 ? 0 : value.length < 0x1_00_00 ? 1 : 2;
+  const record = Buffer.allocUnsafe(CRC_BYTES + 4 + (1 << width) + value.length);
+  record.writeUInt32LE(0, 0);
+  record.writeUInt32BE(BYTES_HEAD + width, CRC_BYTES);
+  record.set(value, record.writeUIntBE(value.length, CRC_BYTES + 4, 1 << width));
+  return record;
+}
+
+/** The value of a head that holds bytes. It does not verify the checksum, and does not copy a Buffer. */
+export function decodeBytesHead(record: Buffer): Uint8Array {
   const width = record.length > CRC_BYTES + 4 ? record.readUInt32BE(CRC_BYTES) - BYTES_HEAD : -1;
-  if (width < 0 || width > 2) return (decodeHead(key, record) as { value: Uint8Array }).value;
-  return checkRecord(key, record).subarray(4 + 2 ** width);
+  if (width < 0 || width > 2) return (unpackText(packr, record.subarray(CRC_BYTES)) as [0, [], Uint8Array])[2];
+  return record.subarray(CRC_BYTES + 4 + (1 << width));
 }

@@ -85,6 +85,12 @@ function splitPage(page: Page): Page[] {
 
 function spliceValue(values: Uint8Array, start: number, end: number, value: Uint8Array | undefined): Uint8Array {
   if (start >= values.length && !value?.length) return values;
+  if (value && end <= values.length && end - start === LENGTH_BYTES + value.length) {
+    // A value often keeps its length, and one copy is faster than two parts.
+    const copy = new Uint8Array(values);
+    copy.set(value, start + LENGTH_BYTES);
+    return copy;
+  }
   const rest = values.subarray(end);
   const next = new Uint8Array(start + (value ? LENGTH_BYTES + value.length : 0) + rest.length);
   next.set(values.subarray(0, start));
@@ -129,8 +135,9 @@ export function changePages(before: SortedPages, changes: readonly TableChange[]
     const { groupAt, group, pageAt, page } = locate(groups, key);
     const pages = changePage(page, [key, value]);
     const next = copies.has(group) ? (group as Page[]) : group.slice();
-    copies.add(next);
-    next.splice(pageAt, 1, ...pages);
+    if (next !== group) copies.add(next);
+    if (pages.length === 1) next[pageAt] = pages[0] as Page;
+    else next.splice(pageAt, 1, ...pages);
     if (pages.length === 1 && steps(pages[0]) <= steps(page)) groups[groupAt] = next;
     else groups.splice(groupAt, 1, ...groupsOf(next));
   }

@@ -126,8 +126,14 @@ const ITEM_BYTES = 96;
 /** A sweep counts as this large, because its deletions stay in memory until the log is long enough for a snapshot. */
 const SWEEP_BYTES = 65_536;
 
-const bytesOfDetails = ({ enteredAt, error, fields }: EntityDetails): number =>
-  8 * enteredAt.length + (error?.length ?? 0) + (fields ? JSON.stringify(fields).length : 0);
+function bytesOfDetails({ enteredAt, error, fields }: EntityDetails): number {
+  let sum = 8 * enteredAt.length + (error?.length ?? 0);
+  for (const name in fields) {
+    const value = fields[name];
+    sum += name.length + 8 + (typeof value === 'string' ? value.length : 0);
+  }
+  return sum;
+}
 
 const bytesOfWrite = ({ id, states, data, details, history }: EntityWrite): number =>
   states.reduce((sum, state) => sum + state.length, ITEM_BYTES + id.length + (data?.length ?? 0)) +
