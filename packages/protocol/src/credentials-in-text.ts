@@ -3,10 +3,10 @@ import { isCredentialField, isListedName, LABEL_FIELDS, SECRET_PLACEHOLDER } fro
 // A text may be truncated, or quote a body within a sentence, so this module scans it instead of parsing it.
 // Every pattern takes linear time. A truncated text ends with `…`.
 
-const MAY_HOLD_CREDENTIAL = /["=]|:\/\/|eyJ|Bearer |-----/i;
-/** A bearer token, a private key, and a password in a URL. */
+const MAY_HOLD_CREDENTIAL = /["=]|:\/\/|eyJ|Bearer |Basic |-----/i;
+/** A bearer token, a private key, a password in a URL, which may contain `@`, and a Basic header. */
 const KNOWN_FORMAT =
-  /(\bBearer )(?:[\w.~+/=-]{12}[\w.~+/=-]*|[\w.~+/=-]+(?=…$))|-----BEGIN [A-Z ]*PRIVATE KEY[\s\S]*|(:\/\/[^\s/:@]*:)[^\s/@]+(?=@|…$)/gi;
+  /(\bBearer )(?:[\w.~+/=-]{12}[\w.~+/=-]*|[\w.~+/=-]+(?=…$))|-----BEGIN [A-Z ]*PRIVATE KEY[\s\S]*|(:\/\/[^\s/:@]*:)[^\s/][^\s/@]*(?:@[^\s/?#"]*)?(?=@|…$)|(Authorization: ?Basic )[\w+/=-]+/gi;
 const WEB_TOKEN = /\beyJ[\w-]{8}[\w-]*(\.[\w-]+(?:\.[\w-]*|…$))?/g;
 const MULTIPART_FIELD = /(; name="([^"\r\n]*)"\r?\n\r?\n)([^\r\n]+)/g;
 const FORM_NAME = /(?<![\w.%[\]-])([\w.%[\]-]+)=/g;
@@ -19,8 +19,11 @@ const MAX_ENCODINGS = 6;
 /** Only the end of a longer name counts, because the name is tested for each item of a list. */
 const MAX_NAME = 64;
 
-/** Further names of fields to hide. */
-type Names = readonly string[] | undefined;
+/** Further names of fields to hide, or a test for them. */
+type Names = readonly string[] | ((name: string) => boolean) | undefined;
+
+const isNamed = (names: Names, name: string): boolean =>
+  typeof names === 'function' ? names(name) : isListedName(names, name);
 
 /** Replaces the credentials within a text, including the fields of JSON and form bodies. The rest stays as it is. */
 export const withoutCredentials = (text: string, names?: Names): string => redact(text, 0, names);
@@ -50,7 +53,7 @@ function redact(text: string, level: number, names: Names): string {
 
 function redactPlainText(text: string, level: number, names: Names): string {
   const shown = text
-    .replace(KNOWN_FORMAT, `$1$2${SECRET_PLACEHOLDER}`)
+    .replace(KNOWN_FORMAT, `$1$2$3${SECRET_PLACEHOLDER}`)
     .replace(WEB_TOKEN, (all, payload) => (payload ? SECRET_PLACEHOLDER : all))
     .replace(MULTIPART_FIELD, (all, head, name, value) =>
       isFormCredential(name, value, names) ? head + SECRET_PLACEHOLDER : all,
@@ -68,7 +71,7 @@ const isFormCredential = (name: string, value: unknown, names: Names): boolean =
   name
     .replace(/%5[BD]/gi, (code) => decodeURIComponent(code))
     .split('.')
-    .some((part) => isListedName(names, part) || isCredentialField({}, part, value));
+    .some((part) => isNamed(names, part) || isCredentialField({}, part, value));
 
 function redactForm(text: string, names: Names): string {
   let [shown, copied, at] = ['', 0, 0];
@@ -117,7 +120,7 @@ function redactJson(
   let [current, end] = [container(false), start];
   let previous = '';
   const hides = (value: unknown) =>
-    current.isCredential || isListedName(names, current.key) || isCredentialField(current.labels, current.key, value);
+    current.isCredential || isNamed(names, current.key) || isCredentialField(current.labels, current.key, value);
   for (let token = jsonTokenAt(text, end); token; token = jsonTokenAt(text, end)) {
     end += token.length;
     if (token === '{' || token === '[') {

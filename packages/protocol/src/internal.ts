@@ -76,7 +76,14 @@ export { describeEvent, describeState, formatCompact, truncateText } from './bri
 export { builtInStateOf } from './built-in-state.ts';
 export { canonical } from './canonical.ts';
 export type { ExternalRequest } from './cluster.ts';
-export { entryName, isCredentialField, isHiddenInTrace, isListedName, SECRET_PLACEHOLDER } from './credentials.ts';
+export {
+  entryName,
+  isCredentialField,
+  isHiddenInTrace,
+  isListedName,
+  LABEL_FIELDS,
+  SECRET_PLACEHOLDER,
+} from './credentials.ts';
 export { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
 export { type Equality, firstDifference } from './difference.ts';
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';

@@ -25,6 +25,7 @@ const TEXTS: readonly ((secret: string) => string)[] = [
   (text) => `--b\r\nContent-Disposition: form-data; name="cvc"\r\n\r\n${text}\r\n--b--`,
   (text) => `pg://me:${text}@db`,
   (text) => `Bearer ${text}`,
+  (text) => `Authorization: Basic ${text}`,
 ];
 
 describe.each(TEXTS.map((write) => [write('(secret)'), write('Z'.repeat(14))]))('the text %j', (shown, text) => {
@@ -36,6 +37,10 @@ describe.each(TEXTS.map((write) => [write('(secret)'), write('Z'.repeat(14))]))(
     for (let characters = 1; characters <= text.length; characters++)
       expect(plainJson(text, { characters })).not.toContain('Z');
   });
+});
+
+it.each(['p@ss', '@p@s@'])('the password %s in a URL is hidden whole', (password) => {
+  expect(withoutCredentials(`pg://me:${password}@db?to=a@b`)).toBe('pg://me:(secret)@db?to=a@b');
 });
 
 it('a password with quotes and a numeric PIN are hidden in JSON', () => {
