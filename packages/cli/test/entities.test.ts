@@ -69,6 +69,7 @@ it('lists, shows and resumes the entities of a stopped app', async () => {
   });
   expect(await run('list order --state crat')).toMatchObject(refusal(0, 'in use are cart, held, paying'));
   expect(await run('list order --where contry=UK')).toMatchObject(refusal(2, 'no entity has this field'));
+  expect(await run('list order --where country=44')).toMatchObject(refusal(0, `--where 'country="44"'`));
   expect(await run('list ordr')).toMatchObject(refusal(2, 'this store has order.'));
   expect(await run('show order 9')).toMatchObject(refusal(1, 'ENTITY_NOT_FOUND'));
   expect((await run('show order 1')).out).toMatch(/waits for +timer .*WAIVE +ada +refused by isManager/s);
@@ -121,6 +122,8 @@ it('refuses a missing directory and a replica', async () => {
   expect(await run('list')).toMatchObject(refusal(2, 'holds no data'));
   expect(await run('import', newPath())).toMatchObject(refusal(2, '--node and --cluster'));
   expect(existsSync(directory)).toBe(false);
+  // A refused import does not bind the directory to its misspelt node.
+  expect(await run('import --node mian --cluster shop', temporaryFile('x'))).toMatchObject(refusal(2, 'not an export'));
   const { system, orders } = await startApp(onDisk(directory), { peers: [] });
   await orders.get('1').create('UK');
   await system.shutdown();

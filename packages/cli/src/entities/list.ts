@@ -61,6 +61,8 @@ async function listKind(kind: StoredKind, flags: ListFlags, output: Output): Pro
   if (count > 0) return output.remark(entitiesText(count));
   const states = flags.state === undefined ? [] : Object.keys((await countStored(kind, {})).states);
   output.remark(`No entity matches.${states.length > 0 ? ` The states in use are ${states.join(', ')}.` : ''}`);
+  for (const [name, value] of Object.entries(flags.where ?? {}))
+    if (typeof value !== 'string') output.remark(`If ${name} is text, use --where '${name}="${value}"'.`);
 }
 
 async function countKinds(access: StoreAccess, flags: ListFlags, output: Output): Promise<void> {

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { localAccess, postgresAccess, type StoreAccess } from '@synod/entities/internal/operator';
 import { isSynodError, SynodError } from '@synod/protocol';
@@ -17,6 +18,8 @@ export interface StoreFlags {
 }
 
 const CONNECT_MS = 10_000;
+
+const STORAGE_FILES = ['witness', 'data.mdb', 'data.mdb-lock'];
 
 /** A migration reports each mismatch itself. */
 const logOf = (flags: StoreFlags) => (entry: LogEntry) => {
@@ -63,13 +66,19 @@ async function openPool(url: string | undefined) {
 export async function withStore<T>(flags: StoreFlags, call: string, work: (access: StoreAccess) => Promise<T>) {
   const { data, postgres = process.env.DATABASE_URL, schema } = flags;
   const pool = data ? undefined : await openPool(postgres);
+  const files = data ? STORAGE_FILES.map((name) => join(data, name)) : [];
+  let isUnused = !files.some((file) => existsSync(file));
   const system = await (data ? openDirectory(data, flags, call) : createSystem({ node: 'command', log: logOf(flags) }));
   try {
-    return await work(
+    const result = await work(
       pool ? postgresAccess(system, pool, schema) : await localAccess(system, `call ${call}() in the app`),
     );
+    isUnused = false;
+    return result;
   } finally {
     await system.shutdown();
     await pool?.end();
+    // A storage that a failed command has created would bind the directory to its --node.
+    if (isUnused) for (const file of files) await rm(file, { force: true });
   }
 }
