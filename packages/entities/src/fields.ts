@@ -17,8 +17,11 @@ export function storedFieldOf(value: unknown): EntityFields[string] | undefined 
   return typeof value === 'boolean' ? value : value == null ? null : undefined;
 }
 
-/** Converts the result of the option `fields`, or throws an error that says what is wrong with it. */
-export function storedFieldsOf(values: unknown): EntityFields {
+const bytesOf = (name: string, value: unknown): number =>
+  Buffer.byteLength(name) + 8 + (typeof value === 'string' ? Buffer.byteLength(value) : 0);
+
+/** Converts the result of the option `fields`, and reports each field that it leaves out. Throws unless it is an object. */
+export function storedFieldsOf(values: unknown, onOmit: (name: string, why: string) => void): EntityFields {
   if (values instanceof Promise) values.catch(() => {});
   if (typeof values !== 'object' || !values || Symbol.iterator in values || values instanceof Promise)
     throw new Error('it must return a plain object');
@@ -26,10 +29,19 @@ export function storedFieldsOf(values: unknown): EntityFields {
   let bytes = 0;
   for (const name of Object.keys(values)) {
     const value = storedFieldOf(values[name as never]);
-    if (value === undefined) throw new Error(`the field "${name}" is no text, number, boolean, Date or null`);
-    fields[storableText(name)] = value;
-    bytes += Buffer.byteLength(name) + 8 + (typeof value === 'string' ? Buffer.byteLength(value) : 0);
+    if (value === undefined) onOmit(name, 'it is no text, number, boolean, Date or null');
+    else {
+      const storedName = storableText(name);
+      fields[storedName] = value;
+      bytes += bytesOf(storedName, value);
+    }
   }
-  if (bytes > MAX_FIELDS_BYTES) throw new Error(`they have ${bytes} bytes, and ${MAX_FIELDS_BYTES} are allowed`);
+  if (bytes <= MAX_FIELDS_BYTES) return fields;
+  for (const [name, value] of Object.entries(fields).sort((a, b) => bytesOf(...b) - bytesOf(...a))) {
+    onOmit(name, `the fields have ${bytes} bytes with it, and ${MAX_FIELDS_BYTES} are allowed`);
+    delete fields[name];
+    bytes -= bytesOf(name, value);
+    if (bytes <= MAX_FIELDS_BYTES) break;
+  }
   return fields;
 }

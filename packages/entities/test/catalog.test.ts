@@ -132,3 +132,19 @@ test('a count lets other work run between its pages', async () => {
   const groups = await groupRows({ list: async ({ after = 0, limit }) => rows.slice(+after, +after + limit) }, {});
   expect([groups, isInterrupted]).toMatchObject([[{ count: 1_500 }], true]);
 });
+
+test.for(['x'.repeat(5_000), {}])('a field that cannot be stored leaves the others (%#)', async (bad) => {
+  const { world, claims } = await threeClaims({
+    fields: ({ context: { country } }) => ({ title: country === 'FR' ? (bad as string) : 'a', country }),
+  });
+  expect(await world.ids(claims.list({ where: { country: 'FR' } }))).toEqual(['2']);
+  expect(world.logs).toMatchObject([{ code: 'ENTITY_INVALID', text: expect.stringContaining('"title"') }]);
+  expect(await world.settle(claims.count({ where: { title: 'a' } }))).toMatchObject({ total: 2, unknown: 1 });
+});
+
+test.for(['list', 'count'])('an empty %s warns of a state that the machine lacks', async (method) => {
+  const { world, claims } = await threeClaims({});
+  for (const state of ['review.second', 'second'])
+    await (method === 'list' ? world.ids(claims.list({ state })) : world.settle(claims.count({ state })));
+  expect(world.logs).toMatchObject([{ code: 'ENTITY_INVALID', text: expect.stringContaining('no state "second"') }]);
+});

@@ -9,7 +9,7 @@ import { withoutClients } from '../routing/members.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityStatus, EntitySummary, EntityTable, RowFilter } from '../store.ts';
 import type { Entities } from '../types.ts';
-import { filterOfQuery, unknownConditionError } from './conditions.ts';
+import { filterOfQuery, hasStatePath, unknownConditionError } from './conditions.ts';
 import { needsDetails } from './filter.ts';
 import { LOAD_PAGE, migrateEntities } from './migrate.ts';
 import { countsOfGroups, listedEntityOf } from './results.ts';
@@ -57,6 +57,7 @@ class EntityCatalog {
     const running = await this.#rolledBackTo(filter.status === 'parked');
     const pages = running ? this.#correctedPages(filter, running, from) : pagesOfRows(this.#rows, filter, from);
     for await (const page of pages) for (const row of page) yield listedEntityOf(row, filter.state);
+    await this.#checkState(filter);
     await this.#countUnknown(filter, false);
   }
 
@@ -68,8 +69,20 @@ class EntityCatalog {
     const filter = filterOfQuery(query);
     const running = await this.#rolledBackTo(true);
     const groups = await (running ? groupPages(this.#correctedPages(filter, running)) : groupRows(this.#rows, filter));
+    await this.#checkState(filter);
     const unknown = await this.#countUnknown(filter, true);
     return { ...countsOfGroups(groups), ...(unknown > 0 && { unknown }) };
+  }
+
+  /** An unknown state is no error, because another version of the machine may have it. */
+  async #checkState({ state }: RowFilter): Promise<void> {
+    const { machine, name, warn } = this.#settings;
+    if (state === undefined || hasStatePath(machine.config as object, state)) return;
+    if ((await this.#rows.list({ state, limit: 1 })).length > 0) return;
+    warn(
+      'ENTITY_INVALID',
+      `A query has found nothing, because the entities "${name}" have no state ${JSON.stringify(state)}; use a whole path such as "paying.card".`,
+    );
   }
 
   /** Warns of the rows that `filter` cannot judge. With `isExact`, it counts them again unless there were none. */

@@ -41,6 +41,18 @@ export function unknownConditionError(query: object) {
   return entityInvalidError(`condition ${JSON.stringify(name)}`, `use ${CONDITIONS.join(', ')}`);
 }
 
+interface Chart {
+  readonly states?: Readonly<Record<string, Chart>> | undefined;
+}
+
+/** Whether a path names a state. The key of a state may contain dots. */
+export const hasStatePath = ({ states = {} }: Chart, path: string): boolean =>
+  Object.entries(states).some(
+    ([key, child]) =>
+      `${key}.`.startsWith(`${path}.`) ||
+      (path.startsWith(`${key}.`) && hasStatePath(child, path.slice(key.length + 1))),
+  );
+
 /** Checks the values of a user's conditions. @throws SynodError `ENTITY_INVALID`. */
 export function filterOfQuery(query: EntityListQuery): RowFilter {
   const { state, status, version } = query;

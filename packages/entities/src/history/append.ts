@@ -16,6 +16,9 @@ const MAX_PATCH_RATIO = 4;
 /** The redacted actors with the `digest` of a mark, while their entity is in memory. */
 const lastActors = new WeakMap<HistoryMark, ActorRecord>();
 
+/** The secret texts of the actor at a mark. They save a second search of that actor, and are never stored. */
+const lastSecrets = new WeakMap<HistoryMark, readonly string[]>();
+
 const digestOf = (packed: Uint8Array): string => hash('sha1', packed, 'base64url');
 
 export interface NewRecord {
@@ -37,6 +40,12 @@ function lastActorOf(mark: HistoryMark, previous: ActorRecord | null): ActorReco
   return digestOf(packTransient(actor)) === mark.digest ? actor : undefined;
 }
 
+function secretsOf(actor: ActorRecord | null, names: readonly string[]): readonly string[] {
+  const redactor = new Redactor(names);
+  if (actor) redactor.actor(actor);
+  return redactor.secrets;
+}
+
 /** Returns a redacted record, and the mark that must be stored in the same write. */
 export function appendRecord(
   before: HistoryMark | undefined,
@@ -44,8 +53,9 @@ export function appendRecord(
   { historyMs, redact }: HistoryRules,
 ): { readonly mark: HistoryMark; readonly row: HistoryRow } {
   const { at, revision, status } = record;
-  const redactor = new Redactor(redact);
+  const redactor = new Redactor(redact, (before && lastSecrets.get(before)) ?? secretsOf(record.previous, redact));
   const actor = redactor.actor(record.actor);
+  const { secrets } = redactor;
   const entry = redactor.entry(record.entry);
   const whole = packTransient(actor);
   const isLarge = whole.length > SMALL_BYTES;
@@ -74,5 +84,6 @@ export function appendRecord(
     digest: isLarge ? digestOf(whole) : null,
   };
   if (isLarge) lastActors.set(mark, actor);
+  lastSecrets.set(mark, secrets);
   return { mark, row };
 }

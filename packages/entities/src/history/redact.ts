@@ -2,22 +2,28 @@ import {
   entryName,
   isCredentialField,
   isHiddenInTrace,
-  isListedName,
   keyWithoutCredentials,
+  LABEL_FIELDS,
   SECRET_PLACEHOLDER,
   withoutCredentials,
 } from '@synod/protocol/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from './format.ts';
+import { HiddenTexts } from './redact-echoes.ts';
+import { SecretNames } from './redact-names.ts';
 
 type Fields = Record<string, unknown>;
 
 /** The fields of a snapshot that describe the chart. A state or a child may be named `password`. */
 const STRUCTURE = new Set(['status', 'value', 'historyValue', 'ended']);
 
-/** Hidden texts of at least this length are also hidden where the same record repeats them, up to this many. */
-const MIN_ECHO_LENGTH = 8;
-const MAX_ECHOES = 32;
+/** In a flat list such as Node's `rawHeaders`, a secret follows each of these names. */
+const SECRET_HEADER = /^((set-)?cookie|(proxy-)?authorization|x-[\w-]*(key|token))$/i;
+
+/** A weak password may equal the name of a field, so keys are not searched for plain words. */
+const WORD = /^[a-z_]{1,19}$/i;
+
+const NONE: readonly string[] = [];
 
 /** The names that no built-in rule concerns. A lookup is faster than the rules. */
 const plainNames = new Set<string>();
@@ -45,23 +51,33 @@ function mapFields<T extends object>(source: T, map: (value: never, key: string)
 
 /** Replaces the credentials in the stored values of one record. It copies only the containers that hold one. */
 export class Redactor {
-  readonly #names: readonly string[] | undefined;
-  #hidden: Set<string> | undefined;
+  readonly #names: SecretNames | undefined;
+  readonly #earlier: readonly string[];
+  readonly #path: string[] = [];
+  #hidden: HiddenTexts | undefined;
   #echoes: readonly string[] | undefined;
 
-  constructor(names: readonly string[]) {
-    this.#names = names.length > 0 ? names : undefined;
+  /** `earlier` has the `secrets` from before the step, which the step may have both quoted and cleared. */
+  constructor(names: readonly string[], earlier = NONE) {
+    this.#names = SecretNames.of(names);
+    this.#earlier = earlier;
+    if (earlier.length > 0) this.#hidden = new HiddenTexts();
+  }
+
+  /** The texts of the fields that were hidden so far. */
+  get secrets(): readonly string[] {
+    return this.#hidden?.all() ?? NONE;
   }
 
   actor(actor: ActorRecord): ActorRecord {
     const shown = this.#actor(actor);
-    return this.#hidden ? this.#withoutEchoes(() => this.#actor(shown)) : shown;
+    return this.#hidden ? this.#withoutEchoes(shown, (part) => this.#actor(part)) : shown;
   }
 
   /** An error may quote a credential, and a promise may return one without a name. */
-  #withoutEchoes<T>(redact: () => T): T {
-    this.#echoes = [...(this.#hidden ?? [])].sort((a, b) => b.length - a.length);
-    const shown = redact();
+  #withoutEchoes<T>(value: T, redact: (value: T) => T): T {
+    this.#echoes = [...new Set([...this.secrets, ...this.#earlier])].sort((a, b) => b.length - a.length);
+    const shown = this.#echoes.length > 0 ? redact(value) : value;
     this.#echoes = undefined;
     return shown;
   }
@@ -81,8 +97,8 @@ export class Redactor {
       if (value !== undefined) shown[key] = key === 'outcome' || key === 'target' ? value : this.#value(value);
     }
     if (!this.#hidden) return shown as HistoryEntry;
-    for (const key of ['event', 'input', 'error', 'further'])
-      if (key in shown) shown[key] = this.#withoutEchoes(() => this.#value(shown[key]));
+    for (const key of ['event', 'input', 'error', 'further', 'key'])
+      if (key in shown) shown[key] = this.#withoutEchoes(shown[key], (part) => this.#value(part));
     return shown as HistoryEntry;
   }
 
@@ -104,22 +120,42 @@ export class Redactor {
     if (value instanceof Set) return new Set(this.#items([...value])) as T;
     if (value instanceof Map) return new Map(this.#entries(value, [...value])) as T;
     for (const key in value)
-      if (!isPlainName(key)) return Object.fromEntries(this.#entries(value, Object.entries(value)));
+      if (!isPlainName(key) || this.#isEchoKey(key))
+        return Object.fromEntries(this.#entries(value, Object.entries(value)));
     return mapFields(value, this.#plainField);
   }
 
   readonly #plainField = (value: unknown, key: string): unknown => {
     if (this.#echoes && key === 'type') return value;
-    return isListedName(this.#names, key) ? this.#hide(value) : this.#value(value);
+    if (!this.#names || this.#echoes) return this.#value(value);
+    if (this.#names.hides(this.#path, key)) return this.#hide(value);
+    this.#path.push(key);
+    const shown = this.#value(value);
+    this.#path.pop();
+    return shown;
   };
 
+  #isEchoKey(key: string): boolean {
+    if (this.#echoes) for (const secret of this.#echoes) if (key.includes(secret) && !WORD.test(secret)) return true;
+    return false;
+  }
+
+  /** Whether `redact` names the label of a field `value`, as in `{ name: 'iban', value }`. */
+  #hasSecretLabel(holder: Fields): boolean {
+    return LABEL_FIELDS.some(
+      (field) => typeof holder[field] === 'string' && this.#names?.hides(this.#path, holder[field]),
+    );
+  }
+
   #text(text: string): string {
-    if (!this.#echoes) return withoutCredentials(text, this.#names);
+    if (!this.#echoes) return withoutCredentials(text, this.#names?.endsPath);
     return this.#echoes.reduce((rest, secret) => rest.replaceAll(secret, SECRET_PLACEHOLDER), text);
   }
 
   #items(items: readonly unknown[]): readonly unknown[] {
-    const shown = items.map((item) => {
+    const shown = items.map((item, at) => {
+      const name = at % 2 === 1 && typeof item === 'string' && items[at - 1];
+      if (typeof name === 'string' && SECRET_HEADER.test(name)) return this.#hide(item);
       const isEntry = entryName(item) !== undefined && typeof (item as unknown[])[1] === 'string';
       return isEntry ? this.#entries(items, [item as [string, string]])[0] : this.#value(item);
     });
@@ -129,16 +165,21 @@ export class Redactor {
   #entries(holder: object, entries: readonly (readonly [unknown, unknown])[]): [unknown, unknown][] {
     return entries.map(([key, value], at) => {
       if (typeof key !== 'string') return [this.#value(key), this.#value(value)];
-      const isHidden = typeof value !== 'boolean' && isHiddenInTrace(holder, key, value);
-      return [keyWithoutCredentials(key, at, this.#names), isHidden ? this.#hide(value) : this.#plainField(value, key)];
+      const isHidden =
+        typeof value !== 'boolean' &&
+        (isHiddenInTrace(holder, key, value) || (key === 'value' && this.#hasSecretLabel(holder as Fields)));
+      const name = this.#isEchoKey(key)
+        ? `${this.#text(key)} #${at + 1}`
+        : keyWithoutCredentials(key, at, this.#names?.endsPath);
+      return [name, isHidden ? this.#hide(value) : this.#plainField(value, key)];
     });
   }
 
   /** An empty value stays, because guards test for it. */
   #hide(value: unknown): unknown {
     if ((value ?? '') === '') return value;
-    if (typeof value === 'string' && value.length >= MIN_ECHO_LENGTH && (this.#hidden?.size ?? 0) < MAX_ECHOES)
-      this.#hidden = (this.#hidden ?? new Set()).add(value);
+    this.#hidden ??= new HiddenTexts();
+    this.#hidden.add(value);
     return SECRET_PLACEHOLDER;
   }
 }

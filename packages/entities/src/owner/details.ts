@@ -45,7 +45,10 @@ export function fieldsOf(
   const { value, context } = actor.snapshot;
   try {
     const copy = decodeStored({ value, context }, traitsByKey(actor.traits)?.get('snapshot'));
-    return storedFieldsOf(settings.fields(copy as never));
+    return storedFieldsOf(settings.fields(copy as never), (field, why) => {
+      const label = entityLabel(settings.name, idOfRow(rowId));
+      settings.warn('ENTITY_INVALID', `The entity ${label} lacks the field ${JSON.stringify(field)}, because ${why}.`);
+    });
   } catch (error) {
     const text = `The entity ${entityLabel(settings.name, idOfRow(rowId))} has no fields, because the option fields failed: ${describeError(error)}`;
     settings.warn('ENTITY_INVALID', text, error);

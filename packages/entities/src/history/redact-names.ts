@@ -1,0 +1,55 @@
+// Matches the names and paths of the option `redact`.
+
+/** A value moves between these parts of a record, so a path applies to all of them. */
+const ROOT = /^(context|event|input|output|by)\.(?=.)/;
+const MAX_KNOWN_KEYS = 4_096;
+const MAX_KNOWN_LENGTH = 64;
+
+const partsOf = (name: string): string[] =>
+  name
+    .toLowerCase()
+    .split(/[.[\]]/)
+    .map((part) => part.replace(/[-_ ]/g, '') || part)
+    .filter((part) => part !== '');
+
+const matches = (part: string, name: string): boolean => part.endsWith(name) || part.endsWith(`${name}s`);
+
+/** Levels may lie between the parts of a path, so it needs no indexes or wildcards. */
+const pathOf = (name: string): string[] =>
+  partsOf(name.replace(ROOT, '')).filter((part, _, all) => all.length === 1 || !/^(\*+|\d+)$/.test(part));
+
+export class SecretNames {
+  static readonly #byOption = new WeakMap<readonly string[], SecretNames>();
+  readonly #paths: readonly (readonly string[])[];
+  readonly #knownKeys = new Map<string, boolean>();
+
+  private constructor(names: readonly string[]) {
+    this.#paths = names.map(pathOf).filter((path) => path.length > 0);
+  }
+
+  static of(names: readonly string[]): SecretNames | undefined {
+    if (names.length === 0) return undefined;
+    if (!SecretNames.#byOption.has(names)) SecretNames.#byOption.set(names, new SecretNames(names));
+    return SecretNames.#byOption.get(names);
+  }
+
+  /** Whether a key matches the last part of a path. */
+  readonly endsPath = (key: string): boolean => {
+    const known = this.#knownKeys.get(key);
+    if (known !== undefined) return known;
+    const isEnd = partsOf(key).some((part) => this.#paths.some((path) => matches(part, path.at(-1) as string)));
+    if (this.#knownKeys.size >= MAX_KNOWN_KEYS) this.#knownKeys.clear();
+    if (key.length <= MAX_KNOWN_LENGTH) this.#knownKeys.set(key, isEnd);
+    return isEnd;
+  };
+
+  /** Whether the field `key` is secret below the fields `above`. */
+  hides(above: readonly string[], key: string): boolean {
+    if (!this.endsPath(key)) return false;
+    const parts = [...above, key].flatMap(partsOf);
+    return this.#paths.some((path) => {
+      let found = 0;
+      return parts.some((part) => matches(part, path[found] as string) && ++found === path.length);
+    });
+  }
+}
