@@ -138,3 +138,42 @@ it('check gives a forwarded message no caller', async () => {
   });
   expect(failures.map(({ property }) => property)).toEqual(['c']);
 });
+
+it.each([
+  [500, undefined],
+  [5, 'context.n was 500, and would be 5'],
+  [Number.NaN, 'context.n was 500, and would be NaN'],
+])('judges a step that assigns %d after a migration of values', async (cents, detail) => {
+  const [old, next] = [lockWith(sets(() => 5)), lockWith(sets(() => cents))];
+  const locks = await open(old);
+  await locks.get('1').create({});
+  await locks.get('1').send({ type: 'GO' });
+  const migrate = { 1: { context: ({ n }: { n: number }) => ({ n: n * 100 }) } };
+  const { different, unchecked } = await checkUpgrade(old, next, { version: 2, migrate, entities: locks });
+  expect([different[0]?.example?.detail, unchecked]).toEqual([detail, []]);
+});
+
+it('finds a difference in a renamed state', async () => {
+  const claims = await open(claimWith());
+  await claims.get('1').create({});
+  await claims.get('1').send({ type: 'APPROVE' }, { by: 'manager' });
+  await claims.get('1').waitFor(({ status }) => status === 'done', { timeoutMs: 20_000 });
+  const options = { version: 2, migrate: { 1: { states: { paying: 'sending' } } }, entities: claims };
+  const { steps } = await checkUpgrade(claimWith(), claimWith({ paying: 'sending', fee: 1 }), options);
+  expect(steps).toMatchObject({ different: 1, unchecked: 0 });
+});
+
+it.each<[string, (context: Args['context']) => unknown, string]>([
+  ['a password', ({ password }) => expect.unreachable(`bad ${password}`), 'bad (secret)'],
+  ['a part of one', ({ password = '' }) => JSON.parse(password), 'JSON'],
+  ['a listed field', ({ bank }) => expect.unreachable(`bad ${Object(bank).number}`), 'bad'],
+  ['only the real value', ({ password = '' }) => password.length < 9 || BigInt(password), 'withheld'],
+])('hides secrets if the error of a migration quotes %s', async (_, read, expected) => {
+  const lock = lockWith({});
+  const locks = await open(lock, { redact: ['bank'] });
+  await locks.get('1').create({ password: 'LEAK'.repeat(20), bank: { number: 'LEAK' } });
+  const migrate = { 1: { context: (old: Args['context']) => ({ ...old, n: read(old) }) } };
+  const error = await checkUpgrade(lock, lock, { version: 2, migrate, entities: locks }).catch((thrown) => thrown);
+  expect(error.message).toContain(expected);
+  expect(error.stack + JSON.stringify(error.details)).not.toContain('LEAK');
+});

@@ -120,7 +120,7 @@ async function startInstance(
     status,
     close,
   };
-  exposeStoredEntities(api, table);
+  exposeStoredEntities(api, table, settings.redact);
   partsOfEntities.set(api, { owner, server, calls });
   return api;
 }

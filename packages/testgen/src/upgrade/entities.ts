@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError, redactValue, withPatchedGlobals } from '@synod/protocol/internal';
+import { canonical, describeError, redactValue, withPatchedGlobals } from '@synod/protocol/internal';
 import { type ActorRecord, checkVersions, type Versions } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
@@ -68,6 +68,8 @@ class Findings {
 /** The kinds of records that are no step of the machine. */
 const NO_STEPS = ['start', 'parked', 'resumed', 'migrated'];
 
+const WITHHELD = 'the error is withheld, because it may quote a secret';
+
 class EntityCheck {
   readonly progress = { entities: 0, steps: 0 };
   readonly #found = {
@@ -84,8 +86,9 @@ class EntityCheck {
 
   constructor(before: AnyStateMachine, after: AnyStateMachine, options: EntityUpgradeOptions) {
     const { version = 1, from = Math.max(1, version - 1), migrate = {} } = options;
+    const earlier = Object.fromEntries(Object.entries(migrate).filter(([key]) => Number(key) < from));
     this.#releases = [
-      { machine: before, version: from, migrate },
+      { machine: before, version: from, migrate: earlier },
       { machine: after, version, migrate },
     ];
     this.#restore = restorerOf(after, options);
@@ -96,12 +99,9 @@ class EntityCheck {
     try {
       record = entity.actor();
       if (!record) return;
-      const restored = this.#restore(record);
-      const { failure } = restored.start();
-      if (failure) throw failure.error;
-      for (const each of restored.added) this.#added.add(each);
+      for (const each of this.#start(record)) this.#added.add(each);
     } catch (error) {
-      const cause = record ? redactValue(reasonOfFailure(error)) : 'its row is unreadable';
+      const cause = record ? this.#causeWithoutSecrets(error, record, entity.redact(record)) : 'its row is unreadable';
       this.#found[record?.snapshot.status === 'done' ? 'outdated' : 'unrestorable'].add(cause, entity.id);
     }
     this.progress.entities++;
@@ -113,6 +113,27 @@ class EntityCheck {
       this.#found.unchecked.add(`the history is unreadable: ${describeError(error.cause)}`, entity.id);
     }
     if (this.progress.steps > steps) this.#withHistory++;
+  }
+
+  /** Restores and starts an actor. Returns the parts that the restore adds. */
+  #start(record: ActorRecord): Iterable<string> {
+    const restored = this.#restore(record);
+    const { failure } = restored.start();
+    if (failure) throw failure.error;
+    return restored.added;
+  }
+
+  /** An error may quote any part of a secret in any encoding, so its text comes from a restore without the secrets. */
+  #causeWithoutSecrets(error: unknown, record: ActorRecord, redacted: ActorRecord): string {
+    const reason = reasonOfFailure(error);
+    if (canonical(record) === canonical(redacted)) return redactValue(reason);
+    try {
+      this.#start(redacted);
+      return WITHHELD;
+    } catch (other) {
+      const shown = reasonOfFailure(other);
+      return redactValue(shown === reason ? shown : `${WITHHELD}; with redacted values, it is: ${shown}`);
+    }
   }
 
   async #checkHistory(entity: StoredEntity, signal: AbortSignal | undefined): Promise<void> {

@@ -10,6 +10,8 @@ export interface StoredEntity {
   readonly id: string;
   /** Throws if the row is unreadable. Returns null if the entity was deleted meanwhile. */
   actor(): ActorRecord | null;
+  /** Hides the values that the history hides. */
+  redact(actor: ActorRecord): ActorRecord;
   history(): AsyncIterable<StoredStep> | readonly StoredStep[];
 }
 
