@@ -13,6 +13,7 @@ import { checkRun } from '../src/saved/check-run.ts';
 import { encodeSavedRun, parseSavedRun, savedRunOf } from '../src/saved/file.ts';
 import type { Adapter } from '../src/steps/implementation.ts';
 import { ADAPTER_COVERAGE } from '../src/targets/target.ts';
+import { checkUpgrade } from '../src/upgrade/upgrade.ts';
 
 type User = { id: string; role: string; roles?: string[]; limit?: number; email?: string };
 type Guard = (args: { context: { owner: string }; event: AnyEventObject }) => boolean;
@@ -78,8 +79,8 @@ describe.each([
     expect(failures).toMatchObject([{ property: 'Rule', steps: [{ send: { type: 'APPROVE' } }] }]);
   });
 
-  it('generate tests that notice a missing rule', async () => {
-    const { tests } = generateTests(claim, { payloads: createPayloads(claim, cases), coverage: ADAPTER_COVERAGE });
+  it.each([{}, { coverage: ADAPTER_COVERAGE }])('generate tests that notice a missing rule (%#)', async (options) => {
+    const { tests } = generateTests(claim, { payloads: createPayloads(claim, cases), ...options });
     const playAll = async (machine: AnyStateMachine) => {
       for (const test of tests) await play(machineAdapter(machine), test);
     };
@@ -136,6 +137,23 @@ it('reports callers that it has not tried', async () => {
   const { gaps } = await searchMachine(claimWith(isManager), { properties, cases: { callers: callers.slice(1) } });
   expect(gaps.join()).toContain(`No caller's "id" ever equals "context.owner"`);
   expect(() => createPayloads(claim, { callers: {} as never })).toThrow('"callers" is not a list');
+});
+
+it.each([new (class User {})(), { can: () => true }])('refuses a caller that cannot be stored (%#)', async (by) => {
+  await expect(searchMachine(claim, { cases: { callers: [{ since: new Date(0) }, by] } })).rejects.toMatchObject({
+    code: 'PAYLOAD_INVALID',
+    message: expect.stringContaining('callers[1]'),
+  });
+});
+
+it.each(['caller', 'users'])('does not ignore the cases "%s"', async (name) => {
+  const cases = { [name]: callers };
+  await expect(searchMachine(claim, { cases })).rejects.toThrow(`unknown field "${name}"`);
+  expect(createPayloads(createMachine({}), cases).notes.join()).toContain(`unknown field "${name}"`);
+});
+
+it('infers callers for an upgrade', () => {
+  expect(checkUpgrade(claim, claim, { version: 2, migrate: {} }).states).toContain('approved');
 });
 
 it('lets a property read the caller with callerOf', async () => {

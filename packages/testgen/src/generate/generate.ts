@@ -88,11 +88,13 @@ function* generating(
   machine: AnyStateMachine | TestSubject,
   options: GenerateOptions & { readonly signal?: AbortSignal },
 ): Generator<SearchProgress, GeneratedSuite> {
-  const kinds = kindsOf(options.coverage ?? DEFAULT_COVERAGE);
+  const asked = kindsOf(options.coverage ?? DEFAULT_COVERAGE);
   const bounds = resolveSearchBounds(options.bounds);
   const subject = toTestSubject(machine);
   const values = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
   const payloads = startingFrom(options.from, subject, values);
+  // One refused caller makes a guard false, but does not show that it refuses the others.
+  const kinds = asked.includes('guards') && values.callers?.known.length ? kindsOf([...asked, 'refusals']) : asked;
   const coverage = new CoverageTracker(subject, kinds, options.sometimes);
   const timed = options.lateTimers ? withLateTimers(subject) : subject;
   const searched = yield* searchForCoverage(timed, payloads, coverage, bounds, options);

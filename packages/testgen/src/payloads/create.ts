@@ -7,7 +7,13 @@ import { createCallers } from './callers/callers.ts';
 import { atStart, parentContextOf } from './contexts.ts';
 import { inputsOf } from './inputs.ts';
 import { inferenceNotes } from './notes.ts';
-import { type MachineSchemas, type PayloadOptions, rejectUnknownPayloads, schemasOf } from './options.ts';
+import {
+  checkPayloadFields,
+  type MachineSchemas,
+  type PayloadOptions,
+  rejectUnknownPayloads,
+  schemasOf,
+} from './options.ts';
 import { eventTypesSentToParent } from './relay.ts';
 import { proposalsOf, samplesForCheck, samplesForTests } from './samples.ts';
 import type { PayloadSlot } from './slot.ts';
@@ -98,15 +104,16 @@ class PayloadGenerator implements PayloadSource {
     this.#values = samplesOf;
     this.#wildcards = new WildcardExpander(machine, options);
     this.callers = createCallers(machine, options.callers, properties);
+    const infersCallers = this.callers?.isGiven === false;
+    const ofFields = checkPayloadFields(options, infersCallers);
     const { inputs, space } = inputsOf(machine, options, this.#schemas.input);
     this.inputs = inputs;
     this.inputSpace = space;
     this.slots = new PayloadSlots(machine, options, this.inputs[0], isBounded, this.callers?.known);
     // Report invalid cases and schemas before anything runs.
     for (const type of Object.keys({ ...options.events, ...this.#schemas.events })) this.slots.event(type);
-    const ofCallers =
-      this.callers?.isGiven === false ? ['Callers were inferred from the code; give cases as "callers".'] : [];
-    this.notes = [...inferenceNotes(machine, options, this.#schemas), ...ofCallers];
+    const ofCallers = infersCallers ? ['Callers were inferred from the code; give cases as "callers".'] : [];
+    this.notes = [...ofFields, ...inferenceNotes(machine, options, this.#schemas), ...ofCallers];
   }
 
   events(descriptor: string, { context }: Pick<ActorView, 'context'>, limit: number): readonly EventObject[] {

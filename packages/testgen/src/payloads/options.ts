@@ -36,6 +36,24 @@ export interface PayloadOptions {
   readonly types?: MachineTypes;
 }
 
+const FIELDS: readonly string[] = ['seed', 'inputs', 'events', 'callers', 'actors', 'schemas', 'types'];
+
+/** Extracts the payload options from wider options. */
+export const payloadOptionsOf = (options: PayloadOptions): PayloadOptions =>
+  Object.fromEntries(Object.entries(options).filter(([name]) => FIELDS.includes(name)));
+
+/**
+ * Returns a note if the options have an unknown field.
+ * @throws SynodError `PAYLOAD_UNKNOWN` if callers are inferred, because the field may hold the intended ones.
+ */
+export function checkPayloadFields(options: PayloadOptions, infersCallers: boolean): readonly string[] {
+  const name = Object.keys(options).find((each) => !FIELDS.includes(each));
+  if (name === undefined) return [];
+  const text = `The cases have the unknown field ${JSON.stringify(name)}; use inputs, events, callers or actors.`;
+  if (infersCallers) throw new SynodError('PAYLOAD_UNKNOWN', text);
+  return [text];
+}
+
 export interface MachineSchemas {
   readonly input?: unknown;
   readonly events?: Readonly<Record<string, unknown>>;

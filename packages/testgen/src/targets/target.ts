@@ -23,7 +23,7 @@ export const COVERAGE_KINDS = [
  * - `states`, `transitions`: each is entered or taken
  * - `pairs`: each pair of consecutive transitions; includes `transitions` and `effects`
  * - `effects`: each effect of a step that the search observes
- * - `guards`: each guard and each of its conditions, both true and false
+ * - `guards`: each guard and each of its conditions, both true and false; includes `refusals` if events have callers
  * - `regions`: each combination of the states of parallel regions
  * - `delays`: each delayed transition, on time and not earlier
  * - `sometimes`: each condition that a protocol declares reachable

@@ -12,7 +12,7 @@ import type { AnyStateMachine } from 'xstate';
 import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
 import { possibleStimuli } from '../explore/stimuli.ts';
 import { createPayloads } from '../payloads/create.ts';
-import type { PayloadOptions } from '../payloads/options.ts';
+import { type PayloadOptions, payloadOptionsOf } from '../payloads/options.ts';
 import { describeStimulus } from '../play/play.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
@@ -123,7 +123,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
  * exhaust `maxSnapshots` early.
  */
 function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
-  const [subject, payloads] = [createSubject(machine), createPayloads(machine, options)];
+  const [subject, payloads] = [createSubject(machine), createPayloads(machine, payloadOptionsOf(options))];
   const [search, shapes] = [new StateSearch<Reached>(), new Set<string>()];
   const costOf = ({ world }: Reached) => {
     const { size } = shapes;

@@ -1,4 +1,5 @@
-import { SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { StorageEncoder } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { FieldTerm } from '../../code/term.ts';
 import type { CallerSource, Payloads } from '../../steps/subject.ts';
@@ -24,9 +25,21 @@ export function createCallers(
       'PAYLOAD_INVALID',
       `"callers" is not a list; write callers: [{ id: 'ann', role: 'manager' }].`,
     );
+  given?.forEach(checkStorable);
   const uses = analyseCallers(machine, properties);
   if (given) return new GivenCallers(given, uses);
   return uses.fields.size > 0 ? new InferredCallers(uses) : undefined;
+}
+
+/** An entity accepts only the callers that it can store. */
+function checkStorable(by: unknown, at: number): void {
+  try {
+    new StorageEncoder('', () => undefined).value(by, `callers[${at}]`);
+  } catch (cause) {
+    if (!isSynodError(cause, 'NOT_SERIALISABLE')) throw cause;
+    const message = `An entity would refuse a caller, because ${cause.details.place} cannot be stored; give plain data, without functions or class instances.`;
+    throw new SynodError('PAYLOAD_INVALID', message, { cause });
+  }
 }
 
 /** Adds the callers that only properties tell apart. */
