@@ -1,4 +1,5 @@
 import { assert } from '@synod/protocol';
+import type { SecretNames } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal';
 import type { AnyEventObject } from 'xstate';
 
@@ -35,8 +36,8 @@ export interface RecordingOptions {
   readonly guards?: boolean;
 }
 
-/** With `showsEmpty`, a field with a listed name is not hidden while it is empty, as in an entity's history. */
-export type EncodingOptions = RecordingOptions & { readonly showsEmpty?: boolean };
+/** `secretNames` replaces `redact` for an entity. As in its history, a field is not hidden while it is empty. */
+export type EncodingOptions = RecordingOptions & { readonly secretNames?: SecretNames | undefined };
 
 /** A class instance counts as this many levels, because it often leads into a framework's internals. */
 export const INSTANCE_LEVELS = 3;
@@ -56,5 +57,5 @@ export function assertAppOptions({ name = 'app', limits = {} }: RecordingOptions
 }
 
 /** The names to hide within texts. A function gets each text whole, and decides by itself. */
-export const redactedNames = ({ redact }: RecordingOptions): readonly string[] | undefined =>
-  typeof redact === 'function' ? undefined : redact;
+export const redactedNames = ({ redact, secretNames }: EncodingOptions) =>
+  secretNames?.endsPath ?? (typeof redact === 'function' ? undefined : redact);

@@ -124,11 +124,13 @@ export class ValueEncoder {
 
   /** Applies `redact` and `serialize` to the field at the current path, and sets its secrecy. */
   #prepare(holder: object, key: string, value: unknown): unknown {
-    const { redact, serialize, showsEmpty } = this.#options;
+    const { redact, serialize, secretNames } = this.#options;
     const name = (key === '1' && Number(this.#path.at(-2)) >= 0 && entryName(holder)) || key;
+    if (secretNames?.hides(this.#path, name) || (key === 'value' && secretNames?.hidesValueOf(this.#path, holder)))
+      return (value ?? '') === '' ? value : SECRET_PLACEHOLDER;
     const isHidden =
       typeof redact === 'function' ? redact(value, [...this.#path]) : isListedName(redact, name) || undefined;
-    if (isHidden) return showsEmpty && (value ?? '') === '' ? value : SECRET_PLACEHOLDER;
+    if (isHidden) return SECRET_PLACEHOLDER;
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
     else if (this.#secrecy === 'default' && isCredentialField(holder, name, value)) this.#secrecy = 'credential';
     return serialize ? serialize(value, [...this.#path]) : value;

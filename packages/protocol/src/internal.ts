@@ -81,7 +81,6 @@ export {
   isCredentialField,
   isHiddenInTrace,
   isListedName,
-  LABEL_FIELDS,
   SECRET_PLACEHOLDER,
 } from './credentials.ts';
 export { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
@@ -155,6 +154,7 @@ export { RandomStream, seedOf } from './random-stream.ts';
 export { redactValue } from './redact-value.ts';
 export { perform } from './released.ts';
 export { areThereSecrets } from './secret-marks.ts';
+export { SecretNames } from './secret-names.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
 export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';
 export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';

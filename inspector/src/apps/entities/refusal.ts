@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER, type TracedGuard } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER, SecretNames, type TracedGuard } from '@synod/protocol/internal';
 import { callerOf, GuardReplay, withCaller } from '@synod/statechart/internal';
 import { restoreActor } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
@@ -51,7 +51,7 @@ export function explainRefusal(
     .failed(machine.resolveState({ value: before.value, context: before.context }), event)
     .map((guard) => (permitsHistory ? withCallerRead(guard, event) : guard))
     .map((guard) =>
-      encodeGuard(guard, { redact, showsEmpty: true, limits: { values: 50, characters: 200 } }, keepNothing),
+      encodeGuard(guard, { secretNames: SecretNames.of(redact), limits: { values: 50, characters: 200 } }, keepNothing),
     )
     // The code of a guard that reads a secret may contain that secret.
     .map((guard) => (permitsHistory && !isHidden([guard]) ? guard : withoutCode(guard)));

@@ -1,4 +1,4 @@
-import { withoutCredentials } from '@synod/protocol/internal';
+import { SecretNames, withoutCredentials } from '@synod/protocol/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyStateMachine, StateValue } from 'xstate';
 import type { EncodedFields } from '../../pure/app/values.ts';
@@ -53,7 +53,7 @@ export const keepNothing = (): string => '';
 /** Encodes an object without its secrets. `scale` multiplies the default limits. */
 export const encodeFields = ({ redact }: EntitySource, value: unknown, scale = 1): EncodedFields =>
   new ValueEncoder(
-    { redact, showsEmpty: true, limits: { depth: Math.min(10 * scale, 200) } },
+    { secretNames: SecretNames.of(redact), limits: { depth: Math.min(10 * scale, 200) } },
     keepNothing,
     [],
     scale,
@@ -62,7 +62,7 @@ export const encodeFields = ({ redact }: EntitySource, value: unknown, scale = 1
 const MAX_TEXT = 1_000;
 
 export const shownText = ({ redact }: EntitySource, text: string): string =>
-  withoutCredentials(text, redact).slice(0, MAX_TEXT);
+  withoutCredentials(text, SecretNames.of(redact)?.endsPath).slice(0, MAX_TEXT);
 
 /** The id of the child whose output or error an event reports. */
 export const childOfResult = (type = ''): string | undefined => /^xstate\.(?:done|error)\.actor\.(.*)/s.exec(type)?.[1];

@@ -3,14 +3,13 @@ import {
   isCredentialField,
   isHiddenInTrace,
   keyWithoutCredentials,
-  LABEL_FIELDS,
   SECRET_PLACEHOLDER,
+  SecretNames,
   withoutCredentials,
 } from '@synod/protocol/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from './format.ts';
 import { HiddenTexts } from './redact-echoes.ts';
-import { SecretNames } from './redact-names.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -140,13 +139,6 @@ export class Redactor {
     return false;
   }
 
-  /** Whether `redact` names the label of a field `value`, as in `{ name: 'iban', value }`. */
-  #hasSecretLabel(holder: Fields): boolean {
-    return LABEL_FIELDS.some(
-      (field) => typeof holder[field] === 'string' && this.#names?.hides(this.#path, holder[field]),
-    );
-  }
-
   #text(text: string): string {
     if (!this.#echoes) return withoutCredentials(text, this.#names?.endsPath);
     return this.#echoes.reduce((rest, secret) => rest.replaceAll(secret, SECRET_PLACEHOLDER), text);
@@ -167,7 +159,7 @@ export class Redactor {
       if (typeof key !== 'string') return [this.#value(key), this.#value(value)];
       const isHidden =
         typeof value !== 'boolean' &&
-        (isHiddenInTrace(holder, key, value) || (key === 'value' && this.#hasSecretLabel(holder as Fields)));
+        (isHiddenInTrace(holder, key, value) || (key === 'value' && this.#names?.hidesValueOf(this.#path, holder)));
       const name = this.#isEchoKey(key)
         ? `${this.#text(key)} #${at + 1}`
         : keyWithoutCredentials(key, at, this.#names?.endsPath);

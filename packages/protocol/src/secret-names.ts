@@ -1,4 +1,4 @@
-// Matches the names and paths of the option `redact`.
+import { LABEL_FIELDS } from './credentials.ts';
 
 /** A value moves between these parts of a record, so a path applies to all of them. */
 const ROOT = /^(context|event|input|output|by)\.(?=.)/;
@@ -18,8 +18,10 @@ const matches = (part: string, name: string): boolean => part.endsWith(name) || 
 const pathOf = (name: string): string[] =>
   partsOf(name.replace(ROOT, '')).filter((part, _, all) => all.length === 1 || !/^(\*+|\d+)$/.test(part));
 
+const byOption = new WeakMap<readonly string[], SecretNames>();
+
+/** Matches the names and paths in the option `redact` of entities. */
 export class SecretNames {
-  static readonly #byOption = new WeakMap<readonly string[], SecretNames>();
   readonly #paths: readonly (readonly string[])[];
   readonly #knownKeys = new Map<string, boolean>();
 
@@ -29,8 +31,8 @@ export class SecretNames {
 
   static of(names: readonly string[]): SecretNames | undefined {
     if (names.length === 0) return undefined;
-    if (!SecretNames.#byOption.has(names)) SecretNames.#byOption.set(names, new SecretNames(names));
-    return SecretNames.#byOption.get(names);
+    if (!byOption.has(names)) byOption.set(names, new SecretNames(names));
+    return byOption.get(names);
   }
 
   /** Whether a key matches the last part of a path. */
@@ -50,6 +52,14 @@ export class SecretNames {
     return this.#paths.some((path) => {
       let found = 0;
       return parts.some((part) => matches(part, path[found] as string) && ++found === path.length);
+    });
+  }
+
+  /** Whether a label makes the field `value` secret, as in `{ name: 'iban', value }`. */
+  hidesValueOf(above: readonly string[], holder: object): boolean {
+    return LABEL_FIELDS.some((field) => {
+      const label: unknown = Object.getOwnPropertyDescriptor(holder, field)?.value;
+      return typeof label === 'string' && this.hides(above, label);
     });
   }
 }
