@@ -1,6 +1,6 @@
 import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
-import { createMachine } from 'xstate';
+import { createMachine, fromPromise } from 'xstate';
 import { drawChart, svgOf } from '../src/chart/index.ts';
 import { fitName, truncateName, truncateToFit } from '../src/pure/chart/text.ts';
 
@@ -51,4 +51,11 @@ it('a compact chart names a transition to an ancestor, which has no edge', async
   const machine = createMachine({ id: 'turn', initial: 'a', states: { a: { on } } });
   const svg = svgOf(await drawChart(chartOf(machine), { detail: 'compact' }), { theme: 'light', css: '' });
   expect(svg.match(/(?<=<text class="(?:event|target|action)"[^>]*>)[^<]+/g)).toEqual(['RESTART', '→ turn']);
+});
+
+it('a chart names an inline actor after its state', async () => {
+  const invoke = { src: fromPromise(async () => {}), onDone: 'open' };
+  const machine = createMachine({ initial: 'syncing', states: { syncing: { invoke }, open: {} } });
+  const svg = svgOf(await drawChart(chartOf(machine), { detail: 'compact' }), { theme: 'light', css: '' });
+  expect(svg).toContain('>syncing done<');
 });

@@ -2,6 +2,7 @@ import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { headlineOf } from '../src/pure/dashboard/headline.ts';
+import { countOf } from '../src/pure/dashboard/words.ts';
 import type { EntityCounts } from '../src/pure/system/entity-scans.ts';
 import { InternalActors } from '../src/pure/system/internal-actors.ts';
 import { connectionRecord } from '../src/pure/system/state.ts';
@@ -12,7 +13,10 @@ const chart = chartOf(
 const inStates = (paths: string, parked = 0) =>
   paths.split(' ').map((path) => ({ path, count: 2, parked, done: 0, since: 0 }));
 
-it.each<[string, Partial<EntityCounts>]>([
+it.each<[string, Partial<EntityCounts> & { ageMs?: number }]>([
+  ['1 min ago, 2 orders were active, and none was parked. The longest stay was 2 h', { ageMs: 60_000 }],
+  ['1 min ago, there were no orders.', { total: 0, ageMs: 60_000 }],
+  ['1 min ago, 1 order was parked.', { parked: 1, ageMs: 60_000 }],
   ['There are no orders yet.', { total: 0, states: [] }],
   ['2 orders are active, and none is parked. The longest stay is 2 h, in paying.card.', {}],
   ['1 order is parked in paying.card.', { parked: 1, states: inStates('paying paying.card', 1) }],
@@ -29,7 +33,7 @@ it.each<[string, Partial<EntityCounts>]>([
     states: inStates('paying paying.card'),
     causes: [],
   };
-  const { title, detail } = headlineOf('order', overview, { ...counts, ...change }, 7_200_000);
+  const { title, detail } = headlineOf('order', overview, { ...counts, ...change }, 7_200_000, change.ageMs);
   expect(`${title} ${detail}`).toContain(text);
 });
 
@@ -49,3 +53,11 @@ it('hides the internal actors of entity types only, also a store that starts fir
   actors.filterLines([JSON.stringify(connectionRecord('a', false, {}))]);
   expect([...actors.hosts]).toEqual([['order', []]]);
 });
+
+it.each(['1 order', '1 stock entity', '2 stock entities', '2 billing entities', '2 bookings', '1 orders entity'])(
+  'counts %s',
+  (text) => {
+    const [count, name = ''] = text.replace(/s$/, '').split(' ');
+    expect(countOf(Number(count), name)).toBe(text);
+  },
+);

@@ -1,6 +1,6 @@
 import { withCaller } from '@synod/entities';
 import { expect, it, vi } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromCallback } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise } from 'xstate';
 import { replayMachine } from '../src/apps/replay.ts';
 import { Shop } from './support/shop.ts';
 
@@ -161,4 +161,29 @@ it('a test of a large entity covers fewer records, with whole values', { tags: '
   expect(
     JSON.stringify([await app.rows(), await app.ask({ kind: 'record', ...(await app.last()) })]).length,
   ).toBeLessThan(20_000);
+});
+
+it('a test skips a step that needs the class of an error, and has the lines that repeat it', async () => {
+  class Declined extends Error {}
+  const machine = createMachine({
+    initial: 'open',
+    states: {
+      open: { on: { PAY: 'paying' } },
+      paying: {
+        invoke: {
+          src: fromPromise(() => Promise.reject(new Declined('no'))),
+          onError: [{ guard: ({ event }) => event.error instanceof Declined, target: 'declined' }, { target: 'open' }],
+        },
+      },
+      declined: {},
+    },
+  });
+  const app = await new Shop().open({ machine });
+  await app.send({ type: 'PAY' });
+  const code = await copy(app);
+  run(code, machine);
+  expect(code).toContain('instanceof');
+  const enabled = code.replace(/\/\/ (?=run\.|expect)/g, '');
+  expect(() => run(enabled, machine)).toThrow("expected 'open'");
+  run(enabled.replace('new Error', 'new machine.Declined'), Object.assign(machine, { Declined }));
 });

@@ -2,7 +2,6 @@ import { type Address, actorOf, type TraceRecord } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { EntityDebugger } from '../apps/entities/debugger.ts';
-import type { EntitySource } from '../apps/entities/source.ts';
 import { tryParseJson } from '../json.ts';
 import {
   type EntityPermission,
@@ -15,17 +14,16 @@ import {
 import { entityTypeOfAddress } from '../pure/system/entity-address.ts';
 import { isDebuggerQuery } from '../pure/system/one-entity.ts';
 import type { TraceSource } from './connection.ts';
+import { EntityRedactor, type EntitySecrets } from './entity-redactor.ts';
 
 /** The key on `system.trace$` under which `synod/entities` keeps its query readers, one per entity type. */
 const READERS = Symbol.for('synod.entityReaders');
 
 /** Has a method for each kind of query that `EntityDebugger` does not answer. */
-type EntityReader = Record<EntityQuery['kind'], (query: EntityQuery, by?: string) => object> & {
-  actorName(id: string): string;
-  /** Applies the option `redact`. Missing if that is empty. */
-  readonly hide?: (value: unknown) => unknown;
-  readonly source: EntitySource;
-};
+type EntityReader = Record<EntityQuery['kind'], (query: EntityQuery, by?: string) => object> &
+  EntitySecrets & {
+    actorName(id: string): string;
+  };
 
 /**
  * `SAMPLE` entities are traced without being selected, and at most `MAX_TRACED` in total. For the others, a page
@@ -33,9 +31,6 @@ type EntityReader = Record<EntityQuery['kind'], (query: EntityQuery, by?: string
  */
 const SAMPLE = 5;
 const MAX_TRACED = 1_000;
-
-/** The fields of trace records that hold an app's data. */
-const DATA_FIELDS = ['context', 'input', 'output', 'changed', 'event', 'message', 'error'];
 
 /** Answers the inspector's queries about entities, and removes most entities from the trace, which they would flood. */
 export class EntityPublisher implements TraceSource {
@@ -65,14 +60,15 @@ export class EntityPublisher implements TraceSource {
     this.#traced.clear();
     this.#children.clear();
     this.#debugger.clear();
+    const redactor = new EntityRedactor((name) => Reflect.get(this.#trace$, READERS)?.get(name));
     let seq = 0;
     // Renumber `seq`, because this publisher drops and inserts records.
-    this.#next = (record) => next({ ...this.#redacted(record), seq: ++seq });
+    this.#next = (record) => next({ ...redactor.redact(record), seq: ++seq });
     const subscription = this.#trace$.subscribe((record) => {
       this.#debugger.next(record);
       if (!this.#readers) {
         seq = record.seq;
-        next(this.#redacted(record));
+        next(redactor.redact(record));
       } else if (this.#admit(record)) this.#next?.(record);
     });
     return {
@@ -105,19 +101,9 @@ export class EntityPublisher implements TraceSource {
     if (needed && !this.#permits[needed]) throw new Error(permissionAdvice(needed));
     if (isDebuggerQuery(query)) return this.#debugger.answer(reader.source, query);
     if (query.kind === 'load' && query.follow !== undefined) this.#follow(reader.actorName(query.follow));
-    const answer = reader[query.kind](query, by);
+    const permitted = { ...query, permitsHistory: this.#permits.history };
+    const answer = reader[query.kind](permitted, by);
     return query.kind === 'overview' ? { ...answer, permits: this.#permits } : answer;
-  }
-
-  #redacted(record: TraceRecord): TraceRecord {
-    const readers: ReadonlyMap<string | undefined, EntityReader> | undefined = Reflect.get(this.#trace$, READERS);
-    if (!readers) return record;
-    const shown: Record<string, unknown> = { ...record };
-    for (const address of [shown.actor, shown.from, shown.to]) {
-      const hide = readers.get(/^([\w-]+)(?:[/#]|\.requests@)/.exec(String(address))?.[1])?.hide;
-      if (hide) for (const field of DATA_FIELDS) if (field in shown) shown[field] = hide(shown[field]);
-    }
-    return shown as unknown as TraceRecord;
   }
 
   #follow(name: string): void {

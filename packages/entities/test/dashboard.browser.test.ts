@@ -27,7 +27,7 @@ it('the dashboard explains each stuck order, and resumes those with one error', 
     [/^paid 4/, /^1004.*delivery of ADD to invoice\/may \(shop has not opened/s],
     [/^1 basket/, /^1001.*parked: the stored state does not fit.*"basket"/s],
     [/^held 1/, /^1005.*a timer in 299 days/s],
-    [/^cart 4/, /^1002.*PAY \[canPay\] or HOLD/s],
+    [/^cart 4/, /^1002.*PAY \[canPay\] or HOLD; PAY was refused/s],
   ] as const) {
     await click(button);
     await text(firstRow).toMatch(explanation);
@@ -35,6 +35,11 @@ it('the dashboard explains each stuck order, and resumes those with one error', 
   await expectAccessible(page);
   await click(/^1002$/);
   await text('.entity-panel').toMatch(/Refused.*canPay/);
+  const overflow = () =>
+    page
+      .locator('.counts-frame')
+      .evaluate((frame) => frame.scrollWidth - frame.clientWidth + frame.scrollHeight - frame.clientHeight);
+  await expect.poll(overflow).toBe(0);
   await page.keyboard.press('t');
   await expectAccessible(page);
   await page.keyboard.press('Escape');

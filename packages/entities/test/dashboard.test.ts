@@ -23,7 +23,7 @@ async function openJobs(inputs: Record<string, { error?: string; size?: string |
   const test = new TestInstances();
   const jobs = await test.open('a', machine, {
     redact: ['plate'],
-    fields: ({ context }) => ({ size: context.size ?? null, plate: context.plate ?? null }),
+    fields: ({ context }) => ({ size: context.size ?? null, plate: context.plate ?? null, car: context.plate ?? null }),
   });
   for (const [id, input] of Object.entries(inputs)) {
     await test.settle(jobs.get(id).create(input));
@@ -58,6 +58,9 @@ it('groups errors that differ in ids and numbers, hides their secrets, and logs 
   expect(result[3].waiting.messages).toMatchObject([{ id: 'ann', obstacle: 'the receiver is parked' }]);
   expect(JSON.stringify(result)).not.toContain('private');
   expect((await ask('search', { filter: { where: [['plate', 'guess']] } })).failure).toContain('not secret');
+  const rightGuess = { filter: { where: [['car', 'XY-private']] } };
+  expect((await ask('search', rightGuess)).result).toEqual([]);
+  expect((await ask('parked', rightGuess)).result).toEqual({ total: 0, ids: [] });
 
   expect(await ask('resume', { ids: ['bob', 'nobody'] })).toMatchObject([{ id: 'nobody' }]);
   expect(test.logs.find(({ code }) => code === 'ENTITY_OPERATED')?.text).toContain('"bob"');
@@ -85,4 +88,23 @@ it('pages share a slow scan, which is rarely repeated and keeps its result after
   expect(await poll(5)).toMatchObject({ result: undefined, runs: 1 });
   expect(await poll(195)).toEqual({ result: 'first', ageMs: 200_000, runs: 1 });
   expect(await poll(25)).toEqual({ result: 'first', failure: expect.any(String), ageMs: 225_000, runs: 2 });
+});
+
+it.each([
+  ['search', { filter: { state: 'running' } }, 1],
+  ['entity', { id: 'ann' }, 1],
+  ['search', { filter: { state: 'idle' } }, 0],
+])('a slow count is repeated early only if an answer contradicts it: %s %j', async (kind, query, parked) => {
+  const { test, jobs, ask } = await openJobs({ ann: {}, bob: {} });
+  const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+  onTestFinished(() => now.mockRestore());
+  const first = ask('counts');
+  now.mockReturnValue(10_000);
+  await first;
+  await test.settle(jobs.get('ann').send({ type: 'RUN' }));
+  while ((await test.ids(jobs.list({ status: 'parked' }))).length === 0) await test.clock.advance(30_000);
+  now.mockReturnValue(80_000);
+  expect((await ask('counts')).result.parked).toBe(0);
+  await ask(kind, query);
+  expect((await ask('counts')).result.parked).toBe(parked);
 });

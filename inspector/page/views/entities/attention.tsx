@@ -1,6 +1,6 @@
 import { headlineOf, strandedVersions } from '../../../src/pure/dashboard/headline.ts';
 import { leafPaths, unchartedStates } from '../../../src/pure/dashboard/states.ts';
-import { countOf, formatCount, pluralOf, shortError } from '../../../src/pure/dashboard/words.ts';
+import { asOf, countOf, formatCount, pluralOf, shortError } from '../../../src/pure/dashboard/words.ts';
 import type { EntityCounts, EntityFilter } from '../../../src/pure/system/entity-scans.ts';
 import { formatAge } from '../../../src/pure/time-text.ts';
 import { whyForbidden } from '../../state/entities.ts';
@@ -11,7 +11,7 @@ const MAX_STAYS = 8;
 
 export function DashboardHeadline({ name, overview, counts }: DashboardProps) {
   const { title, detail, filter } = counts?.result
-    ? headlineOf(name, overview, counts.result, scanTime(counts))
+    ? headlineOf(name, overview, counts.result, scanTime(counts), counts.ageMs)
     : {
         title: overview.permits ? `Counting ${pluralOf(name)} …` : `The ${pluralOf(name)} cannot be counted.`,
         detail: overview.permits
@@ -46,7 +46,12 @@ interface Group {
   readonly filter: EntityFilter;
 }
 
-function groupsOf(overview: DashboardProps['overview'], counts: EntityCounts, at: number): Record<string, Group[]> {
+function groupsOf(
+  overview: DashboardProps['overview'],
+  counts: EntityCounts,
+  at: number,
+  now = at,
+): Record<string, Group[]> {
   const { causes, parked, states } = counts;
   const others = causes.reduce((rest, { count }) => rest - count, parked);
   const leaves = leafPaths(states.map(({ path }) => path));
@@ -61,7 +66,7 @@ function groupsOf(overview: DashboardProps['overview'], counts: EntityCounts, at
       ...causes.map(({ key, count, error = 'errors that only the list shows', isVaried, firstAt }) => ({
         count,
         text: `${shortError(error)}${isVaried ? ' (and similar)' : ''}`,
-        note: firstAt !== undefined && `first ${formatAge(at - firstAt)} ago`,
+        note: firstAt !== undefined && `first ${formatAge(now - firstAt)} ago`,
         filter: { cause: key },
       })),
       ...(others > 0
@@ -85,7 +90,7 @@ function groupsOf(overview: DashboardProps['overview'], counts: EntityCounts, at
 /** The groups of entities that may be stuck, and the features that are off. */
 export function Attention({ name, overview, counts }: DashboardProps) {
   const { result } = counts ?? {};
-  const groups = Object.entries(result ? groupsOf(overview, result, scanTime(counts)) : {});
+  const groups = Object.entries(result ? groupsOf(overview, result, scanTime(counts), counts?.now) : {});
   const bare = result?.versions.unknown;
   const notes = [
     result?.limitation,
@@ -97,7 +102,7 @@ export function Attention({ name, overview, counts }: DashboardProps) {
   return (
     <section class="attention" aria-label="Summary">
       <div class="dashboard-tools">
-        <strong>Summary</strong>
+        <strong>Summary{result && asOf(counts?.ageMs)}</strong>
         <span class="hint">Click a line to list its {pluralOf(name)}, and then an id to open one.</span>
       </div>
       {groups.map(

@@ -5,7 +5,7 @@ import { FIGURES_HEIGHT } from '../../../src/pure/chart/boxes.ts';
 import type { ChartDetail, Drawing, StateBox } from '../../../src/pure/chart/drawing.ts';
 import { chartSvgTree } from '../../../src/pure/chart/picture.ts';
 import { statesByPath } from '../../../src/pure/dashboard/states.ts';
-import { formatCount, pluralOf } from '../../../src/pure/dashboard/words.ts';
+import { asOf, formatCount, isOldCount, pluralOf } from '../../../src/pure/dashboard/words.ts';
 import type { EntityFilter } from '../../../src/pure/system/entity-scans.ts';
 import { formatAge } from '../../../src/pure/time-text.ts';
 import { cachedChartLayout, chartKey } from '../../chart/layouts.ts';
@@ -19,13 +19,14 @@ import { chartOverride } from './selection.ts';
 import { type DashboardProps, scanTime } from './summaries.ts';
 
 /** Below the least scale, the chart scrolls. */
-const SCALE = { least: 0.8, most: 1.3 };
+const SCALE = { least: 0.8, leastWithArrows: 0.65, most: 1.3 };
 
 /** Leaves out the labels if the whole chart is then legible. With `fits`, it may leave out the arrows too. */
 async function drawWithin(chart: Chart, bounds: ElementSize, fits: boolean): Promise<Drawing> {
   const draw = (detail: ChartDetail) => cachedChartLayout(chart, detail, [], roundedAspectRatio(bounds), true);
   for (const detail of ['compact', 'outline'] as const)
     if (scaleToFit(bounds, await draw(detail)) >= SCALE.least) return draw(detail);
+  if (fits && scaleToFit(bounds, await draw('outline')) >= SCALE.leastWithArrows) return draw('outline');
   return draw(fits ? 'names' : 'compact');
 }
 
@@ -34,7 +35,9 @@ export function ChartCard(props: DashboardProps) {
   const { name, counts } = props;
   const frame = useRef<HTMLDivElement>(null);
   const bounds = useElementSize(frame);
-  const [fits, setFits] = useState(false);
+  const [choice, setFits] = useState<boolean>();
+  // An open entity takes half of the chart's room.
+  const fits = choice ?? entitySelection.value.id !== undefined;
   const picture = () => captureElement(frame.current?.closest('main') ?? document.body, 'entities');
   return (
     <section class="dashboard-card counts-card" aria-label="Chart">
@@ -45,9 +48,14 @@ export function ChartCard(props: DashboardProps) {
           </button>
         ) : (
           <>
-            <strong>All {pluralOf(name)}</strong>
+            <strong>
+              All {pluralOf(name)}
+              {counts?.result && asOf(counts.ageMs)}
+            </strong>
             <span class="hint space">Click a state to list its {pluralOf(name)}.</span>
-            {counts?.result && <span class="hint">counted {formatAge(counts.ageMs)} ago</span>}
+            {counts?.result && !isOldCount(counts.ageMs) && (
+              <span class="hint">counted {formatAge(counts.ageMs)} ago</span>
+            )}
             <button type="button" aria-pressed={fits} onClick={() => setFits(!fits)}>
               Fit
             </button>

@@ -28,7 +28,7 @@ export function ResumeAll(props: Props) {
     <>
       {count !== 0 && (
         <button type="button" onClick={() => setOpened({ ...props, request: Date.now() })}>
-          Resume all {count && formatCount(count)} …
+          Resume {count === 1 ? countOf(1, props.name) : `all ${count ? formatCount(count) : 'parked'}`} …
         </button>
       )}
       {opened && <ResumeDialog {...opened} onClose={() => setOpened(undefined)} />}

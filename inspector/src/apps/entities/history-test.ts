@@ -138,13 +138,21 @@ class HistoryTestWriter {
   #warnOfDivergence(step: StoredStep, consequence: string): void {
     this.#warnings.add(`A replay of ${recordName(step)} has another result. ${consequence}`);
     this.#warnings.add(
-      'Such a step depends on a hidden value, on something outside the machine, or on code that has changed.',
+      "Such a step depends on a hidden value, on an object's class, on something outside the machine, or on code that has changed.",
     );
   }
 
   #skip(step: StoredStep): void {
     this.#warnOfDivergence(step, 'The test skips it, and goes on from its stored snapshot.');
     this.#restore(step);
+  }
+
+  #skipError(step: StoredStep, lines: readonly string[]): void {
+    this.#add(step, ...lines.map((line) => line.replace(/^/gm, '// ')));
+    this.#warnings.add(
+      `The history lacks the class of the error in ${recordName(step)}. If the machine uses instanceof, enable the commented step, and put in your class.`,
+    );
+    this.#skip(step);
   }
 
   #continue(step: StoredStep, before: StoredStep): void {
@@ -157,6 +165,7 @@ class HistoryTestWriter {
     const asks = can ? [`expect(${can}).toBe(${step.outcome?.taken});`] : [];
     const states = this.#stateChecks(step, before);
     if (error !== undefined || !this.#hasStatesOf(step)) {
+      if (step.event.error instanceof Error) return this.#skipError(step, [`${code};`, ...states]);
       if (step !== this.#last) return this.#skip(step);
       this.#warnOfDivergence(step, 'The test expects the stored result, so it may fail.');
       return this.#add(step, ...asks, `${code};`, ...states);

@@ -3,12 +3,13 @@ import type { ChartState } from '@synod/protocol/internal';
 
 const OF_ACTOR = /^(xstate\.(?:done|error)\.actor\.|xstate\.snapshot\.)(.+)$/;
 
-/** Replaces generated actor ids in event names, such as `0.paying`, with the name of the actor's logic. */
+/** Replaces generated actor ids in event names, such as `0.paying`, with the name of the actor's logic, or else of its state. */
 export function withActorNames(chart: Chart): Chart {
   const names = new Map<string, string>();
   const collect = (state: ChartState): void => {
     for (const [index, { id, src }] of (state.invoke ?? []).entries())
-      if (id === `${index}.${state.id}` && src !== '(inline)') names.set(id, src);
+      if (id === `${index}.${state.id}`)
+        names.set(id, src !== '(inline)' ? src : index > 0 ? `${state.key} ${index + 1}` : state.key);
     state.states.forEach(collect);
   };
   collect(chart.root);

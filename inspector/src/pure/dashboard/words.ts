@@ -5,11 +5,21 @@ import { statesByPath } from './states.ts';
 
 export const formatCount = (count: number): string => count.toLocaleString('en');
 
+/** Names that may be plurals already, and common names that English does not count. */
+const UNCOUNTABLE = /[^su]s$|^(stock|inventory|billing|shipping|onboarding|data|feedback|equipment|mail|staff)$/i;
+
 /** `orders`, or `inbox entities` where an s alone may be wrong. */
-export const pluralOf = (name: string): string => (/[^\d_hsxyz-]$/i.test(name) ? `${name}s` : `${name} entities`);
+export const pluralOf = (name: string): string =>
+  /[^\d_hsxyz-]$/i.test(name) && !UNCOUNTABLE.test(name) ? `${name}s` : `${name} entities`;
 
 export const countOf = (count: number, name: string): string =>
-  `${formatCount(count)} ${count === 1 ? name : pluralOf(name)}`;
+  `${formatCount(count)} ${count !== 1 ? pluralOf(name) : UNCOUNTABLE.test(name) ? `${name} entity` : name}`;
+
+/** Counts of this age are no longer stated as present facts. */
+export const isOldCount = (ageMs: number): boolean => ageMs >= 10_000;
+
+/** The end of a heading above counts. */
+export const asOf = (ageMs = 0): string => (isOldCount(ageMs) ? `, ${formatAge(ageMs)} ago` : '');
 
 /** An error without the words that many errors share. */
 export const shortError = (error: string): string =>
@@ -22,7 +32,7 @@ export const shortError = (error: string): string =>
 
 /** Says what can move an entity on. */
 export function waitingText(entity: FoundEntity, chart: Chart, now: number): string {
-  const { status, states, error, waiting } = entity;
+  const { status, states, error, waiting, refused } = entity;
   if (error !== undefined) return shortError(error);
   if (!waiting) return '';
   const { dueAt, promises, messages, unsent } = waiting;
@@ -46,6 +56,7 @@ export function waitingText(entity: FoundEntity, chart: Chart, now: number): str
   if (names.length > 0) parts.push([...new Set(names)].join(' or '));
   if (dueAt !== undefined)
     parts.push(dueAt >= now ? `a timer in ${formatAge(dueAt - now)}` : `a timer, due ${formatAge(now - dueAt)} ago`);
+  if (refused !== undefined) parts.push(`${refused} was refused`);
   if (parts.length > 0) return parts.join('; ');
   return states.every((path) => known.has(path)) ? 'nothing: its state has no event, timer or promise' : 'a migration';
 }

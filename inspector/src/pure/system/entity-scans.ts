@@ -54,6 +54,8 @@ const row = v.object({
   enteredAt: time,
   fields: v.optional(v.record(v.string(), v.nullable(v.union([v.string(), v.number(), v.boolean()])))),
   error,
+  /** The type of the last event, if guards have refused it. It needs the permission `history`. */
+  refused: v.optional(v.string()),
   waiting: v.optional(
     v.object({
       /** The deadline of the next timer. */

@@ -3,10 +3,13 @@ import { entryTimeOf, longestStays } from '../catalog/filter.ts';
 import { countsOfGroups } from '../catalog/results.ts';
 import { groupRows, pagesOfRows, searchRows } from '../catalog/rows.ts';
 import { entityInvalidError, entityLabel } from '../errors.ts';
+import { decodeRecord } from '../history/format.ts';
+import type { HistoryRecord } from '../history/types.ts';
 import { idOfRow, rowIdOf } from '../ids.ts';
 import { stateIfReadable, stateOfRow } from '../owner/state.ts';
 import { loadWaiting } from '../owner/waiting.ts';
 import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../store.ts';
+import { decodeStored } from '../values.ts';
 import { countCauses, createCauseFinder } from './causes.ts';
 import { type InspectedEntities, shownValue } from './inspected.ts';
 
@@ -18,7 +21,10 @@ export interface DashboardFilter extends Pick<RowFilter, 'state' | 'status' | 'v
   readonly where?: readonly (readonly [string, string])[];
 }
 
-export type DashboardSearch = Pick<SearchQuery, 'after' | 'limit'> & { readonly filter: DashboardFilter };
+export type DashboardSearch = Pick<SearchQuery, 'after' | 'limit'> & {
+  readonly filter: DashboardFilter;
+  readonly permitsHistory?: boolean;
+};
 
 /** Keeps an answer below the inspector's limit for a frame. */
 const MAX_IDS_BYTES = 2_000_000;
@@ -76,8 +82,11 @@ async function* matchingPages(entities: InspectedEntities, filter: DashboardFilt
       yield page.filter((row) => filter.cause === undefined || causeOf(row) === filter.cause);
 }
 
-export async function searchEntities(entities: InspectedEntities, { filter, after, limit }: DashboardSearch) {
-  const { settings, table } = entities;
+export async function searchEntities(
+  entities: InspectedEntities,
+  { filter, after, limit, permitsHistory }: DashboardSearch,
+) {
+  const { table } = entities;
   const query = { state: filter.state, after: after && { ...after, id: rowIdOf(after.id) }, limit, isByStay: true };
   async function* firstPages() {
     for (const each of rowFiltersOf(entities, filter)) yield searchRows(table, { ...each, ...query });
@@ -94,16 +103,40 @@ export async function searchEntities(entities: InspectedEntities, { filter, afte
   for (const summary of found) {
     // The store may have postponed a large row.
     const row = rows.find(({ id }) => id === summary.id) ?? (await table.load([summary.id]))[0];
+    const fields = shownFields(entities, row);
+    if (searchesHiddenField(filter, fields)) continue;
     shown.push({
       id: idOfRow(summary.id),
       status: summary.status,
       states: summary.states,
       enteredAt: summary.details && entryTimeOf(summary, filter.state),
-      fields: shownValue(settings, summary.details?.fields ?? {}),
-      ...(row && (await waitsOf(entities, row))),
+      fields,
+      ...(row && (await waitsOf(entities, row, permitsHistory))),
     });
   }
   return shown;
+}
+
+/** A field may copy a secret under another name. Only the entity's state tells. */
+function shownFields({ settings }: InspectedEntities, row: EntityRow | undefined): EntityFields {
+  const actor = stateIfReadable(row)?.actor;
+  return actor ? (shownValue(settings, row?.details?.fields ?? {}, actor) as EntityFields) : {};
+}
+
+/** Such a row is left out, because it would confirm a guess of the secret. */
+const searchesHiddenField = ({ where = [] }: DashboardFilter, shown: EntityFields): boolean =>
+  where.some(([name]) => String(shown[name]).includes('(secret)'));
+
+/** The type of the event in the newest record, if guards have refused it. */
+async function refusedEvent(
+  { table }: InspectedEntities,
+  id: string,
+  { history, revision }: ReturnType<typeof stateOfRow>,
+) {
+  if (history?.revision !== revision) return undefined;
+  const [last] = (await table.history?.({ id, from: history.next - 1, limit: 1 })) ?? [];
+  const record = last && (decodeStored(decodeRecord(last).entry) as HistoryRecord);
+  return record?.outcome?.guards?.length ? record.event?.type : undefined;
 }
 
 async function withObstacle({ settings, peers }: InspectedEntities, message: { name: string; id: string }) {
@@ -113,13 +146,15 @@ async function withObstacle({ settings, peers }: InspectedEntities, message: { n
   return receiver?.status === 'parked' ? { ...message, obstacle: 'the receiver is parked' } : message;
 }
 
-async function waitsOf(entities: InspectedEntities, row: EntityRow) {
+async function waitsOf(entities: InspectedEntities, row: EntityRow, permitsHistory = false) {
   const { settings, table } = entities;
   try {
     const content = stateOfRow(row, entityLabel(settings.name, idOfRow(row.id)));
     const { timers, promises, messages, unsent } = await loadWaiting(table, content);
     return {
       error: shownValue(settings, content.error ?? undefined, content.actor),
+      // The entity's own panel reports a history that cannot be read.
+      refused: permitsHistory ? await refusedEvent(entities, row.id, content).catch(() => undefined) : undefined,
       waiting: {
         dueAt: timers
           .map(({ dueAt }) => dueAt)
@@ -142,6 +177,8 @@ export async function findParked(entities: InspectedEntities, filter: DashboardF
   let [total, bytes] = [0, 0];
   for await (const page of matchingPages(entities, { ...filter, status: 'parked' }))
     for (const { id } of page) {
+      const [row] = filter.where?.length ? await entities.table.load([id]) : [];
+      if (searchesHiddenField(filter, shownFields(entities, row))) continue;
       total++;
       bytes += Buffer.byteLength(JSON.stringify(id)) + 1;
       if (bytes <= MAX_IDS_BYTES) ids.push(idOfRow(id));

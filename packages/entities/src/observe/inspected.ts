@@ -1,4 +1,4 @@
-import { plainJson, redactValue, VIEWER_LIMITS } from '@synod/protocol/internal';
+import { plainJson, redactValue, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { Redactor } from '../history/redact.ts';
 import type { OwnerContext } from '../owner/context.ts';
@@ -18,9 +18,20 @@ export interface InspectedEntities {
 
 /** Converts a value to JSON of a limited size, without its secrets and those of `actor`, which an error may quote. */
 export function shownValue({ redact }: EntitySettings, value: unknown, actor?: ActorRecord | null): unknown {
-  if (value === undefined) return undefined;
   const redactor = new Redactor(redact);
   if (actor) redactor.actor(actor);
+  return shownBy(redactor, value);
+}
+
+/** Like `shownValue`, for a value that may quote the secrets within `quoted`. */
+export function shownBeside({ redact }: EntitySettings, value: unknown, quoted: unknown): unknown {
+  const redactor = new Redactor(redact);
+  redactor.entry({ kind: 'created', input: unredactedJson(quoted) });
+  return shownBy(redactor, value);
+}
+
+function shownBy(redactor: Redactor, value: unknown): unknown {
+  if (value === undefined) return undefined;
   const input = typeof value === 'string' ? value : plainJson(redactValue(value), VIEWER_LIMITS);
   const shown = redactor.entry({ kind: 'created', input }).input;
   // Cutting a text first could leave a part of a secret.

@@ -3,13 +3,15 @@ import { describeError } from '@synod/protocol/internal';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError } from '../errors.ts';
 import { checkEntityId, entityActorName, idOfRow, rowIdOf, shardOfRow } from '../ids.ts';
+import { stateIfReadable } from '../owner/state.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityTable, SummaryQuery } from '../store.ts';
 import type { Entities, Entity } from '../types.ts';
 import { countEntities, type DashboardFilter, type DashboardSearch, findParked, searchEntities } from './dashboard.ts';
-import { type InspectedEntities, shownValue } from './inspected.ts';
+import { type InspectedEntities, shownBeside, shownValue } from './inspected.ts';
 import { oneEntityReader } from './one-entity.ts';
 import { PacedScans } from './paced-scans.ts';
+import { type Counts, contradictsCounts, type SeenRow } from './stale-counts.ts';
 
 /**
  * The property of `system.trace$` in which `publishTrace` finds a reader for each name. Neither package imports the other;
@@ -22,6 +24,8 @@ const MAX_READS = 4;
 
 /** An action must end before the inspector gives up on its answer. */
 const ACTION_TIMEOUT_MS = 4_000;
+
+const COUNTS = { kind: 'counts' };
 
 type Instance = Pick<Entities, 'status' | 'get'> & Pick<InspectedEntities, 'peers'>;
 
@@ -56,9 +60,13 @@ function createReader(settings: EntitySettings, table: EntityTable, { status, ge
     const { failure, ...latest } = await scans.read(JSON.stringify(query), run);
     return { ...latest, failure: shownValue(settings, failure), now: wallTime(settings.clock) };
   };
+  let counts: Counts | undefined;
+  const checkCounts = (rows: readonly SeenRow[], search?: DashboardSearch) => {
+    if (counts && contradictsCounts(counts, rows, search)) scans.outdate(JSON.stringify(COUNTS));
+  };
   return {
     actorName,
-    hide: settings.redact.length > 0 ? (value: unknown) => shownValue(settings, value) : undefined,
+    hide: (value: unknown, quoted: unknown) => shownBeside(settings, value, quoted),
     load: () => ({ active: status().active }),
     overview() {
       const { members, shards: owners } = status().ownership;
@@ -73,24 +81,34 @@ function createReader(settings: EntitySettings, table: EntityTable, { status, ge
       const rows = await limited(() => table.list({ state, status, after: after && rowIdOf(after), limit }));
       return rows.map(({ id, status, states }) => ({ id: idOfRow(id), status, states, shard: shardOfRow(id, shards) }));
     },
-    ...oneEntityReader(inspected),
-    counts: (query: object) => scan(query, () => countEntities(inspected)),
-    search: (query: DashboardSearch) => scan(query, () => searchEntities(inspected, query)),
+    ...oneEntityReader(inspected, (row) => checkCounts([row])),
+    counts: () => scan(COUNTS, async () => (counts = await countEntities(inspected))),
+    search: (query: DashboardSearch) =>
+      scan(query, async () => {
+        const rows = await searchEntities(inspected, query);
+        checkCounts(rows, query);
+        return rows;
+      }),
     parked: (query: { filter: DashboardFilter }) => scan(query, () => findParked(inspected, query.filter)),
     resume: ({ ids }: { ids: readonly string[] }, by = 'inspector') =>
-      resumeEntities(settings, ids.map(get), by).finally(() => scans.outdate()),
+      resumeEntities(inspected, ids.map(get), by).finally(() => scans.outdate()),
   };
 }
 
 /** Returns the failures. */
-async function resumeEntities(settings: EntitySettings, entities: readonly Entity[], by: string) {
+async function resumeEntities({ settings, table }: InspectedEntities, entities: readonly Entity[], by: string) {
   const { name, historyMs, warn } = settings;
   const ids = JSON.stringify(entities.map(({ id }) => id));
   if (!historyMs) warn('ENTITY_OPERATED', `The ${by} resumes these entities "${name}": ${ids}.`);
   const options = { by, timeoutMs: ACTION_TIMEOUT_MS };
   const resume = async (entity: Entity) => {
     const error = await entity.resume(options).then((snapshot) => snapshot.error, describeError);
-    return error === undefined ? [] : [{ id: entity.id, error: shownValue(settings, error) }];
+    if (error === undefined) return [];
+    const shown = await table.load([rowIdOf(entity.id)]).then(
+      ([row]) => shownValue(settings, error, stateIfReadable(row)?.actor),
+      (failure: unknown) => shownValue(settings, describeError(failure)),
+    );
+    return [{ id: entity.id, error: shown }];
   };
   return (await Promise.all(entities.map(resume))).flat();
 }

@@ -12,7 +12,7 @@ import { loadWaiting } from '../owner/waiting.ts';
 import type { EntityWaiting } from '../snapshot-types.ts';
 import type { EntityRow } from '../store.ts';
 import { decodeStored } from '../values.ts';
-import { type InspectedEntities, shownValue } from './inspected.ts';
+import { type InspectedEntities, shownBeside, shownValue } from './inspected.ts';
 
 /** The most timers, and the most promises, in an answer. */
 const MAX_LISTED = 5;
@@ -33,7 +33,7 @@ function shownWaiting({ timers, promises, ...outbox }: EntityWaiting, shownError
 }
 
 /** Answers the inspector's queries about one entity. */
-export function oneEntityReader({ settings, table, limited }: InspectedEntities) {
+export function oneEntityReader({ settings, table, limited }: InspectedEntities, onRead: (row: EntityRow) => void) {
   const { name, shards, machine, version, redact, clock } = settings;
   const actorName = (id: string) => {
     checkEntityId(id);
@@ -54,7 +54,7 @@ export function oneEntityReader({ settings, table, limited }: InspectedEntities)
   let large: { readonly data: Uint8Array; readonly shown: unknown } | undefined;
   const shownContext = ({ data }: EntityRow, context: unknown): unknown => {
     if (large && Buffer.compare(large.data, data) === 0) return large.shown;
-    const shown = shownValue(settings, decodeStored(context));
+    const shown = shownBeside(settings, decodeStored(context), context);
     if (data.length > LARGE_BYTES) large = { data: new Uint8Array(data), shown };
     return shown;
   };
@@ -68,6 +68,7 @@ export function oneEntityReader({ settings, table, limited }: InspectedEntities)
         const content = stateOfRow(row, entityLabel(name, id));
         const snapshot = storedSnapshotOf(content);
         if (!row || !snapshot) return null;
+        onRead(row);
         const shownError = (error: unknown) => error && shownValue(settings, error, content.actor);
         const hasHistory = hasRecords(content.history);
         return {

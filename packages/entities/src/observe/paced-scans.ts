@@ -5,7 +5,7 @@ import { describeError } from '@synod/protocol/internal';
 /** How long a query waits for a scan. The page then asks again. */
 const WAIT_MS = 1_000;
 
-/** The pause before a scan is repeated, as a multiple of its duration. It is shorter once after an operator's action. */
+/** The pause before a scan is repeated, as a multiple of its duration. It is shorter once for an outdated result. */
 const PAUSE_FACTOR = 20;
 const OUTDATED_PAUSE_FACTOR = 3;
 const MIN_PAUSE_MS = 1_000;
@@ -50,8 +50,9 @@ export class PacedScans {
     return { result: scan.result, failure: scan.failure, ageMs: performance.now() - scan.readAt };
   }
 
-  outdate(): void {
-    for (const scan of this.#scans.values()) scan.isOutdated = true;
+  /** Shortens the next pause of one scan, or of all. */
+  outdate(only?: string): void {
+    for (const [key, scan] of this.#scans) if (key === (only ?? key)) scan.isOutdated = true;
   }
 
   #isDue({ askedAt: now, endedAt, tookMs, isOutdated }: Scan): boolean {
