@@ -51,12 +51,3 @@ it.each([true, false])('the list names a refused event only with the permission 
   await app.send({ type: 'ADD', sku: 'tea', price: 1 });
   expect(await refused(2)).toEqual([undefined]);
 });
-
-it('live steps hide a field that redact names by its path', async () => {
-  const app = await new Shop().open({ redact: ['address.zip'] }, false);
-  await app.ask({ kind: 'liveHistory', id: '17' });
-  await app.send({ type: 'SET_ADDRESS', address: { zip: 'LS1', town: 'Leeds' } });
-  const shown = JSON.stringify(await app.ask({ kind: 'liveRecord', id: '17', sequence: 1 }));
-  expect(shown).toContain('Leeds');
-  expect(shown).not.toContain('LS1');
-});

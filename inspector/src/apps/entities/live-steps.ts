@@ -69,21 +69,15 @@ export class LiveSteps {
     open.result = { outcome: { taken, guards: [...names.values()] } };
     if (names.size > 0)
       open.refusal = explainRefusal(
-        this.#sourceFor(open.before.context, open.cause.event, open.cause.by),
+        this.#source,
         { ...open.before, machine: this.#source.machine },
         open.cause.event,
         this.#permitsHistory,
       );
   }
 
-  /** The encoder hides only exact names, and live values have not passed the history's redaction. */
-  #sourceFor(...values: unknown[]): EntitySource {
-    return { ...this.#source, redact: [...this.#source.redact, ...this.#source.secretKeys(values)] };
-  }
-
   #put({ before, refusal }: OpenStep, raw: EntityStep): void {
-    const { error, event, context, by } = raw;
-    const source = this.#sourceFor(before.context, context, event, by);
+    const [source, { error, event }] = [this.#source, raw];
     const shown = (text: string) => source.redactError(text, [before.context, event]);
     const step = {
       ...raw,

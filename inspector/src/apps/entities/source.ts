@@ -43,8 +43,6 @@ export interface EntitySource {
   actorName(id: string): string;
   /** Hides the secrets in `values` where an error's text quotes them. */
   redactError(text: string, values: unknown): string;
-  /** The keys within `values` that match a name in `redact`, or the end of a path there. */
-  secretKeys(values: unknown): Iterable<string>;
   /** Passes an entity's records to `visit`, until it returns false. */
   read(id: string, range: { after?: number; last?: number }, visit: (step: StoredStep) => boolean): Promise<void>;
 }

@@ -5,7 +5,6 @@ import { entityLabel } from '../errors.ts';
 import { hasRecords } from '../history/append.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
-import { SecretNames } from '../history/redact-names.ts';
 import type { HistoryRange, RecordedStep } from '../history/types.ts';
 import { checkEntityId, entityActorName, rowIdOf, shardOfRow } from '../ids.ts';
 import { stateOfRow, storedSnapshotOf, versionOf } from '../owner/state.ts';
@@ -32,19 +31,6 @@ function shownWaiting({ timers, promises, ...outbox }: EntityWaiting, shownError
     omitted: Math.max(0, due.length - MAX_LISTED) + Math.max(0, promises.length - MAX_LISTED),
   };
 }
-
-const secretKeysFinder = (redact: readonly string[]) => (values: unknown) => {
-  const [names, keys] = [SecretNames.of(redact), new Set<string>()];
-  const visit = (value: unknown): void => {
-    if (typeof value !== 'object' || value === null) return;
-    for (const [key, inner] of Object.entries(value)) {
-      if (names?.endsPath(key)) keys.add(key);
-      visit(inner);
-    }
-  };
-  if (names) visit(unredactedJson(values));
-  return keys;
-};
 
 /** Answers the inspector's queries about one entity. */
 export function oneEntityReader({ settings, table, limited }: InspectedEntities, onRead: (row: EntityRow) => void) {
@@ -74,7 +60,7 @@ export function oneEntityReader({ settings, table, limited }: InspectedEntities,
   };
   return {
     /** The inspector explains and replays the steps itself; see its `EntitySource`. */
-    source: { name, machine, version, redact, actorName, read, redactError, secretKeys: secretKeysFinder(redact) },
+    source: { name, machine, version, redact, actorName, read, redactError },
     entity: ({ id }: { id: string }) =>
       limited(async () => {
         const actor = actorName(id);
