@@ -15,7 +15,7 @@ it('explains an order on its way to being parked', async () => {
   const shop = new Shop();
   const { ask, send, rows, last } = await shop.open();
   const { chart } = await ask({ kind: 'overview' });
-  const explain = async () => explainEntity(await ask({ kind: 'entity', id }), await rows(), chart);
+  const explain = async () => explainEntity(await ask({ kind: 'entity', id }), await rows(), chart, [{ version: 1 }]);
   await shop.clock.advance(61_000);
   expect(await explain()).toMatchInlineSnapshot(`
     {

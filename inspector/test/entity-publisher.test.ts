@@ -2,6 +2,8 @@ import { plainJson } from '@synod/protocol/internal';
 import { expect, it } from 'vitest';
 import { assign, createMachine, fromPromise } from 'xstate';
 import { EntityPublisher } from '../src/publisher/entities.ts';
+import { explainEntity } from '../src/pure/app/entity-status.ts';
+import { waitingText } from '../src/pure/dashboard/words.ts';
 import { Shop } from './support/shop.ts';
 
 it.each([
@@ -50,4 +52,34 @@ it.each([true, false])('the list names a refused event only with the permission 
   expect(await refused(1)).toEqual([history ? 'PAY' : undefined]);
   await app.send({ type: 'ADD', sku: 'tea', price: 1 });
   expect(await refused(2)).toEqual([undefined]);
+});
+
+it('a query after a shutdown says that the entities are closed', async () => {
+  const app = await new Shop().open();
+  await app.close();
+  await expect(app.ask({ kind: 'counts' })).rejects.toThrow('a has closed the entities "order"');
+});
+
+it('after a rollback, the row and the box of an entity say which version it waits for', async () => {
+  const shop = new Shop();
+  const newer = await shop.open({ version: 2 });
+  await newer.send({ type: 'PAY' });
+  const steps = await newer.rows();
+  await newer.close();
+  const { ask } = await shop.open({}, true, '18');
+  const { chart, members } = await ask({ kind: 'overview' });
+  const entity = await ask({ kind: 'entity', id: '17' });
+  const { result = [] } = await ask({ kind: 'search', filter: {}, limit: 2 });
+  const texts = (running: typeof members) => {
+    const { title, notes } = explainEntity(entity, steps, undefined, running);
+    return [...result.map((row) => waitingText(row, chart, 0, running)), title, notes.join(' ')];
+  };
+  expect(texts(members)).toEqual([
+    'needs an instance of version 2 or later',
+    expect.stringContaining('PAY'),
+    'Cannot run: version 2 has stored it, and all instances run an earlier one.',
+    expect.stringMatching(/^In cart.* no timer fires until you deploy version 2 or a later one\.$/),
+  ]);
+  const upgrading = [...members, { node: 'b', version: 2, isLeaving: false }];
+  expect(texts(upgrading).join()).not.toMatch(/instance|deploy/);
 });

@@ -1,6 +1,6 @@
 import { withCaller } from '@synod/entities';
 import { expect, it, vi } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, forwardTo, fromCallback, fromPromise } from 'xstate';
 import { replayMachine } from '../src/apps/replay.ts';
 import { Shop } from './support/shop.ts';
 
@@ -186,4 +186,33 @@ it('a test skips a step that needs the class of an error, and has the lines that
   const enabled = code.replace(/\/\/ (?=run\.|expect)/g, '');
   expect(() => run(enabled, machine)).toThrow("expected 'open'");
   run(enabled.replace('new Error', 'new machine.Declined'), Object.assign(machine, { Declined }));
+});
+
+it.each(['shallow', 'deep'] as const)('a test restores the %s history of an entity and its child', async (history) => {
+  const states = {
+    on: {
+      initial: 'low',
+      states: {
+        low: { on: { UP: 'high.boost' } },
+        high: { initial: 'plain', states: { plain: {}, boost: {} } },
+        last: { type: 'history', history },
+      },
+      on: { OFF: 'off' },
+    },
+    off: { on: { ON: 'on.last' } },
+  } as const;
+  const fan = { initial: 'on', states };
+  const relay = { invoke: { id: 'fan', src: createMachine(fan) }, on: { '*': { actions: forwardTo('fan') } } };
+  for (const machine of [createMachine(fan), createMachine(relay)]) {
+    const shop = new Shop();
+    const app = await shop.open({ machine, historyMs: 2_000 });
+    for (const type of ['UP', 'OFF']) await app.send({ type });
+    await shop.clock.advance(10_000);
+    await app.send({ type: 'ON' });
+    const code = await copy(app);
+    expect(code).toContain('The test starts from the stored snapshot');
+    expect(code).toContain(`toEqual({ on: { high: '${history === 'deep' ? 'boost' : 'plain'}' } })`);
+    expect.soft(code).not.toContain('another result');
+    expect.soft(() => run(code, machine)).not.toThrow();
+  }
 });

@@ -13,6 +13,7 @@ import type {
   AnyActorLogic,
   AnyActorRef,
   AnyEventObject,
+  AnyMachineSnapshot,
   AnyStateMachine,
   InspectionEvent,
   Snapshot,
@@ -62,11 +63,27 @@ export interface MachineReplay {
   withActions(steps: () => void): void;
 }
 
+/** Returns a machine that `setGuards` may change. It has its own state nodes, so a restored history must refer to those. */
+function copyOf(machine: AnyStateMachine): AnyStateMachine {
+  const copy = machine.provide({});
+  const restore = copy.restoreSnapshot.bind(copy);
+  copy.restoreSnapshot = (stored, scope) => {
+    const snapshot: AnyMachineSnapshot = restore(stored, scope);
+    snapshot.historyValue = Object.fromEntries(
+      Object.entries(snapshot.historyValue ?? {}).map(([history, states]) => [
+        history,
+        states.map((state) => state.path?.reduce((parent, key) => parent.states[key] ?? state, copy.root) ?? state),
+      ]),
+    );
+    return snapshot;
+  };
+  return copy;
+}
+
 /** Returns logic that does nothing by itself. */
 function inert(logic: AnyActorLogic, isEntity: boolean): AnyActorLogic {
   const kind = logicKindOf(logic);
-  // `setGuards` changes this copy.
-  if (kind === 'machine') return (logic as AnyStateMachine).provide({});
+  if (kind === 'machine') return copyOf(logic as AnyStateMachine);
   if (kind === 'other' && isEntity) return standInLogic();
   return kind === 'transition' || kind === 'other' ? logic : standInLogic(logic);
 }

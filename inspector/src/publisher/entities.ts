@@ -92,11 +92,12 @@ export class EntityPublisher implements TraceSource {
   }
 
   #read({ node, name, query, by }: EntityQueryFrame): unknown {
-    const reader = this.#readers?.get(name);
-    if (!reader)
+    if (!this.#readers)
       throw new Error(
         `${node} does not publish the entities "${name}". Give publishTrace the unmodified system.trace$, without "entities: false".`,
       );
+    const reader = this.#readers.get(name);
+    if (!reader) throw new Error(`${node} has closed the entities "${name}", or is still opening them.`);
     const needed = PERMISSION_OF_QUERY[query.kind];
     if (needed && !this.#permits[needed]) throw new Error(permissionAdvice(needed));
     if (isDebuggerQuery(query)) return this.#debugger.answer(reader.source, query);

@@ -116,7 +116,7 @@ export class Shop extends VirtualTime {
   readonly machine = createOrderMachine(this.effects);
   readonly #storage = createMemoryStorage();
 
-  async open(options: Partial<EntitiesOptions> = {}, history = true) {
+  async open(options: Partial<EntitiesOptions> = {}, history = true, id = '17') {
     const system = await createSystem({ node: 'a', seed: 1, clock: this.clock, storage: this.#storage, log: () => {} });
     const close = () => this.settle(system.shutdown());
     onTestFinished(close);
@@ -125,8 +125,8 @@ export class Shop extends VirtualTime {
     const orders = await this.settle(
       entities({ system, name: 'order', machine, shards: 1, historyMs: Infinity, ...options }),
     );
-    const order = orders.get('17');
-    await this.settle(order.getOrCreate('17'));
+    const order = orders.get(id);
+    await this.settle(order.getOrCreate(id));
     const publisher = new EntityPublisher(system.trace$, { history });
     publisher.subscribe(() => {});
     const ask = async <Query extends EntityQuery>(query: Query) => {
@@ -140,8 +140,8 @@ export class Shop extends VirtualTime {
       await this.clock.advance(100);
       return snapshot;
     };
-    const rows = async () => (await ask({ kind: 'history', id: '17' })).rows;
-    const last = async () => ({ id: '17', sequence: (await rows()).at(-1)?.sequence ?? 0 });
+    const rows = async () => (await ask({ kind: 'history', id })).rows;
+    const last = async () => ({ id, sequence: (await rows()).at(-1)?.sequence ?? 0 });
     return { system, close, ask, send, rows, last };
   }
 }

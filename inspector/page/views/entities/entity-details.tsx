@@ -2,6 +2,7 @@ import { describeState } from '@synod/protocol/internal';
 import { useEffect, useState } from 'preact/hooks';
 import { explainEntity } from '../../../src/pure/app/entity-status.ts';
 import type { EntityRow, StoredEntity } from '../../../src/pure/system/one-entity.ts';
+import { isStranded } from '../../../src/pure/system/stranded.ts';
 import { nodesByEntityType, useEntityQuery, whyForbidden } from '../../state/entities.ts';
 import { finalSystem } from '../../state/store.ts';
 import { ContextTree } from '../state/context-tree.tsx';
@@ -34,7 +35,7 @@ interface PanelProps extends Pick<EntitiesProps, 'overview'> {
 }
 
 function Panel({ source, overview, entity, whyLive, error }: PanelProps) {
-  const [{ name, id }, { chart }] = [source, overview];
+  const [{ name, id }, { chart, members }] = [source, overview];
   const { rows, hasOlder, loadOlder, error: historyError } = useHistory(source, entity);
   const [chosen, choose] = useState<EntityRow>();
   const selected = chosen ? (rows.find(({ sequence }) => sequence === chosen.sequence) ?? chosen) : rows.at(-1);
@@ -44,6 +45,7 @@ function Panel({ source, overview, entity, whyLive, error }: PanelProps) {
     entity,
     entity.hasGap && !whyLive ? [] : rows,
     entity.isOtherVersion ? undefined : chart,
+    members,
   );
   return (
     <section class="entity-panel" aria-label="Selected entity">
@@ -61,7 +63,7 @@ function Panel({ source, overview, entity, whyLive, error }: PanelProps) {
           chart={chart}
           state={chosen ? record?.state : entity.state}
         />
-        {entity.status === 'parked' && <ResumeEntity {...{ name, id, overview }} />}
+        {entity.status === 'parked' && !isStranded(entity, members) && <ResumeEntity {...{ name, id, overview }} />}
         {!whyLive && selected && <CopyHistoryTest {...{ name, id }} sequence={selected.sequence} />}
       </header>
       <Explanation {...{ source, entity, explanation }} />
@@ -94,12 +96,15 @@ function Panel({ source, overview, entity, whyLive, error }: PanelProps) {
 function Place({
   name,
   overview,
-  entity: { actor, shard, status, revision },
+  entity: { actor, shard, status, revision, version },
 }: EntitiesProps & { entity: StoredEntity }) {
   const owner = overview.owners[shard] ?? '';
   // Only the current owner counts. A paused former owner may still appear to run the entity.
   const isRunning = finalSystem.value[owner]?.actors[`${actor}@${owner}`]?.phase === 'running';
-  const isIdle = status === 'active' && nodesByEntityType.value.get(name)?.includes(owner);
+  const isIdle =
+    status === 'active' &&
+    !isStranded({ version }, overview.members) &&
+    nodesByEntityType.value.get(name)?.includes(owner);
   return (
     <p class="hint entity-place">
       Shard {shard} {owner ? `on ${owner}` : 'has no owner'} ·{' '}

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { leafPaths } from '../../../src/pure/dashboard/states.ts';
 import { pluralOf, waitingText } from '../../../src/pure/dashboard/words.ts';
 import type { EntityFilter, FoundEntity } from '../../../src/pure/system/entity-scans.ts';
+import { isStranded } from '../../../src/pure/system/stranded.ts';
 import { formatAge } from '../../../src/pure/time-text.ts';
 import { useEntityQuery } from '../../state/entities.ts';
 import { changeEntitySelection, entitySelection } from '../../state/entity-selection.ts';
@@ -103,8 +104,9 @@ function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly Found
       </thead>
       <tbody>
         {rows.map((row) => {
-          const { id, status, enteredAt } = row;
-          const waiting = waitingText(row, overview.chart, at);
+          const { id, enteredAt } = row;
+          const status = isStranded(row, overview.members) ? 'cannot run' : row.status;
+          const waiting = waitingText(row, overview.chart, at, overview.members);
           return (
             <tr key={id} onClick={() => changeEntitySelection({ id })} onKeyDown={walkRows}>
               <td>
@@ -119,7 +121,7 @@ function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly Found
               ))}
               <td>
                 {status !== 'active' && (
-                  <span class={status === 'parked' ? 'bad' : 'empty'}>
+                  <span class={status === 'done' ? 'empty' : 'bad'}>
                     {status}
                     {waiting && ': '}
                   </span>

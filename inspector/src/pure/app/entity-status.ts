@@ -3,6 +3,7 @@ import { describeState } from '@synod/protocol/internal';
 import { activeStates } from '../chart/active.ts';
 import { transitionsByRef } from '../chart/lookup.ts';
 import type { EntityRow, StoredEntity } from '../system/one-entity.ts';
+import { type Hosts, isStranded } from '../system/stranded.ts';
 import { formatAge } from '../time-text.ts';
 import { eventLabel } from './outcome.ts';
 
@@ -131,9 +132,21 @@ export function explainEntity(
   entity: StoredEntity,
   rows: readonly EntityRow[],
   chart: Chart | undefined,
+  hosts: Hosts,
 ): EntityExplanation {
-  const { state, status, waiting, now = 0, enteredAt } = entity;
+  const { state, status, waiting, now = 0, enteredAt, version, error } = entity;
   const stay = `${stateText(state)}${enteredAt === undefined ? '' : ` for ${formatAge(now - enteredAt)}`}`;
+  if (isStranded(entity, hosts))
+    return {
+      isProblem: true,
+      title: `Cannot run: version ${version} has stored it, and all instances run an earlier one.`,
+      error,
+      notes: [
+        `In ${stay}.`,
+        `It takes no event and no timer fires until you deploy version ${version} or a later one.`,
+        ...(status === 'parked' ? ['It was parked before the rollback.'] : []),
+      ],
+    };
   const events = chart && acceptedEvents(chart, state);
   const running = waiting?.promises.map(promiseName).join(', ');
   const awaited = running ? `${running} to finish` : events;
@@ -144,7 +157,7 @@ export function explainEntity(
   const notes = timerNotes(entity);
   if (status === 'active' && events === '') notes.push('This state handles no event from outside.');
   if (status === 'active' && running && events) notes.push(`It also handles ${events}.`);
-  if (!chart) notes.push(`Version ${entity.version} has stored it, and the chart shows another version.`);
+  if (!chart) notes.push(`Version ${version} has stored it, and the chart shows another version.`);
   const [first, ...others] = problemsOf(entity, rows);
   if (!first) return { isProblem: false, title: place, notes };
   return { isProblem: true, ...first, notes: [...others.map(({ title }) => title), place, ...notes] };

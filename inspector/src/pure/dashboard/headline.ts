@@ -1,5 +1,6 @@
 import type { EntityAnswer } from '../system/entities.ts';
 import type { EntityCounts, EntityFilter } from '../system/entity-scans.ts';
+import { isStranded } from '../system/stranded.ts';
 import { formatAge } from '../time-text.ts';
 import { leafPaths, unchartedStates } from './states.ts';
 import { countOf, formatCount, isOldCount, pluralOf, shortError } from './words.ts';
@@ -23,7 +24,7 @@ const subject = (count: number, name: string, ageMs: number): string =>
 export const strandedVersions = ({ members }: EntityAnswer<'overview'>, { versions }: EntityCounts) =>
   Object.entries(versions)
     .map(([version, count]) => ({ version: Number(version), count }))
-    .filter(({ version }) => members.length > 0 && members.every((member) => member.version < version));
+    .filter((stored) => isStranded(stored, members));
 
 /** States the most urgent fact about the entities of one type, as counted at the time `at`, which was `ageMs` ago. */
 export function headlineOf(

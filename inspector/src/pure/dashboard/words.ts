@@ -1,5 +1,6 @@
 import type { Chart } from '@synod/protocol';
 import type { FoundEntity } from '../system/entity-scans.ts';
+import { type Hosts, isStranded } from '../system/stranded.ts';
 import { formatAge } from '../time-text.ts';
 import { statesByPath } from './states.ts';
 
@@ -31,8 +32,9 @@ export const shortError = (error: string): string =>
     );
 
 /** Says what can move an entity on. */
-export function waitingText(entity: FoundEntity, chart: Chart, now: number): string {
+export function waitingText(entity: FoundEntity, chart: Chart, now: number, hosts: Hosts): string {
   const { status, states, error, waiting, refused } = entity;
+  if (isStranded(entity, hosts)) return `needs an instance of version ${entity.version} or later`;
   if (error !== undefined) return shortError(error);
   if (!waiting) return '';
   const { dueAt, promises, messages, unsent } = waiting;

@@ -52,6 +52,7 @@ const row = v.object({
   status,
   states: v.array(v.string()),
   enteredAt: time,
+  version: v.optional(count),
   fields: v.optional(v.record(v.string(), v.nullable(v.union([v.string(), v.number(), v.boolean()])))),
   error,
   /** The type of the last event, if guards have refused it. It needs the permission `history`. */

@@ -6,7 +6,7 @@ import { entityInvalidError, entityLabel } from '../errors.ts';
 import { decodeRecord } from '../history/format.ts';
 import type { HistoryRecord } from '../history/types.ts';
 import { idOfRow, rowIdOf } from '../ids.ts';
-import { stateIfReadable, stateOfRow } from '../owner/state.ts';
+import { stateIfReadable, stateOfRow, versionOf } from '../owner/state.ts';
 import { loadWaiting } from '../owner/waiting.ts';
 import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../store.ts';
 import { decodeStored } from '../values.ts';
@@ -152,6 +152,7 @@ async function waitsOf(entities: InspectedEntities, row: EntityRow, permitsHisto
     const content = stateOfRow(row, entityLabel(settings.name, idOfRow(row.id)));
     const { timers, promises, messages, unsent } = await loadWaiting(table, content);
     return {
+      version: versionOf(content.actor),
       error: shownValue(settings, content.error ?? undefined, content.actor),
       // The entity's own panel reports a history that cannot be read.
       refused: permitsHistory ? await refusedEvent(entities, row.id, content).catch(() => undefined) : undefined,
