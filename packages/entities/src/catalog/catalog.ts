@@ -1,18 +1,18 @@
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
-import { entityInvalidError, entityLabel, entityStrandedError, storeUnavailableError } from '../errors.ts';
-import { checkEntityId, idOfRow, rowIdOf } from '../ids.ts';
-import { stateIfReadable, versionOf } from '../owner/state.ts';
+import { entityInvalidError, storeUnavailableError } from '../errors.ts';
+import { checkEntityId, rowIdOf } from '../ids.ts';
 import type { Ownership } from '../ownership.ts';
 import { withoutClients } from '../routing/members.ts';
 import type { EntitySettings } from '../settings.ts';
-import type { EntityStatus, EntitySummary, EntityTable, RowFilter } from '../store.ts';
+import type { EntityTable, RowFilter } from '../store.ts';
 import type { Entities } from '../types.ts';
 import { filterOfQuery, hasStatePath, unknownConditionError } from './conditions.ts';
 import { needsDetails } from './filter.ts';
-import { LOAD_PAGE, migrateEntities } from './migrate.ts';
+import { migrateEntities } from './migrate.ts';
 import { countsOfGroups, listedEntityOf } from './results.ts';
+import { correctedPages, type Rollback } from './rollback.ts';
 import { countUnknownRows, groupPages, groupRows, pagesOfRows, type QueriedTable } from './rows.ts';
 import type { EntityCounts, EntityListQuery, ListedEntity } from './types.ts';
 
@@ -54,8 +54,8 @@ class EntityCatalog {
     if (misspelt) this.#settings.warn(misspelt.code, `list() ignores a part of its query. ${misspelt.message}`);
     if (after !== undefined) checkEntityId(after);
     const from = after && rowIdOf(after);
-    const running = await this.#rolledBackTo(filter.status === 'parked');
-    const pages = running ? this.#correctedPages(filter, running, from) : pagesOfRows(this.#rows, filter, from);
+    const rollback = await this.#rollback(filter.status === 'parked');
+    const pages = rollback ? correctedPages(rollback, filter, from) : pagesOfRows(this.#rows, filter, from);
     for await (const page of pages) for (const row of page) yield listedEntityOf(row, filter.state);
     await this.#checkState(filter);
     await this.#countUnknown(filter, false);
@@ -67,8 +67,8 @@ class EntityCatalog {
     const misspelt = unknownConditionError(query);
     if (misspelt) throw misspelt;
     const filter = filterOfQuery(query);
-    const running = await this.#rolledBackTo(true);
-    const groups = await (running ? groupPages(this.#correctedPages(filter, running)) : groupRows(this.#rows, filter));
+    const rollback = await this.#rollback(true);
+    const groups = await (rollback ? groupPages(correctedPages(rollback, filter)) : groupRows(this.#rows, filter));
     await this.#checkState(filter);
     const unknown = await this.#countUnknown(filter, true);
     return { ...countsOfGroups(groups), ...(unknown > 0 && { unknown }) };
@@ -107,40 +107,13 @@ class EntityCatalog {
     return unknown;
   }
 
-  /** The newest version that runs, if a newer one has run before. */
-  async #rolledBackTo(needsParked: boolean): Promise<number | undefined> {
+  async #rollback(needsParked: boolean): Promise<Rollback | undefined> {
     // A client writes to the ownership table in order to read it, which its other queries avoid.
     if (needsParked && this.#ownership instanceof OwnerDirectory) await this.#ownership.update();
     const { members, shards } = withoutClients(this.#ownership.table$.value);
     const newest = members.length > 0 ? Math.max(...members.map(({ version }) => version)) : this.#settings.version;
-    return shards.some(({ version }) => version > newest) ? newest : undefined;
-  }
-
-  async *#correctedPages({ status, ...filter }: RowFilter, running: number, from?: string) {
-    const stored = { ...filter, status: status === 'done' ? status : undefined };
-    for await (const page of pagesOfRows(this.#rows, stored, from))
-      for (let start = 0; start < page.length; start += LOAD_PAGE) {
-        const rows = await Promise.all(page.slice(start, start + LOAD_PAGE).map((row) => this.#correct(row, running)));
-        yield rows.filter((row) => row.status === (status ?? row.status));
-      }
-  }
-
-  /** A rollback strands or resumes a row without a write. */
-  async #correct(row: EntitySummary, running: number): Promise<EntitySummary> {
-    const { id, details } = row;
-    const changed = (status: EntityStatus, error: string | null) => ({
-      ...row,
-      status,
-      ...(details && { details: { ...details, error } }),
-    });
-    if (details && details.version > running) {
-      const label = entityLabel(this.#settings.name, idOfRow(id));
-      return changed('parked', entityStrandedError(label, details.version, running).message);
-    }
-    if (details && row.status !== 'parked') return row;
-    const stored = stateIfReadable(await this.#table.load(id));
-    if (!stored || versionOf(stored.actor) > running) return { ...row, status: 'parked' };
-    return row.status === 'parked' && (stored.parkedBy ?? 0) > running ? changed('active', null) : row;
+    if (!shards.some(({ version }) => version > newest)) return undefined;
+    return { name: this.#settings.name, table: this.#table, rows: this.#rows, running: newest };
   }
 }
 

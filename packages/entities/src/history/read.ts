@@ -5,6 +5,7 @@ import { rowIdOf } from '../ids.ts';
 import type { HistoryRow } from '../store.ts';
 import { decodeStored, unpackBytes } from '../values.ts';
 import { ActorSequence, decodeRecord, type HistoryMark, type RecordContent } from './format.ts';
+import { Redactor } from './redact.ts';
 import type { HistoryRange, RecordedStep } from './types.ts';
 
 const PAGE = 256;
@@ -54,6 +55,7 @@ async function loadMark(table: Table, rowId: string, label: string): Promise<His
 /**
  * Reads the records that an entity has when the reading begins, oldest first. A concurrent expiry shows as a `start`
  * record, and a concurrent deletion ends the reading. The actors of the records share their unchanged parts.
+ * The names in `redact` are also hidden in the records that were stored without them.
  * @throws SynodError `ENTITY_INVALID`, `ENTITY_UNSUPPORTED`, `ENTITY_UNREADABLE`, `ENTITY_STORE_UNAVAILABLE`.
  */
 export async function* readHistory(
@@ -61,6 +63,7 @@ export async function* readHistory(
   name: string,
   id: string,
   { after = 0, last = Infinity }: HistoryRange = {},
+  redact: readonly string[] = [],
 ): AsyncGenerator<RecordedStep, void> {
   for (const [option, value] of Object.entries({ after, last }))
     if (typeof value !== 'number' || value < 0 || Math.floor(value) !== value)
@@ -79,6 +82,9 @@ export async function* readHistory(
     const content = readable(label, () => decodeRecord(row));
     if (content.since !== mark.since || (row.sequence >= mark.next && content.entry.kind !== 'start')) return;
     const actor = readable(label, () => actors.actorOf(content));
-    if (row.sequence >= wanted) yield stepOf(content, actor);
+    if (row.sequence < wanted) continue;
+    const redactor = redact.length > 0 ? new Redactor(redact) : undefined;
+    const shown = redactor?.actor(actor) ?? actor;
+    yield stepOf(redactor ? { ...content, entry: redactor.entry(content.entry) } : content, shown);
   }
 }

@@ -1,10 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
-import { entityLabel, entityParkedError, entityStrandedError, entityTooLargeError } from '../errors.ts';
+import {
+  entityInvalidError,
+  entityLabel,
+  entityParkedError,
+  entityStrandedError,
+  entityTooLargeError,
+} from '../errors.ts';
 import type { HistoryEntry } from '../history/format.ts';
 import { idOfRow } from '../ids.ts';
 import { answersAfter, packAnswers, unpackAnswers } from '../owner/answers.ts';
 import { detailsOf, fieldsOf, stampTimes } from '../owner/details.ts';
-import { hasGap, recordChange } from '../owner/recording.ts';
+import { hasGap, newSecretNames, recordChange } from '../owner/recording.ts';
 import { wakeColumnOf } from '../owner/retention.ts';
 import {
   type EntityState,
@@ -56,12 +62,15 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
     redact: [...new Set([...(before.history?.redact ?? []), ...(settings?.redact ?? [])])],
     keepDoneMs: settings?.keepDoneMs ?? Infinity,
   };
+  Object.assign(draft, newSecretNames(draft, rules.redact));
   const isLimited = !!kind.opened.limitation?.();
   const records =
     rules.historyMs > 0 && !isLimited ? recordChange(draft, before, { entry: { kind: cause, by } }, rules, now) : [];
   const fields =
     settings?.fields && draft.actor ? fieldsOf(settings, row.id, draft.actor, row.details) : row.details?.fields;
-  const details = !isLimited && detailsOf(draft, fields ?? null, rules.redact);
+  // The host has redacted the listed error, perhaps with more names.
+  const error = draft.error && (row.details?.error ?? draft.error);
+  const details = !isLimited && detailsOf({ ...draft, error }, fields ?? null, rules.redact);
   const keepsExpiry = row.status === 'done' && rules.keepDoneMs === Infinity && row.wakeAt !== null;
   return {
     status: entityStatusOf(draft),
@@ -80,6 +89,16 @@ export function planResume(context: PlanContext, running: number): RowEdit | 'un
   return entityStatusOf(state) === 'parked' ? editOf(context, state, 'resumed', UNPARKED) : 'unchanged';
 }
 
+/** The hosts may have a migration that the module omits. They would never run it for an entity with the new version. */
+function checkMigrations({ version, migrate }: EntitySettings, stored: number): void {
+  for (let from = stored; from < version; from++)
+    if (!migrate?.[from])
+      throw entityInvalidError(
+        'module',
+        `it has no migration from version ${from}, so add that of the app, or migrate: { ${from}: {} } if the app has none`,
+      );
+}
+
 /** `deferred`: only a host can make the change, because the entity has running work, or would start some. */
 export function planMigration(context: Required<PlanContext>): RowEdit | 'unchanged' | 'deferred' {
   const { row, settings } = context;
@@ -90,9 +109,11 @@ export function planMigration(context: Required<PlanContext>): RowEdit | 'unchan
     throw entityStrandedError(label, versionOf(state.actor), settings.version);
   if (versionOf(state.actor) === settings.version) {
     const edit = editOf(context, state, 'start', {});
-    if (!edit.history && edit.wakeAt === row.wakeAt && isDeepStrictEqual(edit.details, row.details)) return 'unchanged';
+    const hasSameColumns = edit.wakeAt === row.wakeAt && isDeepStrictEqual(edit.details, row.details);
+    if (hasSameColumns && !edit.history && !newSecretNames(state, settings.redact)) return 'unchanged';
     return state.isBusy && row.status === 'active' ? 'deferred' : edit;
   }
+  checkMigrations(settings, versionOf(state.actor));
   const { actor, mismatch, hasEffects } = viewOf(settings, idOfRow(row.id), state.actor);
   if (mismatch !== undefined) throw mismatch;
   if (state.error !== null && !state.error.startsWith('SNAPSHOT_MISMATCH'))

@@ -1,6 +1,7 @@
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { countsOfGroups, listedEntityOf } from '../catalog/results.ts';
-import { countUnknownRows, groupRows, pagesOfRows } from '../catalog/rows.ts';
+import { correctedPages, correctedRow, type Rollback } from '../catalog/rollback.ts';
+import { countUnknownRows, groupPages, groupRows, pagesOfRows } from '../catalog/rows.ts';
 import type { EntityListQuery, ListedEntity } from '../catalog/types.ts';
 import { entityLabel, entityNotFoundError } from '../errors.ts';
 import { readHistory } from '../history/read.ts';
@@ -24,42 +25,56 @@ export interface EntityReport extends ListedEntity {
   readonly history: readonly HistoryRecord[];
 }
 
-export const countStored = async ({ opened }: StoredKind, query: EntityListQuery) =>
-  countsOfGroups(await groupRows(opened, filterOfQuery(query)));
+async function rollbackOf({ name, access, opened, table }: StoredKind): Promise<Rollback | undefined> {
+  const { hosts = [], versions = [] } = (await access.deployment?.(name)) ?? {};
+  const running = Math.max(...hosts.map(({ version }) => version));
+  const isRolledBack = hosts.length > 0 && versions.some((version) => version > running);
+  return isRolledBack ? { name, table, rows: opened, running } : undefined;
+}
 
-export async function* listStored({ opened }: StoredKind, query: EntityListQuery): AsyncGenerator<ListedEntity[]> {
-  for await (const page of pagesOfRows(opened, filterOfQuery(query)))
+export async function countStored(kind: StoredKind, query: EntityListQuery) {
+  const [filter, rollback] = [filterOfQuery(query), await rollbackOf(kind)];
+  return countsOfGroups(
+    await (rollback ? groupPages(correctedPages(rollback, filter)) : groupRows(kind.opened, filter)),
+  );
+}
+
+export async function* listStored(kind: StoredKind, query: EntityListQuery): AsyncGenerator<ListedEntity[]> {
+  const [filter, rollback] = [filterOfQuery(query), await rollbackOf(kind)];
+  for await (const page of rollback ? correctedPages(rollback, filter) : pagesOfRows(kind.opened, filter))
     if (page.length > 0) yield page.map((row) => listedEntityOf(row, query.state));
 }
 
 /** Says where the rows that a query selects may mislead. @throws SynodError `ENTITY_INVALID` for an unknown field. */
-export async function warningsOf({ name, access, opened }: StoredKind, query: EntityListQuery): Promise<string[]> {
+export async function warningsOf(kind: StoredKind, query: EntityListQuery): Promise<string[]> {
+  const { name, opened } = kind;
   const warnings: string[] = [];
   const unknown = await countUnknownRows(opened, filterOfQuery(query));
   if (unknown > 0)
     warnings.push(
       `The filter leaves out ${unknown} of the entities "${name}", which lack its fields or times; migrate them.`,
     );
-  const { hosts = [], versions = [] } = (await access.deployment?.(name)) ?? {};
-  const running = Math.max(...hosts.map(({ version }) => version));
-  if (hosts.length > 0 && versions.some((version) => version > running))
+  const rollback = await rollbackOf(kind);
+  if (rollback)
     warnings.push(
-      `The hosts of "${name}" are back at version ${running}. Entities of a later version cannot run, whatever their status.`,
+      `The hosts of "${name}" are back at version ${rollback.running}. Entities of a later version count as parked until that version returns.`,
     );
   return warnings;
 }
 
 /** `last` limits the history. `redact` adds to the secret names that the history has stored. */
 export async function reportEntity(
-  { name, opened, table }: StoredKind,
+  kind: StoredKind,
   id: string,
   { last, redact = [] }: { readonly last: number; readonly redact?: readonly string[] },
 ): Promise<EntityReport> {
+  const { name, opened, table } = kind;
   checkEntityId(id);
   const row = await table.load(rowIdOf(id));
   const state = stateOfRow(row, entityLabel(name, id));
   if (!row || !state.actor) throw entityNotFoundError(entityLabel(name, id));
-  const redactor = new Redactor([...redact, ...(state.history?.redact ?? [])]);
+  const names = [...redact, ...(state.history?.redact ?? [])];
+  const redactor = new Redactor(names);
   const { value, context, output, traits } = storedSnapshotOf({
     ...state,
     actor: redactor.actor(state.actor),
@@ -68,11 +83,14 @@ export async function reportEntity(
     EntityReport,
     'value' | 'context' | 'output'
   >;
-  const listed = listedEntityOf(row);
-  const texts = { fields: listed.fields, error: state.error ?? undefined, waiting: await loadWaiting(opened, state) };
+  const rollback = await rollbackOf(kind);
+  const listed = listedEntityOf(rollback ? await correctedRow(rollback, row) : row);
+  // The host has redacted the listed error, perhaps with more names.
+  const error = listed.status === 'parked' ? (listed.error ?? state.error ?? undefined) : undefined;
+  const texts = { fields: listed.fields, error, waiting: await loadWaiting(opened, state) };
   const history: HistoryRecord[] = [];
   if (state.history)
-    for await (const { actor: _, target: __, ...record } of readHistory(table, name, id, { last }))
+    for await (const { actor: _, target: __, ...record } of readHistory(table, name, id, { last }, names))
       history.push(record);
   return {
     ...listed,

@@ -4,7 +4,7 @@ import { filterOfQuery } from '../catalog/conditions.ts';
 import { LOAD_PAGE } from '../catalog/migrate.ts';
 import { pagesOfRows } from '../catalog/rows.ts';
 import type { EntityListQuery } from '../catalog/types.ts';
-import { entityLabel, entityNotFoundError } from '../errors.ts';
+import { entityInvalidError, entityLabel, entityNotFoundError } from '../errors.ts';
 import { checkEntityId, idOfRow, rowIdOf } from '../ids.ts';
 import { readEntitySettings } from '../settings.ts';
 import type { EntitiesOptions } from '../types.ts';
@@ -39,7 +39,7 @@ async function repair(kind: StoredKind, { pages, version, plan }: Repair, option
     try {
       result[await editor.edit(id, (row, now) => (row ? plan({ kind, row, now, by }) : 'unchanged'))]++;
     } catch (error) {
-      if (isSynodError(error, 'ENTITY_STORE_UNAVAILABLE')) throw error;
+      if (isSynodError(error, 'ENTITY_STORE_UNAVAILABLE') || isSynodError(error, 'ENTITY_INVALID')) throw error;
       result.failed++;
       onFailure(idOfRow(id), withoutCredentials(describeError(error)));
     }
@@ -85,5 +85,15 @@ export async function migrateStored(kind: StoredKind, app: Omit<EntitiesOptions,
       `The module has version ${version} of "${name}", but ${other ? `${other.node} runs version ${other.version}` : 'no host has run it'}; deploy it on all hosts first.`,
     );
   const pages = pagesOfRows(opened, {}, undefined, LOAD_PAGE);
-  return repair(kind, { pages, version, plan: (context) => planMigration({ ...context, settings }) }, options);
+  const plan = (context: PlanContext) => {
+    const edit = planMigration({ ...context, settings });
+    // The hosts may have names that the entity has not stored yet.
+    if (typeof edit !== 'string' && edit.history && !app.redact)
+      throw entityInvalidError(
+        'module',
+        'it has no option redact for the history, so add that of the app, or redact: [] if the app has none',
+      );
+    return edit;
+  };
+  return repair(kind, { pages, version, plan }, options);
 }

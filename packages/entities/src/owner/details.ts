@@ -9,7 +9,7 @@ import { idOfRow } from '../ids.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityDetails, EntityFields, EntityRow } from '../store.ts';
 import { decodeStored, storableText } from '../values.ts';
-import { hasGap } from './recording.ts';
+import { hasGap, newSecretNames } from './recording.ts';
 import { wakeColumnOf } from './retention.ts';
 import { type EntityDraft, type EntityState, stateIfReadable, statePathsOf, versionOf } from './state.ts';
 import { viewOf } from './view.ts';
@@ -77,7 +77,7 @@ export function detailsOf(
   };
 }
 
-/** Whether a migration request would renew a row's details, its deadline for expiry, or the start of its history. */
+/** Whether a migration request would renew a row's details, its deadline for expiry, its secret names, or the start of its history. */
 export function needsRefresh(settings: EntitySettings, table: BatchedTable, row: EntityRow): boolean {
   const state = stateIfReadable(row);
   return (
@@ -96,6 +96,8 @@ export function isStale(settings: EntitySettings, table: BatchedTable, row: Deco
   if (!state.actor || versionOf(state.actor) > settings.version) return false;
   if (state.updatedAt === undefined || row.wakeAt !== wakeColumnOf(settings, state, row.unsent)) return true;
   if (settings.historyMs > 0 && table.keepsHistory && hasGap(state)) return true;
+  if (newSecretNames(state, settings.redact)) return true;
+  if (details && state.error && details.error !== redactedError(state.actor, state.error, settings.redact)) return true;
   return details
     ? !isDeepStrictEqual(details.fields, fieldsOf(settings, row.id, state.actor, details))
     : table.keepsDetails;

@@ -6,6 +6,7 @@ import { Attempt } from './attempt.ts';
 import { isStale } from './details.ts';
 import { requestEntry } from './entries.ts';
 import { EntityMachine, type StateListener } from './machine.ts';
+import { newSecretNames } from './recording.ts';
 import type { CachedRow } from './row.ts';
 import { entityStatusOf, firstTimerOf, versionOf } from './state.ts';
 import { type EntityView, viewOf } from './view.ts';
@@ -101,7 +102,9 @@ export class LoadedEntity {
   async migrate(operation: EntityOperation): Promise<undefined> {
     const { row } = this;
     await this.#storeMigrated(operation);
-    if (isStale(row.host.context, row.host.context.table, row)) await row.update({}, { entry: { kind: 'start' } });
+    const { context } = row.host;
+    if (isStale(context, context.table, row))
+      await row.update(newSecretNames(row.state, context.redact) ?? {}, { entry: { kind: 'start' } });
   }
 
   /** The timers of a migrated entity start later, as for any sleeping one. */

@@ -23,6 +23,15 @@ export interface MarkedRecord {
 export const hasGap = ({ actor, history, revision }: EntityState): boolean =>
   actor !== null && (!hasRecords(history) || history?.revision !== revision);
 
+/** The change that stores new secret names, if there are any. No patch may follow a record with other names. */
+export function newSecretNames(
+  { history }: EntityState,
+  redact: readonly string[],
+): { history: HistoryMark } | undefined {
+  if (!history || redact.every((name) => history.redact.includes(name))) return undefined;
+  return { history: { ...history, redact, digest: null } };
+}
+
 /** Returns the records that lead from `before` to `draft`, and sets the draft's `history`. */
 export function recordChange(
   draft: EntityDraft,
