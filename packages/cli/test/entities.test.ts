@@ -163,3 +163,15 @@ it.skipIf(lacksPostgres)('repairs entities beside a lone host on PostgreSQL', { 
   const history = ['created', 'event', 'migrated', 'event', 'result'].map((kind) => ({ kind }));
   expect([await json('show order 1'), bank.charges]).toMatchObject([{ history }, 3]);
 });
+
+it('opens a directory that was made without a cluster, and fails an export into a closed pipe', async () => {
+  const directory = newPath();
+  // @ts-expect-error JavaScript programs can leave out the cluster.
+  const { system, orders } = await startApp({ storage: createLmdbStorage({ directory }) });
+  await orders.get('1').create('UK');
+  await system.shutdown();
+  expect.soft((await commandsFor('--data', directory).run('list')).out).toContain('order: 1 entity');
+  const { child, ended } = startCommand(['entities', 'export', '-', '--data', directory]);
+  child.stdout?.destroy();
+  expect(await ended).toMatchObject(refusal(2, 'FILE_UNWRITABLE: The export is incomplete'));
+});

@@ -39,7 +39,10 @@ export const isEntityId = (id: unknown): id is string =>
 
 export function checkEntityId(id: unknown): void {
   if (!isEntityId(id))
-    throw entityInvalidError('id of an entity', `use well-formed text of 1 to ${MAX_ID_BYTES} bytes`);
+    throw entityInvalidError(
+      'id of an entity',
+      `use well-formed text of 1 to ${MAX_ID_BYTES} bytes, in which U+0000 and U+0001 count as two`,
+    );
 }
 
 export function checkEntitiesName(name: unknown): void {

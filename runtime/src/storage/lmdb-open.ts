@@ -164,7 +164,8 @@ function checkIdentity(
 ) {
   if (!(found.format >= 1 && found.format <= STORAGE_FORMAT_VERSION))
     throw storageVersionError(path, found.format, STORAGE_FORMAT_VERSION);
-  if (found.cluster === expected.cluster && found.node === expected.node) return;
+  // A JavaScript program may have left out the cluster, which then has the name "undefined".
+  if (String(found.cluster) === String(expected.cluster) && found.node === expected.node) return;
   throw storageForeignError(
     path,
     `node ${found.node} of cluster ${found.cluster}`,

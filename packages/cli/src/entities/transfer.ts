@@ -36,11 +36,21 @@ function runTransfer(verb: 'export' | 'import', file: string, flags: StoreFlags,
   });
 }
 
+const exportToStdout: Transfer = (options) => {
+  // `endOnClosedPipe` exits with status 0 unless its SIGHUP has a listener.
+  process.stdout.prependOnceListener('error', () => process.once('SIGHUP', () => {}));
+  return exportEntities({ ...options, to: outStream() }).catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code !== 'EPIPE') throw cause;
+    const text = 'The export is incomplete, because the pipe was closed; check the command that reads it.';
+    throw new SynodError('FILE_UNWRITABLE', text, { cause });
+  });
+};
+
 export async function runExport(file: string, flags: StoreFlags & { readonly overwrite?: boolean }): Promise<void> {
   if (!flags.overwrite && file !== '-' && (await stat(file).catch(() => undefined))?.isFile())
     throw new SynodError('FILE_EXISTS', `${file} already exists; choose another path, or replace it with --overwrite.`);
   await runTransfer('export', file, flags, (options) =>
-    exportEntities({ ...options, to: file === '-' ? outStream() : file }),
+    file === '-' ? exportToStdout(options) : exportEntities({ ...options, to: file }),
   );
 }
 

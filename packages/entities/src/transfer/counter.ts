@@ -21,7 +21,7 @@ export class TransferCounter {
       const added = part.type === 'rows' ? part.rows.filter(({ status }) => status !== null).length : 0;
       this.#entities += added;
       this.kinds.set(kind, (this.kinds.get(kind) ?? 0) + added);
-      onProgress?.(this.progress);
+      await onProgress?.(this.progress);
     }
     signal?.throwIfAborted();
   }

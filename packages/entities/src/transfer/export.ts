@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { createGzip } from 'node:zlib';
 import { writeWhole } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
+import type { System } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { entityInvalidError } from '../errors.ts';
 import { storesOf } from '../open-stores.ts';
@@ -33,8 +34,21 @@ async function* gzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   yield* connect(chunks, createGzip(), () => {});
 }
 
+/** The exports of a system share one signal, because a callback of `closed` cannot be removed. */
+const stopSignals = new WeakMap<System, AbortSignal>();
+
+function stopSignalOf(system: System): AbortSignal {
+  const known = stopSignals.get(system);
+  if (known) return known;
+  const stop = new AbortController();
+  const text = 'The system stopped before the export was complete; await the export before the shutdown.';
+  void system.closed.then(() => stop.abort(new SynodError('SYSTEM_STOPPED', text)));
+  stopSignals.set(system, stop.signal);
+  return stop.signal;
+}
+
 export async function runExport(options: ExportEntitiesOptions): Promise<TransferProgress> {
-  const { signal = new AbortController().signal } = options;
+  const signal = AbortSignal.any([stopSignalOf(options.system), ...(options.signal ? [options.signal] : [])]);
   const to = options.to instanceof URL ? fileURLToPath(options.to) : options.to;
   if (!to || !(typeof to === 'string' || to instanceof WritableStream || typeof to.write === 'function'))
     throw entityInvalidError('option to', 'use a path or a writable stream');

@@ -6,7 +6,8 @@ const holdErrors = (stream: unknown): unknown => (stream as NodeJS.EventEmitter 
 /**
  * Writes all kinds of entities in a store as they are at one moment, with timers, keys, unsent messages and history.
  * The app may keep running. The output is not redacted. A file is replaced only once the new one is complete.
- * @throws SynodError `ENTITY_INVALID`, `ENTITY_UNSUPPORTED`, `FILE_UNWRITABLE`; errors of the store; the reason of `signal`.
+ * @throws SynodError `ENTITY_INVALID`, `ENTITY_UNSUPPORTED`, `FILE_UNWRITABLE`, `SYSTEM_STOPPED`;
+ * errors of the store; the reason of `signal`.
  */
 export async function exportEntities(options: ExportEntitiesOptions): Promise<TransferProgress> {
   holdErrors(options.to);

@@ -1,6 +1,6 @@
-import { createReadStream, createWriteStream, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { PassThrough, Readable } from 'node:stream';
+import { createReadStream, createWriteStream, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { PassThrough, Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { createSystem } from '@synod/runtime';
@@ -122,4 +122,31 @@ it('waits for a stalled stream, and releases the store at the signal', async () 
   stop.abort({ code: 'stopped' });
   expect([await exporting, (await importing).result, source.isReleased]).toEqual(['stopped', 'stopped', true]);
   expect(source.read).toBeLessThan(4);
+});
+
+it('writes through a symbolic link, also if its target is missing', async () => {
+  for (const target of [temporaryFile('old'), `${temporaryFile('')}.missing`]) {
+    const to = `${target}.link`;
+    symlinkSync(basename(target), to);
+    await exportEntities({ system, store: storeWith(PARTS), to });
+    expect((await imported(target)).result).toEqual(TOTALS);
+  }
+  const to = `${temporaryFile('')}.loop`;
+  symlinkSync(to, to);
+  await expect(exportEntities({ system, store: storeWith(PARTS), to })).rejects.toThrow('ELOOP');
+});
+
+it('fails if onProgress rejects', async () => {
+  const [to, onProgress] = [temporaryFile('old'), () => Promise.reject('no display')];
+  await expect(exportEntities({ system, store: storeWith(PARTS), to, onProgress })).rejects.toBe('no display');
+  expect(readFileSync(to, 'utf8')).toBe('old');
+});
+
+it('ends a stalled export when the system has stopped', async () => {
+  const [system, to] = [await createSystem({ node: 'b' }), new Writable({ write() {} })];
+  const exporting = exportEntities({ system, store: storeWith(PARTS), to }).catch(({ code }) => code);
+  await expect.poll(() => to.writableLength).toBeGreaterThan(0);
+  await system.shutdown();
+  await expect.poll(() => to.destroyed).toBe(true);
+  expect(await exporting).toBe('SYSTEM_STOPPED');
 });
