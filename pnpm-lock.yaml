@@ -914,6 +914,9 @@ importers:
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.9.1
+      '@standard-schema/spec':
+        specifier: 'catalog:'
+        version: 1.1.0
       '@synod/files':
         specifier: workspace:^
         version: link:../files
@@ -935,6 +938,9 @@ importers:
       '@synod/statechart':
         specifier: workspace:^
         version: link:../statechart
+      eventsource-parser:
+        specifier: 'catalog:'
+        version: 3.1.1
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3
@@ -945,18 +951,39 @@ importers:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
     devDependencies:
+      '@hono/node-server':
+        specifier: 'catalog:'
+        version: 2.1.8(hono@4.13.19)
       '@opentelemetry/sdk-trace-node':
         specifier: 'catalog:'
         version: 2.12.2(@opentelemetry/api@1.9.1)
       '@types/pg':
         specifier: 'catalog:'
         version: 8.23.1
+      '@types/react':
+        specifier: 'catalog:'
+        version: 19.3.3
+      '@types/react-dom':
+        specifier: 'catalog:'
+        version: 19.3.0(@types/react@19.3.3)
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      hono:
+        specifier: 'catalog:'
+        version: 4.13.19
       pg:
         specifier: 'catalog:'
         version: 8.23.1
+      react:
+        specifier: 'catalog:'
+        version: 19.3.1
+      react-dom:
+        specifier: 'catalog:'
+        version: 19.3.1(react@19.3.1)
+      svelte:
+        specifier: 'catalog:'
+        version: 5.63.0
       xstate:
         specifier: 'catalog:'
         version: 5.33.3

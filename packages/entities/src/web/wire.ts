@@ -1,0 +1,57 @@
+// The protocol between `serveEntities` and its client. Browsers load this file, so it imports nothing.
+
+/** The last segment of a path that names no entity. `BASE/-?id=ID` reaches any id, and `POST BASE/-` opens a stream. */
+export const NO_ID = '-';
+
+/** The most ids of one stream. */
+export const MAX_STREAM_IDS = 1_000;
+
+/** A stream sends a comment, and checks its caller again, at this interval in milliseconds. */
+export const HEARTBEAT_MS = 15_000;
+
+/** An entity as one caller sees it. */
+export interface ViewedEntity<TView = unknown, TCan extends string = string> {
+  readonly revision: number;
+  readonly view: TView;
+  /** For each event without a payload, whether the entity would take it from this caller. */
+  readonly can: Readonly<Record<TCan, boolean>>;
+}
+
+/** The body of an error, after RFC 9457. */
+export interface EntityProblem {
+  readonly type: 'about:blank';
+  readonly title: string;
+  readonly status: number;
+  readonly detail: string;
+  readonly code: string;
+  /** True if this request has had no effect. */
+  readonly definite: boolean;
+  /** `field` is the path of the first invalid field, such as `items.0.cents`. */
+  readonly details: {
+    readonly field?: string;
+    readonly issues?: readonly { readonly field: string; readonly message: string }[];
+  };
+  readonly docs: string;
+}
+
+/** The data of one Server-Sent Event. Each message replaces the earlier ones of its id. An error without an id ends the stream. */
+export type StreamMessage =
+  | (ViewedEntity & { readonly id: string })
+  | { readonly id?: string; readonly error: EntityProblem };
+
+/** The types that a client takes from `typeof api`. */
+export interface ServedTypes {
+  /** The view after its trip through JSON. */
+  readonly view: unknown;
+  readonly event: { readonly type: string };
+  /** The types of the events without a payload. */
+  readonly can: string;
+  /** The body of a creation. It is undefined without a schema. */
+  readonly create: unknown;
+}
+
+/** A handler, as far as a client knows it. */
+export interface ServedApi<TTypes extends ServedTypes = ServedTypes> {
+  /** Exists only as a type. */
+  readonly '~types': TTypes;
+}
