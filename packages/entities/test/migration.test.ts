@@ -61,6 +61,12 @@ it('migrateAll stores all entities with their new timers, reports progress, and 
   expect(await test.ids(carts.list({ state: 'expired' }))).toEqual(ids.sort());
 });
 
+it('migrateAll fails if onProgress rejects', async () => {
+  const { test, deploy } = await stored('PAY');
+  const [carts, onProgress] = [await deploy(second, upgrade), () => Promise.reject('no display')];
+  await expect(test.settle(carts.migrateAll({ onProgress }))).rejects.toBe('no display');
+});
+
 it('a migration that throws is reported, and a rollback resumes the entity with its timer', async () => {
   const { test, deploy } = await stored('SLEEP', 'PAY');
   const carts = await deploy(second, broken);

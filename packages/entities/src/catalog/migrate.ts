@@ -63,7 +63,7 @@ export async function migrateEntities(
     signal?.throwIfAborted();
     await Promise.all(page.map(migrate));
     progress.checked += page.length;
-    onProgress?.({ ...progress });
+    await onProgress?.({ ...progress });
   }
   return progress;
 }
