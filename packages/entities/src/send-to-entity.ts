@@ -1,5 +1,5 @@
 import { type Address, type Message, sendToActor } from '@synod/protocol';
-import type { EventObject, MachineContext } from 'xstate';
+import type { AnyActorLogic, EventFromLogic, EventObject, InputFrom, MachineContext } from 'xstate';
 
 /** The address of all messages between entities. Their owner stores them, so they never reach a transport. */
 export const ENTITY_OUTBOX: Address = 'outbox@synod.entities';
@@ -24,24 +24,38 @@ export interface EntityUndelivered<TEvent extends EventObject = EventObject> {
 
 type Expression<T, TContext, TEvent> = T | ((args: { readonly context: TContext; readonly event: TEvent }) => T);
 
+type AnyInput = NonNullable<unknown> | null | undefined;
+
+/** An input of `unknown` would absorb the function in `Expression`, whose argument would then have no type. */
+type InputOf<TReceiver> = unknown extends InputFrom<TReceiver> ? AnyInput : InputFrom<TReceiver>;
+
 /**
  * An action that sends an event from one entity to another: `sendToEntity('stock', ({ context }) => context.sku, { type: 'RESERVE' })`. The message
  * is stored with the step. It takes effect once, after the sender's earlier messages to the same entity. With `input`, a missing receiver is created.
+ * With `{ name, machine }` in place of the name, TypeScript checks the event and the input against that machine.
  */
 export function sendToEntity<
   TContext extends MachineContext,
   TExpressionEvent extends EventObject,
   TEvent extends EventObject,
   M extends Message,
+  TReceiver extends AnyActorLogic = never,
 >(
-  name: string,
+  to: string | { readonly name: string; readonly machine: TReceiver },
   id: Expression<string, TContext, TExpressionEvent>,
-  event: Expression<M, TContext, TExpressionEvent>,
-  options: { readonly input?: Expression<NonNullable<unknown> | null | undefined, TContext, TExpressionEvent> } = {},
+  event: [TReceiver] extends [never]
+    ? Expression<M, TContext, TExpressionEvent>
+    : Expression<EventFromLogic<TReceiver>, TContext, TExpressionEvent>,
+  options: {
+    readonly input?: [TReceiver] extends [never]
+      ? Expression<AnyInput, TContext, TExpressionEvent>
+      : Expression<InputOf<TReceiver>, TContext, TExpressionEvent>;
+  } = {},
 ): ReturnType<typeof sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage>> {
   const action = sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage>(ENTITY_OUTBOX, (args) => {
     const resolve = (value: unknown) => (typeof value === 'function' ? value(args) : value);
     const input = 'input' in options && { input: resolve(options.input) };
+    const name = typeof to === 'object' ? to.name : to;
     return { type: 'entity.message', name, id: resolve(id), event: resolve(event), ...input };
   });
   // The checker reads which events entities send.

@@ -3,6 +3,7 @@ import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkVersions } from '@synod/statechart/internal/host';
 import { entityInvalidError } from './errors.ts';
 import { checkEntitiesName, instanceIdOf } from './ids.ts';
+import { ArgumentSchemas } from './schemas.ts';
 import type { EntitiesOptions } from './types.ts';
 
 const YEAR_MS = 31_536_000_000;
@@ -32,6 +33,8 @@ export interface EntitySettings
     Readonly<Record<NumericOption, number>> {
   readonly version: number;
   readonly redact: readonly string[];
+  /** Undefined without the option `validate`. */
+  readonly schemas: ArgumentSchemas | undefined;
   readonly isHost: boolean;
   readonly url: string | null;
   /** The id of this instance, which is new at each start. */
@@ -55,7 +58,9 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   if (typeof machine?.resolveState !== 'function')
     throw entityInvalidError('option machine', 'use the result of createMachine');
   if (typeof isHost !== 'boolean') throw entityInvalidError('option host', 'use true or false');
-  const { fields, redact = [] } = options;
+  const { fields, redact = [], validate = false } = options;
+  if (typeof validate !== 'boolean') throw entityInvalidError('option validate', 'use true or false');
+  const schemas = validate ? new ArgumentSchemas(machine) : undefined;
   if (fields !== undefined && typeof fields !== 'function')
     throw entityInvalidError('option fields', 'use a function such as ({ context }) => ({ total: context.total })');
   if (
@@ -84,5 +89,20 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   ) as Record<NumericOption, number>;
   const { clock, warn } = host;
   const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
-  return { ...numbers, system, name, machine, version, migrate, fields, redact, isHost, url, clock, warn, instance };
+  return {
+    ...numbers,
+    system,
+    name,
+    machine,
+    version,
+    migrate,
+    fields,
+    redact,
+    schemas,
+    isHost,
+    url,
+    clock,
+    warn,
+    instance,
+  };
 }

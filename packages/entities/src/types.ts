@@ -20,6 +20,8 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly store?: EntityStore | undefined;
   /** False: a client for scripts, which runs no entities. It reads the store, and needs a transport only to write. Default true. */
   readonly host?: boolean | undefined;
+  /** True: this instance's `send`, `create` and `getOrCreate` reject with `ENTITY_INVALID` if a value does not fit the machine's `schemas`. Default false. */
+  readonly validate?: boolean | undefined;
   /** The version of the machine, as for `spawn`. Default 1. */
   readonly version?: number | undefined;
   /** For each earlier version, how to get to the next one. The migration is stored with an entity's next step, or by `migrateAll`. */
@@ -119,7 +121,7 @@ export interface MigrationProgress {
 export interface MigrateAllOptions {
   /** The caller, for the history of each migrated entity. */
   readonly by?: unknown;
-  /** Called after each page of at most 100 entities. */
+  /** Called after each page of at most 100 entities. `migrateAll` waits for a returned promise, and fails if the function throws or rejects. */
   readonly onProgress?: ((progress: MigrationProgress) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }

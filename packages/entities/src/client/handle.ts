@@ -138,7 +138,11 @@ export class EntityHandle {
   }
 
   #pack(what: 'event' | 'input', value: unknown): Uint8Array {
-    return packArgument(this.#settings.name, what, value);
+    const { name, schemas } = this.#settings;
+    const bytes = packArgument(name, what, value);
+    if (what === 'event') schemas?.checkEvent(this.#label, value as EventObject);
+    else schemas?.checkInput(this.#label, value);
+    return bytes;
   }
 
   /** A write has no snapshot if it was a duplicate, and the entity has been deleted since. */

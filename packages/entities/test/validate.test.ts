@@ -1,0 +1,101 @@
+import { runInNewContext } from 'node:vm';
+import * as v from 'valibot';
+import { expect, it } from 'vitest';
+import { assign, setup } from 'xstate';
+import { sendToEntity } from '../src/index.ts';
+import { TestInstances } from './instances.ts';
+
+const machineWith = (schemas: unknown) =>
+  setup({ schemas }).createMachine({
+    id: 'till',
+    context: { seen: [] as unknown[] },
+    on: {
+      PASS: { actions: sendToEntity('till', '2', { type: 'PAY' }, { input: 'unchecked' }) },
+      '*': { actions: assign({ seen: ({ context, event }) => [...context.seen, event] }) },
+    },
+  });
+
+async function open(schemas: unknown, options: object = { validate: true }) {
+  const test = new TestInstances();
+  const tills = await test.open('a', machineWith(schemas), options);
+  const seen = async (id = '1') => (await test.settle(tills.get(id).getSnapshot()))?.context.seen;
+  await test.settle(tills.get('1').create({ owner: 'ann' }));
+  return { test, tills, till: tills.get('1'), seen };
+}
+
+const items = v.array(v.object({ cents: v.number() }));
+const SCHEMAS = { input: v.object({ owner: v.string() }), events: { PAY: v.object({ items }) } };
+const pay = (cents: unknown) => ({ type: 'PAY', items: [{ cents }] });
+const invalid = (field: string) => ({ code: 'ENTITY_INVALID', definite: true, details: { field } });
+const custom = (validate: () => unknown) => ({ '~standard': { version: 1, vendor: 'test', validate } });
+
+it.each([
+  ['without a type', SCHEMAS.events.PAY],
+  ['that forbids a type', v.strictObject({ items })],
+  ['with a type', v.strictObject({ type: v.literal('PAY'), items })],
+])('a schema %s names the field, leaves the key unused, and keeps the order', async (_, PAY) => {
+  const { test, till, seen } = await open({ events: { PAY } });
+  const key = { key: 'k' };
+  const sent = [till.send(pay('1'), key), till.send(pay(2), key), till.send({ type: 'toString' }), till.send(pay(3))];
+  const [first] = await test.settle(Promise.allSettled(sent));
+  const message = 'Invalid event "PAY" for till "1": items.0.cents: Invalid type: Expected number but received "1".';
+  expect(first).toMatchObject({ reason: { ...invalid('items.0.cents'), message } });
+  expect(await seen()).toEqual([pay(2), { type: 'toString' }, pay(3)]);
+});
+
+it.each(['create', 'getOrCreate'] as const)('%s checks its input, also on a client', async (method) => {
+  const { test, tills, seen } = await open(SCHEMAS);
+  const client = await test.open('b', machineWith(SCHEMAS).provide({}), { validate: true, host: false });
+  for (const each of [tills, client]) {
+    await expect(each.get('2')[method]({ owner: 1 })).rejects.toMatchObject(invalid('owner'));
+    await expect(each.get('1')[method]()).rejects.toMatchObject(invalid(''));
+  }
+  expect(await seen('2')).toBeUndefined();
+});
+
+it('checks nothing by default', async () => {
+  const { test, till } = await open(SCHEMAS, {});
+  expect((await test.settle(till.send(pay('1')))).context.seen).toEqual([pay('1')]);
+});
+
+it('does not check messages between entities', async () => {
+  const { test, till, seen } = await open(SCHEMAS);
+  await test.settle(till.send({ type: 'PASS' }));
+  await test.clock.advance(100);
+  expect(await seen('2')).toEqual([{ type: 'PAY' }]);
+});
+
+it('gives the machine the event as it was sent', async () => {
+  const NOTE = v.object({ text: v.pipe(v.string(), v.trim()), size: v.optional(v.number(), 1) });
+  const { test, till } = await open({ events: { NOTE } });
+  const event = { type: 'NOTE', text: ' a ', extra: true };
+  expect((await test.settle(till.send(event))).context.seen).toEqual([event]);
+});
+
+it('shortens an error that quotes a large value', async () => {
+  const { till } = await open(SCHEMAS);
+  await expect(till.send(pay('x'.repeat(10_000)))).rejects.toThrow(/^Invalid event.{1,600}$/);
+});
+
+it.each([
+  ['SCHEMA_ASYNC', v.objectAsync({})],
+  ['SCHEMA_ASYNC', custom(() => runInNewContext('Promise.reject(1)'))],
+  ['SCHEMA_FAILED', custom(() => JSON.parse('planted'))],
+])('a schema without a result refuses the event with %s (%#)', async (code, PAY) => {
+  const { till, seen } = await open({ events: { PAY } });
+  await expect(till.send(pay(1))).rejects.toMatchObject({ code, definite: true });
+  expect(await seen()).toEqual([]);
+});
+
+it.each([
+  ['give the machine schemas', undefined, true],
+  ['give the machine schemas', { event: SCHEMAS.events }, true],
+  ['schemas.events.PAY;', { events: { PAY: { type: 'object' } } }, true],
+  ['schemas.input;', { input: null }, true],
+  ['a schema for each type', { events: SCHEMAS.events.PAY }, true],
+  ['each type in full', { events: { 'pay.*': SCHEMAS.events.PAY } }, true],
+  ['true or false', SCHEMAS, 'yes'],
+])('does not open with schemas that it cannot enforce: %s (%#)', async (text, schemas, validate) => {
+  const error = { code: 'ENTITY_INVALID', message: expect.stringContaining(text) };
+  await expect(open(schemas, { validate })).rejects.toMatchObject(error);
+});
