@@ -17,6 +17,10 @@ export interface SystemInternals {
   readonly filters: MessageRouter['filters'];
   /** The option `rules`, as a function. */
   readonly allows: MessageRouter['allows'];
+  /** The option `reuse`. */
+  readonly reuse: string | undefined;
+  /** Whether the system has begun to shut down, or has stopped. */
+  isStopping(): boolean;
 }
 
 interface HostParts

@@ -1,6 +1,7 @@
 import { isName } from '@synod/protocol/internal';
 import { checkClusterOptions } from './cluster/options.ts';
 import { NodeSystem } from './node-system.ts';
+import { reuseSystem } from './reuse.ts';
 import { readRules } from './rules.ts';
 import { ResumedSnapshot } from './snapshot/resumed.ts';
 import { createMemoryStorage } from './storage/memory.ts';
@@ -9,7 +10,7 @@ import { nameInvalidError } from './system-errors.ts';
 
 /**
  * Opens storage and transport and returns the system. With `membership`, it also starts to join the cluster. `shutdown` releases everything.
- * @throws SynodError `NAME_INVALID`, `CLUSTER_INVALID`, `METADATA_INVALID`, `RULES_INVALID`, `SNAPSHOT_INVALID`, or an error of storage or transport.
+ * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`, `CLUSTER_INVALID`, `METADATA_INVALID`, `RULES_INVALID`, `SNAPSHOT_INVALID`, or an error of storage or transport.
  */
 export function createSystem(options: ClusterSystemOptions): Promise<ClusterSystem>;
 export function createSystem(options: SystemOptions): Promise<System>;
@@ -17,6 +18,11 @@ export async function createSystem(options: SystemOptions | ClusterSystemOptions
   if (!isName(options.node)) throw nameInvalidError('a node', options.node);
   if ('membership' in options) checkClusterOptions(options);
   if (options.rules) readRules(options.rules);
+  if (options.reuse === undefined) return startSystem(options);
+  return reuseSystem(options.reuse, () => startSystem(options));
+}
+
+async function startSystem(options: SystemOptions | ClusterSystemOptions): Promise<NodeSystem> {
   const resumed = options.from && new ResumedSnapshot(options.from, options.node);
   const storage = options.storage ?? createMemoryStorage();
   const { incarnation } = await storage.open(options.node);

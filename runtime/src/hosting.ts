@@ -1,7 +1,7 @@
 // The interface for packages that store actors themselves, such as `synod/entities`. Apps do not need it.
 
 import { assert } from '@synod/protocol';
-import { NodeSystem } from './node-system.ts';
+import type { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
 
 export type { ActorJournal, JournalCause, JournalEntry, JournalFailure, JournalStep } from './cells/journal.ts';
@@ -13,6 +13,8 @@ export { storageFullError } from './storage/storage-errors.ts';
 
 /** The cell host, the cells and the transport of a system. */
 export function internalsOf(system: System): NodeSystem['internals'] {
-  assert(system instanceof NodeSystem, 'the option system must be the result of createSystem');
-  return system.internals;
+  // The system may come from another bundled copy of Synod.
+  const internals = (system as Partial<NodeSystem> | undefined)?.internals;
+  assert(internals?.isStopping, 'the option system must be the result of createSystem');
+  return internals;
 }

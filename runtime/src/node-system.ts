@@ -112,11 +112,12 @@ export class NodeSystem implements System {
       terminated: (actor: string, reason: string) => this.#terminated(actor, reason),
       close: (error: unknown) => void this.#close(error),
     };
-    const takesSnapshots = options.snapshots !== undefined;
-    const own = { clock, storage, seed, incarnation, takesSnapshots, post: this.post };
+    const own = { clock, storage, seed, incarnation, takesSnapshots: options.snapshots !== undefined, post: this.post };
     this.#host = createHost({ ...parts, ...own, ...lifecycle });
     this.#persistHost = { ...this.#host, storage: this.storage as unknown as Storage };
-    this.internals = { host: this.#host, cells, transport, allows: this.post.allows, filters: this.post.filters };
+    const { allows, filters } = this.post;
+    const isStopping = () => (this.#working ?? this.#stopping) !== undefined;
+    this.internals = { host: this.#host, cells, transport, allows, filters, reuse: options.reuse, isStopping };
   }
 
   async spawn<TMachine extends AnyStateMachine>(
@@ -124,8 +125,7 @@ export class NodeSystem implements System {
     logic: TMachine | Protocol<TMachine>,
     options?: object,
   ): Promise<Actor<TMachine>> {
-    const cell = await this.#start(name, logic, options ?? {});
-    return actorHandle<TMachine>(cell, this.#fromHandle);
+    return actorHandle<TMachine>(await this.#start(name, logic, options ?? {}), this.#fromHandle);
   }
 
   get cluster(): ClusterHandle | undefined {

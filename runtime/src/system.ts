@@ -25,6 +25,11 @@ import type { Terminated } from './watches.ts';
 export interface SystemOptions {
   /** The node's name. It must be unique in the cluster. */
   readonly node: string;
+  /**
+   * A name under which the process keeps this system, for code that a dev server or bundler loads several times. While the system
+   * runs, a call with the same name returns it and ignores the other options. `entities` then replaces the code of an open kind.
+   */
+  readonly reuse?: string | undefined;
   /** Connects to other nodes. Without a transport, actors can only reach actors on the same node. */
   readonly transport?: Transport;
   /** Which other node may reach which actors of this one. Default: each may reach all. */

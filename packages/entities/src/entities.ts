@@ -1,5 +1,7 @@
 import { isSynodError, SynodError } from '@synod/protocol';
+import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { BatchedTable } from './batched-table.ts';
@@ -15,6 +17,9 @@ import { partsOfEntities } from './observe/parts.ts';
 import { storeOf, storesOf } from './open-stores.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
 import { EntityServer } from './owner/server.ts';
+import { openReloadable } from './reload/handles.ts';
+import type { EntitiesInstance } from './reload/kind.ts';
+import { registerHost } from './reload/stale-hosts.ts';
 import { startClientRole, startHostRole } from './roles.ts';
 import { withoutClients } from './routing/members.ts';
 import { type EntitySettings, readEntitySettings } from './settings.ts';
@@ -23,21 +28,37 @@ import { exposeStoredEntities } from './stored-entities.ts';
 import type { Entities, EntitiesOptions, Entity } from './types.ts';
 
 /** The open entities of each system, by name. */
-const registries = new WeakMap<System, Map<string, EntityPeer>>();
+const registries = processWide('entityPeers', () => new WeakMap<System, Map<string, EntityPeer>>());
 
 /**
  * Opens the entities of a machine: one durable actor for each id, which any instance can reach. Call it on every instance.
+ * On a system with `reuse`, a further call with the same name replaces the machine and the options.
  * @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`, `NAME_TAKEN`, `ENTITY_STORE_UNAVAILABLE`, `ENTITY_UNSUPPORTED`.
  */
 export async function entities<TMachine extends AnyStateMachine, TFields extends FieldValues<TFields> = EntityFields>(
   options: EntitiesOptions<TMachine, TFields>,
 ): Promise<Entities<TMachine, TFields>> {
   const settings = readEntitySettings(options as EntitiesOptions);
+  // Each start needs a new instance id. Otherwise its requests would look like repeats.
+  const open = () => openInstance(readEntitySettings(options as EntitiesOptions), options);
+  const api = internalsOf(settings.system).reuse
+    ? await openReloadable(settings, open)
+    : (await openInstance(settings, options)).api;
+  return api as unknown as Entities<TMachine, TFields>;
+}
+
+async function openInstance(
+  settings: EntitySettings,
+  options: Pick<EntitiesOptions, 'store' | 'peers'>,
+): Promise<EntitiesInstance> {
   const { system, name, shards } = settings;
   const peers = registries.get(system) ?? new Map<string, EntityPeer>();
   registries.set(system, peers);
   if (peers.has(name))
-    throw new SynodError('NAME_TAKEN', `The entities "${name}" are already open on ${system.node}; close them first.`);
+    throw new SynodError(
+      'NAME_TAKEN',
+      `The entities "${name}" are already open on ${system.node}; close them first. If this same process reloads the code, pass reuse: 'app' to createSystem.`,
+    );
   const store = await storeOf(options);
   const onReset = () => peers.get(name)?.revalidate();
   const table = await store.open({ system, name, shards, onReset }).catch((error: unknown) => {
@@ -47,17 +68,14 @@ export async function entities<TMachine extends AnyStateMachine, TFields extends
     await table.close().then(() => Promise.reject(historyUnsupportedError()));
   storesOf(system).set(name, store);
   const leaseMs = store.isExclusive ? Number.MAX_SAFE_INTEGER : settings.leaseMs;
-  return (await startInstance({ ...settings, shards: table.shards, leaseMs }, table, peers)) as unknown as Entities<
-    TMachine,
-    TFields
-  >;
+  return startInstance({ ...settings, shards: table.shards, leaseMs }, table, peers);
 }
 
 async function startInstance(
   settings: EntitySettings,
   opened: EntityTable,
   peers: Map<string, EntityPeer>,
-): Promise<Entities> {
+): Promise<EntitiesInstance> {
   const { system, name } = settings;
   const table = new BatchedTable(opened, settings);
   const emitted$ = new Subject<{ id: string; event: EventObject }>();
@@ -79,6 +97,7 @@ async function startInstance(
   const startRole = settings.isHost ? startHostRole : startClientRole;
   const { ownership, sender, listen } = await startRole(settings, table, server).catch(abort);
   cleanUps.push(() => ownership.close());
+  if (settings.isHost) cleanUps.push(registerHost(settings, ownership));
   const calls = new EntityCalls(settings, (batch, ticket) => sender.send(batch, ticket));
   const status = () => ({
     shards: server.shards.length,
@@ -100,11 +119,11 @@ async function startInstance(
   );
 
   let closing: Promise<void> | undefined;
-  const close = () => {
-    closing ??= leaveInstance(server, ownership, calls).then(stop);
+  const leave = (holdRequests?: () => void) => {
+    closing ??= leaveInstance(server, ownership, calls, holdRequests).then(stop);
     return closing;
   };
-  system.beforeShutdown(close);
+  system.beforeShutdown(() => leave());
   void system.closed.then(() => {
     const stopped = stop().catch((error: unknown) => system.failed(`Closing the entities "${name}"`, error));
     closing ??= stopped;
@@ -118,9 +137,9 @@ async function startInstance(
     ...catalogOf(settings, { table, opened, ownership, calls }),
     emitted$: emitted$.asObservable(),
     status,
-    close,
+    close: () => leave(),
   };
   exposeStoredEntities(api, table, settings.redact);
   partsOfEntities.set(api, { owner, server, calls });
-  return api;
+  return { api, leave };
 }

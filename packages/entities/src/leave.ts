@@ -1,3 +1,4 @@
+import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import type { EntityCalls } from './client/calls.ts';
 import type { EntityServer } from './owner/server.ts';
@@ -6,7 +7,10 @@ import type { Ownership } from './ownership.ts';
 type Stage = 'first' | 'last' | 'handedOver';
 
 /** The kinds of entities that are closing on each system. */
-const closing = new WeakMap<System, Map<EntityServer, Record<Stage, Promise<unknown>>>>();
+const closing = processWide(
+  'closingEntities',
+  () => new WeakMap<System, Map<EntityServer, Record<Stage, Promise<unknown>>>>(),
+);
 
 /** Runs when a closed kind refuses a request. That may come from a promise, whose failure must not be stored. */
 function abandonLastPromises(system: System): void {
@@ -15,15 +19,24 @@ function abandonLastPromises(system: System): void {
 
 /**
  * Hands an instance's shards over, and finishes its requests. Kinds that close at the same time wait for each other
- * after each stage, because the last promises of one may call another.
+ * after each stage, because the last promises of one may call another. `holdRequests` must keep further requests away.
  */
-export async function leaveInstance(server: EntityServer, ownership: Ownership, calls: EntityCalls): Promise<void> {
+export async function leaveInstance(
+  server: EntityServer,
+  ownership: Ownership,
+  calls: EntityCalls,
+  holdRequests?: () => void,
+): Promise<void> {
   const { system, instance } = server.context;
   const kinds = closing.get(system) ?? new Map<EntityServer, Record<Stage, Promise<unknown>>>();
   const allKinds = (stage: Stage) => () => Promise.allSettled(Array.from(kinds.values(), (each) => each[stage]));
   const first = calls.settled().then(() => server.finishPromises('first'));
   const last = first.then(allKinds('first')).then(() => server.finishPromises('last'));
-  const handedOver = last.then(allKinds('last')).then(() => ownership.handOver());
+  const handedOver = last.then(allKinds('last')).then(() => {
+    if (!holdRequests) return ownership.handOver();
+    holdRequests();
+    return calls.settled().then(() => ownership.handOver());
+  });
   closing.set(system, kinds.set(server, { first, last, handedOver }));
   await handedOver.then(allKinds('handedOver'));
   kinds.delete(server);

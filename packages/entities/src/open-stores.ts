@@ -1,3 +1,4 @@
+import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import type { EntityStore } from './store.ts';
 import { localStore } from './stores/local.ts';
@@ -6,7 +7,7 @@ import type { EntitiesOptions } from './types.ts';
 export const storeOf = async ({ store, peers }: Pick<EntitiesOptions, 'store' | 'peers'>): Promise<EntityStore> =>
   store ?? (peers ? (await import('./stores/replicated.ts')).replicatedStore({ peers }) : localStore());
 
-const stores = new WeakMap<System, Map<string, EntityStore>>();
+const stores = processWide('entityStores', () => new WeakMap<System, Map<string, EntityStore>>());
 
 /** The store in which a system has last opened each kind. A closed kind stays listed, because its store keeps it. */
 export function storesOf(system: System): Map<string, EntityStore> {

@@ -1,10 +1,9 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { assert } from '@synod/statechart/internal';
+import { assert, processWide } from '@synod/statechart/internal';
 
 // Tracks which fields are secret. `hide-secrets.ts` removes them from traces, logs and errors.
 
-const marked = new WeakSet<object>();
-let isAnyMarked = false;
+const marks = processWide('secretMarks', () => ({ schemas: new WeakSet<object>(), isEmpty: true }));
 
 /**
  * Marks a field of a message as secret: `v.strictObject({ type: v.literal('Unlock'), pin: secret(v.string()) })`. No
@@ -12,8 +11,8 @@ let isAnyMarked = false;
  * itself is marked, so every field that reuses it is secret too.
  */
 export function secret<TSchema extends StandardSchemaV1>(schema: TSchema): TSchema {
-  marked.add(schema);
-  isAnyMarked = true;
+  marks.schemas.add(schema);
+  marks.isEmpty = false;
   return schema;
 }
 
@@ -22,14 +21,14 @@ const FIELDS = new Set(['entries', 'shape']);
 
 /** The names of the marked fields of a schema, at any depth. `what` names the schema in an error. */
 export function secretFieldsOfSchema(schema: StandardSchemaV1, what: string): readonly string[] {
-  if (!isAnyMarked) return [];
+  if (marks.isEmpty) return [];
   const names = new Set<string>();
   // Fields may share a schema, so a part is visited once for each name.
   const seen = new Map<object, Set<string | undefined>>();
   const visit = (part: unknown, field: string | undefined): void => {
     if (typeof part !== 'object' || part === null || seen.get(part)?.has(field)) return;
     seen.set(part, (seen.get(part) ?? new Set<string | undefined>()).add(field));
-    if (marked.has(part)) {
+    if (marks.schemas.has(part)) {
       assert(field !== undefined, `${what} has secret() outside a field; mark a field, or name it in "secrets"`);
       names.add(field);
       return;
@@ -49,7 +48,7 @@ export function secretFieldsOfSchema(schema: StandardSchemaV1, what: string): re
  * Secret fields by type of event, for all protocols of this process. The sender of a message does not know the protocol of its receiver, and
  * must hide the fields all the same. If two protocols have a type in common, a trace hides too much rather than too little.
  */
-const byType = new Map<string, readonly string[]>();
+const byType = processWide('secretsByType', () => new Map<string, readonly string[]>());
 
 /** Registers these fields as secret in events of these types, for every sender. */
 export function declareSecrets(types: readonly string[], names: readonly string[]): void {

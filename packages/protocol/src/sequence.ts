@@ -1,4 +1,4 @@
-import { assert } from '@synod/statechart/internal';
+import { assert, recogniseAcrossCopies } from '@synod/statechart/internal';
 
 const BITS = 5;
 const WIDTH = 1 << BITS;
@@ -21,6 +21,10 @@ type Node = readonly unknown[];
  * The structure is Bagwell's bit-partitioned trie, as in Clojure's vectors.
  */
 export class Sequence<T> implements Iterable<T> {
+  static {
+    recogniseAcrossCopies(Sequence, 'Sequence');
+  }
+
   static readonly #empty = new Sequence<never>([], 0, 0, 0);
   /** The index of the first item that is kept; `length` when none is. */
   readonly start: number;
@@ -142,6 +146,7 @@ export class Sequence<T> implements Iterable<T> {
     const end = Math.min(a.length, b.length);
     let index = Math.max(a.start, b.start);
     if (a === b || index >= end) return end;
+    if (!(#root in a && #root in b)) return sharedAcrossCopies(a, b, index, end);
     let [one, other]: [Node, Node] = [a.#root, b.#root];
     const top = Math.min(a.#shift, b.#shift);
     for (let s = a.#shift; s > top; s -= BITS) one = one[0] as Node;
@@ -204,4 +209,13 @@ function clear(node: Node, shift: number, first: number): Node {
   const kept = [...node].fill(undefined, 0, slot);
   kept[slot] = rest;
   return kept;
+}
+
+/** Only the bundled copy of Synod that has made a sequence can read its trie. */
+function sharedAcrossCopies<T>(a: Sequence<T>, b: Sequence<T>, start: number, end: number): number {
+  if (a.constructor === b.constructor && a.constructor !== Sequence)
+    return (a.constructor as unknown as typeof Sequence).shared(a, b);
+  let index = start;
+  while (index < end && a.at(index) === b.at(index)) index++;
+  return index;
 }

@@ -27,4 +27,7 @@ export class QuorumError extends Error {
 
 /** Whether `error` is a `QuorumError`, with the given `code` if there is one. */
 export const isQuorumError = (error: unknown, code?: QuorumErrorCode): error is QuorumError =>
-  error instanceof QuorumError && (code === undefined || error.code === code);
+  // The name also identifies an error of another bundled copy.
+  error instanceof Error &&
+  error.name === 'QuorumError' &&
+  (code === undefined || (error as QuorumError).code === code);

@@ -1,5 +1,6 @@
 import type { Failure } from '@synod/machines/internal/rpc';
 import { SynodError } from '@synod/protocol';
+import { recogniseAcrossCopies } from '@synod/protocol/internal';
 
 export interface RpcErrorOptions {
   /** Plain data that travels to the caller. */
@@ -9,6 +10,10 @@ export interface RpcErrorOptions {
 
 /** The error of a call. A procedure throws one with a code that its interface declares. */
 export class RpcError extends SynodError {
+  static {
+    recogniseAcrossCopies(RpcError, 'RpcError');
+  }
+
   /** Whether the procedure ran. Only after `no` is it safe to repeat any call; `definite` is then true. */
   readonly ran: Failure['ran'];
 

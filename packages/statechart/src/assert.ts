@@ -1,5 +1,11 @@
+import { recogniseAcrossCopies } from './copies.ts';
+
 /** A violated invariant or a misused function: a bug in the program, not a problem with its input. */
 export class AssertionError extends Error {
+  static {
+    recogniseAcrossCopies(AssertionError, 'AssertionError');
+  }
+
   override readonly name = 'AssertionError';
 }
 

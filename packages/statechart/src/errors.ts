@@ -1,3 +1,5 @@
+import { recogniseAcrossCopies } from './copies.ts';
+
 export interface SynodErrorOptions {
   /**
    * True (the default) if the failed operation certainly had no effect. False if it may still take effect, as after a timeout. Only a
@@ -14,6 +16,10 @@ export interface SynodErrorOptions {
  * `AssertionError` instead.
  */
 export class SynodError extends Error {
+  static {
+    recogniseAcrossCopies(SynodError, 'SynodError');
+  }
+
   override readonly name = 'SynodError';
   /** A stable code, such as `FRAME_TOO_LARGE`. */
   readonly code: string;

@@ -32,6 +32,7 @@ export {
   transitionRefs,
 } from './chart.ts';
 export type { Compiled } from './compile/compile.ts';
+export { processWide, recogniseAcrossCopies } from './copies.ts';
 export { type SendEvent, toEmitEffect } from './effects.ts';
 export { describeError, isSynodError, SynodError } from './errors.ts';
 export { effectOf, type RunningTimer, takenTransitionsOf, timersOf, transitionsOf } from './inspection.ts';

@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { closeSync, linkSync, openSync, readFileSync, renameSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { errnoOf, storageLockedError } from './storage-errors.ts';
+import { processWide } from '@synod/protocol/internal';
+import { errnoOf, storageLockedError, storageOpenTwiceError } from './storage-errors.ts';
 
 /*
  * Gives one process exclusive use of a directory. The holder listens on a socket in the directory, and names it in the
@@ -23,6 +24,9 @@ interface Holder {
   readonly token: string;
 }
 
+/** The tokens of this process. An equal process id may belong to another container. */
+const ownTokens = processWide('lockTokens', () => new Set<string>());
+
 /** The longest socket path that all systems support, without the terminating null. */
 const MAX_SOCKET_PATH = 103;
 
@@ -34,7 +38,9 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const me: Holder = { pid: process.pid, token: randomBytes(6).toString('hex') };
   const card = join(directory, `${me.token}.card`);
   const close = await listen(directory, me.token);
+  ownTokens.add(me.token);
   const release = async () => {
+    ownTokens.delete(me.token);
     const path = join(directory, 'lock');
     if (readHolder(path)?.token === me.token) unlinkSync(path);
     await close();
@@ -68,7 +74,11 @@ async function take(directory: string, name: string, me: Holder, card: string): 
     }
     const holder = readHolder(path);
     if (!holder) continue;
-    if (await isAlive(directory, holder)) throw storageLockedError(directory, `process ${holder.pid}`);
+    if (await isAlive(directory, holder))
+      throw (ownTokens.has(holder.token) ? storageOpenTwiceError : storageLockedError)(
+        directory,
+        `process ${holder.pid}`,
+      );
     const claim = `${name}.${holder.token}`;
     await take(directory, claim, me, card);
     try {

@@ -81,7 +81,7 @@ class OnDisk implements LmdbStorage {
 
   async open(node: string): Promise<{ readonly incarnation: number }> {
     assert(isName(node), `"${node}" cannot name a node`);
-    if (this.#opened || this.#opening) throw errors.storageLockedError(this.#directory, 'this storage object');
+    if (this.#opened || this.#opening) throw errors.storageOpenTwiceError(this.#directory, 'this storage object');
     this.#opening = this.#open(node);
     try {
       return await this.#opening;

@@ -6,7 +6,7 @@ import type { Storage, StorageTable } from './storage.ts';
 import {
   storageClosedError,
   storageForeignError,
-  storageLockedError,
+  storageOpenTwiceError,
   writeAfterFailureError,
 } from './storage-errors.ts';
 
@@ -66,7 +66,7 @@ class InMemory implements MemoryStorage {
   }
 
   async open(node: string): Promise<{ readonly incarnation: number }> {
-    if (this.#isOpen) throw storageLockedError('This memory storage', `node ${this.#node}`);
+    if (this.#isOpen) throw storageOpenTwiceError('This memory storage', `node ${this.#node}`);
     if (this.#node !== undefined && this.#node !== node) {
       throw storageForeignError('This memory storage', `node ${this.#node}`, `node ${node}`);
     }

@@ -31,6 +31,13 @@ export const storageVersionError = (where: string, found: unknown, wanted: numbe
 export const storageLockedError = (where: string, holder: string): SynodError =>
   new SynodError('STORAGE_LOCKED', `${where} is in use by ${holder}; stop it first.`, { details: { where, holder } });
 
+export const storageOpenTwiceError = (where: string, holder: string): SynodError =>
+  new SynodError(
+    'STORAGE_LOCKED',
+    `${where} is already open in this same process; shut its system down first. If a dev server reloads this code, pass reuse: 'app' to createSystem, and restart it.`,
+    { details: { where, holder } },
+  );
+
 export const storageCorruptError = (file: string, reason: string): SynodError =>
   new SynodError(
     'STORAGE_CORRUPT',

@@ -4,10 +4,11 @@ import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { Server as TlsServer } from 'node:tls';
 import { SynodError } from '@synod/protocol';
+import { processWide } from '@synod/protocol/internal';
 
 type UpgradeHandler = (request: IncomingMessage, head: Buffer) => void;
 
-const SHARED = new WeakMap<Server, AppServer>();
+const SHARED = processWide('appServers', () => new WeakMap<Server, AppServer>());
 
 export const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?', 1)[0] ?? '';
 

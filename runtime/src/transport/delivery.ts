@@ -1,4 +1,5 @@
 import type { Envelope, Message } from '@synod/protocol';
+import { processWide } from '@synod/protocol/internal';
 
 /** The detail of the `drop` of a withdrawn request. */
 export const WITHDRAWN = 'MESSAGE_UNDELIVERED: The request was withdrawn before it left this node.';
@@ -63,7 +64,7 @@ export class RequestDelivery {
 }
 
 /** The key of an envelope's delivery. Serialisers skip symbols. */
-export const DELIVERY = Symbol('delivery');
+export const DELIVERY = Symbol.for('synod.delivery');
 
 export interface TrackedEnvelope extends Envelope {
   [DELIVERY]?: RequestDelivery;
@@ -72,4 +73,4 @@ export interface TrackedEnvelope extends Envelope {
 export const deliveryOf = (envelope: TrackedEnvelope): RequestDelivery | undefined => envelope[DELIVERY];
 
 /** The deliveries of requests that an actor sends without `ask`. */
-export const messageDeliveries = new WeakMap<Message, RequestDelivery>();
+export const messageDeliveries = processWide('messageDeliveries', () => new WeakMap<Message, RequestDelivery>());

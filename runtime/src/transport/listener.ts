@@ -4,6 +4,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { assert, isSynodError, SynodError } from '@synod/protocol';
+import { processWide } from '@synod/protocol/internal';
 import { WebSocketServer } from 'ws';
 import { pathOf } from './app-server.ts';
 import type { AuthMethod, PeerProof } from './credentials.ts';
@@ -81,6 +82,8 @@ export class Listener {
       server.listen({ host, port }, () => {
         server.removeAllListeners('error').on('error', onError);
         const bound = server.address() as AddressInfo;
+        ownPorts.add(bound.port);
+        server.once('close', () => ownPorts.delete(bound.port));
         resolve({ host: bound.address, port: bound.port });
       });
     });
@@ -235,13 +238,18 @@ const tlsFailed = (code: string) =>
 const full = () =>
   new SynodError('HANDSHAKE_BUSY', 'This node has too many connections; raise maxPeers if they are legitimate.');
 
+/** The ports on which the transports of this process listen. */
+const ownPorts = processWide('ports', () => new Set<number>());
+
 function listenError(error: NodeJS.ErrnoException, host: string, port: number): SynodError {
   const options = { cause: error, details: { host, port } };
   switch (error.code) {
     case 'EADDRINUSE':
       return new SynodError(
         'PORT_IN_USE',
-        `Port ${port} on ${host} is in use; choose another port, or 0 for any free one.`,
+        ownPorts.has(port)
+          ? `Port ${port} on ${host} is in use in this same process; choose another port. If a dev server reloads this code, pass reuse: 'app' to createSystem, and restart it.`
+          : `Port ${port} on ${host} is in use; choose another port, or 0 for any free one.`,
         options,
       );
     case 'EACCES':

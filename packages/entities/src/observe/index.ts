@@ -31,10 +31,12 @@ export function observeEntities(...all: readonly Pick<Entities, 'name' | 'status
   });
   const { histograms, registry } = createEntityMetrics();
   const undos = observed.flatMap(({ parts, counts }) => instrumentEntities(parts, counts, histograms));
+  const metrics = () =>
+    registry.text(observed.map(({ entities, counts }) => ({ name: entities.name, ...entities.status(), ...counts })));
+  for (const { parts } of observed) parts.metrics = metrics;
   return {
     contentType: METRICS_TYPE,
-    metrics: () =>
-      registry.text(observed.map(({ entities, counts }) => ({ name: entities.name, ...entities.status(), ...counts }))),
+    metrics: () => (observed[0]?.parts.newest?.()?.metrics ?? metrics)(),
     stop() {
       for (const undo of undos.splice(0)) undo();
     },

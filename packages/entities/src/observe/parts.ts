@@ -1,3 +1,4 @@
+import { processWide } from '@synod/protocol/internal';
 import type { EntityCalls } from '../client/calls.ts';
 import type { OwnerContext } from '../owner/context.ts';
 import type { EntityServer } from '../owner/server.ts';
@@ -8,7 +9,11 @@ export interface EntitiesParts {
   readonly server: EntityServer;
   readonly calls: EntityCalls;
   isObserved?: boolean;
+  /** The metrics of the instance's observer. */
+  metrics?: () => Promise<string>;
+  /** With `reuse`, the parts of the instance that runs now. */
+  newest?: () => EntitiesParts | undefined;
 }
 
 /** The keys are the results of `entities`. */
-export const partsOfEntities = new WeakMap<object, EntitiesParts>();
+export const partsOfEntities = processWide('entityParts', () => new WeakMap<object, EntitiesParts>());

@@ -1,3 +1,4 @@
+import { processWide } from '@synod/protocol/internal';
 import type { Clock, System, Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
 
@@ -17,7 +18,7 @@ export interface Suspect {
   admit(isAlone: boolean): void;
 }
 
-const quarantines = new WeakMap<System, Quarantine>();
+const quarantines = processWide('quarantines', () => new WeakMap<System, Quarantine>());
 
 /** Starts the suspects of all kinds on one system in separate groups, to tell the culprit from its neighbours. */
 export class Quarantine {

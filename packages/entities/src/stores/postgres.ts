@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { processWide } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import type { EntityStore } from '../store.ts';
 import { warnOfHiddenEntities } from './node-data.ts';
@@ -35,7 +36,10 @@ interface SharedParts {
   readonly transfers: Pick<EntityStore, 'dump' | 'restore'>;
 }
 
-const pools = new WeakMap<PostgresPool, { connections: PostgresConnections; parts: Map<string, SharedParts> }>();
+const pools = processWide(
+  'postgresPools',
+  () => new WeakMap<PostgresPool, { connections: PostgresConnections; parts: Map<string, SharedParts> }>(),
+);
 
 /** Stores with the same pool and options act as one. */
 function sharedPartsOf(pool: PostgresPool, schema: string, timeoutMs: number): SharedParts {

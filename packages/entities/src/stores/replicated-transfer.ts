@@ -2,6 +2,7 @@
 
 import { survivingState } from '@synod/machines/internal/raft';
 import { address } from '@synod/protocol';
+import { processWide } from '@synod/protocol/internal';
 import { askRequestHandler } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
@@ -27,7 +28,7 @@ interface Group {
   state(): EntityTableState;
 }
 
-const running = new WeakMap<System, Map<string, Group & PausableGroup>>();
+const running = processWide('storeGroups', () => new WeakMap<System, Map<string, Group & PausableGroup>>());
 
 /** The open groups of all replicated stores of a system, by name. */
 export function runningGroups(system: System): Map<string, Group & PausableGroup> {

@@ -2,7 +2,7 @@
 // in a scratch table. So a snapshot needs no memory, holds up no write, and works on any storage.
 
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError, processWide } from '@synod/protocol/internal';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import { internalsOf, storageFullError } from '@synod/runtime/internal/hosting';
@@ -23,7 +23,7 @@ interface NodeTables {
   cleared?: Promise<void> | undefined;
 }
 
-const nodes = new WeakMap<System, NodeTables>();
+const nodes = processWide('nodeTables', () => new WeakMap<System, NodeTables>());
 
 function tablesOf(system: System): NodeTables {
   const tables = nodes.get(system) ?? { writes: new Map(), snapshots: new Set(), taken: 0 };

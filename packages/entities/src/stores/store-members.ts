@@ -1,6 +1,7 @@
 // Each node notes the members of its Raft groups in a table, so that a new name gets them even if it is opened first.
 
 import type { RaftContext } from '@synod/machines/raft';
+import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { raftActorOf, storedRaftState } from './node-data.ts';
@@ -24,7 +25,7 @@ interface StartOptions {
 }
 
 /** The notes of each system by name, including those that are not durable yet. */
-const notesOfSystems = new WeakMap<System, Map<string, GroupNote>>();
+const notesOfSystems = processWide('storeNotes', () => new WeakMap<System, Map<string, GroupNote>>());
 
 const readNotes = (system: System): Promise<Map<string, GroupNote>> =>
   storageTableOf(system, TABLE).read((reader) => {

@@ -2,6 +2,7 @@
 // empties the journal. Until then, a failure or the next start deletes the rows again.
 
 import { assert, SynodError } from '@synod/protocol';
+import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import type { TableChange } from '@synod/runtime/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
@@ -28,7 +29,7 @@ const [WRITING, REPLACING] = [1, 2];
 const numberEntry = (key: string, number: number): TableChange => [key, Buffer.from(String(number))];
 
 /** The last task of `withNodeData` for each system. */
-const tasks = new WeakMap<System, Promise<unknown>>();
+const tasks = processWide('nodeDataTasks', () => new WeakMap<System, Promise<unknown>>());
 
 export const storeNotEmptyError = (name: string) =>
   new SynodError(

@@ -1,0 +1,68 @@
+import { processWide } from '@synod/protocol/internal';
+import type { Clock, System } from '@synod/runtime';
+import { Observable } from 'rxjs';
+import { checkEntityId } from '../ids.ts';
+import { type EntitiesParts, partsOfEntities } from '../observe/parts.ts';
+import { checkNumericOption, type EntitySettings } from '../settings.ts';
+import type { Entities, Entity } from '../types.ts';
+import { type OpenInstance, ReloadableKind } from './kind.ts';
+
+const kindsOfSystems = processWide('reloadableKinds', () => new WeakMap<System, Map<string, ReloadableKind>>());
+
+/** Opens entities in place of those with the same name. The result and its handles follow later replacements. */
+export async function openReloadable({ system, name, clock }: EntitySettings, open: OpenInstance): Promise<Entities> {
+  const kinds = kindsOfSystems.get(system) ?? new Map<string, ReloadableKind>();
+  const kind = kinds.get(name) ?? new ReloadableKind(system);
+  kindsOfSystems.set(system, kinds.set(name, kind));
+  const opened = await kind.replace(open);
+  const following: Entities = {
+    name,
+    get: (id) => followingEntity(kind, clock, id),
+    async *list(query) {
+      yield* await kind.call((api) => api.list(query));
+    },
+    count: (query) => kind.call((api) => api.count(query)),
+    migrateAll: (options) => kind.call((api) => api.migrateAll(options)),
+    emitted$: kind.emittedOfNewLoad(),
+    status: () => kind.current.status(),
+    close: () => kind.close(),
+  };
+  for (const key of Object.getOwnPropertySymbols(opened))
+    Object.defineProperty(following, key, { get: () => Reflect.get(kind.current, key) });
+  const parts = partsOfEntities.get(opened) as EntitiesParts;
+  parts.newest = () => partsOfEntities.get(kind.current);
+  partsOfEntities.set(following, parts);
+  return following;
+}
+
+function followingEntity(kind: ReloadableKind, clock: Clock, id: string): Entity {
+  checkEntityId(id);
+  const call = <T>(use: (entity: Entity) => T | Promise<T>) => kind.call((api) => use(api.get(id)));
+  return {
+    id,
+    create: (...args) => call((entity) => entity.create(...args)),
+    getOrCreate: (...args) => call((entity) => entity.getOrCreate(...args)),
+    send: (...args) => call((entity) => entity.send(...args)),
+    getSnapshot: (options) => call((entity) => entity.getSnapshot(options)),
+    resume: (options) => call((entity) => entity.resume(options)),
+    delete: (options) => call((entity) => entity.delete(options)),
+    async *history(range) {
+      yield* await call((entity) => entity.history(range));
+    },
+    async waitFor(predicate, options) {
+      const deadline = clock.now() + checkNumericOption('timeoutMs', options?.timeoutMs ?? Infinity);
+      const leftMs = () => Math.max(1, Math.round(deadline - clock.now()));
+      return call((entity) => entity.waitFor(predicate, { ...options, timeoutMs: leftMs() }));
+    },
+    snapshots$: new Observable((subscriber) => {
+      const follow = ({ snapshots$ }: Entity) =>
+        new Promise<void>((complete, error) => {
+          subscriber.add(snapshots$.subscribe({ next: (snapshot) => subscriber.next(snapshot), complete, error }));
+        });
+      call(follow).then(
+        () => subscriber.complete(),
+        (error: unknown) => subscriber.error(error),
+      );
+    }),
+  };
+}
