@@ -1,0 +1,96 @@
+// Reads and checks the parts of an untrusted request.
+
+import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { isEntityId } from '../../ids.ts';
+import { NO_ID } from '../wire.ts';
+import { HttpRefusal, invalidField, invalidFields } from './problems.ts';
+import { callApp } from './service.ts';
+
+const MAX_DEPTH = 64;
+const MAX_ISSUES = 20;
+
+/** Returns undefined for the path of streams. */
+export function entityIdOf(request: Request): string | undefined {
+  const { pathname, searchParams } = new URL(request.url);
+  const segment = pathname.slice(pathname.lastIndexOf('/') + 1);
+  if (segment === NO_ID && !searchParams.has('id')) return undefined;
+  const id = segment === NO_ID ? searchParams.get('id') : decodeSegment(segment);
+  if (isEntityId(id)) return id;
+  throw new HttpRefusal(400, 'ENTITY_INVALID', 'The path must end with a percent-encoded id of 1 to 1,024 bytes.');
+}
+
+function decodeSegment(segment: string): string | undefined {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Browsers send `Sec-Fetch-Site` only to HTTPS and localhost, and `Origin` with every write. Other programs send neither. */
+export function refuseCrossSite({ headers, url }: Request, origins: readonly string[] = []): void {
+  const [site, origin] = [headers.get('sec-fetch-site'), headers.get('origin')];
+  if (origin !== null && origins.includes(origin)) return;
+  const hosts = [headers.get('host') ?? new URL(url).host, headers.get('x-forwarded-host')?.split(',')[0]?.trim()];
+  const isOwn = origin === null || (URL.canParse(origin) && hosts.includes(new URL(origin).host));
+  if (site === null ? isOwn : site === 'same-origin' || site === 'none') return;
+  throw new HttpRefusal(
+    403,
+    'ENTITY_CROSS_SITE',
+    'The server refuses requests from pages of other origins; list the origin in "origins", or let the proxy pass the Host header on.',
+  );
+}
+
+export function idempotencyKeyOf({ headers }: Request): string | undefined {
+  const key = headers.get('idempotency-key') ?? undefined;
+  if (key === undefined || (key.length > 0 && key.length <= 256)) return key;
+  throw new HttpRefusal(400, 'ENTITY_INVALID', 'The header Idempotency-Key must have 1 to 256 characters.');
+}
+
+/** An empty body is undefined. */
+export async function readJsonBody(request: Request, maxBytes: number): Promise<unknown> {
+  const checkSize = (bytes: number) => {
+    if (bytes > maxBytes) throw new HttpRefusal(413, 'ENTITY_TOO_LARGE', `The body has more than ${maxBytes} bytes.`);
+  };
+  checkSize(Number(request.headers.get('content-length')));
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  let [text, bytes] = ['', 0];
+  try {
+    // Cancelling the body would close the connection before the answer.
+    for await (const chunk of request.body?.values({ preventCancel: true }) ?? []) {
+      bytes += chunk.length;
+      checkSize(bytes);
+      text += decoder.decode(chunk, { stream: true });
+    }
+    const value: unknown = bytes === 0 ? undefined : JSON.parse(text + decoder.decode());
+    checkNesting(value, 0);
+    return value;
+  } catch (error) {
+    if (error instanceof HttpRefusal) throw error;
+    throw invalidField('', 'It is not JSON in UTF-8, or other middleware has read it.');
+  }
+}
+
+function checkNesting(value: unknown, depth: number): void {
+  if (typeof value !== 'object' || value === null) return;
+  if (depth >= MAX_DEPTH) throw invalidField('', `It has more than ${MAX_DEPTH} levels.`);
+  if (Object.hasOwn(value, '__proto__')) throw invalidField('__proto__', 'This name is not allowed.');
+  for (const each of Object.values(value)) checkNesting(each, depth + 1);
+}
+
+/** Returns the schema's output. The rule `true` allows no field. */
+export async function checkPayload(rule: StandardSchemaV1 | true, payload: unknown): Promise<unknown> {
+  if (rule === true) {
+    const [field] = typeof payload === 'object' || payload === undefined ? Object.keys(payload ?? {}) : [''];
+    if (field !== undefined) throw invalidField(field, 'This request takes no payload.');
+    return undefined;
+  }
+  const result = await callApp('A schema', () => rule['~standard'].validate(payload));
+  if (!result.issues) return result.value;
+  throw invalidFields(
+    result.issues.slice(0, MAX_ISSUES).map(({ path = [], message }) => ({
+      field: Array.from(path, (part) => String(typeof part === 'object' ? part.key : part)).join('.'),
+      message,
+    })),
+  );
+}

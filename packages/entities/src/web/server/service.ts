@@ -1,0 +1,119 @@
+import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { withCaller } from '@synod/statechart/internal';
+import { entityInvalidError } from '../../errors.ts';
+import { type EntitiesParts, partsOfEntities } from '../../observe/parts.ts';
+import type { OwnerContext } from '../../owner/context.ts';
+import type { EntitySnapshot } from '../../snapshot-types.ts';
+import type { Entities } from '../../types.ts';
+import type { EntityProblem, ViewedEntity } from '../wire.ts';
+import { HttpRefusal, publicProblemOf } from './problems.ts';
+import type { ServeOptions } from './types.ts';
+
+const appError = (what: string, cause: unknown) =>
+  new SynodError('ENTITY_HANDLER_FAILED', `${what} has failed in serveEntities: ${describeError(cause)}`, { cause });
+
+/** Runs the app's code. Its errors must not pass for those of the requested entity. */
+export async function callApp<T>(what: string, call: () => T | Promise<T>): Promise<T> {
+  try {
+    return await call();
+  } catch (error) {
+    throw appError(what, error);
+  }
+}
+
+/** Whether the result of `view` or `create.input` denies access, as that of `isAllowed && value` does. */
+export const isDenial = (result: unknown): boolean => result === undefined || result === null || result === false;
+
+function checkServeOptions(options: ServeOptions): void {
+  const check = (isValid: unknown, option: string, advice: string) => {
+    if (!isValid) throw entityInvalidError(`option ${option} of serveEntities`, advice);
+  };
+  for (const name of ['caller', 'view'] as const) check(typeof options?.[name] === 'function', name, 'give a function');
+  const { events = {}, create, origins = [] } = options;
+  for (const [type, rule] of Object.entries<StandardSchemaV1 | true>(events)) {
+    check(rule === true || rule?.['~standard'], `events.${type}`, 'give a Standard Schema, or true');
+    check(!/^xstate\.|\*$/.test(type), `events.${type}`, 'list no wildcard, and no event of XState itself');
+  }
+  check(!create || typeof create.input === 'function', 'create', 'give an object with the function "input"');
+  check(!create?.schema || create.schema['~standard'], 'create.schema', 'give a Standard Schema');
+  const isOrigin = (text: string) => /^[\w+.-]+:\/\/[^/*]+$/.test(text);
+  check(Array.isArray(origins) && origins.every(isOrigin), 'origins', 'list origins such as https://app.example.com');
+  for (const name of ['maxBodyBytes', 'maxSubscriptions'] as const)
+    check((options[name] ?? 1) >= 1, name, 'use a number of at least 1');
+}
+
+/** Applies the options of `serveEntities`: it finds callers, and decides what they see. */
+export class EntityService {
+  readonly entities: Entities;
+  readonly options: ServeOptions;
+  readonly events: ReadonlyMap<unknown, StandardSchemaV1 | true>;
+  readonly #plainEvents: readonly string[];
+  readonly #parts: EntitiesParts & { newest?: () => EntitiesParts | undefined };
+
+  constructor(entities: Entities, options: ServeOptions) {
+    const parts = partsOfEntities.get(entities);
+    if (!parts) throw entityInvalidError('first argument of serveEntities', 'pass the awaited result of entities()');
+    checkServeOptions(options);
+    this.#parts = parts;
+    this.entities = entities;
+    this.options = options;
+    this.events = new Map(Object.entries(options.events ?? {}));
+    this.#plainEvents = Object.keys(options.events ?? {}).filter((type) => this.events.get(type) === true);
+  }
+
+  /** The running instance. A hot reload replaces it. */
+  get instance(): OwnerContext {
+    return (this.#parts.newest?.() ?? this.#parts).owner;
+  }
+
+  findCaller(request: Request): Promise<unknown> {
+    return callApp('The option "caller"', () => this.options.caller(request));
+  }
+
+  async authenticate(request: Request): Promise<unknown> {
+    const caller = await this.findCaller(request);
+    if (!caller) throw new HttpRefusal(401, 'ENTITY_UNAUTHENTICATED', 'The request has no valid session; sign in.');
+    return caller;
+  }
+
+  async read(id: string, caller: unknown): Promise<ViewedEntity | undefined> {
+    return this.show(id, await this.entities.get(id).getSnapshot(), caller);
+  }
+
+  /** The result is plain JSON, so that a page renders the same on the server and in the browser. */
+  show(id: string, snapshot: EntitySnapshot | undefined, caller: unknown): ViewedEntity | undefined {
+    if (!snapshot) return undefined;
+    try {
+      const view = this.options.view(snapshot, caller, id);
+      if (isDenial(view)) return undefined;
+      if (view instanceof Promise) {
+        view.catch(() => {});
+        throw new Error('it must not be async; load the rights of a user in "caller".');
+      }
+      const can = Object.fromEntries(this.#plainEvents.map((type) => [type, this.#can(snapshot, type, caller)]));
+      return { revision: snapshot.revision, view: JSON.parse(JSON.stringify(view)), can };
+    } catch (error) {
+      throw appError('The option "view"', error);
+    }
+  }
+
+  /** Converts an error for the caller, and logs a cause that the caller does not get. */
+  report(error: unknown): EntityProblem {
+    const problem = publicProblemOf(error);
+    if (problem.status === 500 || problem.code === 'EVENT_REFUSED')
+      this.instance.warn(problem.code, error instanceof Error ? error.message : describeError(error), error);
+    return problem;
+  }
+
+  /** A guard may throw, and a newer host may be in a state that this machine lacks. Neither hides the view. */
+  #can(snapshot: EntitySnapshot, type: string, caller: unknown): boolean {
+    try {
+      return snapshot.can(withCaller({ type }, caller));
+    } catch (error) {
+      this.report(appError(`Computing can.${type}`, error));
+      return false;
+    }
+  }
+}

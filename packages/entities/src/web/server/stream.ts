@@ -1,0 +1,158 @@
+import { isSynodError } from '@synod/protocol';
+import type { Timer } from '@synod/runtime';
+import { HEARTBEAT_MS, type StreamMessage } from '../wire.ts';
+import { fingerprint } from './keys.ts';
+import { NOT_VISIBLE, publicProblemOf } from './problems.ts';
+import type { EntityService } from './service.ts';
+import type { SharedWatch } from './watch.ts';
+
+/** The age at which a stream ends. This frees the subscriptions of a reader that is stuck or gone. */
+const LIFETIME_MS = 300_000;
+
+/** A chunk takes no further message once it has this many characters. */
+const CHUNK_LENGTH = 65_536;
+
+/** The most reads of one stream at a time. */
+const PARALLEL_READS = 32;
+
+const NOT_FOUND = publicProblemOf(NOT_VISIBLE);
+
+const eventText = (message: StreamMessage): string => `data: ${JSON.stringify(message)}\n\n`;
+
+/** The Server-Sent Events of one request. It notes which ids have changed, and computes their views when the reader has room. */
+export class ViewStream {
+  readonly body: ReadableStream<Uint8Array>;
+  readonly #service: EntityService;
+  readonly #watches: ReadonlyMap<string, SharedWatch>;
+  readonly #onEnd: () => void;
+  /** For each id that this stream has read, the fingerprint of its last message. */
+  readonly #sent = new Map<string, string>();
+  readonly #changed = new Set<string>();
+  readonly #visible = new Set<string>();
+  /** Undefined after the end. */
+  #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
+  #timer: Timer | undefined;
+  #isBeatDue = false;
+  #isReading = false;
+  #wake = () => {};
+
+  constructor(service: EntityService, request: Request, watches: ReadonlyMap<string, SharedWatch>, onEnd: () => void) {
+    this.#service = service;
+    this.#watches = watches;
+    this.#onEnd = onEnd;
+    this.body = new ReadableStream({
+      start: (controller) => {
+        this.#controller = controller;
+      },
+      pull: () => this.#wake(),
+      cancel: () => this.#release(),
+    });
+    for (const watch of watches.values()) watch.listeners.add(this.#onChange);
+    // Some servers send the headers only with the first bytes.
+    this.#write(':\n\n');
+    this.#beat(LIFETIME_MS);
+    this.#pump(request).catch((error: unknown) => this.end(error));
+  }
+
+  end(error?: unknown): void {
+    if (error) this.#write(eventText({ error: this.#service.report(error) }));
+    this.#controller?.close();
+    this.#release();
+  }
+
+  #release(): void {
+    if (!this.#controller) return;
+    this.#controller = undefined;
+    this.#timer?.cancel();
+    for (const watch of this.#watches.values()) watch.listeners.delete(this.#onChange);
+    this.#onEnd();
+    this.#wake();
+  }
+
+  readonly #onChange = (id: string): void => {
+    if (!this.#sent.has(id)) return;
+    this.#changed.add(id);
+    this.#wake();
+  };
+
+  #write(text: string): void {
+    if (text) this.#controller?.enqueue(new TextEncoder().encode(text));
+  }
+
+  #beat(leftMs: number): void {
+    if (!this.#isReading) void this.#readAll();
+    this.#timer = this.#service.instance.clock.setTimer(() => {
+      if (leftMs <= HEARTBEAT_MS) return this.end();
+      this.#isBeatDue = true;
+      // The caller's rights may have changed.
+      for (const id of this.#sent.keys()) this.#changed.add(id);
+      this.#wake();
+      this.#beat(leftMs - HEARTBEAT_MS);
+    }, HEARTBEAT_MS);
+  }
+
+  /** Reads each entity once, and again if it is not followed. */
+  async #readAll(): Promise<void> {
+    const { clock } = this.#service.instance;
+    const unread = this.#watches.entries();
+    const read = async () => {
+      for (const [id, watch] of unread) {
+        const isFresh = this.#sent.has(id) && (watch.isFollowing || clock.now() < watch.readAt + HEARTBEAT_MS / 2);
+        if (isFresh || !this.#controller) continue;
+        watch.readAt = clock.now();
+        await watch.refresh();
+        if (this.#sent.has(id)) continue;
+        this.#sent.set(id, '');
+        this.#onChange(id);
+      }
+    };
+    this.#isReading = true;
+    await Promise.all(Array.from({ length: Math.min(PARALLEL_READS, this.#watches.size) }, read));
+    this.#isReading = false;
+  }
+
+  /** One loop serves the whole stream, so that `caller` always runs in the async context of its own request. */
+  async #pump(request: Request): Promise<void> {
+    const { instance } = this.#service;
+    while (this.#controller) {
+      if ((this.#controller.desiredSize ?? 0) > 0 && (this.#isBeatDue || this.#changed.size > 0)) {
+        // After a hot reload, the client reconnects to the new code.
+        if (instance !== this.#service.instance) return this.end();
+        this.#flush(await this.#service.authenticate(request));
+      } else
+        await new Promise<void>((resolve) => {
+          this.#wake = resolve;
+        });
+    }
+  }
+
+  #flush(caller: unknown): void {
+    const hadAccess = this.#visible.size > 0;
+    let chunk = this.#isBeatDue ? ':\n\n' : '';
+    this.#isBeatDue = false;
+    for (const id of this.#changed) {
+      if (chunk.length >= CHUNK_LENGTH) break;
+      this.#changed.delete(id);
+      const text = eventText(this.#messageOf(id, caller));
+      const print = fingerprint(text);
+      if (print !== this.#sent.get(id)) chunk += text;
+      this.#sent.set(id, print);
+    }
+    this.#write(chunk);
+    if (hadAccess && this.#visible.size === 0) this.end();
+  }
+
+  #messageOf(id: string, caller: unknown): StreamMessage {
+    const { snapshot, failure } = this.#watches.get(id) as SharedWatch;
+    if (isSynodError(failure, 'SYSTEM_STOPPED')) throw failure;
+    try {
+      if (failure) throw failure;
+      const shown = this.#service.show(id, snapshot, caller);
+      if (shown) this.#visible.add(id);
+      else this.#visible.delete(id);
+      return { id, ...(shown ?? { error: NOT_FOUND }) };
+    } catch (error) {
+      return { id, error: this.#service.report(error) };
+    }
+  }
+}

@@ -1,0 +1,99 @@
+import { entitiesClosedError } from '../../errors.ts';
+import { isEntityId } from '../../ids.ts';
+import { MAX_STREAM_IDS } from '../wire.ts';
+import { callerIdentity } from './keys.ts';
+import { HttpRefusal, invalidField, PRIVATE_HEADERS } from './problems.ts';
+import { readJsonBody } from './request.ts';
+import type { EntityService } from './service.ts';
+import { ViewStream } from './stream.ts';
+import { SharedWatch } from './watch.ts';
+
+const MAX_IDS_BYTES = 1_048_576;
+
+/** These keep nginx and compressing middleware from holding events back. */
+const STREAM_HEADERS = {
+  ...PRIVATE_HEADERS,
+  'content-type': 'text/event-stream',
+  'cache-control': 'no-store, no-transform',
+  'x-accel-buffering': 'no',
+};
+
+async function streamIdsOf(request: Request): Promise<string[]> {
+  const { ids } = Object(await readJsonBody(request, MAX_IDS_BYTES));
+  if (Array.isArray(ids) && ids.length > 0 && ids.length <= MAX_STREAM_IDS && ids.every(isEntityId))
+    return [...new Set(ids)];
+  throw invalidField('ids', `List 1 to ${MAX_STREAM_IDS} ids of 1 to 1,024 bytes each.`);
+}
+
+/** The open streams of a handler, their limits, and the watches that they share. */
+export class StreamSubscriptions {
+  readonly #service: EntityService;
+  readonly #streams = new Set<ViewStream>();
+  readonly #watches = new Map<string, SharedWatch>();
+  readonly #countsByCaller = new Map<string, number>();
+  #count = 0;
+  #isClosed = false;
+
+  constructor(service: EntityService) {
+    this.#service = service;
+    const close = () => {
+      this.#isClosed = true;
+      for (const stream of this.#streams) stream.end(entitiesClosedError());
+    };
+    service.instance.system.beforeShutdown(close);
+    void service.instance.system.closed.then(close);
+  }
+
+  async open(request: Request): Promise<Response> {
+    const { signal } = request;
+    const identity = callerIdentity(await this.#service.authenticate(request));
+    const ids = await streamIdsOf(request);
+    this.#checkRoom(identity, ids.length);
+    this.#add(identity, ids.length);
+    const watches = new Map(ids.map((id) => [id, this.#watchOf(id)]));
+    const abort = () => stream.end();
+    const stream: ViewStream = new ViewStream(this.#service, request, watches, () => {
+      signal.removeEventListener('abort', abort);
+      this.#streams.delete(stream);
+      this.#add(identity, -ids.length);
+      for (const [id, watch] of watches) {
+        if (watch.listeners.size > 0) continue;
+        watch.stop();
+        this.#watches.delete(id);
+      }
+    });
+    this.#streams.add(stream);
+    if (signal.aborted) abort();
+    else signal.addEventListener('abort', abort);
+    return new Response(stream.body, { headers: { ...STREAM_HEADERS } });
+  }
+
+  /** Lets the streams that wait for an entity follow it before their next heartbeat. */
+  noteWrite(id: string): void {
+    const watch = this.#watches.get(id);
+    if (watch && !watch.isFollowing) void watch.refresh();
+  }
+
+  #watchOf(id: string): SharedWatch {
+    const watch = this.#watches.get(id) ?? new SharedWatch(this.#service.entities.get(id));
+    this.#watches.set(id, watch);
+    return watch;
+  }
+
+  #checkRoom(identity: string, wanted: number): void {
+    const { maxSubscriptions = 50_000 } = this.#service.options;
+    const share = Math.ceil(maxSubscriptions / 10);
+    if (this.#isClosed) throw entitiesClosedError();
+    if ((this.#countsByCaller.get(identity) ?? 0) + wanted > share)
+      throw new HttpRefusal(429, 'ENTITY_BUSY', `One caller may have ${share} subscriptions; close some pages.`);
+    if (this.#count + wanted > maxSubscriptions)
+      throw new HttpRefusal(503, 'ENTITY_BUSY', 'The server has reached maxSubscriptions; try again later.');
+  }
+
+  #add(identity: string, change: number): void {
+    const count = (this.#countsByCaller.get(identity) ?? 0) + change;
+    if (count > 0) this.#countsByCaller.set(identity, count);
+    else this.#countsByCaller.delete(identity);
+    this.#count += change;
+  }
+}
