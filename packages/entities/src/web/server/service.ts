@@ -50,7 +50,7 @@ export class EntityService {
   readonly options: ServeOptions;
   readonly events: ReadonlyMap<unknown, StandardSchemaV1 | true>;
   readonly #plainEvents: readonly string[];
-  readonly #parts: EntitiesParts & { newest?: () => EntitiesParts | undefined };
+  readonly #parts: EntitiesParts;
 
   constructor(entities: Entities, options: ServeOptions) {
     const parts = partsOfEntities.get(entities);
