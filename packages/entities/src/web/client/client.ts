@@ -1,0 +1,82 @@
+import type { ServedApi } from '../wire.ts';
+import { Entry, firstState } from './entry.ts';
+import { clientError } from './errors.ts';
+import { Stream } from './stream.ts';
+import type { EntityClientOptions, LiveEntities, LiveEntity, LiveEntityOptions } from './types.ts';
+import { prepareWrite } from './write.ts';
+
+/** The most unused entities whose last revision the client remembers. */
+const MAX_IDLE = 1_000;
+
+/** Creates a client for the handler of `serveEntities` at `url`. It is connected only while it has subscribers. */
+export function createEntityClient<TApi extends ServedApi = ServedApi>(
+  url: string,
+  options: EntityClientOptions = {},
+): LiveEntities<TApi['~types']> {
+  const endpoint = { url, options };
+  const entries = new Map<string, Entry>();
+  const watched = () => [...entries].filter(([, entry]) => entry.listeners.size > 0);
+  const watchedIds = () => JSON.stringify(watched().map(([id]) => id));
+  let streamedIds = watchedIds();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let resets = 0;
+  const { reopen } = new Stream(endpoint, () => {
+    streamedIds = watchedIds();
+    return watched().map(([id, entry]) => [id, entry.watch()]);
+  });
+
+  /** Waits for the other changes of a render, so that they cost at most one request. */
+  function reconcileSoon(): void {
+    timer ??= setTimeout(() => {
+      timer = undefined;
+      const idle = [...entries].filter(([, entry]) => entry.listeners.size + entry.state.pending === 0);
+      for (const [, entry] of idle) entry.release();
+      for (const [id] of idle.slice(0, -MAX_IDLE)) entries.delete(id);
+      if (streamedIds !== watchedIds()) reopen();
+    });
+  }
+
+  function get(id: string, { initial }: LiveEntityOptions = {}): LiveEntity {
+    if (typeof id !== 'string') throw clientError('ENTITY_INVALID', `The id of an entity must be a string, not ${id}.`);
+    const [createdAt, loading, rendered] = [resets, firstState(), firstState(initial)];
+    const usableInitial = () => initial && createdAt === resets && (entries.get(id)?.accepts(initial) ?? true) && initial;
+    const getState = () => (usableInitial() ? rendered : (entries.get(id)?.state ?? loading));
+    const use = () => {
+      const entry = entries.get(id) ?? new Entry(reopen);
+      entries.set(id, entry);
+      return entry;
+    };
+    const seed = (entry: Entry) => {
+      const viewed = usableInitial();
+      if (viewed) entry.show(viewed);
+    };
+    const write = (method: 'POST' | 'PUT') => (value?: unknown) => {
+      const entry = use();
+      seed(entry);
+      const written = entry.write(prepareWrite(endpoint, method, id, value));
+      written.then(reconcileSoon, reconcileSoon);
+      return written;
+    };
+    const subscribe: LiveEntity['subscribe'] = (listener) => {
+      const [entry, notify] = [use(), () => listener(getState())];
+      entry.listeners.add(notify);
+      // A render on the server has unsubscribed by then, so its view never reaches another request.
+      queueMicrotask(() => entry.listeners.has(notify) && seed(entry));
+      reconcileSoon();
+      notify();
+      return () => {
+        entry.listeners.delete(notify);
+        reconcileSoon();
+      };
+    };
+    return { getState, subscribe, send: write('POST'), create: write('PUT') };
+  }
+
+  function reset(): void {
+    resets++;
+    reopen();
+    for (const entry of entries.values()) entry.reset();
+  }
+
+  return { get, reset } as LiveEntities<TApi['~types']>;
+}

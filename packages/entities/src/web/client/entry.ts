@@ -1,0 +1,154 @@
+import type { ViewedEntity } from '../wire.ts';
+import { deniesAccess, isTransient } from './errors.ts';
+import type { Watcher } from './stream.ts';
+import type { EntityClientError, LiveEntityState } from './types.ts';
+import type { WriteResult } from './write.ts';
+
+const NO_EVENTS = Object.freeze({});
+
+export const firstState = (viewed?: ViewedEntity | null): LiveEntityState => ({
+  snapshot: viewed?.view,
+  can: viewed?.can ?? NO_EVENTS,
+  connection: 'connecting',
+  pending: 0,
+  error: undefined,
+});
+
+/** Returns the old value if the new one has the same content, so that a page need not render it again. */
+const stable = <T>(old: T, next: T): T => (JSON.stringify(old) === JSON.stringify(next) ? old : next);
+
+/** The client's knowledge of one entity. It merges the stream with the answers to writes, which can overtake each other. */
+export class Entry {
+  state = firstState();
+  readonly listeners = new Set<() => void>();
+  readonly #reopen: () => void;
+  #revision = 0;
+  /** Counts the answers to writes that were shown. */
+  #answers = 0;
+  /** Counts the events that make earlier views invalid, whatever their revision. */
+  #epoch = 0;
+  #readError: EntityClientError | undefined;
+  #writeError: EntityClientError | undefined;
+  #queue: Promise<unknown> = Promise.resolve();
+  #writes = new AbortController();
+
+  constructor(reopen: () => void) {
+    this.#reopen = reopen;
+  }
+
+  /** Whether a view from server rendering is the best that the client has. */
+  accepts({ revision }: ViewedEntity): boolean {
+    return this.state.snapshot === undefined && !this.#readError && revision >= this.#revision;
+  }
+
+  show({ revision, view, can }: ViewedEntity, change?: Partial<LiveEntityState>): void {
+    this.#revision = revision;
+    this.#update({ snapshot: stable(this.state.snapshot, view), can: stable(this.state.can, can), ...change });
+  }
+
+  /** Drops the view, which nothing keeps current. The revision stays, to recognise an outdated `initial`. */
+  release(): void {
+    if (this.#readError && deniesAccess(this.#readError)) this.#revision++;
+    this.#readError = this.#writeError = undefined;
+    this.#publish({ ...firstState(), pending: this.state.pending });
+  }
+
+  reset(): void {
+    this.#cancelWrites('the user has changed');
+    this.#epoch++;
+    this.release();
+    this.#revision = 0;
+  }
+
+  /** Returns the receiver for a stream that opens now. */
+  watch(): Watcher {
+    const answers = this.#answers;
+    let isFirst = true;
+    return {
+      next: (viewed) => {
+        // This view was read after the shown one. So a lower revision means a new entity, or a restored store.
+        if (isFirst && answers === this.#answers && viewed.revision < this.#revision) {
+          this.#revision = 0;
+          this.#epoch++;
+        }
+        isFirst = false;
+        this.#readError = undefined;
+        if (viewed.revision >= this.#revision) this.show(viewed, { connection: 'live' });
+        else this.#update({ connection: 'live' });
+      },
+      refused: (error) => {
+        // The server may have looked for the entity just before this client created it.
+        if (isFirst && answers !== this.#answers) this.#reopen();
+        else this.#fail(error, isTransient(error) ? 'reconnecting' : 'live');
+      },
+      ended: (error) => this.#fail(error, 'reconnecting'),
+    };
+  }
+
+  /** Runs a write after all earlier ones. */
+  write(run: (cancelled: AbortSignal) => Promise<WriteResult>): Promise<unknown> {
+    const { signal } = this.#writes;
+    const written = this.#queue.then(async () => {
+      const epoch = this.#epoch;
+      const result = await run(signal);
+      if (!signal.aborted) this.#answered(result, epoch);
+      this.#update({ pending: this.state.pending - 1 });
+      if (result.error) throw result.error;
+      return result.viewed?.view;
+    });
+    // This also marks the rejection as handled, for event handlers that ignore the promise.
+    this.#queue = written.catch(() => {});
+    this.#writeError = undefined;
+    this.#update({ pending: this.state.pending + 1 });
+    return written;
+  }
+
+  #answered({ viewed, error }: WriteResult, epoch: number): void {
+    this.#writeError = error ?? this.#writeError;
+    if (error && !error.definite) this.#cancelWrites('an earlier one may still take effect');
+    if (!viewed) {
+      if (!error || deniesAccess(error)) this.#reopen();
+      return;
+    }
+    if (this.#readError || epoch !== this.#epoch) this.#reopen();
+    const isNewer = viewed.revision > this.#revision || this.state.snapshot === undefined;
+    if (epoch !== this.#epoch || !isNewer) return;
+    this.#answers++;
+    if (this.state.snapshot === undefined) this.#readError = undefined;
+    this.show(viewed);
+  }
+
+  #cancelWrites(reason: string): void {
+    this.#writes.abort(reason);
+    this.#writes = new AbortController();
+  }
+
+  #fail(error: EntityClientError | undefined, connection: LiveEntityState['connection']): void {
+    const isDenied = error !== undefined && deniesAccess(error);
+    if (isDenied) this.#epoch++;
+    // An outage is no error while there is a view to show.
+    const matters = error && (!isTransient(error) || (this.state.snapshot === undefined && !this.#readError));
+    if (matters && error.message !== this.#readError?.message) this.#readError = error;
+    this.#update({ connection, ...(isDenied && { snapshot: undefined, can: NO_EVENTS }) });
+  }
+
+  #update(change: Partial<LiveEntityState>): void {
+    const next = { ...this.state, ...change, error: this.#writeError ?? this.#readError };
+    if (Object.entries(next).every(([key, value]) => value === this.state[key as keyof LiveEntityState])) return;
+    this.#publish(next);
+  }
+
+  #publish(state: LiveEntityState): void {
+    this.state = state;
+    for (const listener of this.listeners) {
+      try {
+        listener();
+      } catch (error) {
+        // The page reports the error, and the stream and the other listeners go on.
+        setTimeout(() => {
+          throw error;
+        });
+      }
+    }
+  }
+}

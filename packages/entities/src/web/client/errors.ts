@@ -1,0 +1,33 @@
+import type { EntityProblem } from '../wire.ts';
+import type { EntityClientError } from './types.ts';
+
+/** Has the fields of a `SynodError`. The package of that class is too large for a page. */
+export const clientError = (code: string, message: string, fields?: Partial<EntityClientError>): EntityClientError =>
+  Object.assign(new Error(message), { code, definite: true, details: {} }, fields);
+
+export const problemError = ({ code, detail, status, definite, details }: EntityProblem) =>
+  clientError(code, detail, { status, definite, details });
+
+export const unreachableError = (cause: unknown) =>
+  clientError('SERVER_UNREACHABLE', `The request to the server has failed: ${cause}`, { cause, definite: false });
+
+export const cancelledError = (reason: string) =>
+  clientError('ENTITY_WRITE_CANCELLED', `The write was cancelled, because ${reason}.`);
+
+/** The error for a response with a problem, or for one of a proxy or another route. */
+export function responseError(status: number, body: unknown): EntityClientError {
+  const problem = body as EntityProblem | undefined;
+  if (typeof problem?.definite === 'boolean') return problemError(problem);
+  return clientError(
+    'ENTITY_RESPONSE_UNEXPECTED',
+    `A response with status ${status} did not come from serveEntities; check the URL and the proxy.`,
+    { status, definite: status >= 400 && status < 500 },
+  );
+}
+
+/** Whether the same request may succeed later. The handler's own 500 means a bug, but proxies use 500 for outages. */
+export const isTransient = ({ status, code }: EntityClientError): boolean =>
+  !status || status === 408 || status === 429 || status > 501 || (status === 500 && code === 'ENTITY_RESPONSE_UNEXPECTED');
+
+/** Whether a failed read means that the user must not see the entity. */
+export const deniesAccess = ({ status }: EntityClientError): boolean => status === 401 || status === 403 || status === 404;

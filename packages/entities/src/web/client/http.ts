@@ -1,0 +1,79 @@
+import { NO_ID } from '../wire.ts';
+import type { EntityClientOptions } from './types.ts';
+
+export interface Endpoint {
+  readonly url: string;
+  readonly options: EntityClientOptions;
+}
+
+export interface Call {
+  readonly method: 'POST' | 'PUT';
+  /** A stream has no id. */
+  readonly id?: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string | undefined;
+}
+
+/** Routers and proxies rewrite slashes and dots in a path, so only plain ids go there. */
+function urlOf(base: string, id: string | undefined): string {
+  const [path = '', search] = base.split('?');
+  const query = new URLSearchParams(search);
+  const isPlain = id !== undefined && /^\w[\w-]*$/.test(id);
+  if (id !== undefined && !isPlain) query.set('id', id);
+  return `${path.replace(/\/$/, '')}/${isPlain ? id : NO_ID}${`${query}` && `?${query}`}`;
+}
+
+export async function request({ url, options }: Endpoint, call: Call, signal: AbortSignal): Promise<Response> {
+  const headers = new Headers(typeof options.headers === 'function' ? await options.headers() : options.headers);
+  // The headers may belong to the next user by now.
+  if (signal.aborted) throw signal.reason;
+  headers.set('content-type', 'application/json');
+  for (const [name, value] of Object.entries(call.headers)) headers.set(name, value);
+  return (options.fetch ?? fetch)(urlOf(url, call.id), { method: call.method, headers, body: call.body ?? null, signal });
+}
+
+/** Returns undefined for a body that is not JSON. Rejects if the body is cut off. */
+export async function jsonOf(response: Response): Promise<unknown> {
+  const text = await response.text();
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Runs `work` until `outer` aborts, or until `ms` pass without a call of `extend`. It also ends work that ignores its signal. */
+export function withTimeout<T>(
+  ms: number,
+  outer: AbortSignal,
+  work: (signal: AbortSignal, extend: () => void) => Promise<T>,
+): Promise<T> {
+  const inner = new AbortController();
+  let timer: ReturnType<typeof setTimeout>;
+  let stop: () => void;
+  return new Promise<T>((resolve, reject) => {
+    stop = () => {
+      reject(new Error('no answer in time'));
+      inner.abort();
+    };
+    const extend = () => {
+      clearTimeout(timer);
+      timer = setTimeout(stop, ms);
+    };
+    if (outer.aborted) return stop();
+    outer.addEventListener('abort', stop);
+    extend();
+    work(inner.signal, extend).then(resolve, reject);
+  }).finally(() => {
+    clearTimeout(timer);
+    outer.removeEventListener('abort', stop);
+    inner.abort();
+  });
+}
+
+/** Resolves after `ms`, or when the signal aborts. */
+export const pause = (ms: number, signal: AbortSignal): Promise<unknown> =>
+  withTimeout(ms, signal, () => new Promise(() => {})).catch(() => {});
+
+/** The random part keeps the pages of a restarted server from returning all at once. */
+export const backOffMs = (failures: number): number => Math.min(250 * 2 ** failures, 10_000) * (1 - Math.random() / 2);

@@ -1,0 +1,1 @@
+export { createEntityClient } from './client.ts';

@@ -1,0 +1,54 @@
+import type { ViewedEntity } from '../wire.ts';
+import { cancelledError, clientError, isTransient, responseError, unreachableError } from './errors.ts';
+import { backOffMs, type Call, type Endpoint, jsonOf, pause, request, withTimeout } from './http.ts';
+import type { EntityClientError } from './types.ts';
+
+/** Longer than the default `timeoutMs` of entities, so that the server's own answer comes first. */
+const ATTEMPT_MS = 20_000;
+const DEFAULT_TIMEOUT_MS = 300_000;
+
+/** A write that takes away its caller's access succeeds without a view. */
+export interface WriteResult {
+  readonly viewed?: ViewedEntity;
+  readonly error?: EntityClientError;
+}
+
+/** `crypto.randomUUID` is missing on origins with plain HTTP. */
+const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
+
+async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal): Promise<WriteResult> {
+  const response = await request(endpoint, call, signal);
+  if (response.status === 204) return {};
+  const body = (await jsonOf(response)) as ViewedEntity | undefined;
+  return response.ok && typeof body?.revision === 'number' ? { viewed: body } : { error: responseError(response.status, body) };
+}
+
+/** Fixes the body, key and deadline of a write. The returned function repeats it until it has an answer, and never rejects. */
+export function prepareWrite(endpoint: Endpoint, method: Call['method'], id: string, value: unknown) {
+  let body: string | undefined;
+  try {
+    body = JSON.stringify(value);
+  } catch (cause) {
+    return async (): Promise<WriteResult> => ({ error: clientError('ENTITY_INVALID', `The value to send is not JSON: ${cause}`) });
+  }
+  const call = { method, id, body, headers: { 'idempotency-key': newKey() } };
+  // Timers stop while a device sleeps. The time of day does not, so a write cannot outlive its key.
+  const deadline = Date.now() + (endpoint.options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
+  const bounded = (ms: number) => Math.max(0, Math.min(ms, deadline - Date.now()));
+  return async (cancelled: AbortSignal): Promise<WriteResult> => {
+    let error = cancelledError('its time ran out before its turn');
+    let definite = true;
+    for (let failures = 0; !cancelled.aborted && Date.now() < deadline; failures++) {
+      const result = await withTimeout(bounded(ATTEMPT_MS), cancelled, (signal) => attempt(endpoint, call, signal)).catch(
+        (cause) => ({ error: unreachableError(cause) }),
+      );
+      if (!result.error) return result;
+      error = result.error;
+      // The server records this outcome under the key, so it holds for all attempts.
+      definite = error.code === 'EVENT_NOT_TAKEN' || (definite && error.definite);
+      if (!isTransient(error)) break;
+      await pause(bounded(backOffMs(failures)), cancelled);
+    }
+    return { error: Object.assign(cancelled.aborted ? cancelledError(cancelled.reason) : error, { definite }) };
+  };
+}
