@@ -63,23 +63,31 @@ export class Entry {
   /** Returns the receiver for a stream that opens now. */
   watch(): Watcher {
     const answers = this.#answers;
-    let isFirst = true;
+    const wasOvertaken = () => answers !== this.#answers;
+    let streamed: number | undefined;
     return {
       next: (viewed) => {
+        const { revision } = viewed;
+        if (streamed !== undefined && revision < streamed) return this.#reopen();
         // This view was read after the shown one. So a lower revision means a new entity, or a restored store.
-        if (isFirst && answers === this.#answers && viewed.revision < this.#revision) {
+        if (streamed === undefined && !wasOvertaken() && revision < this.#revision) {
           this.#revision = 0;
           this.#epoch++;
         }
-        isFirst = false;
+        streamed = revision;
         this.#readError = undefined;
-        if (viewed.revision >= this.#revision) this.show(viewed, { connection: 'live' });
+        if (revision >= this.#revision) this.show(viewed, { connection: 'live' });
         else this.#update({ connection: 'live' });
       },
       refused: (error) => {
-        // The server may have looked for the entity just before this client created it.
-        if (isFirst && answers !== this.#answers) this.#reopen();
-        else this.#fail(error, isTransient(error) ? 'reconnecting' : 'live');
+        if (deniesAccess(error)) {
+          // A refusal has no revision, so only a new read can order it against an answer.
+          if (wasOvertaken()) this.#reopen();
+          // The server may have looked for the entity just before this client created it.
+          if (wasOvertaken() && streamed === undefined) return;
+          streamed = undefined;
+        }
+        this.#fail(error, isTransient(error) ? 'reconnecting' : 'live');
       },
       ended: (error) => this.#fail(error, 'reconnecting'),
     };
@@ -108,6 +116,7 @@ export class Entry {
     if (error && !error.definite) this.#cancelWrites('an earlier one may still take effect');
     if (!viewed) {
       if (!error || deniesAccess(error)) this.#reopen();
+      if (!error) this.#update({ snapshot: undefined, can: NO_EVENTS });
       return;
     }
     if (this.#readError || epoch !== this.#epoch) this.#reopen();

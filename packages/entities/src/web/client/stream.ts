@@ -52,18 +52,17 @@ export class Stream {
 
   async #follow(watchers: Map<string, Watcher>): Promise<void> {
     const [{ signal }, openedAt] = [this.#current, Date.now()];
-    const retry = () => {
-      if (Date.now() - openedAt > HEARTBEAT_MS) this.#failures = 0;
-      this.#timer ??= setTimeout(() => this.#open(), backOffMs(this.#failures++));
-    };
     const error = await read(this.#endpoint, [...watchers.keys()], signal, (id, message) => {
-      if (!('error' in message)) return watchers.get(id)?.next(message);
-      retry();
-      watchers.get(id)?.refused(problemError(message.error));
-      watchers.delete(id);
+      if ('error' in message) watchers.get(id)?.refused(problemError(message.error));
+      else watchers.get(id)?.next(message);
     });
     if (signal.aborted) return;
-    retry();
+    if (Date.now() - openedAt > HEARTBEAT_MS) {
+      // The server ends healthy streams from time to time, to get new credentials.
+      if (!error) return this.reopen();
+      this.#failures = 0;
+    }
+    this.#timer ??= setTimeout(() => this.#open(), backOffMs(this.#failures++));
     for (const watcher of watchers.values()) watcher.ended(error);
   }
 }

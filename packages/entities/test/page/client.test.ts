@@ -1,0 +1,310 @@
+import { setImmediate } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
+import { derived, get } from 'svelte/store';
+import { describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
+import { createEntityClient } from '../../src/web/client/index.ts';
+import { type Api, bundle, serveNotes } from './notes.ts';
+
+type Fault = (forward: () => Promise<Response>) => Promise<Response>;
+
+const hang = () => new Promise<never>(() => {});
+const offline = () => Promise.reject(new TypeError('Failed to fetch'));
+const html = (status: number) => async () => new Response('<h1>nginx</h1>', { status });
+const applied = (answer: () => Promise<Response>): Fault => (forward) => forward().then(answer);
+const cutOff = async () => new Response(new ReadableStream({ pull: (body) => body.error(new Error('reset')) }));
+const add = (text: string | number) => ({ type: 'ADD', text }) as const;
+
+function gate() {
+  let open = () => {};
+  const opened = new Promise<void>((resolve) => {
+    open = resolve;
+  });
+  const delay: Fault = (forward) => forward().then((response) => opened.then(() => response));
+  return { open, opened, delay };
+}
+
+/** A client and the real handler, on fake time. Each request takes the next fault of its kind. */
+async function start(ids = ['1']) {
+  const server = await serveNotes(...ids);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const net = { api: server.api, user: 'ann', writes: [] as Fault[], streams: [] as Fault[], flowing: Promise.resolve() };
+  const [streams, writes] = [[] as Request[], [] as Request[]];
+  const client = createEntityClient<Api>('http://localhost/notes/', {
+    headers: async () => ({ authorization: net.user }),
+    async fetch(url, init) {
+      const [request, isStream] = [new Request(url, init), url.endsWith('/-')];
+      (isStream ? streams : writes).push(request);
+      const forward = () => net.api(request);
+      const response = await ((isStream ? net.streams : net.writes).shift() ?? forward)(forward);
+      if (!isStream) return response;
+      const slow = new TransformStream({ transform: (chunk, out) => net.flowing.then(() => out.enqueue(chunk)) });
+      return new Response(response.body?.pipeThrough(slow, { signal: request.signal }), response);
+    },
+  });
+  /** Lets the handler work until the condition holds, while each turn takes `ms`. */
+  async function until(condition: () => unknown, ms = 1) {
+    for (let turn = 0; turn < 3_000 && !condition(); turn++) {
+      await vi.advanceTimersByTimeAsync(ms);
+      await server.clock.advance(ms);
+      await setImmediate();
+    }
+    expect(condition(), String(condition)).toBeTruthy();
+  }
+  const pass = (ms: number, end = Date.now() + ms) => until(() => Date.now() >= end, Math.ceil(ms / 100));
+  function watch(...args: Parameters<typeof client.get>) {
+    const [note, seen] = [client.get(...args), [] as (string | undefined)[]];
+    const stop = note.subscribe(({ snapshot }) => void (seen.at(-1) !== snapshot?.text && seen.push(snapshot?.text)));
+    onTestFinished(stop);
+    return { ...note, seen, stop, isLive: () => note.getState().connection === 'live', isIdle: () => note.getState().pending === 0 };
+  }
+  const stored = async () => (await server.notes.get('1').getSnapshot())?.context.text;
+  return { ...server, net, client, streams, writes, until, pass, watch, stored };
+}
+
+describe('writes', () => {
+  it('take effect once and in order, whatever happens to requests and answers', async () => {
+    const { net, client, watch, until, stored, writes } = await start();
+    const note = watch('1');
+    const faults = [offline, hang, html(502), html(500), html(429), cutOff].flatMap((each) => [each, applied(each)]);
+    net.writes = faults.flatMap((fault): Fault[] => [fault, (forward) => forward()]);
+    const event = { ...add('') };
+    const sent = [...'abcdefghijkl'].map((text) => client.get('1').send(Object.assign(event, { text })));
+    expect(note.getState().pending).toBe(12);
+    await until(note.isIdle, 200);
+    expect(await stored()).toBe('abcdefghijkl');
+    expect((await sent[1])?.text).toBe('ab');
+    expect(writes).toHaveLength(24);
+    expect(note.seen).toEqual(note.seen.toSorted());
+    expect(note.getState().error).toBeUndefined();
+  });
+
+  it('report refusals without repeating them, and go on', async () => {
+    const { watch, writes } = await start();
+    const note = watch('1');
+    void note.send({ type: 'CLEAR' });
+    await note.send(add(1));
+    expect(note.getState()).toMatchObject({ can: { CLEAR: true }, error: { code: 'EVENT_NOT_TAKEN', definite: true } });
+    // @ts-expect-error: the schema needs a text.
+    await expect(note.send({ type: 'ADD' })).rejects.toMatchObject({ status: 400, details: { field: 'text' } });
+    // @ts-expect-error: the schema takes no bigint.
+    await expect(note.send(add(1n))).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
+    await note.send(add(2));
+    expect([writes.length, note.getState().error]).toEqual([4, undefined]);
+  });
+
+  it('stay indefinite after a lost answer, and cancel the writes behind them', async () => {
+    const { net, watch, until, stored } = await start();
+    const note = watch('1');
+    net.writes = [applied(offline), html(403)];
+    const [first, second] = [note.send(add('a')), note.send(add('b'))];
+    await until(note.isIdle, 50);
+    await expect(first).rejects.toMatchObject({ status: 403, definite: false });
+    await expect(second).rejects.toMatchObject({ code: 'ENTITY_WRITE_CANCELLED', definite: true });
+    await note.send(add('c'));
+    expect(await stored()).toBe('ac');
+  });
+
+  it('are not repeated after a sleep in which their keys may have expired', async () => {
+    const { net, watch, until, writes } = await start();
+    const note = watch('1');
+    net.writes = [offline];
+    void note.send(add('a'));
+    await until(() => writes.length);
+    vi.setSystemTime(Date.now() + 2 * 86_400_000);
+    await until(note.isIdle, 50);
+    expect(writes).toHaveLength(1);
+    expect(note.getState().error).toMatchObject({ code: 'SERVER_UNREACHABLE', definite: false });
+  });
+
+  it('reach ids that do not fit in a path', async () => {
+    const ids = ['..', '-', 'a/b?c=+ &#%é'];
+    const { client, notes } = await start(ids);
+    for (const id of ids) await client.get(id).send(add(id));
+    expect(await Promise.all(ids.map(async (id) => (await notes.get(id).getSnapshot())?.context.text))).toEqual(ids);
+  });
+
+  it('do not take the page of another route for an answer', async () => {
+    const { net, watch, until } = await start();
+    Object.assign(net, { writes: [html(200)], streams: [html(200)] });
+    const note = watch('1');
+    await until(() => note.getState().error?.code === 'ENTITY_RESPONSE_UNEXPECTED');
+    await expect(note.send(add('a'))).rejects.toMatchObject({ code: 'ENTITY_RESPONSE_UNEXPECTED' });
+  });
+});
+
+describe('the stream', () => {
+  it('carries 100 entities, and closes with the last subscriber', async () => {
+    const ids = Array.from({ length: 100 }, (_, index) => `${index}`);
+    const { watch, until, streams, notes, pass } = await start(ids);
+    const all = ids.map((id) => watch(id));
+    await until(() => all.every((each) => each.isLive()));
+    all[7]?.stop();
+    const again = watch('7');
+    await notes.get('7').send({ type: 'ADD', text: 'a' });
+    await until(() => again.seen.includes('a'));
+    for (const each of [...all, again]) each.stop();
+    await pass(20);
+    expect(streams.map(({ signal }) => signal.aborted)).toEqual([true]);
+  });
+
+  it('is split beyond the limit of ids', { tags: 'exhaustive' }, async () => {
+    const { watch, until, streams } = await start(['1000']);
+    const all = Array.from({ length: 1001 }, (_, index) => watch(`${index}`));
+    await until(() => all.every((each) => each.isLive()));
+    expect([streams.length, all[1000]?.seen]).toEqual([2, ['']]);
+  });
+
+  it('is renewed without a change of the state', async () => {
+    const { watch, until, streams, pass } = await start();
+    const note = watch('1');
+    await until(note.isLive);
+    const state = note.getState();
+    await pass(400_000);
+    expect(streams).toHaveLength(2);
+    expect(note.getState()).toBe(state);
+  });
+
+  it('is replaced when it stalls, while the view stays', async () => {
+    const { net, watch, until, notes } = await start();
+    const note = watch('1');
+    await until(note.isLive);
+    Object.assign(net, { flowing: hang(), streams: [html(502), hang, offline] });
+    await notes.get('1').send({ type: 'ADD', text: 'a' });
+    await until(() => !note.isLive(), 500);
+    expect(note.getState()).toMatchObject({ connection: 'reconnecting', error: undefined });
+    net.flowing = Promise.resolve();
+    await until(note.isLive, 500);
+    expect(note.seen).toEqual(['', 'a']);
+  });
+
+  it('serves the other entities beside an invalid id', async () => {
+    const { watch, until } = await start();
+    const [empty, long, note] = [watch(''), watch('x'.repeat(2_000)), watch('1')];
+    await until(() => empty.getState().error && long.getState().error && note.isLive());
+  });
+});
+
+describe('the view', () => {
+  it('does not go back for a late stream, a late answer or an old initial view', async () => {
+    const { net, api, watch, until, notes, pass } = await start();
+    const [initial, stream, answer] = [await api.read('1', 'ann'), gate(), gate()];
+    net.flowing = stream.opened;
+    const note = watch('1', { initial });
+    await pass(20);
+    await Promise.all([note.send(add('a')), note.send(add('b'))]);
+    stream.open();
+    net.writes = [answer.delay];
+    void note.send(add('c'));
+    await until(() => note.seen.includes('abc'));
+    await notes.get('1').send({ type: 'ADD', text: 'd' });
+    await until(() => note.seen.includes('abcd'));
+    answer.open();
+    await until(note.isIdle);
+    expect(note.seen).toEqual(['', 'a', 'ab', 'abc', 'abcd']);
+    note.stop();
+    await pass(20);
+    expect(watch('1', { initial }).seen).toEqual([]);
+  });
+
+  it('follows a deletion and a new creation', async () => {
+    const { watch, until, notes } = await start();
+    const note = watch('1');
+    await note.send(add('a'));
+    await until(note.isLive);
+    await notes.get('1').delete();
+    await until(() => note.getState().error?.status === 404, 100);
+    await notes.get('1').create();
+    await until(() => !note.getState().error, 100);
+    expect(note.seen).toEqual(['a', undefined, '']);
+  });
+
+  it('stays after a creation that overtakes the stream', async () => {
+    const { net, watch, until, pass } = await start([]);
+    const [note, stream] = [watch('1'), gate()];
+    net.flowing = stream.opened;
+    await pass(20);
+    await note.create();
+    stream.open();
+    await until(note.isLive);
+    expect(note.seen).toEqual(['']);
+  });
+
+  it('follows a store whose revisions have started again', async () => {
+    const restored = await serveNotes('1');
+    const { net, watch, until } = await start();
+    const note = watch('1');
+    await note.send(add('a'));
+    net.api = restored.api;
+    await until(note.isLive);
+    expect(note.seen).toEqual(['a', '']);
+  });
+
+  it('goes with the access, and a late answer does not bring it back', async () => {
+    const { net, watch, until, notes } = await start();
+    const [note, answer] = [watch('1'), gate()];
+    await until(note.isLive);
+    net.writes = [answer.delay];
+    void note.send(add('a'));
+    await until(() => note.seen.includes('a'));
+    await notes.get('1').send({ type: 'GIVE', to: 'bob' });
+    await until(() => note.getState().error);
+    answer.open();
+    await until(note.isIdle);
+    expect([note.seen, note.getState().can]).toEqual([['', 'a', undefined], {}]);
+  });
+
+  it('goes with a write that gives the access away', async () => {
+    const note = (await start()).watch('1');
+    await note.send(add('a'));
+    expect(await note.send({ type: 'GIVE', to: 'bob' })).toBeUndefined();
+    expect(note.seen).toEqual(['a', undefined]);
+  });
+
+  it('goes with the session, and returns with a new token', async () => {
+    const { net, watch, until } = await start(['1', '2']);
+    const note = watch('1');
+    await until(note.isLive);
+    net.user = '';
+    void watch('2').send(add('a'));
+    await until(() => note.getState().error?.status === 401);
+    net.user = 'ann';
+    await until(note.isLive, 100);
+    expect(note.seen).toEqual(['', undefined, '']);
+  });
+
+  it('does not survive a reset, and nor do writes', async () => {
+    const { net, api, client, watch, until, writes, pass } = await start();
+    const [note, late] = [watch('1', { initial: await api.read('1', 'ann') }), gate()];
+    Object.assign(net, { writes: [late.delay], flowing: late.opened });
+    const [first, second] = [note.send(add('a')), note.send(add('b'))];
+    await pass(20);
+    net.user = 'bob';
+    client.reset();
+    expect(note.getState().snapshot).toBeUndefined();
+    late.open();
+    await until(() => note.getState().error?.status === 404);
+    await expect(first).rejects.toMatchObject({ code: 'ENTITY_WRITE_CANCELLED', definite: false });
+    await expect(second).rejects.toMatchObject({ code: 'ENTITY_WRITE_CANCELLED', definite: true });
+    expect([note.seen, writes.length]).toEqual([['', undefined], 1]);
+  });
+
+  it('is a typed store for Svelte, which renders on a server without sharing it', async () => {
+    const { api, client, streams, pass } = await start();
+    const note = client.get('1', { initial: await api.read('1', 'ann') });
+    const view = get(derived(note, ({ snapshot }) => snapshot));
+    expectTypeOf(view).toEqualTypeOf<{ text: string; since: string } | undefined>();
+    expectTypeOf(get(note).can).toEqualTypeOf<{ readonly CLEAR?: boolean }>();
+    expect(view).toEqual({ text: '', since: '1970-01-01T00:00:00.000Z' });
+    await setImmediate();
+    expect(get(client.get('1')).snapshot).toBeUndefined();
+    await pass(20);
+    expect(streams).toEqual([]);
+  });
+});
+
+it('the bundle of the hook has only the client and its parser, in 5 kB', async () => {
+  const { code, moduleIds } = await bundle('../../src/web/client/react.ts', { minify: true, external: ['react'] });
+  expect(moduleIds.filter((id) => !/web\/(client\/|wire)|eventsource-parser/.test(id))).toEqual([]);
+  expect(gzipSync(code).length).toBeLessThan(5_000);
+});
