@@ -58,10 +58,14 @@ async function app(source: string, ...flags: string[]): Promise<string> {
   await writeFile(join(folder, 'calls.ts'), `${calls?.text}\n${WRONG_CALL}`);
   await writeFile(join(folder, 'own.ts'), OWN);
   await cp(join(ROOT, 'packages/cli/test/fixtures/embedding.ts'), join(folder, 'embedding.ts'));
-  const compilerOptions = { module: 'NodeNext', target: 'ES2023', strict: true, types: ['node'], skipLibCheck: false };
+  const web = fencedBlocksOf(await readFile(join(ROOT, 'packages/entities/WEB.md'), 'utf8'));
+  const pages = ['page.ts', 'expense.tsx'];
+  await writeFile(join(folder, 'server.ts'), `${web[0]?.text}\nexport { api };`);
+  for (const name of pages) await writeFile(join(folder, name), web.find(({ info }) => info === name)?.text ?? name);
+  const compilerOptions = { module: 'NodeNext', target: 'ES2023', jsx: 'react-jsx', strict: true, types: ['node'], skipLibCheck: false };
   await writeFile(
     join(folder, 'tsconfig.json'),
-    JSON.stringify({ compilerOptions, files: ['example.ts', 'calls.ts', 'own.ts', 'embedding.ts'] }),
+    JSON.stringify({ compilerOptions, files: ['example.ts', 'calls.ts', 'own.ts', 'embedding.ts', ...pages] }),
   );
   return folder;
 }

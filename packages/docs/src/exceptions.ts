@@ -26,6 +26,7 @@ export const BLOCKS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [/^runtime\/README/, /^nginx/, 'inspector/test/websocket-listeners.test.ts'],
   [/^packages\/entities\/STORES/, /^sql.*GRANT/s, 'packages/entities/test/stores/postgres.test.ts'],
   [/^packages\/entities\/STORES/, /^sql/, 'packages/entities/test/stores/postgres-data.test.ts'],
+  [/^packages\/entities\/WEB/, /^tsx? (page|expense)\./, 'packages/entities/test/page/react.browser.test.ts'],
   [/^packages\/kv\/API/, /^ts/, 'packages/kv/test/api/manual.test.ts'],
   [/^packages\/kv\/OBSERVE/, /^yaml prometheus/, 'packages/docs/test/clusters.test.ts'],
   [

@@ -255,10 +255,10 @@ describe('the view', () => {
   });
 
   it('goes with a write that gives the access away', async () => {
-    const note = (await start()).watch('1');
-    await note.send(add('a'));
+    const { api, watch } = await start();
+    const note = watch('1', { initial: await api.read('1', 'ann') });
     expect(await note.send({ type: 'GIVE', to: 'bob' })).toBeUndefined();
-    expect(note.seen).toEqual(['a', undefined]);
+    expect(note.seen).toEqual(['', undefined]);
   });
 
   it('goes with the session, and returns with a new token', async () => {

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { createSystem, createVirtualClock } from '@synod/runtime';
-import { rolldown } from 'rolldown';
+import { type Plugin, rolldown } from 'rolldown';
 import * as v from 'valibot';
 import { onTestFinished } from 'vitest';
 import { assign, createMachine } from 'xstate';
@@ -43,8 +43,8 @@ export async function serveNotes(...ids: string[]) {
 export type Api = Awaited<ReturnType<typeof serveNotes>>['api'];
 
 /** Bundles a file for browsers. Its path is relative to this folder. */
-export async function bundle(path: string, { minify = false, external = [] as string[] } = {}) {
-  const build = await rolldown({ input: fileURLToPath(new URL(path, import.meta.url)), platform: 'browser', external });
+export async function bundle(path: string, { minify = false, external = [] as string[], plugins = [] as Plugin[] } = {}) {
+  const build = await rolldown({ input: fileURLToPath(new URL(path, import.meta.url)), platform: 'browser', external, plugins });
   const { output } = await build.generate({ minify });
   await build.close();
   return output[0];

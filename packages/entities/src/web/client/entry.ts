@@ -114,12 +114,14 @@ export class Entry {
   #answered({ viewed, error }: WriteResult, epoch: number): void {
     this.#writeError = error ?? this.#writeError;
     if (error && !error.definite) this.#cancelWrites('an earlier one may still take effect');
+    // The stream must confirm an answer that suggests a change of access.
+    if (error ? deniesAccess(error) : !viewed || this.#readError || epoch !== this.#epoch) this.#reopen();
+    if (error) return;
     if (!viewed) {
-      if (!error || deniesAccess(error)) this.#reopen();
-      if (!error) this.#update({ snapshot: undefined, can: NO_EVENTS });
+      this.#revision++;
+      this.#update({ snapshot: undefined, can: NO_EVENTS });
       return;
     }
-    if (this.#readError || epoch !== this.#epoch) this.#reopen();
     const isNewer = viewed.revision > this.#revision || this.state.snapshot === undefined;
     if (epoch !== this.#epoch || !isNewer) return;
     this.#answers++;
