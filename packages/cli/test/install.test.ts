@@ -62,7 +62,14 @@ async function app(source: string, ...flags: string[]): Promise<string> {
   const pages = ['page.ts', 'expense.tsx'];
   await writeFile(join(folder, 'server.ts'), `${web[0]?.text}\nexport { api };`);
   for (const name of pages) await writeFile(join(folder, name), web.find(({ info }) => info === name)?.text ?? name);
-  const compilerOptions = { module: 'NodeNext', target: 'ES2023', jsx: 'react-jsx', strict: true, types: ['node'], skipLibCheck: false };
+  const compilerOptions = {
+    module: 'NodeNext',
+    target: 'ES2023',
+    jsx: 'react-jsx',
+    strict: true,
+    types: ['node'],
+    skipLibCheck: false,
+  };
   await writeFile(
     join(folder, 'tsconfig.json'),
     JSON.stringify({ compilerOptions, files: ['example.ts', 'calls.ts', 'own.ts', 'embedding.ts', ...pages] }),

@@ -10,7 +10,10 @@ type Fault = (forward: () => Promise<Response>) => Promise<Response>;
 const hang = () => new Promise<never>(() => {});
 const offline = () => Promise.reject(new TypeError('Failed to fetch'));
 const html = (status: number) => async () => new Response('<h1>nginx</h1>', { status });
-const applied = (answer: () => Promise<Response>): Fault => (forward) => forward().then(answer);
+const applied =
+  (answer: () => Promise<Response>): Fault =>
+  (forward) =>
+    forward().then(answer);
 const cutOff = async () => new Response(new ReadableStream({ pull: (body) => body.error(new Error('reset')) }));
 const add = (text: string | number) => ({ type: 'ADD', text }) as const;
 
@@ -28,7 +31,13 @@ async function start(ids = ['1']) {
   const server = await serveNotes(...ids);
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
   onTestFinished(() => void vi.useRealTimers());
-  const net = { api: server.api, user: 'ann', writes: [] as Fault[], streams: [] as Fault[], flowing: Promise.resolve() };
+  const net = {
+    api: server.api,
+    user: 'ann',
+    writes: [] as Fault[],
+    streams: [] as Fault[],
+    flowing: Promise.resolve(),
+  };
   const [streams, writes] = [[] as Request[], [] as Request[]];
   const client = createEntityClient<Api>('http://localhost/notes/', {
     headers: async () => ({ authorization: net.user }),
@@ -56,7 +65,13 @@ async function start(ids = ['1']) {
     const [note, seen] = [client.get(...args), [] as (string | undefined)[]];
     const stop = note.subscribe(({ snapshot }) => void (seen.at(-1) !== snapshot?.text && seen.push(snapshot?.text)));
     onTestFinished(stop);
-    return { ...note, seen, stop, isLive: () => note.getState().connection === 'live', isIdle: () => note.getState().pending === 0 };
+    return {
+      ...note,
+      seen,
+      stop,
+      isLive: () => note.getState().connection === 'live',
+      isIdle: () => note.getState().pending === 0,
+    };
   }
   const stored = async () => (await server.notes.get('1').getSnapshot())?.context.text;
   return { ...server, net, client, streams, writes, until, pass, watch, stored };
@@ -180,8 +195,11 @@ describe('the stream', () => {
 
   it('serves the other entities beside an invalid id', async () => {
     const { watch, until } = await start();
-    const [empty, long, note] = [watch(''), watch('x'.repeat(2_000)), watch('1')];
-    await until(() => empty.getState().error && long.getState().error && note.isLive());
+    const invalid = ['', 'é'.repeat(513), '\0'.repeat(513), '\ud800', undefined].map((id) => watch(id as string));
+    const [note, longest] = [watch('1'), watch('😀'.repeat(256))];
+    await until(() => note.seen.length && longest.getState().error?.status === 404);
+    expect(invalid.map((each) => each.getState().error?.code)).toEqual(Array(5).fill('ENTITY_INVALID'));
+    await expect(invalid[3]?.create()).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
   });
 });
 

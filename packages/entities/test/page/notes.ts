@@ -43,8 +43,16 @@ export async function serveNotes(...ids: string[]) {
 export type Api = Awaited<ReturnType<typeof serveNotes>>['api'];
 
 /** Bundles a file for browsers. Its path is relative to this folder. */
-export async function bundle(path: string, { minify = false, external = [] as string[], plugins = [] as Plugin[] } = {}) {
-  const build = await rolldown({ input: fileURLToPath(new URL(path, import.meta.url)), platform: 'browser', external, plugins });
+export async function bundle(
+  path: string,
+  { minify = false, external = [] as string[], plugins = [] as Plugin[] } = {},
+) {
+  const build = await rolldown({
+    input: fileURLToPath(new URL(path, import.meta.url)),
+    platform: 'browser',
+    external,
+    plugins,
+  });
   const { output } = await build.generate({ minify });
   await build.close();
   return output[0];

@@ -1,17 +1,17 @@
-import { readFile } from 'node:fs/promises';
-import { createSystem } from '@synod/runtime';
-import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
-import * as v from 'valibot';
-import { assign, createMachine } from 'xstate';
-import { entities } from '../../src/index.ts';
-import { serveEntities } from '../../src/web/server/index.ts';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
+import { createSystem } from '@synod/runtime';
 import { useBrowser } from '@synod/test-support/browser';
+import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { renderToString } from 'react-dom/server';
+import * as v from 'valibot';
 import { expect, it, onTestFinished } from 'vitest';
+import { assign, createMachine } from 'xstate';
+import { entities } from '../../src/index.ts';
+import { serveEntities } from '../../src/web/server/index.ts';
 import { app } from './app.ts';
 import { bundle, serveNotes } from './notes.ts';
 
@@ -37,7 +37,9 @@ it('renders on a server without sharing views between requests', async () => {
   expect(renderToString(app([{ id: '1', user: 'ann' }]))).toContain('loading connecting');
 });
 
-it('hydrates 100 hooks in StrictMode on one connection, and follows the id and the user', { tags: 'exhaustive' }, async (context) => {
+it('hydrates 100 hooks in StrictMode on one connection, and follows the id and the user', {
+  tags: 'exhaustive',
+}, async (context) => {
   const ids = Array.from({ length: 100 }, (_, index) => `${index}`);
   const { api, notes } = await serveNotes(...ids);
   await notes.get('0').send({ type: 'ADD', text: 'a' });
@@ -116,5 +118,9 @@ it('runs the client and the component of the manual', { tags: 'exhaustive' }, as
   const { page, complaints } = await open(context, await serve('<main></main>', code, api));
   await page.getByRole('button').click();
   await page.getByText('950 cents, approved (live)').waitFor();
-  expect([await page.title(), await page.getByRole('button').isDisabled(), complaints]).toEqual(['950 cents', true, []]);
+  expect([await page.title(), await page.getByRole('button').isDisabled(), complaints]).toEqual([
+    '950 cents',
+    true,
+    [],
+  ]);
 });

@@ -1,6 +1,5 @@
 import type { ServedApi } from '../wire.ts';
 import { Entry, firstState } from './entry.ts';
-import { clientError } from './errors.ts';
 import { Stream } from './stream.ts';
 import type { EntityClientOptions, LiveEntities, LiveEntity, LiveEntityOptions } from './types.ts';
 import { prepareWrite } from './write.ts';
@@ -37,9 +36,9 @@ export function createEntityClient<TApi extends ServedApi = ServedApi>(
   }
 
   function get(id: string, { initial }: LiveEntityOptions = {}): LiveEntity {
-    if (typeof id !== 'string') throw clientError('ENTITY_INVALID', `The id of an entity must be a string, not ${id}.`);
     const [createdAt, loading, rendered] = [resets, firstState(), firstState(initial)];
-    const usableInitial = () => initial && createdAt === resets && (entries.get(id)?.accepts(initial) ?? true) && initial;
+    const usableInitial = () =>
+      initial && createdAt === resets && (entries.get(id)?.accepts(initial) ?? true) && initial;
     const getState = () => (usableInitial() ? rendered : (entries.get(id)?.state ?? loading));
     const use = () => {
       const entry = entries.get(id) ?? new Entry(reopen);

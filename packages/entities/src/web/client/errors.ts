@@ -14,6 +14,14 @@ export const unreachableError = (cause: unknown) =>
 export const cancelledError = (reason: string) =>
   clientError('ENTITY_WRITE_CANCELLED', `The write was cancelled, because ${reason}.`);
 
+/** Applies the rule of `isEntityId`, which needs Node. The server would refuse a whole stream for one invalid id. */
+export function idError(id: unknown): EntityClientError | undefined {
+  const isText = typeof id === 'string' && /^\P{Cs}+$/u.test(id);
+  if (isText && new TextEncoder().encode(id).reduce((sum, byte) => sum + (byte < 2 ? 2 : 1), 0) <= 1_024)
+    return undefined;
+  return clientError('ENTITY_INVALID', 'The id must be text of 1 to 1,024 bytes.', { status: 400 });
+}
+
 /** The error for a response with a problem, or for one of a proxy or another route. */
 export function responseError(status: number, body: unknown): EntityClientError {
   const problem = body as EntityProblem | undefined;
@@ -27,7 +35,12 @@ export function responseError(status: number, body: unknown): EntityClientError 
 
 /** Whether the same request may succeed later. The handler's own 500 means a bug, but proxies use 500 for outages. */
 export const isTransient = ({ status, code }: EntityClientError): boolean =>
-  !status || status === 408 || status === 429 || status > 501 || (status === 500 && code === 'ENTITY_RESPONSE_UNEXPECTED');
+  !status ||
+  status === 408 ||
+  status === 429 ||
+  status > 501 ||
+  (status === 500 && code === 'ENTITY_RESPONSE_UNEXPECTED');
 
 /** Whether a failed read means that the user must not see the entity. */
-export const deniesAccess = ({ status }: EntityClientError): boolean => status === 401 || status === 403 || status === 404;
+export const deniesAccess = ({ status }: EntityClientError): boolean =>
+  status === 401 || status === 403 || status === 404;

@@ -29,7 +29,12 @@ export async function request({ url, options }: Endpoint, call: Call, signal: Ab
   if (signal.aborted) throw signal.reason;
   headers.set('content-type', 'application/json');
   for (const [name, value] of Object.entries(call.headers)) headers.set(name, value);
-  return (options.fetch ?? fetch)(urlOf(url, call.id), { method: call.method, headers, body: call.body ?? null, signal });
+  return (options.fetch ?? fetch)(urlOf(url, call.id), {
+    method: call.method,
+    headers,
+    body: call.body ?? null,
+    signal,
+  });
 }
 
 /** Returns undefined for a body that is not JSON. Rejects if the body is cut off. */

@@ -2,7 +2,13 @@ import { useEffect, useInsertionEffect, useMemo, useSyncExternalStore } from 're
 import type { ServedApi, ServedTypes } from '../wire.ts';
 import { createEntityClient } from './client.ts';
 import { firstState } from './entry.ts';
-import type { EntityClientOptions, LiveEntities, LiveEntityOptions, LiveEntityState, LiveEntityWrites } from './types.ts';
+import type {
+  EntityClientOptions,
+  LiveEntities,
+  LiveEntityOptions,
+  LiveEntityState,
+  LiveEntityWrites,
+} from './types.ts';
 
 interface UseEntityOptions<TTypes extends ServedTypes> extends EntityClientOptions, LiveEntityOptions<TTypes> {
   /** Identifies the signed-in user. A change drops the views and writes of the previous one. The server never gets it. */

@@ -1,6 +1,6 @@
 import { createParser } from 'eventsource-parser';
 import { HEARTBEAT_MS, MAX_STREAM_IDS, type StreamMessage, type ViewedEntity } from '../wire.ts';
-import { problemError, responseError, unreachableError } from './errors.ts';
+import { idError, problemError, responseError, unreachableError } from './errors.ts';
 import { backOffMs, type Endpoint, jsonOf, request, withTimeout } from './http.ts';
 import type { EntityClientError } from './types.ts';
 
@@ -42,7 +42,11 @@ export class Stream {
     this.#current.abort();
     this.#current = new AbortController();
     this.#timer = undefined;
-    const watchers = this.#watchers();
+    const watchers = this.#watchers().filter(([id, watcher]) => {
+      const error = idError(id);
+      if (error) watcher.refused(error);
+      return !error;
+    });
     for (const type of ['online', 'visibilitychange'])
       browser[watchers.length > 0 ? 'addEventListener' : 'removeEventListener']?.(type, this.reopen);
     // All tabs share six connections to an HTTP/1.1 host, so hidden tabs give theirs up.
@@ -68,7 +72,12 @@ export class Stream {
 }
 
 /** Reads one stream to its end, and returns the error that has ended it. */
-function read(endpoint: Endpoint, ids: string[], closed: AbortSignal, receive: (id: string, message: StreamMessage) => void) {
+function read(
+  endpoint: Endpoint,
+  ids: string[],
+  closed: AbortSignal,
+  receive: (id: string, message: StreamMessage) => void,
+) {
   return withTimeout(SILENCE_MS, closed, async (signal, extend) => {
     const [accept, body] = ['text/event-stream', JSON.stringify({ ids })];
     const response = await request(endpoint, { method: 'POST', headers: { accept }, body }, signal);

@@ -1,5 +1,5 @@
 import type { ViewedEntity } from '../wire.ts';
-import { cancelledError, clientError, isTransient, responseError, unreachableError } from './errors.ts';
+import { cancelledError, clientError, idError, isTransient, responseError, unreachableError } from './errors.ts';
 import { backOffMs, type Call, type Endpoint, jsonOf, pause, request, withTimeout } from './http.ts';
 import type { EntityClientError } from './types.ts';
 
@@ -20,28 +20,32 @@ async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal): Pro
   const response = await request(endpoint, call, signal);
   if (response.status === 204) return {};
   const body = (await jsonOf(response)) as ViewedEntity | undefined;
-  return response.ok && typeof body?.revision === 'number' ? { viewed: body } : { error: responseError(response.status, body) };
+  return response.ok && typeof body?.revision === 'number'
+    ? { viewed: body }
+    : { error: responseError(response.status, body) };
 }
 
 /** Fixes the body, key and deadline of a write. The returned function repeats it until it has an answer, and never rejects. */
 export function prepareWrite(endpoint: Endpoint, method: Call['method'], id: string, value: unknown) {
   let body: string | undefined;
+  let invalid = idError(id);
   try {
     body = JSON.stringify(value);
   } catch (cause) {
-    return async (): Promise<WriteResult> => ({ error: clientError('ENTITY_INVALID', `The value to send is not JSON: ${cause}`) });
+    invalid = clientError('ENTITY_INVALID', `The value to send is not JSON: ${cause}`);
   }
   const call = { method, id, body, headers: { 'idempotency-key': newKey() } };
   // Timers stop while a device sleeps. The time of day does not, so a write cannot outlive its key.
   const deadline = Date.now() + (endpoint.options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
   const bounded = (ms: number) => Math.max(0, Math.min(ms, deadline - Date.now()));
   return async (cancelled: AbortSignal): Promise<WriteResult> => {
+    if (invalid) return { error: invalid };
     let error = cancelledError('its time ran out before its turn');
     let definite = true;
     for (let failures = 0; !cancelled.aborted && Date.now() < deadline; failures++) {
-      const result = await withTimeout(bounded(ATTEMPT_MS), cancelled, (signal) => attempt(endpoint, call, signal)).catch(
-        (cause) => ({ error: unreachableError(cause) }),
-      );
+      const result = await withTimeout(bounded(ATTEMPT_MS), cancelled, (signal) =>
+        attempt(endpoint, call, signal),
+      ).catch((cause) => ({ error: unreachableError(cause) }));
       if (!result.error) return result;
       error = result.error;
       // The server records this outcome under the key, so it holds for all attempts.
