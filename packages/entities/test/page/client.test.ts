@@ -139,6 +139,13 @@ describe('writes', () => {
     expect(await Promise.all(ids.map(async (id) => (await notes.get(id).getSnapshot())?.context.text))).toEqual(ids);
   });
 
+  it('do not take a redirected read for an answer', async () => {
+    const { net, api, client } = await start();
+    const read = Response.json(await api.read('1', 'ann'));
+    net.writes = [async () => Object.defineProperty(read, 'redirected', { value: true })];
+    await expect(client.get('1').send(add('a'))).rejects.toMatchObject({ code: 'ENTITY_RESPONSE_UNEXPECTED' });
+  });
+
   it('do not take the page of another route for an answer', async () => {
     const { net, watch, until } = await start();
     Object.assign(net, { writes: [html(200)], streams: [html(200)] });

@@ -26,7 +26,8 @@ export function createEntityClient<TApi extends ServedApi = ServedApi>(
 
   /** Waits for the other changes of a render, so that they cost at most one request. */
   function reconcileSoon(): void {
-    timer ??= setTimeout(() => {
+    if (timer) return;
+    timer = setTimeout(() => {
       timer = undefined;
       const idle = [...entries].filter(([, entry]) => entry.listeners.size + entry.state.pending === 0);
       for (const [, entry] of idle) entry.release();

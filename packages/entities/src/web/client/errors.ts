@@ -9,7 +9,7 @@ export const problemError = ({ code, detail, status, definite, details }: Entity
   clientError(code, detail, { status, definite, details });
 
 export const unreachableError = (cause: unknown) =>
-  clientError('SERVER_UNREACHABLE', `The request to the server has failed: ${cause}`, { cause, definite: false });
+  clientError('SERVER_UNREACHABLE', `The request failed: ${cause}`, { cause, definite: false });
 
 export const cancelledError = (reason: string) =>
   clientError('ENTITY_WRITE_CANCELLED', `The write was cancelled, because ${reason}.`);
@@ -28,7 +28,7 @@ export function responseError(status: number, body: unknown): EntityClientError 
   if (typeof problem?.definite === 'boolean') return problemError(problem);
   return clientError(
     'ENTITY_RESPONSE_UNEXPECTED',
-    `A response with status ${status} did not come from serveEntities; check the URL and the proxy.`,
+    `Unexpected response with status ${status}; check the URL and the proxy.`,
     { status, definite: status >= 400 && status < 500 },
   );
 }

@@ -58,7 +58,7 @@ export function withTimeout<T>(
   let stop: () => void;
   return new Promise<T>((resolve, reject) => {
     stop = () => {
-      reject(new Error('no answer in time'));
+      reject(new Error('timed out'));
       inner.abort();
     };
     const extend = () => {

@@ -18,6 +18,8 @@ const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
 
 async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal): Promise<WriteResult> {
   const response = await request(endpoint, call, signal);
+  // A redirect can turn a write into a GET, whose answer looks like a success.
+  if (response.redirected) return { error: responseError(302, undefined) };
   if (response.status === 204) return {};
   const body = (await jsonOf(response)) as ViewedEntity | undefined;
   return response.ok && typeof body?.revision === 'number'
@@ -32,7 +34,7 @@ export function prepareWrite(endpoint: Endpoint, method: Call['method'], id: str
   try {
     body = JSON.stringify(value);
   } catch (cause) {
-    invalid = clientError('ENTITY_INVALID', `The value to send is not JSON: ${cause}`);
+    invalid = clientError('ENTITY_INVALID', `The body is not JSON: ${cause}`);
   }
   const call = { method, id, body, headers: { 'idempotency-key': newKey() } };
   // Timers stop while a device sleeps. The time of day does not, so a write cannot outlive its key.
@@ -40,7 +42,7 @@ export function prepareWrite(endpoint: Endpoint, method: Call['method'], id: str
   const bounded = (ms: number) => Math.max(0, Math.min(ms, deadline - Date.now()));
   return async (cancelled: AbortSignal): Promise<WriteResult> => {
     if (invalid) return { error: invalid };
-    let error = cancelledError('its time ran out before its turn');
+    let error = cancelledError('it timed out');
     let definite = true;
     for (let failures = 0; !cancelled.aborted && Date.now() < deadline; failures++) {
       const result = await withTimeout(bounded(ATTEMPT_MS), cancelled, (signal) =>
