@@ -13,7 +13,7 @@ it('explains a code in upper or lower case, with its remedy and its URL', async 
 
 it('lists the codes that contain a substring, and fails if none does', async () => {
   const { codes } = await synodJson<{ codes: { code: string }[] }>('explain', 'port_in');
-  expect(codes.map(({ code }) => code)).toEqual(['PORT_IN_USE', 'PORT_INVALID']);
+  expect(codes.map(({ code }) => code)).toEqual(['PORT_IN_USE', 'PORT_INVALID', 'ENTITY_EXPORT_INVALID']);
   expect(await synod('explain', 'NO_SUCH')).toMatchObject({ code: 2, err: expect.stringContaining('"NO_SUCH"') });
 });
 
