@@ -1,6 +1,12 @@
 import type { Address } from '@synod/protocol';
 import type { ActorOutput } from '@synod/protocol/internal';
-import { type ActorRecord, type EventOutcome, outcomeOfEvent, type StepTrigger } from '@synod/statechart/internal/host';
+import {
+  type ActorRecord,
+  type EventOutcome,
+  idPathOf,
+  outcomeOfEvent,
+  type StepTrigger,
+} from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot } from 'xstate';
 import type { DurabilityWaiter } from '../mailbox.ts';
 
@@ -74,10 +80,6 @@ export interface ActorJournal {
 }
 
 const RESULT = /^xstate\.(?:done|error)\.actor\.(.*)/s;
-const ROOT_PATH: readonly string[] = [];
-
-const idsOf = ({ _parent, id }: StepTrigger['target']): readonly string[] =>
-  _parent ? [...idsOf(_parent), id] : ROOT_PATH;
 
 export function causeOf(
   { event, target, before, selected }: StepTrigger,
@@ -86,5 +88,5 @@ export function causeOf(
   const child = origin ? undefined : RESULT.exec(event.type)?.[1];
   const kind = origin ?? (child === undefined ? 'other' : 'result');
   const outcome = selected && outcomeOfEvent(before as AnyMachineSnapshot, event, selected);
-  return { kind, event, target: idsOf(target), child, outcome };
+  return { kind, event, target: idPathOf(target), child, outcome };
 }

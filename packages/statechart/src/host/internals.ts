@@ -59,3 +59,12 @@ export function startDeferredActor(actor: InternalActor): void {
 
 /** The method by which XState's `sendTo` delivers an event to an actor. */
 export const DELIVER = '_send';
+
+/** The ids from the root actor to `actor`. */
+export const idPathOf = ({ _parent, id }: InternalActor): readonly string[] =>
+  _parent ? [...idPathOf(_parent), id] : [];
+
+/** Gives a child the result that an event reports, without running it. */
+export function settleChild(child: InternalActor, status: string, { output, error }: Record<string, unknown>): void {
+  child._snapshot = { ...child._snapshot, status, output, error } as never;
+}

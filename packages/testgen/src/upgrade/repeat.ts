@@ -7,6 +7,7 @@ import {
   restoreActor,
   type StepTransaction,
   saveActor,
+  settleChild,
   type Versions,
 } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine, InspectionEvent } from 'xstate';
@@ -119,14 +120,14 @@ const withReceiptTime = (event: AnyEventObject): AnyEventObject =>
 
 function deliver(restored: Restored, { event, target: path }: StoredEvent, by: unknown): void {
   const target = restored.actorAt(path);
-  if (!event || target?._snapshot.status !== 'active') return;
+  if (!event || target?.getSnapshot().status !== 'active') return;
   const [, status, id = ''] = /^xstate\.(done|error)\.actor\.(.*)/s.exec(event.type) ?? [];
   const source = status ? restored.actorAt([...path, id]) : undefined;
   let received = withReceiptTime(event);
-  if (source) {
+  if (source && status) {
     // A migration may rename the child.
     received = { ...event, type: `xstate.${status}.actor.${source.id}`, actorId: source.id };
-    source._snapshot = { ...source._snapshot, status, output: event.output, error: event.error } as never;
+    settleChild(source, status, event);
     restored.actor.living.delete(source);
   }
   restored.actor.onRelay({ source, target, event: by === undefined ? received : withCaller(received, by) });

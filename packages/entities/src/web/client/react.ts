@@ -55,7 +55,7 @@ export function useEntity<TApi extends ServedApi = ServedApi>(
 ): LiveEntityState<TApi['~types']> & LiveEntityWrites<TApi['~types']> {
   const shared = useMemo(() => sharedClient(url, user), [url, user]);
   const owner = JSON.stringify([url, user, id]);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the stream supersedes a later `initial` of the same entity.
+  // The stream supersedes a later `initial` of the same entity.
   const [entity, rendered] = useMemo(() => {
     // Props can lag behind a change of the id or the user.
     const own = initial && (owners.get(initial) ?? owner) === owner ? initial : undefined;
