@@ -80,7 +80,7 @@ export function repeatStep(release: Release, given: StepToRepeat, variant: numbe
     return undefined;
   }
   seen.length = 0;
-  const snapshotsBefore = [...(restored?.actor.living ?? [])].map(({ _snapshot }) => _snapshot as AnyMachineSnapshot);
+  const snapshotsBefore = [...(restored?.actor.living ?? [])].map((each) => each.getSnapshot() as AnyMachineSnapshot);
   const [result, isAmbient] = inEnvironment(variant, () => {
     try {
       const actor = restored?.actor ?? new HostedActor(machine, machine.id, { input: step.input }, host);
