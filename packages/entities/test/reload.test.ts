@@ -1,4 +1,4 @@
-import { createSystem, createWebSocketTransport, type SystemOptions } from '@synod/runtime';
+import { createSystem, createVirtualClock, createWebSocketTransport, type SystemOptions } from '@synod/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine, emit, fromPromise } from 'xstate';
 import { type EntitiesOptions, entities, sendToEntity } from '../src/index.ts';
@@ -61,6 +61,29 @@ it('keeps the previous code if a load fails', async () => {
   await note.send(ADD);
   await load('d');
   expect((await note.send(ADD)).context.text).toBe('ad');
+});
+
+it('resumes an entity that did not fit an earlier load, but none that has failed otherwise', async () => {
+  const clock = createVirtualClock();
+  await start({ clock, log: () => {} });
+  let runs = 0;
+  const broken = { invoke: { src: fromPromise(() => Promise.reject(new Error(`run ${++runs}`))) } };
+  const loadWith = (initial: string) =>
+    load('a', { machine: createMachine({ initial, states: { [initial]: { on: { BREAK: 'broken' } }, broken } }) });
+  const notes = await loadWith('open');
+  const [note, failed] = [notes.get('1'), notes.get('2')];
+  await Promise.all([note.create(), failed.create()]);
+  await failed.send({ type: 'BREAK' });
+  await clock.advance(60_000);
+  expect((await failed.getSnapshot())?.status).toBe('parked');
+  const runsBefore = runs;
+  for (const typo of ['opne', 'opn']) {
+    await loadWith(typo);
+    await expect(note.send(ADD)).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
+  }
+  await loadWith('open');
+  expect(await note.send(ADD)).toMatchObject({ status: 'active', value: 'open' });
+  expect([(await failed.getSnapshot())?.status, runs]).toEqual(['parked', runsBefore]);
 });
 
 it('keeps watchers, metrics and messages working, and emits each event once', async () => {

@@ -1,18 +1,22 @@
 import { processWide } from '@synod/protocol/internal';
 import type { Clock, System } from '@synod/runtime';
+import { wallTime } from '@synod/runtime/internal/hosting';
 import { Observable } from 'rxjs';
 import { checkEntityId } from '../ids.ts';
 import { type EntitiesParts, partsOfEntities } from '../observe/parts.ts';
 import { checkNumericOption, type EntitySettings } from '../settings.ts';
 import type { Entities, Entity } from '../types.ts';
 import { type OpenInstance, ReloadableKind } from './kind.ts';
+import { resumeMismatched } from './resume.ts';
 
 const kindsOfSystems = processWide('reloadableKinds', () => new WeakMap<System, Map<string, ReloadableKind>>());
 
 /** Opens entities in place of those with the same name. The result and its handles follow later replacements. */
-export async function openReloadable({ system, name, clock }: EntitySettings, open: OpenInstance): Promise<Entities> {
+export async function openReloadable(settings: EntitySettings, open: OpenInstance): Promise<Entities> {
+  const { system, name, clock } = settings;
   const kinds = kindsOfSystems.get(system) ?? new Map<string, ReloadableKind>();
-  const kind = kinds.get(name) ?? new ReloadableKind(system);
+  const isReload = kinds.has(name);
+  const kind = kinds.get(name) ?? new ReloadableKind(system, Math.floor(wallTime(clock)));
   kindsOfSystems.set(system, kinds.set(name, kind));
   const opened = await kind.replace(open);
   const following: Entities = {
@@ -32,6 +36,7 @@ export async function openReloadable({ system, name, clock }: EntitySettings, op
   const parts = partsOfEntities.get(opened) as EntitiesParts;
   parts.newest = () => partsOfEntities.get(kind.current);
   partsOfEntities.set(following, parts);
+  if (isReload && settings.isHost) await resumeMismatched(settings, following, kind.openedAt);
   return following;
 }
 

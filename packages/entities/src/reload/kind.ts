@@ -15,6 +15,8 @@ export type OpenInstance = () => Promise<EntitiesInstance>;
 
 /** A kind of entities on a system with `reuse`. Each load of the app's code replaces its instance. */
 export class ReloadableKind {
+  /** The wall time of the first load. */
+  readonly openedAt: number;
   readonly #system: System;
   /** The number of the load through which each subscriber of `emitted$` came. */
   readonly #subscribers = new Map<Subscriber<ObservedValueOf<Entities['emitted$']>>, number>();
@@ -27,7 +29,8 @@ export class ReloadableKind {
   #loads = 0;
   #isStopping = false;
 
-  constructor(system: System) {
+  constructor(system: System, openedAt: number) {
+    this.openedAt = openedAt;
     this.#system = system;
     system.beforeShutdown(() => {
       this.#isStopping = true;

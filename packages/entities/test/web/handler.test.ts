@@ -27,6 +27,22 @@ describe('a request', () => {
     expect((await call('ann', 'GET 1')).revision).toBe(1);
   });
 
+  it.each([undefined, null, false, 0, '', Number.NaN])('is denied by the view or input %o', async (result) => {
+    const { call, watch } = await servedClaims({ view: () => result, create: { input: async () => result } });
+    const answers = [await call('ann', 'GET 1'), await call('ann', 'POST 1', ADD), await call('ann', 'PUT 2')];
+    expect(answers.map(({ status }) => status)).toEqual([404, 404, 403]);
+    expect(await (await watch('ann', '1'))()).toMatchObject({ error: { status: 404 } });
+  });
+
+  it.each([
+    ['with', v.strictObject({ type: v.literal('ADD'), cents: v.number() })],
+    ['without', v.strictObject({ cents: v.number() })],
+  ])('is checked by a schema %s the type', async (_, schema) => {
+    const { call } = await servedClaims({ events: { ADD: schema } });
+    expect((await call('ann', 'POST 1', ADD)).view).toEqual({ cents: 5 });
+    expect((await call('ann', 'POST 1', { ...ADD, cents: '' })).details.issues).toMatchObject([{ field: 'cents' }]);
+  });
+
   it('gets 400 with the field of an invalid event', async () => {
     const { call } = await servedClaims();
     for (const [body, field] of [

@@ -36,3 +36,18 @@ it('a hot reload ends the streams, and an earlier handler opens new ones', async
   await api(requestOf('ann', 'POST 1', ADD));
   expect((await after()).view).toEqual({ cents: 5 });
 });
+
+it.each(['route', undefined])('a further handler ends the earlier streams only with reuse: %s', async (reuse) => {
+  const system = await createSystem({ node: 'a', reuse });
+  onTestFinished(() => system.shutdown());
+  const claims = await entities({ system, name: 'claim', machine: claimMachine, shards: 2 });
+  await claims.get('1').create({ owner: 'ann' });
+  const { api } = claimsApi(claims);
+  const open = messagesOf(await api(streamRequest()));
+  await open();
+  const opening = api(streamRequest());
+  claimsApi(claims, { view: () => undefined });
+  await claims.get('1').send(ADD);
+  for (const next of [open, messagesOf(await opening)]) expect((await next())?.id).toBe(reuse ? undefined : '1');
+  expect((await messagesOf(await api(streamRequest()))()).view).toEqual({ cents: 5 });
+});

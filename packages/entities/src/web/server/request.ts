@@ -78,8 +78,8 @@ function checkNesting(value: unknown, depth: number): void {
   for (const each of Object.values(value)) checkNesting(each, depth + 1);
 }
 
-/** Returns the schema's output. The rule `true` allows no field. */
-export async function checkPayload(rule: StandardSchemaV1 | true, payload: unknown): Promise<unknown> {
+/** Returns the schema's output. The rule `true` allows no field. A schema gets an event's `type` only if it requires it. */
+export async function checkPayload(rule: StandardSchemaV1 | true, payload: unknown, type?: string): Promise<unknown> {
   if (rule === true) {
     const [field] = typeof payload === 'object' || payload === undefined ? Object.keys(payload ?? {}) : [''];
     if (field !== undefined) throw invalidField(field, 'This request takes no payload.');
@@ -87,10 +87,11 @@ export async function checkPayload(rule: StandardSchemaV1 | true, payload: unkno
   }
   const result = await callApp('A schema', () => rule['~standard'].validate(payload));
   if (!result.issues) return result.value;
-  throw invalidFields(
-    result.issues.slice(0, MAX_ISSUES).map(({ path = [], message }) => ({
-      field: Array.from(path, (part) => String(typeof part === 'object' ? part.key : part)).join('.'),
-      message,
-    })),
-  );
+  const issues = result.issues.slice(0, MAX_ISSUES).map(({ path = [], message }) => ({
+    field: Array.from(path, (part) => String(typeof part === 'object' ? part.key : part)).join('.'),
+    message,
+  }));
+  if (type !== undefined && issues.some(({ field }) => field === 'type'))
+    return checkPayload(rule, { ...(payload as object), type });
+  throw invalidFields(issues);
 }

@@ -23,9 +23,6 @@ export async function callApp<T>(what: string, call: () => T | Promise<T>): Prom
   }
 }
 
-/** Whether the result of `view` or `create.input` denies access, as that of `isAllowed && value` does. */
-export const isDenial = (result: unknown): boolean => result === undefined || result === null || result === false;
-
 function checkServeOptions(options: ServeOptions): void {
   const check = (isValid: unknown, option: string, advice: string) => {
     if (!isValid) throw entityInvalidError(`option ${option} of serveEntities`, advice);
@@ -87,7 +84,7 @@ export class EntityService {
     if (!snapshot) return undefined;
     try {
       const view = this.options.view(snapshot, caller, id);
-      if (isDenial(view)) return undefined;
+      if (!view) return undefined;
       if (view instanceof Promise) {
         view.catch(() => {});
         throw new Error('it must not be async; load the rights of a user in "caller".');

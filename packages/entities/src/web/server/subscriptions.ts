@@ -1,3 +1,5 @@
+import { processWide } from '@synod/protocol/internal';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { entitiesClosedError } from '../../errors.ts';
 import { isEntityId } from '../../ids.ts';
 import { MAX_STREAM_IDS } from '../wire.ts';
@@ -18,6 +20,22 @@ const STREAM_HEADERS = {
   'x-accel-buffering': 'no',
 };
 
+/** The open streams of all handlers of an instance. With `reuse`, each new handler begins a new set. */
+const reloadableStreams = processWide('entityStreams', () => new WeakMap<object, Set<ViewStream>>());
+
+function streamsOf({ instance }: EntityService): Set<ViewStream> {
+  const streams = reloadableStreams.get(instance) ?? new Set();
+  reloadableStreams.set(instance, streams);
+  return streams;
+}
+
+/** A new handler may replace another one or run beside it. Only a new request finds out which one serves a route. */
+function endEarlierStreams({ instance }: EntityService): void {
+  if (!internalsOf(instance.system).reuse) return;
+  for (const stream of reloadableStreams.get(instance) ?? []) stream.end();
+  reloadableStreams.delete(instance);
+}
+
 async function streamIdsOf(request: Request): Promise<string[]> {
   const { ids } = Object(await readJsonBody(request, MAX_IDS_BYTES));
   if (Array.isArray(ids) && ids.length > 0 && ids.length <= MAX_STREAM_IDS && ids.every(isEntityId))
@@ -36,6 +54,7 @@ export class StreamSubscriptions {
 
   constructor(service: EntityService) {
     this.#service = service;
+    endEarlierStreams(service);
     const close = () => {
       this.#isClosed = true;
       for (const stream of this.#streams) stream.end(entitiesClosedError());
@@ -46,6 +65,7 @@ export class StreamSubscriptions {
 
   async open(request: Request): Promise<Response> {
     const { signal } = request;
+    const siblings = streamsOf(this.#service);
     const identity = callerIdentity(await this.#service.authenticate(request));
     const ids = await streamIdsOf(request);
     this.#checkRoom(identity, ids.length);
@@ -55,6 +75,7 @@ export class StreamSubscriptions {
     const stream: ViewStream = new ViewStream(this.#service, request, watches, () => {
       signal.removeEventListener('abort', abort);
       this.#streams.delete(stream);
+      siblings.delete(stream);
       this.#add(identity, -ids.length);
       for (const [id, watch] of watches) {
         if (watch.listeners.size > 0) continue;
@@ -63,7 +84,9 @@ export class StreamSubscriptions {
       }
     });
     this.#streams.add(stream);
-    if (signal.aborted) abort();
+    siblings.add(stream);
+    const isReloaded = siblings !== streamsOf(this.#service);
+    if (signal.aborted || isReloaded) abort();
     else signal.addEventListener('abort', abort);
     return new Response(stream.body, { headers: { ...STREAM_HEADERS } });
   }

@@ -5,9 +5,11 @@ import type { ServedApi, ServedTypes, ViewedEntity } from '../wire.ts';
 
 type Awaitable<T> = T | Promise<T>;
 
+type Denial = undefined | null | false | 0 | '';
+
 type RuleOf<TPayload> = StandardSchemaV1<unknown, TPayload> | (Record<never, never> extends TPayload ? true : never);
 
-/** For each accepted event, the schema of its fields without `type`, or true if it needs none. */
+/** For each accepted event, the schema of its fields with or without `type`, or true if it needs none. */
 export type EventRules<TMachine extends AnyStateMachine> = {
   readonly [TEvent in EventFrom<TMachine> as TEvent['type']]?: RuleOf<Omit<TEvent, 'type'>>;
 };
@@ -24,18 +26,18 @@ export interface ServeOptions<
   readonly caller: (request: Request) => Awaitable<TCaller | undefined | null>;
   /** The accepted events. Default: none. */
   readonly events?: TEvents & Record<Exclude<keyof TEvents, EventFrom<TMachine>['type']>, never>;
-  /** Returns the JSON value that a caller may see, or undefined for 404. It must not be async, or change the snapshot. */
+  /** Returns the JSON value that a caller may see, or a falsy value for 404. It must not be async, or change the snapshot. */
   readonly view: (snapshot: EntitySnapshot<TMachine>, caller: TCaller, id: string) => TView;
   /** Lets callers create entities. */
   readonly create?: {
     /** The schema of the request's body. Default: the body must be empty. */
     readonly schema?: TSchema;
-    /** Returns the machine's input, or undefined for 403. */
+    /** Returns the machine's input, or a falsy value for 403. */
     readonly input: (
       body: StandardSchemaV1.InferOutput<TSchema>,
       caller: TCaller,
       id: string,
-    ) => Awaitable<InputFrom<TMachine> | undefined>;
+    ) => Awaitable<InputFrom<TMachine> | Denial>;
   };
   /** Other origins whose pages may write, such as `https://app.example.com`. */
   readonly origins?: readonly string[] | undefined;
@@ -53,7 +55,7 @@ type AsJson<T> = T extends { toJSON(): infer TJson }
 
 /** The types of a client, from those of the options. */
 export interface TypesOf<TEvents, TView, TSchema extends StandardSchemaV1> {
-  readonly view: AsJson<Exclude<TView, undefined | null | false>>;
+  readonly view: AsJson<Exclude<TView, Denial>>;
   readonly event: {
     [TType in keyof TEvents & string]: { readonly type: TType } & (TEvents[TType] extends StandardSchemaV1
       ? StandardSchemaV1.InferInput<TEvents[TType]>
