@@ -938,9 +938,6 @@ importers:
       '@synod/statechart':
         specifier: workspace:^
         version: link:../statechart
-      eventsource-parser:
-        specifier: 'catalog:'
-        version: 3.1.1
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3

@@ -34,7 +34,7 @@ export interface EntityProblem {
   readonly docs: string;
 }
 
-/** The data of one Server-Sent Event. Each message replaces the earlier ones of its id. An error without an id ends the stream. */
+/** The data of one Server-Sent Event, on one line. Each message replaces the earlier ones of its id. An error without an id ends the stream. */
 export type StreamMessage =
   | (ViewedEntity & { readonly id: string })
   | { readonly id?: string; readonly error: EntityProblem };

@@ -14,6 +14,7 @@ const applied =
   (answer: () => Promise<Response>): Fault =>
   (forward) =>
     forward().then(answer);
+const slowLink: Fault = (forward) => new Promise((resolve) => setTimeout(resolve, 300)).then(forward);
 const cutOff = async () => new Response(new ReadableStream({ pull: (body) => body.error(new Error('reset')) }));
 const add = (text: string | number) => ({ type: 'ADD', text }) as const;
 
@@ -120,6 +121,27 @@ describe('writes', () => {
     expect(await stored()).toBe('ac');
   });
 
+  it('are repeated in order when `caller` throws', async () => {
+    const { options, client, until, stored } = await start();
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    options.caller.mockRejectedValueOnce(new Error('The session store is down.'));
+    const note = client.get('1');
+    for (const text of 'ab') void note.send(add(text));
+    await until(() => note.getState().pending === 0, 50);
+    expect(await stored()).toBe('ab');
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('The session store is down.'));
+  });
+
+  it('do not overtake one that the server has failed to handle', async () => {
+    const { options, client, stored } = await start();
+    vi.spyOn(console, 'warn').mockImplementation(() => {});
+    options.view.mockImplementationOnce(() => JSON.parse('a bug'));
+    const [first, second] = [...'ab'].map((text) => client.get('1').send(add(text)));
+    await expect(first).rejects.toMatchObject({ status: 500, definite: true });
+    await expect(second).rejects.toMatchObject({ code: 'ENTITY_WRITE_CANCELLED', definite: true });
+    expect(await stored()).toBe('');
+  });
+
   it('are not repeated after a sleep in which their keys may have expired', async () => {
     const { net, watch, until, writes } = await start();
     const note = watch('1');
@@ -198,6 +220,73 @@ describe('the stream', () => {
     net.flowing = Promise.resolve();
     await until(note.isLive, 500);
     expect(note.seen).toEqual(['', 'a']);
+  });
+
+  it('delivers while the ids change faster than it opens', async () => {
+    const { net, watch, until, notes, pass } = await start();
+    const note = watch('1');
+    await until(note.isLive);
+    net.streams = Array(20).fill(slowLink);
+    const rows = [];
+    for (let count = 1; count <= 8; count++) {
+      rows.at(-1)?.stop();
+      rows.push(watch(`row${count}`));
+      await notes.get('1').send({ type: 'ADD', text: 'a' });
+      await pass(200);
+      expect(note.seen.at(-1)?.length).toBeGreaterThanOrEqual(count - 2);
+    }
+    await pass(700);
+    expect(rows.map((row) => row.isLive())).toEqual([...Array(7).fill(false), true]);
+  });
+
+  it('does not let a slow entity or an abandoned request hold up new ids', async () => {
+    const { net, api, watch, pass } = await start(['1', '2', '3']);
+    const body = '{"ids":["1"]}';
+    const partial = new Request('http://localhost/notes/-', {
+      method: 'POST',
+      headers: { authorization: 'ann' },
+      body,
+    });
+    net.streams = [hang, () => api(partial)];
+    const abandoned = watch('0');
+    await pass(20);
+    abandoned.stop();
+    for (const id of '12') watch(id);
+    await pass(20);
+    const added = watch('3');
+    await pass(1_500);
+    expect(added.seen).toEqual(['']);
+  });
+
+  it('keeps its entities when further ones exceed the limit, and adds those when there is room', async () => {
+    const { net, api, options, watch, until, notes, pass } = await start(['1', '2', '3']);
+    options.maxSubscriptions = 20;
+    const [note, other] = [watch('1'), watch('2')];
+    await until(() => note.isLive() && other.isLive());
+    net.streams = Array(20).fill(slowLink);
+    const extra = watch('3', { initial: await api.read('3', 'ann') });
+    await pass(20);
+    await notes.get('1').send({ type: 'ADD', text: 'a' });
+    await pass(800);
+    expect(note.getState()).toMatchObject({ snapshot: { text: 'a' }, connection: 'live', error: undefined });
+    expect(extra.getState()).toMatchObject({ connection: 'reconnecting', error: { status: 429 } });
+    other.stop();
+    await until(extra.isLive, 50);
+    expect(extra.getState().error).toBeUndefined();
+  });
+
+  it('reads messages that arrive byte by byte', async () => {
+    const { net, watch, until, notes } = await start();
+    await notes.get('1').send({ type: 'ADD', text: '😀\n\u2028data: é' });
+    const bytes = new TransformStream({
+      transform(chunk, out) {
+        for (const byte of chunk) out.enqueue(Uint8Array.of(byte));
+      },
+    });
+    net.streams = [(forward) => forward().then((whole) => new Response(whole.body?.pipeThrough(bytes), whole))];
+    const note = watch('1');
+    await until(() => note.getState().connection !== 'connecting');
+    expect(note.seen).toEqual(['😀\n\u2028data: é']);
   });
 
   it('serves the other entities beside an invalid id', async () => {
@@ -328,8 +417,8 @@ describe('the view', () => {
   });
 });
 
-it('the bundle of the hook has only the client and its parser, in 5 kB', async () => {
+it('the bundle of the hook has only the client, in 5 kB', async () => {
   const { code, moduleIds } = await bundle('../../src/web/client/react.ts', { minify: true, external: ['react'] });
-  expect(moduleIds.filter((id) => !/web\/(client\/|wire)|eventsource-parser/.test(id))).toEqual([]);
+  expect(moduleIds.filter((id) => !/web\/(client\/|wire)/.test(id))).toEqual([]);
   expect(gzipSync(code).length).toBeLessThan(5_000);
 });

@@ -2,8 +2,8 @@ import { fileURLToPath } from 'node:url';
 import { createSystem, createVirtualClock } from '@synod/runtime';
 import { type Plugin, rolldown } from 'rolldown';
 import * as v from 'valibot';
-import { onTestFinished } from 'vitest';
-import { assign, createMachine } from 'xstate';
+import { onTestFinished, vi } from 'vitest';
+import { assign, type ContextFrom, createMachine } from 'xstate';
 import { entities } from '../../src/index.ts';
 import { serveEntities } from '../../src/web/server/index.ts';
 
@@ -27,17 +27,20 @@ export async function serveNotes(...ids: string[]) {
   onTestFinished(() => system.shutdown());
   const notes = await entities({ system, name: 'note', machine, shards: 2 });
   await Promise.all(ids.map((id) => notes.get(id).create()));
-  const api = serveEntities(notes, {
-    caller: (request) => request.headers.get('authorization') || undefined,
+  const options = {
+    maxSubscriptions: 50_000,
+    caller: vi.fn(async (request: Request) => request.headers.get('authorization') || undefined),
     events: {
       ADD: v.object({ text: v.pipe(v.union([v.string(), v.number()]), v.transform(String)) }),
       GIVE: v.object({ to: v.string() }),
-      CLEAR: true,
+      CLEAR: true as const,
     },
-    view: ({ context }, user) => (user === context.owner ? { text: context.text, since: new Date(0) } : undefined),
+    view: vi.fn(({ context }: { context: ContextFrom<typeof machine> }, user: string) =>
+      user === context.owner ? { text: context.text, since: new Date(0) } : undefined,
+    ),
     create: { input: () => ({}) },
-  });
-  return { notes, api, clock };
+  };
+  return { notes, api: serveEntities(notes, options), options, clock };
 }
 
 export type Api = Awaited<ReturnType<typeof serveNotes>>['api'];

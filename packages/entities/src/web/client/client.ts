@@ -1,5 +1,6 @@
 import type { ServedApi } from '../wire.ts';
 import { Entry, firstState } from './entry.ts';
+import type { Endpoint } from './http.ts';
 import { Stream } from './stream.ts';
 import type { EntityClientOptions, LiveEntities, LiveEntity, LiveEntityOptions } from './types.ts';
 import { prepareWrite } from './write.ts';
@@ -12,27 +13,33 @@ export function createEntityClient<TApi extends ServedApi = ServedApi>(
   url: string,
   options: EntityClientOptions = {},
 ): LiveEntities<TApi['~types']> {
-  const endpoint = { url, options };
+  return clientOf({ url, options }) as LiveEntities<TApi['~types']>;
+}
+
+export function clientOf(endpoint: Endpoint): LiveEntities {
   const entries = new Map<string, Entry>();
   const watched = () => [...entries].filter(([, entry]) => entry.listeners.size > 0);
-  const watchedIds = () => JSON.stringify(watched().map(([id]) => id));
-  let streamedIds = watchedIds();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let resets = 0;
-  const { reopen } = new Stream(endpoint, () => {
-    streamedIds = watchedIds();
+  const stream = new Stream(endpoint, () => {
+    // The previous stream may have delivered views since their subscribers left.
+    releaseIdle();
     return watched().map(([id, entry]) => [id, entry.watch()]);
   });
+
+  function releaseIdle(): void {
+    const idle = [...entries].filter(([, entry]) => entry.listeners.size + entry.state.pending === 0);
+    for (const [, entry] of idle) entry.release();
+    for (const [id] of idle.slice(0, -MAX_IDLE)) entries.delete(id);
+  }
 
   /** Waits for the other changes of a render, so that they cost at most one request. */
   function reconcileSoon(): void {
     if (timer) return;
     timer = setTimeout(() => {
       timer = undefined;
-      const idle = [...entries].filter(([, entry]) => entry.listeners.size + entry.state.pending === 0);
-      for (const [, entry] of idle) entry.release();
-      for (const [id] of idle.slice(0, -MAX_IDLE)) entries.delete(id);
-      if (streamedIds !== watchedIds()) reopen();
+      releaseIdle();
+      stream.setIds(watched().map(([id]) => id));
     });
   }
 
@@ -42,7 +49,7 @@ export function createEntityClient<TApi extends ServedApi = ServedApi>(
       initial && createdAt === resets && (entries.get(id)?.accepts(initial) ?? true) && initial;
     const getState = () => (usableInitial() ? rendered : (entries.get(id)?.state ?? loading));
     const use = () => {
-      const entry = entries.get(id) ?? new Entry(reopen);
+      const entry = entries.get(id) ?? new Entry(stream.reopen);
       entries.set(id, entry);
       return entry;
     };
@@ -74,9 +81,9 @@ export function createEntityClient<TApi extends ServedApi = ServedApi>(
 
   function reset(): void {
     resets++;
-    reopen();
+    stream.reopen();
     for (const entry of entries.values()) entry.reset();
   }
 
-  return { get, reset } as LiveEntities<TApi['~types']>;
+  return { get, reset };
 }

@@ -1,5 +1,5 @@
 import type { ViewedEntity } from '../wire.ts';
-import { deniesAccess, isTransient } from './errors.ts';
+import { deniesAccess, isOverLimit, isTransient } from './errors.ts';
 import type { Watcher } from './stream.ts';
 import type { EntityClientError, LiveEntityState } from './types.ts';
 import type { WriteResult } from './write.ts';
@@ -113,7 +113,9 @@ export class Entry {
 
   #answered({ viewed, error }: WriteResult, epoch: number): void {
     this.#writeError = error ?? this.#writeError;
-    if (error && !error.definite) this.#cancelWrites('an earlier one may still take effect');
+    // Later writes may depend on this one, so they go on only after a refusal.
+    if (error && (!error.definite || error.status === 500 || isTransient(error)))
+      this.#cancelWrites('an earlier one has failed');
     // The stream must confirm an answer that suggests a change of access.
     if (error ? deniesAccess(error) : !viewed || this.#readError || epoch !== this.#epoch) this.#reopen();
     if (error) return;
@@ -138,7 +140,8 @@ export class Entry {
     const isDenied = error !== undefined && deniesAccess(error);
     if (isDenied) this.#epoch++;
     // An outage is no error while there is a view to show.
-    const matters = error && (!isTransient(error) || (this.state.snapshot === undefined && !this.#readError));
+    const matters =
+      error && (!isTransient(error) || isOverLimit(error) || (this.state.snapshot === undefined && !this.#readError));
     if (matters && error.message !== this.#readError?.message) this.#readError = error;
     this.#update({ connection, ...(isDenied && { snapshot: undefined, can: NO_EVENTS }) });
   }

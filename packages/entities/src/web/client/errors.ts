@@ -41,6 +41,9 @@ export const isTransient = ({ status, code }: EntityClientError): boolean =>
   status > 501 ||
   (status === 500 && code === 'ENTITY_RESPONSE_UNEXPECTED');
 
+/** Whether the server has no room for a stream's ids. */
+export const isOverLimit = (error?: EntityClientError): boolean => error?.code === 'ENTITY_BUSY';
+
 /** Whether a failed read means that the user must not see the entity. */
 export const deniesAccess = ({ status }: EntityClientError): boolean =>
   status === 401 || status === 403 || status === 404;

@@ -3,7 +3,9 @@ import type { EntityClientOptions } from './types.ts';
 
 export interface Endpoint {
   readonly url: string;
-  readonly options: EntityClientOptions;
+  options: EntityClientOptions;
+  /** Whether another user has taken over, whose credentials a request could carry. */
+  isRetired?: boolean;
 }
 
 export interface Call {

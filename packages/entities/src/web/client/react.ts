@@ -1,7 +1,8 @@
 import { useEffect, useInsertionEffect, useMemo, useSyncExternalStore } from 'react';
 import type { ServedApi, ServedTypes } from '../wire.ts';
-import { createEntityClient } from './client.ts';
+import { clientOf } from './client.ts';
 import { firstState } from './entry.ts';
+import type { Endpoint } from './http.ts';
 import type {
   EntityClientOptions,
   LiveEntities,
@@ -17,10 +18,10 @@ interface UseEntityOptions<TTypes extends ServedTypes> extends EntityClientOptio
 
 /** The client of all hooks with the same URL and user. */
 interface Shared {
-  readonly url: string;
+  readonly endpoint: Endpoint;
   readonly client: LiveEntities;
-  readonly options: EntityClientOptions;
-  mounted: number;
+  /** The handles of the mounted hooks. */
+  readonly mounted: Set<object>;
 }
 
 const clients = new Map<string, Shared>();
@@ -30,21 +31,33 @@ const used = new Set<Shared>();
 const owners = new WeakMap<object, string>();
 
 function sharedClient(url: string, user: unknown): Shared {
-  const [key, options] = [JSON.stringify([url, user]), {}];
-  const shared = clients.get(key) ?? { url, client: createEntityClient(url, options), options, mounted: 0 };
+  const [key, endpoint] = [JSON.stringify([url, user]), { url, options: {} }];
+  const shared = clients.get(key) ?? { endpoint, client: clientOf(endpoint), mounted: new Set<object>() };
   // A server keeps nothing between requests.
   if ('window' in globalThis) clients.set(key, shared);
   return shared;
 }
 
-function mount(shared: Shared): () => void {
-  shared.mounted++;
-  for (const other of used.add(shared)) {
-    if (other.url !== shared.url || other.mounted > 0) continue;
-    used.delete(other);
-    other.client.reset();
+/** Retires the clients without hooks, if another user has hooks for the same URL. */
+function retireReplaced(url: string): void {
+  const rivals = [...used].filter(({ endpoint }) => endpoint.url === url);
+  if (rivals.every(({ mounted }) => mounted.size === 0)) return;
+  for (const shared of rivals) {
+    const { endpoint, client, mounted } = shared;
+    endpoint.isRetired = mounted.size === 0;
+    // The same commit may mount the client again, and an insertion effect must not cause updates.
+    queueMicrotask(() => endpoint.isRetired && used.delete(shared) && client.reset());
   }
-  return () => void shared.mounted--;
+}
+
+function mount(shared: Shared, handle: object): () => void {
+  used.add(shared);
+  shared.mounted.add(handle);
+  retireReplaced(shared.endpoint.url);
+  return () => {
+    shared.mounted.delete(handle);
+    retireReplaced(shared.endpoint.url);
+  };
 }
 
 /** Follows an entity of the handler at `url`. All hooks with the same `url` and `user` share one connection. */
@@ -63,10 +76,12 @@ export function useEntity<TApi extends ServedApi = ServedApi>(
   }, [shared, id]);
   // React runs this before other effects, so a child that sends from its own effect has the options.
   useInsertionEffect(() => {
-    Object.assign(shared.options, options);
+    shared.endpoint.options = options;
     if (initial && !owners.has(initial)) owners.set(initial, owner);
   });
-  useEffect(() => mount(shared), [shared]);
+  useInsertionEffect(() => mount(shared, entity), [shared, entity]);
+  // React can skip the cleanup of an insertion effect in a hidden tree.
+  useEffect(() => mount(shared, entity), [shared, entity]);
   const state = useSyncExternalStore(entity.subscribe, entity.getState, () => rendered);
   return { ...(state as LiveEntityState<TApi['~types']>), send: entity.send, create: entity.create };
 }

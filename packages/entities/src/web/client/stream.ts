@@ -1,10 +1,11 @@
-import { createParser } from 'eventsource-parser';
 import { HEARTBEAT_MS, MAX_STREAM_IDS, type StreamMessage, type ViewedEntity } from '../wire.ts';
-import { idError, problemError, responseError, unreachableError } from './errors.ts';
+import { idError, isOverLimit, problemError, responseError, unreachableError } from './errors.ts';
 import { backOffMs, type Endpoint, jsonOf, request, withTimeout } from './http.ts';
 import type { EntityClientError } from './types.ts';
 
 const SILENCE_MS = 2 * HEARTBEAT_MS + 5_000;
+/** The time after a stream's first message for which new ids wait for its slower entities. */
+const LOADING_MS = 1_000;
 
 /** The receiver of one entity's messages, for one request. */
 export interface Watcher {
@@ -24,6 +25,11 @@ export class Stream {
   #current = new AbortController();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #failures = 0;
+  #ids = new Set<string>();
+  /** The ids for which the server has had room. */
+  readonly #admitted = new Set<string>();
+  /** Resolves when the current requests have delivered their first views, or have ended. */
+  #loaded: Promise<unknown> = Promise.resolve();
 
   constructor(endpoint: Endpoint, watchers: () => [id: string, Watcher][]) {
     this.#endpoint = endpoint;
@@ -38,36 +44,70 @@ export class Stream {
     this.#timer = setTimeout(() => this.#open());
   };
 
+  /** Replaces the stream if it has other ids. */
+  setIds(ids: string[]): void {
+    const kept = ids.filter((id) => this.#ids.has(id)).length;
+    if (kept === ids.length && kept === this.#ids.size) return;
+    this.#failures = 0;
+    if (kept > 0) this.#openWhenLoaded();
+    else this.reopen();
+  }
+
+  /** A stream that is replaced faster than it opens would never deliver. */
+  #openWhenLoaded(): void {
+    const { signal } = this.#current;
+    void this.#loaded.then(() => signal.aborted || this.#open());
+  }
+
   #open(): void {
     this.#current.abort();
     this.#current = new AbortController();
+    clearTimeout(this.#timer);
     this.#timer = undefined;
-    const watchers = this.#watchers().filter(([id, watcher]) => {
+    const all = this.#watchers();
+    this.#ids = new Set(all.map(([id]) => id));
+    for (const id of this.#admitted) if (!this.#ids.has(id)) this.#admitted.delete(id);
+    const watchers = all.filter(([id, watcher]) => {
       const error = idError(id);
       if (error) watcher.refused(error);
       return !error;
     });
     for (const type of ['online', 'visibilitychange'])
       browser[watchers.length > 0 ? 'addEventListener' : 'removeEventListener']?.(type, this.reopen);
+    const loads: Promise<void>[] = [];
     // All tabs share six connections to an HTTP/1.1 host, so hidden tabs give theirs up.
     if (browser.document?.hidden) for (const [, watcher] of watchers) watcher.ended();
-    else while (watchers.length > 0) void this.#follow(new Map(watchers.splice(0, MAX_STREAM_IDS)));
+    else
+      while (watchers.length > 0)
+        loads.push(new Promise((resolve) => void this.#follow(new Map(watchers.splice(0, MAX_STREAM_IDS)), resolve)));
+    this.#loaded = Promise.all(loads);
   }
 
-  async #follow(watchers: Map<string, Watcher>): Promise<void> {
+  async #follow(watchers: Map<string, Watcher>, onLoaded: () => void): Promise<void> {
     const [{ signal }, openedAt] = [this.#current, Date.now()];
-    const error = await read(this.#endpoint, [...watchers.keys()], signal, (id, message) => {
+    const unread = new Set(watchers.keys());
+    let loading: ReturnType<typeof setTimeout> | undefined;
+    const error = await read(this.#endpoint, [...unread], signal, (id, message) => {
+      this.#admitted.add(id);
+      loading ??= setTimeout(onLoaded, LOADING_MS);
+      if (unread.delete(id) && unread.size === 0) onLoaded();
       if ('error' in message) watchers.get(id)?.refused(problemError(message.error));
       else watchers.get(id)?.next(message);
     });
+    clearTimeout(loading);
     if (signal.aborted) return;
     if (Date.now() - openedAt > HEARTBEAT_MS) {
       // The server ends healthy streams from time to time, to get new credentials.
       if (!error) return this.reopen();
       this.#failures = 0;
     }
-    this.#timer ??= setTimeout(() => this.#open(), backOffMs(this.#failures++));
-    for (const watcher of watchers.values()) watcher.ended(error);
+    this.#timer ??= setTimeout(() => this.#openWhenLoaded(), backOffMs(this.#failures++));
+    // The ids that had room go on without the new ones, until the next try.
+    const kept = new Map([...watchers].filter(([id]) => this.#admitted.has(id)));
+    const goesOn = isOverLimit(error) && kept.size > 0 && kept.size < watchers.size;
+    if (goesOn) void this.#follow(kept, onLoaded);
+    else onLoaded();
+    for (const [id, watcher] of watchers) if (!goesOn || !kept.has(id)) watcher.ended(error);
   }
 }
 
@@ -83,22 +123,21 @@ function read(
     const response = await request(endpoint, { method: 'POST', headers: { accept }, body }, signal);
     if (!response.body || !response.headers.get('content-type')?.startsWith(accept))
       return responseError(response.status, await jsonOf(response));
-    let error: EntityClientError | undefined;
-    const parser = createParser({
-      onEvent({ data }) {
-        if (signal.aborted) return;
-        const message: StreamMessage = JSON.parse(data);
-        if (message.id !== undefined) receive(message.id, message);
-        else if ('error' in message) error = problemError(message.error);
-      },
-    });
-    const [reader, decoder] = [response.body.getReader(), new TextDecoder()];
-    while (!error) {
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    let rest = '';
+    while (true) {
       const { done, value } = await reader.read();
-      if (done || signal.aborted) break;
+      if (done || signal.aborted) return undefined;
       extend();
-      parser.feed(decoder.decode(value, { stream: true }));
+      // The handler writes each message as one line.
+      const lines = (rest + value).split('\n');
+      rest = lines.pop() ?? '';
+      for (const line of lines) {
+        if (signal.aborted || !line.startsWith('data:')) continue;
+        const message: StreamMessage = JSON.parse(line.slice('data:'.length));
+        if (message.id !== undefined) receive(message.id, message);
+        else if ('error' in message) return problemError(message.error);
+      }
     }
-    return error;
   }).catch(unreachableError);
 }

@@ -34,7 +34,7 @@ export function prepareWrite(endpoint: Endpoint, method: Call['method'], id: str
   try {
     body = JSON.stringify(value);
   } catch (cause) {
-    invalid = clientError('ENTITY_INVALID', `The body is not JSON: ${cause}`);
+    invalid = clientError('ENTITY_INVALID', `The body is not JSON: ${cause}`, { status: 400 });
   }
   const call = { method, id, body, headers: { 'idempotency-key': newKey() } };
   // Timers stop while a device sleeps. The time of day does not, so a write cannot outlive its key.
@@ -42,6 +42,7 @@ export function prepareWrite(endpoint: Endpoint, method: Call['method'], id: str
   const bounded = (ms: number) => Math.max(0, Math.min(ms, deadline - Date.now()));
   return async (cancelled: AbortSignal): Promise<WriteResult> => {
     if (invalid) return { error: invalid };
+    if (endpoint.isRetired) return { error: cancelledError('the user has changed') };
     let error = cancelledError('it timed out');
     let definite = true;
     for (let failures = 0; !cancelled.aborted && Date.now() < deadline; failures++) {
