@@ -79,15 +79,15 @@ describe('a request', () => {
     expect(JSON.stringify(answers)).not.toContain('secret');
   });
 
-  it.each<[string, Parameters<typeof servedClaims>[0], boolean]>([
-    ['caller throws', { caller: throwSecret }, true],
-    ['the caller is too large', { caller: () => 'x'.repeat(5_000) }, true],
-    ['view is async', { view: async () => undefined }, true],
-    ['view throws after the step', { view: ({ context }) => (context.cents ? throwSecret() : {}) }, false],
-  ])('gets 500 if %s', async (_, options, definite) => {
+  it.each<[number, string, Parameters<typeof servedClaims>[0], boolean]>([
+    [503, 'caller throws', { caller: throwSecret }, true],
+    [500, 'the caller is too large', { caller: () => 'x'.repeat(5_000) }, true],
+    [500, 'view is async', { view: async () => undefined }, true],
+    [500, 'view throws after the step', { view: ({ context }) => (context.cents ? throwSecret() : {}) }, false],
+  ])('gets %i if %s', async (status, _, options, definite) => {
     const { call, logs } = await servedClaims(options);
     const answer = await call('ann', 'POST 1', ADD);
-    expect(answer).toMatchObject({ status: 500, definite });
+    expect(answer).toMatchObject({ status, definite });
     expect(JSON.stringify(answer)).not.toContain('secret');
     expect(logs).toMatchObject([{ code: 'ENTITY_HANDLER_FAILED' }]);
   });

@@ -70,7 +70,11 @@ export class EntityService {
   }
 
   async authenticate(request: Request): Promise<unknown> {
-    const caller = await this.findCaller(request);
+    const caller = await this.findCaller(request).catch((error: unknown) => {
+      // The usual cause is an outage of the session store, so the client should try again.
+      const { code, detail } = this.report(error);
+      throw new HttpRefusal(503, code, detail);
+    });
     if (!caller) throw new HttpRefusal(401, 'ENTITY_UNAUTHENTICATED', 'The request has no valid session; sign in.');
     return caller;
   }
