@@ -1,8 +1,11 @@
 import { act, createElement, StrictMode, useLayoutEffect } from 'react';
 import { createRoot } from 'react-dom/client';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { useEntity } from '../../src/web/client/react.ts';
 import { type Api, serveNotes } from './notes.ts';
+
+// Test files share a process, and libraries take `window` for a browser.
+afterAll(() => void vi.unstubAllGlobals());
 
 type Hook = ReturnType<typeof useEntity<Api>>;
 type Props = { user?: string; headers?: Record<string, string>; savesOnExit?: boolean };

@@ -1,3 +1,4 @@
+import { processWide } from '@synod/protocol/internal';
 import { type RunResult, SimulatedWorld, type WorldOptions } from '../world.ts';
 import { ANSWER_MS, Callers } from './callers.ts';
 import { checkService, ROUNDS, type Stage } from './drills.ts';
@@ -25,6 +26,8 @@ export async function runPlan(plan: EntityPlan, print?: WorldOptions['print']): 
   } finally {
     restoreCrypto();
     for (const { process } of fleet.instances.values()) process.isDead = true;
+    // A killed host stays in the real process's registry, where the next run would find it.
+    processWide('entityHosts', () => new Map()).clear();
   }
   if (!world.counts['a request takes effect once']) world.fail('a run checks something', 'no event took effect');
   return world.result;
