@@ -28,13 +28,41 @@ interface Group {
   state(): EntityTableState;
 }
 
-const running = processWide('storeGroups', () => new WeakMap<System, Map<string, Group & PausableGroup>>());
+interface RunningGroup extends Group, PausableGroup {
+  members(): readonly string[];
+}
+
+/** Asks for the names of a node's open groups. A node of 0.3.0 takes the question for a key, and answers with an empty chunk. */
+const NAMES_QUESTION = `${AFTER_ROW_KEYS}names`;
+
+const running = processWide('storeGroups', () => new WeakMap<System, Map<string, RunningGroup>>());
 
 /** The open groups of all replicated stores of a system, by name. */
-export function runningGroups(system: System): Map<string, Group & PausableGroup> {
+export function runningGroups(system: System): Map<string, RunningGroup> {
   const groups = running.get(system) ?? new Map();
   running.set(system, groups);
   return groups;
+}
+
+/** Returns the names of the open groups that have `node` as a member, if `question` asks for them. */
+export function answerNames(system: System, question: string, node: string): string[] | undefined {
+  if (question !== NAMES_QUESTION) return undefined;
+  return [...runningGroups(system).values()].filter((group) => group.members().includes(node)).map(({ name }) => name);
+}
+
+const notOpenError = (system: System, name: string, node: string) =>
+  exportFailedError(`"${name}" is open on ${node}, but not on ${system.node}; open it here too.`);
+
+/** A group that this node has never opened leaves no trace on its disk, so only the other members know of it. */
+async function checkAllOpen(system: System, open: readonly RunningGroup[]): Promise<void> {
+  const actors = new Map(open.flatMap(({ name, members }) => members().map((node) => [node, rowsActorOf(name)])));
+  actors.delete(system.node);
+  const checks = [...actors].map(async ([node, actor]) => {
+    const names = await askRequestHandler(system, address(actor, node), NAMES_QUESTION, ANSWER_MS).catch(() => []);
+    const missing = Array.isArray(names) && names.find((name) => !open.some((group) => group.name === name));
+    if (missing) throw notOpenError(system, missing, node);
+  });
+  await Promise.all(checks);
 }
 
 /** Reads the groups that are not open from the disk. */
@@ -57,7 +85,7 @@ async function checkStopped(system: System, name: string, peers: readonly string
     peers.map((node) => askRequestHandler(system, address(rowsActorOf(name), node), AFTER_ROW_KEYS, ANSWER_MS)),
   );
   const node = peers.find((_, at) => answers[at]?.status === 'fulfilled');
-  if (node) throw exportFailedError(`"${name}" is open on ${node}, but not on ${system.node}; open it here too.`);
+  if (node) throw notOpenError(system, name, node);
   if (peers.length > 0)
     internalsOf(system).host.warn(
       'ENTITY_REPLICA_BEHIND',
@@ -81,6 +109,7 @@ export async function* dumpReplicas(system: System): AsyncGenerator<StorePart> {
     const groups = [...open, ...stopped].sort((a, b) => (a.name < b.name ? -1 : 1));
     checkOtherStore(system, groups.length, 'local', await localKinds(system));
     await Promise.all(stopped.map(({ name, peers }) => checkStopped(system, name, peers)));
+    await checkAllOpen(system, open);
     return atOneMoment(internalsOf(system).host.clock, open, () => dumpTables(system, groups.flatMap(dumpedTable)));
   });
 }

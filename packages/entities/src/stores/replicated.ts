@@ -19,7 +19,7 @@ import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf } from '.
 import { ReplicaHealth } from './replica-health.ts';
 import { outdatedNodes } from './replica-releases.ts';
 import { type EntityTableCommand, entityTableMachine, type TableReplica } from './replicated-state.ts';
-import { dumpReplicas, restoreReplicas, runningGroups } from './replicated-transfer.ts';
+import { answerNames, dumpReplicas, restoreReplicas, runningGroups } from './replicated-transfer.ts';
 import { rowQueries } from './row-queries.ts';
 import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
 import { RowWriter } from './row-writer.ts';
@@ -69,7 +69,7 @@ export function replicatedStore(options: ReplicatedStoreOptions): ReplicatedEnti
         const { replica, tables } = group;
         const { table, pausable } = tableOn(group, shards);
         groups.add(group);
-        runningGroups(system).set(name, { name, tables, ...pausable });
+        runningGroups(system).set(name, { name, tables, members: () => nodesOf(replica.context), ...pausable });
         const close = async () => {
           if (!groups.delete(group)) return;
           await group.close().finally(() => runningGroups(system).delete(name));
@@ -120,7 +120,10 @@ async function openGroup(system: System, name: string, { peers, join = false, ra
     system,
     source,
     rowKeySchema,
-    async (question, from) => guard.answer(question, nodeOf(from)) ?? writer.serveChunk(question),
+    async (question, from) =>
+      guard.answer(question, nodeOf(from)) ??
+      answerNames(system, question, nodeOf(from)) ??
+      writer.serveChunk(question),
   );
   guard.askMembers();
   members.follow(replica);

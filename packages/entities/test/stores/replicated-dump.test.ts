@@ -90,6 +90,16 @@ test('a name that is not open is dumped, unless it runs on another node', async 
   expect(nodes.log).toContain('a ENTITY_REPLICA_BEHIND');
 });
 
+test('a dump fails if other nodes run a name that this member has never opened', async () => {
+  const nodes = await threeNodes();
+  await nodes.open('bc', 'refund');
+  await nodes.create('b', '1', 'refund');
+  await expect(nodes.dump('a')).rejects.toThrow('"refund" is open on b, but not on a');
+  await nodes.open('a', 'refund');
+  await nodes.kill('c');
+  expect(await nodes.dump('a')).toContainEqual(expect.objectContaining({ type: 'table', name: 'refund' }));
+});
+
 test('the other nodes copy an import with its details and history', async () => {
   const nodes = await threeNodes();
   const parts = await nodes.dump('a');
