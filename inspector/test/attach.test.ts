@@ -186,12 +186,14 @@ it.for([true, false])(
     actors[5]?.deref()?.stop();
     await nextTurn();
     setFlagsFromString('--expose-gc');
-    const survivors = () => {
-      runInNewContext('gc')();
-      return actors.flatMap((actor, at) => (actor.deref() ? [at] : []));
-    };
-    // One collection need not free an object: V8's background compiler can hold it for a moment.
-    await expect.poll(survivors, { timeout: 5_000 }).toEqual(acceptEvents ? [2, 3, 4, 6, 7, 8, 9, 10, 11] : []);
+    // A pending job of V8's background compiler keeps its function's closure alive.
+    setFlagsFromString('--allow-natives-syntax');
+    runInNewContext('%FinalizeOptimization()');
+    setFlagsFromString('--no-allow-natives-syntax');
+    runInNewContext('gc')();
+    expect(actors.flatMap((actor, at) => (actor.deref() ? [at] : []))).toEqual(
+      acceptEvents ? [2, 3, 4, 6, 7, 8, 9, 10, 11] : [],
+    );
   },
 );
 
