@@ -22,7 +22,7 @@ const courier = createMachine({
 });
 
 /** The order notes each real effect in `effects`. Its gateway fails for a total of 503. */
-export const createOrderMachine = (effects: string[] = []): AnyStateMachine =>
+const createOrderMachine = (effects: string[] = []): AnyStateMachine =>
   setup({
     actors: {
       courier,

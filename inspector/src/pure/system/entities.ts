@@ -50,7 +50,7 @@ export const entityQueryFrame = v.strictObject({
   node: text,
   name: text,
   query,
-  /** Who asks for an action. Only the server sets it. */
+  /** The operator to record in the history. Only the server sets this field. */
   by: v.optional(text),
 });
 export type EntityQueryFrame = v.InferOutput<typeof entityQueryFrame>;

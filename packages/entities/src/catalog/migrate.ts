@@ -56,7 +56,7 @@ export async function migrateEntities(
       progress.failed++;
     }
   };
-  // It leaves room for the app's own requests.
+  // The page size leaves room for the app's own requests.
   const limit = Math.ceil(Math.min(LOAD_PAGE, settings.maxActive / 2, settings.maxPending / 2));
   const rows: QueriedTable = { list: (query) => table.call((store) => store.list(query)) };
   for await (const page of pagesOfRows(rows, {}, undefined, limit)) {

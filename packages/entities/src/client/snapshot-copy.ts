@@ -30,7 +30,7 @@ export class SnapshotCopy {
     this.revision = stored.revision;
   }
 
-  // These are getters, so that two snapshots of one revision are equal and have the same JSON.
+  // The following fields are getters, so that two snapshots of one revision are equal and have the same JSON.
 
   get outcome(): EventOutcome | undefined {
     const { outcome } = this.#stored;

@@ -17,7 +17,7 @@ function collect(value: unknown, texts: Set<string>): void {
 /** The texts of hidden values, which are also hidden where a record repeats them. */
 export class HiddenTexts {
   readonly #direct = new Set<string>();
-  /** These have their own limit, so that a long list of keys does not displace a password. */
+  /** Nested secrets have their own limit, so that a long list of keys does not displace a password. */
   readonly #nested = new Set<string>();
 
   add(value: unknown): void {

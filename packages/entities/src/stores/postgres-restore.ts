@@ -39,7 +39,7 @@ async function checkUnused(query: PostgresQuery, schema: string, before?: readon
   return hosts;
 }
 
-/** It looks before it locks, so that a refused restore does not hold up a running app. */
+/** Checks that the store is unused before locking it, so that a refused restore does not hold up a running app. */
 async function lockUnused(query: PostgresQuery, name: string): Promise<void> {
   const schema = `"${name}"`;
   const hosts = (await schemaNumberOf(query, name)) > 0 ? await checkUnused(query, schema) : [];

@@ -4,7 +4,7 @@ import { decodeSummary, entitiesSql, SUMMARY_JSON, type SummaryJson } from './po
 import { BEGIN_BRIEFLY, sqlText } from './postgres-query.ts';
 import type { PostgresSet } from './postgres-set.ts';
 
-// These queries are no routines, so the server plans each with its values, and can use an index that the app has added.
+// Searches use plain SQL instead of stored routines, so the server plans each with its values, and can use an index that the app has added.
 
 /** A search sorts the rows of its states if they are fewer than this. Otherwise it reads an index in the order of the ids. */
 const MAX_SORTED = 10_000;

@@ -23,6 +23,6 @@ export function noteRelease({ old, newer }: Releases, member: OwnershipMember): 
   return { old: listed(old, !isNewer), newer: newer && listed(newer, isNewer) };
 }
 
-/** Those of `nodes` that may run 0.3.0. */
+/** Returns the nodes that may still run Synod 0.3.0. */
 export const outdatedNodes = ({ old, newer }: Releases, nodes: readonly string[]): string[] =>
   nodes.filter((node) => (newer ? !newer.includes(node) : old.includes(node)));

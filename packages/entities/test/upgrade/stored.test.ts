@@ -117,7 +117,7 @@ async function storeOrders(orders: Orders): Promise<void> {
   await orders.get('deleted').delete();
 }
 
-/** It polls, because a store keeps details only once it knows that 0.3.0 is gone. */
+/** Polls for the details, because a store keeps details only once it knows that 0.3.0 is gone. */
 async function expectDetailsFilled(orders: Awaited<ReturnType<typeof openAll>>): Promise<void> {
   const { total, versions } = await orders.count();
   expect(versions.unknown).toBeGreaterThan(0);

@@ -12,7 +12,7 @@ import { SharedWatch } from './watch.ts';
 
 const MAX_IDS_BYTES = 1_048_576;
 
-/** These keep nginx and compressing middleware from holding events back. */
+/** The headers of a stream keep nginx and compressing middleware from holding events back. */
 const STREAM_HEADERS = {
   ...PRIVATE_HEADERS,
   'content-type': 'text/event-stream',
