@@ -10,7 +10,8 @@ import { installedApp, uninstall } from './support/project.ts';
 import { shell } from './support/shell.ts';
 
 const SHOP = 'packages/examples/apps/shop';
-const PAID = { value: 'paid', context: { items: ['tea'], receipt: 'receipt for 17' } };
+const PAID = { view: { state: 'paid', items: ['tea'], receipt: expect.stringMatching(/^R-/) } };
+const PAY = { type: 'PAY', card: '4242' };
 
 afterAll(uninstall);
 
@@ -27,12 +28,16 @@ async function outputOf(folder: string, script: string): Promise<string> {
 }
 
 async function startShop(folder: string, databaseUrl = '') {
-  const service = shell(folder, `PORT=0 DATABASE_URL=${databaseUrl} jiti service.ts`);
+  const service = shell(folder, `PORT=0 DATABASE_URL=${databaseUrl} jiti server.ts`);
   const sign = /Process (\d+) serves (\S+)\n/;
   expect(await service.shows(sign), service.output).toBe(true);
   const [, pid, url] = sign.exec(service.output) ?? [];
-  const request = (method: string, path: string, key?: string) =>
-    fetch(`${url}/orders/${path}`, { method, headers: key ? { 'idempotency-key': key } : {} });
+  const request = (method: string, id: string, event?: object, headers = {}) =>
+    fetch(`${url}/api/orders/${id}`, {
+      method,
+      headers: { authorization: 'Bearer ann', ...headers },
+      body: event ? JSON.stringify(event) : null,
+    });
   return {
     request,
     json: async (...args: Parameters<typeof request>) => (await request(...args)).json(),
@@ -51,8 +56,8 @@ async function startShop(folder: string, databaseUrl = '') {
 }
 
 describe('the shop example', { tags: 'exhaustive' }, () => {
-  it('has a service of at most 40 lines', () => {
-    expect(read(`${SHOP}/service.ts`).trimEnd().split('\n').length).toBeLessThanOrEqual(40);
+  it('has a server of at most 40 lines', () => {
+    expect(read(`${SHOP}/server.ts`).trimEnd().split('\n').length).toBeLessThanOrEqual(40);
   });
 
   it('completes a payment after a kill, without a database', async () => {
@@ -63,8 +68,8 @@ describe('the shop example', { tags: 'exhaustive' }, () => {
     const { json, request, kill } = await startShop(folder);
     await expect.poll(() => json('GET', '17')).toMatchObject(PAID);
     const refused = [
-      request('POST', '17/pay'),
-      request('POST', '18/pay'),
+      request('POST', '17', PAY),
+      request('POST', '18', PAY),
       request('GET', '18'),
       request('PUT', 'x'.repeat(2_000)),
     ];
@@ -79,8 +84,8 @@ describe('the shop example', { tags: 'exhaustive' }, () => {
       const [a, b, c] = await Promise.all([startShop(folder, url), startShop(folder, url), startShop(folder, url)]);
       const ids = Array.from({ length: 30 }, (_, at) => `order-${at}`);
       const add = (shop: typeof a, item: string) =>
-        Promise.all(ids.map((id) => shop.json('POST', `${id}/items/${item}`, item)));
-      const having = (...items: string[]) => ids.map((id) => ({ context: { id, items } }));
+        Promise.all(ids.map((id) => shop.json('POST', id, { type: 'ADD', item }, { 'idempotency-key': item })));
+      const having = (...items: string[]) => ids.map(() => ({ view: { items } }));
       await Promise.all(ids.map((id) => c.json('PUT', id)));
       expect(await add(a, 'tea')).toMatchObject(having('tea'));
       await a.followReadme();
@@ -97,7 +102,7 @@ describe.skipIf(lacksPostgres)('entities in an installed app', { tags: 'exhausti
     const nats = await startNatsServer(context);
     const [folder, postgres] = await Promise.all([shopFolder(), startPostgres()]);
     await writeFile(join(folder, 'app.ts'), read('packages/docs/test/support/entities-app.ts.txt'));
-    expect(await typeErrors(folder, ['app.ts', 'service.ts'])).toEqual([]);
+    expect(await typeErrors(folder, ['app.ts', 'server.ts'])).toEqual([]);
     const output = await outputOf(folder, `jiti app.ts ${postgres.url} ${nats.url}`);
     expect(output.match(/^\w+ passed$/gm)).toEqual(['local passed', 'replicated passed', 'postgres passed']);
   });

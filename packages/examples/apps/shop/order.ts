@@ -1,38 +1,118 @@
-import { setTimeout } from 'node:timers/promises';
-import { assign, fromPromise, setup } from 'xstate';
+import { callerOf } from 'synod/entities';
+import { and, assign, fromPromise, or, setup } from 'xstate';
+import * as bank from './bank.ts';
+import { isPayable, totalOf } from './catalog.ts';
+import type { User } from './users.ts';
 
-/** Simulates a bank. It runs again after a crash, so a real one needs the order's id to charge only once. */
-const charge = fromPromise(({ input }: { input: { id: string } }) => setTimeout(1_000, `receipt for ${input.id}`));
+export type OrderInput = { id: string; customer: string };
+
+export type Order = OrderInput & {
+  items: string[];
+  /** Only the customer may see the card. */
+  card: string;
+  /** Only managers may see the note. */
+  note: string;
+  receipt: string;
+  declines: number;
+  /** The calls in a row that the bank has not answered. */
+  failures: number;
+};
+
+export type OrderEvent =
+  | { type: 'ADD'; item: string }
+  | { type: 'REMOVE'; item: string }
+  | { type: 'PAY'; card: string }
+  | { type: 'RETRY' }
+  | { type: 'REFUND' }
+  | { type: 'NOTE'; text: string };
+
+export const emptyOrder = { items: [], card: '', note: '', receipt: '', declines: 0, failures: 0 };
 
 export const orderMachine = setup({
-  types: {
-    context: {} as { id: string; items: string[]; receipt?: string },
-    events: {} as { type: 'ADD'; item: string } | { type: 'PAY' },
-    input: {} as { id: string },
+  types: { context: {} as Order, events: {} as OrderEvent, input: {} as OrderInput },
+  actors: {
+    charge: fromPromise(({ input }: { input: bank.Charge }) => bank.charge(input)),
+    refund: fromPromise(({ input }: { input: bank.Refund }) => bank.refund(input)),
   },
-  actors: { charge },
-  delays: { day: 86_400_000 },
+  guards: {
+    isCustomer: ({ context, event }) => callerOf<User>(event)?.id === context.customer,
+    isManager: ({ event }) => callerOf<User>(event)?.role === 'manager',
+    isInCart: ({ context, event }) => 'item' in event && context.items.includes(event.item),
+    isPayable: ({ context }) => isPayable(context.items),
+    isApproved: (_, result: bank.ChargeResult) => result.approved,
+    mayTryAnotherCard: ({ context }) => context.declines < 2,
+    mayRetry: ({ context }) => context.failures < 2,
+  },
+  actions: {
+    add: assign(({ context }, { item }: { item: string }) => ({ items: [...context.items, item] })),
+    remove: assign(({ context: { items } }, { item }: { item: string }) => ({
+      items: items.toSpliced(items.lastIndexOf(item), 1),
+    })),
+    setCard: assign((_, { card }: { card: string }) => ({ card })),
+    setNote: assign((_, { text }: { text: string }) => ({ note: text })),
+    setReceipt: assign((_, result: bank.ChargeResult) => (result.approved ? { receipt: result.receipt } : {})),
+    countDecline: assign({ declines: ({ context }) => context.declines + 1 }),
+    countFailure: assign({ failures: ({ context }) => context.failures + 1 }),
+    resetFailures: assign({ failures: 0 }),
+  },
+  delays: { day: 86_400_000, backOff: ({ context }) => 500 * 2 ** context.failures },
 }).createMachine({
   id: 'order',
-  context: ({ input }) => ({ id: input.id, items: [] }),
+  context: ({ input }) => ({ ...emptyOrder, ...input }),
   initial: 'cart',
+  on: { NOTE: { guard: 'isManager', actions: { type: 'setNote', params: ({ event }) => event } } },
   states: {
     cart: {
       on: {
-        ADD: { actions: assign({ items: ({ context, event }) => [...context.items, event.item] }) },
-        PAY: { target: 'paying', guard: ({ context }) => context.items.length > 0 },
+        ADD: { guard: 'isCustomer', actions: { type: 'add', params: ({ event }) => event } },
+        REMOVE: { guard: and(['isCustomer', 'isInCart']), actions: { type: 'remove', params: ({ event }) => event } },
+        PAY: {
+          guard: and(['isCustomer', 'isPayable']),
+          actions: { type: 'setCard', params: ({ event }) => event },
+          target: 'paying',
+        },
       },
       after: { day: 'expired' },
     },
     paying: {
       invoke: {
+        id: 'charge',
         src: 'charge',
-        input: ({ context }) => ({ id: context.id }),
-        onDone: { target: 'paid', actions: assign({ receipt: ({ event }) => event.output }) },
-        onError: 'cart',
+        // A retry or a restart repeats the key. Only a decline, which has charged nothing, leads to a new one.
+        input: ({ context: { id, declines, card, items, failures } }) => ({
+          key: `${id}/charge/${declines}`,
+          card,
+          cents: totalOf(items),
+          failures,
+        }),
+        onDone: [
+          {
+            guard: { type: 'isApproved', params: ({ event }) => event.output },
+            actions: [{ type: 'setReceipt', params: ({ event }) => event.output }, 'resetFailures'],
+            target: 'paid',
+          },
+          { guard: 'mayTryAnotherCard', actions: ['countDecline', 'resetFailures'], target: 'cart' },
+          { target: 'cancelled' },
+        ],
+        onError: [{ guard: 'mayRetry', actions: 'countFailure', target: 'waiting' }, { target: 'stalled' }],
       },
     },
-    paid: { type: 'final' },
+    // The card may have been charged, so neither of these states leads back to the cart.
+    waiting: { after: { backOff: 'paying' } },
+    stalled: { on: { RETRY: { guard: or(['isCustomer', 'isManager']), actions: 'resetFailures', target: 'paying' } } },
+    paid: { on: { REFUND: { guard: 'isManager', target: 'refunding' } } },
+    refunding: {
+      invoke: {
+        id: 'refund',
+        src: 'refund',
+        input: ({ context: { id, receipt } }) => ({ key: `${id}/refund`, receipt }),
+        onDone: 'refunded',
+        onError: 'refundStalled',
+      },
+    },
+    refundStalled: { on: { REFUND: { guard: 'isManager', target: 'refunding' } } },
+    refunded: { type: 'final' },
+    cancelled: { type: 'final' },
     expired: { type: 'final' },
   },
 });

@@ -1,0 +1,44 @@
+import { type EntitiesOptions, entities } from 'synod/entities';
+import { serveEntities } from 'synod/entities/http';
+import * as v from 'valibot';
+import { cards, products, totalOf } from './catalog.ts';
+import { emptyOrder, orderMachine } from './order.ts';
+import { ann, userOf } from './users.ts';
+
+type Host = Pick<EntitiesOptions<typeof orderMachine>, 'system' | 'store'>;
+
+export async function createApi(host: Host, machine = orderMachine) {
+  const orders = await entities({
+    ...host,
+    name: 'order',
+    machine,
+    version: 2,
+    // The orders of version 1 had no customer, and their payment had no id.
+    migrate: {
+      1: { context: (old) => ({ ...emptyOrder, customer: ann.id, ...old }), children: { '0.order.paying': 'charge' } },
+    },
+    // The operator's dashboard shows these columns and a week of steps, but no card.
+    fields: ({ context }) => ({ customer: context.customer, cents: totalOf(context.items) }),
+    historyMs: 7 * 86_400_000,
+    redact: ['card'],
+  });
+
+  return serveEntities(orders, {
+    caller: userOf,
+    create: { input: (_body, user, id) => user.role === 'customer' && { id, customer: user.id } },
+    events: {
+      ADD: v.object({ item: v.picklist(products.map(({ id }) => id)) }),
+      REMOVE: v.object({ item: v.string() }),
+      PAY: v.object({ card: v.picklist(Object.values(cards)) }),
+      NOTE: v.object({ text: v.pipe(v.string(), v.maxLength(200)) }),
+      RETRY: true,
+      REFUND: true,
+    },
+    // Only this value leaves the server.
+    view: ({ value, status, context: { customer, items, receipt, declines, card, note } }, user) => {
+      const shared = { state: value, status, items, cents: totalOf(items), receipt, declines };
+      if (user.role === 'manager') return { ...shared, note, card: undefined };
+      return user.id === customer && { ...shared, card, note: undefined };
+    },
+  });
+}

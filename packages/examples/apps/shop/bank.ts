@@ -1,0 +1,23 @@
+// A simulated bank. A real one moves money once for each idempotency key, and answers a repeated key as before.
+// This one derives the receipt from the key, so all instances give the same answer without a shared ledger.
+import { createHash } from 'node:crypto';
+import { setTimeout } from 'node:timers/promises';
+import { cards } from './catalog.ts';
+
+export type Charge = { key: string; card: string; cents: number; failures: number };
+export type ChargeResult = { approved: true; receipt: string } | { approved: false };
+export type Refund = { key: string; receipt: string };
+
+const LATENCY_MS = 500;
+
+/** A rejection leaves open whether the card was charged. `failures` only serves to end the simulated outage. */
+export async function charge({ key, card, failures }: Charge): Promise<ChargeResult> {
+  await setTimeout(LATENCY_MS);
+  if (card === cards.outage && failures < 2) throw new Error('The bank did not answer');
+  if (card === cards.declined) return { approved: false };
+  return { approved: true, receipt: `R-${createHash('sha256').update(key).digest('hex').slice(0, 8).toUpperCase()}` };
+}
+
+export async function refund(_refund: Refund): Promise<void> {
+  await setTimeout(LATENCY_MS);
+}
