@@ -1,59 +1,17 @@
-import { cp, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startNatsServer } from '@synod/test-support/nats-server';
 import { lacksPostgres, startPostgres } from '@synod/test-support/postgres';
 import { afterAll, describe, expect, it } from 'vitest';
 import { read } from '../src/pages.ts';
-import { ROOT } from '../src/paths.ts';
 import { typeErrors } from './support/play.ts';
-import { installedApp, uninstall } from './support/project.ts';
-import { shell } from './support/shell.ts';
+import { uninstall } from './support/project.ts';
+import { outputOf, SHOP, shopFolder, startShop } from './support/shop.ts';
 
-const SHOP = 'packages/examples/apps/shop';
 const PAID = { view: { state: 'paid', items: ['tea'], receipt: expect.stringMatching(/^R-/) } };
 const PAY = { type: 'PAY', card: '4242' };
 
 afterAll(uninstall);
-
-async function shopFolder(): Promise<string> {
-  const folder = await installedApp();
-  await cp(join(ROOT, SHOP), folder, { recursive: true });
-  return folder;
-}
-
-async function outputOf(folder: string, script: string): Promise<string> {
-  const command = shell(folder, script);
-  expect(await command.status, command.output).toBe(0);
-  return command.output;
-}
-
-async function startShop(folder: string, databaseUrl = '') {
-  const service = shell(folder, `PORT=0 DATABASE_URL=${databaseUrl} jiti server.ts`);
-  const sign = /Process (\d+) serves (\S+)\n/;
-  expect(await service.shows(sign), service.output).toBe(true);
-  const [, pid, url] = sign.exec(service.output) ?? [];
-  const request = (method: string, id: string, event?: object, headers = {}) =>
-    fetch(`${url}/api/orders/${id}`, {
-      method,
-      headers: { authorization: 'Bearer ann', ...headers },
-      body: event ? JSON.stringify(event) : null,
-    });
-  return {
-    request,
-    json: async (...args: Parameters<typeof request>) => (await request(...args)).json(),
-    followReadme: () =>
-      outputOf(
-        folder,
-        `URL=${url}\n${read(`${SHOP}/README.md`)
-          .match(/^curl .*/gm)
-          ?.join('\n')}`,
-      ),
-    kill(signal: NodeJS.Signals) {
-      process.kill(Number(pid), signal);
-      return service.status;
-    },
-  };
-}
 
 describe('the shop example', { tags: 'exhaustive' }, () => {
   it('has a server of at most 40 lines', () => {

@@ -25,7 +25,8 @@ async function install() {
   await mkdir(installed, { recursive: true });
   await runInCleanShell(ROOT, 'cp', '-R', 'package.json', ...files, installed);
   for (const name of Object.keys(dependencies)) await link(installed, name, join(ROOT, 'node_modules', name));
-  await link(folder, 'react', join(ROOT, 'inspector/node_modules/react'));
+  for (const name of ['react', 'react-dom', 'vite'])
+    await link(folder, name, join(ROOT, 'inspector/node_modules', name));
   await addTools(folder, join(installed, bin.synod));
   // Vitest does not transform files in `dist`, so this module's imports resolve through Node, as an app's do.
   await mkdir(join(folder, 'dist'));
@@ -77,6 +78,7 @@ async function addTools(folder: string, main: string): Promise<void> {
   const programs = {
     synod: `"${process.execPath}" "${main}"`,
     jiti: `"${join(MODULES, '.bin/jiti')}"`,
+    vite: `"${join(ROOT, 'inspector/node_modules/.bin/vite')}"`,
     vitest: `"${join(ROOT, 'node_modules/.bin/vitest')}"`,
     tsc: `"${join(ROOT, 'node_modules/.bin/tsc')}"`,
     npx: '',
