@@ -12,7 +12,8 @@ const backend: Plugin = {
     await vite.ssrLoadModule('/dashboard.ts');
   },
   async handleHotUpdate({ server }) {
-    await server.ssrLoadModule('/instance.ts');
+    // Vite logs a failure. A throw would also cover the page with an error that outlasts its repair.
+    await server.ssrLoadModule('/instance.ts').catch(() => {});
   },
 };
 
