@@ -239,6 +239,22 @@ describe('the stream', () => {
     expect(rows.map((row) => row.isLive())).toEqual([...Array(7).fill(false), true]);
   });
 
+  it('delivers while writes change the access faster than it opens', async () => {
+    const given = [...'abcdefgh'];
+    const { net, watch, until, notes, pass } = await start(['1', ...given]);
+    const [note, rows] = [watch('1'), given.map((id) => watch(id))];
+    await until(() => rows.every((row) => row.isLive()));
+    net.streams = Array(20).fill(slowLink);
+    for (const [at, row] of rows.entries()) {
+      await row.send({ type: 'GIVE', to: 'bob' });
+      await notes.get('1').send({ type: 'ADD', text: 'a' });
+      await pass(200);
+      expect(note.seen.at(-1)?.length).toBeGreaterThanOrEqual(at - 1);
+    }
+    await pass(700);
+    for (const row of rows) expect([row.seen, row.getState().error?.status]).toEqual([['', undefined], 404]);
+  });
+
   it('does not let a slow entity or an abandoned request hold up new ids', async () => {
     const { net, api, watch, pass } = await start(['1', '2', '3']);
     const body = '{"ids":["1"]}';

@@ -49,7 +49,7 @@ export function clientOf(endpoint: Endpoint): LiveEntities {
       initial && createdAt === resets && (entries.get(id)?.accepts(initial) ?? true) && initial;
     const getState = () => (usableInitial() ? rendered : (entries.get(id)?.state ?? loading));
     const use = () => {
-      const entry = entries.get(id) ?? new Entry(stream.reopen);
+      const entry = entries.get(id) ?? new Entry(() => stream.reread(id));
       entries.set(id, entry);
       return entry;
     };

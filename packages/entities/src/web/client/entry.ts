@@ -21,7 +21,9 @@ const stable = <T>(old: T, next: T): T => (JSON.stringify(old) === JSON.stringif
 export class Entry {
   state = firstState();
   readonly listeners = new Set<() => void>();
-  readonly #reopen: () => void;
+  readonly #requestRead: () => void;
+  /** Counts the requests for a new read. Each discards the later messages of the open stream. */
+  #rereads = 0;
   #revision = 0;
   /** Counts the answers to writes that were shown. */
   #answers = 0;
@@ -32,8 +34,8 @@ export class Entry {
   #queue: Promise<unknown> = Promise.resolve();
   #writes = new AbortController();
 
-  constructor(reopen: () => void) {
-    this.#reopen = reopen;
+  constructor(requestRead: () => void) {
+    this.#requestRead = requestRead;
   }
 
   /** Whether a view from server rendering is the best that the client has. */
@@ -62,13 +64,14 @@ export class Entry {
 
   /** Returns the receiver for a stream that opens now. */
   watch(): Watcher {
-    const answers = this.#answers;
+    const [answers, rereads] = [this.#answers, this.#rereads];
     const wasOvertaken = () => answers !== this.#answers;
     let streamed: number | undefined;
     return {
       next: (viewed) => {
+        if (rereads !== this.#rereads) return;
         const { revision } = viewed;
-        if (streamed !== undefined && revision < streamed) return this.#reopen();
+        if (streamed !== undefined && revision < streamed) return this.#reread();
         // This view was read after the shown one. So a lower revision means a new entity, or a restored store.
         if (streamed === undefined && !wasOvertaken() && revision < this.#revision) {
           this.#revision = 0;
@@ -80,9 +83,10 @@ export class Entry {
         else this.#update({ connection: 'live' });
       },
       refused: (error) => {
+        if (rereads !== this.#rereads) return;
         if (deniesAccess(error)) {
           // A refusal has no revision, so only a new read can order it against an answer.
-          if (wasOvertaken()) this.#reopen();
+          if (wasOvertaken()) this.#reread();
           // The server may have looked for the entity just before this client created it.
           if (wasOvertaken() && streamed === undefined) return;
           streamed = undefined;
@@ -117,7 +121,7 @@ export class Entry {
     if (error && (!error.definite || error.status === 500 || isTransient(error)))
       this.#cancelWrites('an earlier one has failed');
     // The stream must confirm an answer that suggests a change of access.
-    if (error ? deniesAccess(error) : !viewed || this.#readError || epoch !== this.#epoch) this.#reopen();
+    if (error ? deniesAccess(error) : !viewed || this.#readError || epoch !== this.#epoch) this.#reread();
     if (error) return;
     if (!viewed) {
       this.#revision++;
@@ -129,6 +133,11 @@ export class Entry {
     this.#answers++;
     if (this.state.snapshot === undefined) this.#readError = undefined;
     this.show(viewed);
+  }
+
+  #reread(): void {
+    this.#rereads++;
+    this.#requestRead();
   }
 
   #cancelWrites(reason: string): void {

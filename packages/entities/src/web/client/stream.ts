@@ -44,12 +44,21 @@ export class Stream {
     this.#timer = setTimeout(() => this.#open());
   };
 
+  /** Reads an entity again. The other entities first get the views that are on their way. */
+  reread(id: string): void {
+    this.#replace([...this.#ids].some((each) => each !== id));
+  }
+
   /** Replaces the stream if it has other ids. */
   setIds(ids: string[]): void {
     const kept = ids.filter((id) => this.#ids.has(id)).length;
     if (kept === ids.length && kept === this.#ids.size) return;
+    this.#replace(kept > 0);
+  }
+
+  #replace(isStillNeeded: boolean): void {
     this.#failures = 0;
-    if (kept > 0) this.#openWhenLoaded();
+    if (isStillNeeded) this.#openWhenLoaded();
     else this.reopen();
   }
 
