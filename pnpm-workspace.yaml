@@ -43,6 +43,7 @@ catalog:
   "@trpc/client": ^11.8.0
   "@trpc/server": ^11.8.0
   "@types/cli-progress": ^3.11.6
+  "@types/express": ^5.0.0
   "@types/hashring": ^3.2.5
   "@types/node": ^20.19.0
   "@types/pg": ^8.15.0
@@ -68,6 +69,7 @@ catalog:
   elkjs: 0.12.1
   # Version 4 needs Node 22.
   eventsource-parser: ^3.1.1
+  express: ^5.1.0
   fast-check: ^4.10.2
   fastest-levenshtein: ^1.0.16
   fflate: ^0.8.4

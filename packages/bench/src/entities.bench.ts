@@ -9,6 +9,7 @@ import {
   measureEntityScale,
   measureEntityThroughput,
 } from './entities/measure.ts';
+import { measureEntitySubscribers } from './entities/subscribers.ts';
 import { markdownTable } from './kv/report.ts';
 import { BenchWorkspace } from './kv/site.ts';
 
@@ -18,6 +19,7 @@ const PARTS = {
   history: measureEntityHistory,
   failover: measureEntityFailover,
   scale: measureEntityScale,
+  subscribers: measureEntitySubscribers,
 };
 
 /** The heading of each field of the report, and its number of decimals. */
@@ -40,18 +42,25 @@ const COLUMNS: Record<string, readonly [string, number?]> = {
   startMs: ['start ms'],
   residentMb: ['resident MB'],
   anonymousMb: ['without mapped files'],
+  viewCpuUs: ['server µs/view'],
+  addedMb: ['added MB', 1],
+  subscriberKb: ['kB/subscriber', 1],
+  leftMb: ['MB after leaving', 1],
+  delayRatio: ['ratio of p50', 1],
+  memoryRatio: ['ratio of memory', 1],
 };
 
 const options = parseArgumentsOrExit({
   name: 'entities',
   about:
-    'Compares entities with hand-written code on PostgreSQL, with one durable step for each HTTP request. Also measures history, failover, queries, start time and memory.',
+    'Compares entities with hand-written code on PostgreSQL, with one durable step for each HTTP request. Also measures history, failover, queries, start time, memory, and live streams.',
   options: {
     only: { type: 'string', is: Object.keys(PARTS), about: 'run only this part' },
     store: { type: 'string', is: STORES, about: 'measure only this store; postgres includes the baseline' },
     instances: { type: 'string', is: ['1', '3'], about: 'measure throughput only with this many instances' },
     ids: { type: 'string', is: 'NUMBER', default: '10000', about: 'orders under load' },
     sizes: { type: 'string', default: '1000,100000,1000000', about: 'stored orders for start time and memory' },
+    subscribers: { type: 'string', default: '500,5000', about: 'open streams, on the local store' },
     records: { type: 'string', is: 'NUMBER', default: '100000', about: 'length of the long history' },
     rounds: { type: 'string', is: 'NUMBER', default: '3', about: 'rounds, of which the median is reported' },
     seconds: { type: 'string', is: 'NUMBER', default: '1.5', about: 'length of each load in a round' },
@@ -69,6 +78,12 @@ function wholeNumber(option: string, text: string, min: number): number {
   process.exit(2);
 }
 
+const ascendingNumbers = (option: 'sizes' | 'subscribers', min: number): number[] =>
+  options[option]
+    .split(',')
+    .map((text) => wholeNumber(option, text, min))
+    .sort((a, b) => a - b);
+
 function tableOf(rows: readonly Record<string, string | number | undefined>[]): string {
   const fields = Object.keys(rows[0] ?? {});
   const cell = (value: string | number = '–', digits = 0) =>
@@ -81,10 +96,8 @@ function tableOf(rows: readonly Record<string, string | number | undefined>[]): 
 
 const numbers = {
   ids: wholeNumber('ids', options.ids, MANY_CLIENTS),
-  sizes: options.sizes
-    .split(',')
-    .map((size) => wholeNumber('sizes', size, MANY_CLIENTS))
-    .sort((a, b) => a - b),
+  sizes: ascendingNumbers('sizes', MANY_CLIENTS),
+  subscribers: ascendingNumbers('subscribers', 1),
   records: wholeNumber('records', options.records, 1),
   rounds: wholeNumber('rounds', options.rounds, 1),
   leaseMs: wholeNumber('lease-ms', options['lease-ms'], 100),
@@ -97,7 +110,8 @@ process.once('exit', () => workspace.clear());
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130));
 
 const stores = STORES.filter((store) => store === (options.store ?? store));
-const postgres = stores.includes('postgres') ? await startPostgresServer() : undefined;
+const postgres =
+  stores.includes('postgres') && options.only !== 'subscribers' ? await startPostgresServer() : undefined;
 const plan: EntitiesBenchPlan = {
   ...numbers,
   stores,

@@ -14,6 +14,8 @@ export interface EntitiesBenchPlan extends DeploymentOptions {
   readonly database: pg.Pool | undefined;
   readonly ids: number;
   readonly sizes: readonly number[];
+  /** In ascending order. */
+  readonly subscribers: readonly number[];
   readonly records: number;
   readonly rounds: number;
   readonly seconds: number;

@@ -17,6 +17,7 @@ export class SnapshotCopy {
   readonly #machine: AnyStateMachine;
   readonly #stored: StoredSnapshot;
   #waiting: EntityWaiting | undefined;
+  #state: AnyMachineSnapshot | undefined;
 
   constructor(machine: AnyStateMachine, stored: StoredSnapshot) {
     this.#machine = machine;
@@ -65,6 +66,7 @@ export class SnapshotCopy {
   }
 
   #resolved(): AnyMachineSnapshot {
-    return this.#machine.resolveState({ value: this.value, context: this.context });
+    this.#state ??= this.#machine.resolveState({ value: this.value, context: this.context });
+    return this.#state;
   }
 }

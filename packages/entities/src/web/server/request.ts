@@ -52,7 +52,8 @@ export async function readJsonBody(request: Request, maxBytes: number): Promise<
   const checkSize = (bytes: number) => {
     if (bytes > maxBytes) throw new HttpRefusal(413, 'ENTITY_TOO_LARGE', `The body has more than ${maxBytes} bytes.`);
   };
-  checkSize(Number(request.headers.get('content-length')));
+  const declared = Number(request.headers.get('content-length'));
+  checkSize(declared);
   const decoder = new TextDecoder('utf-8', { fatal: true });
   let [text, bytes] = ['', 0];
   try {
@@ -62,7 +63,8 @@ export async function readJsonBody(request: Request, maxBytes: number): Promise<
       checkSize(bytes);
       text += decoder.decode(chunk, { stream: true });
     }
-    const value: unknown = bytes === 0 ? undefined : JSON.parse(text + decoder.decode());
+    // A body that middleware has consumed must not pass for an empty one.
+    const value: unknown = bytes === 0 && !declared ? undefined : JSON.parse(text + decoder.decode());
     checkNesting(value, 0);
     return value;
   } catch (error) {

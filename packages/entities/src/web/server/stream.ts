@@ -17,6 +17,8 @@ const PARALLEL_READS = 32;
 
 const NOT_FOUND = publicProblemOf(NOT_VISIBLE);
 
+const encoder = new TextEncoder();
+
 const eventText = (message: StreamMessage): string => `data: ${JSON.stringify(message)}\n\n`;
 
 /** The Server-Sent Events of one request. It notes which ids have changed, and computes their views when the reader has room. */
@@ -76,7 +78,7 @@ export class ViewStream {
   };
 
   #write(text: string): void {
-    if (text) this.#controller?.enqueue(new TextEncoder().encode(text));
+    if (text) this.#controller?.enqueue(encoder.encode(text));
   }
 
   #beat(leftMs: number): void {

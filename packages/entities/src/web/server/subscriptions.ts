@@ -6,6 +6,7 @@ import { MAX_STREAM_IDS } from '../wire.ts';
 import { callerIdentity } from './keys.ts';
 import { HttpRefusal, invalidField, PRIVATE_HEADERS } from './problems.ts';
 import { readJsonBody } from './request.ts';
+import { RowPoller } from './row-poller.ts';
 import type { EntityService } from './service.ts';
 import { ViewStream } from './stream.ts';
 import { SharedWatch } from './watch.ts';
@@ -48,12 +49,14 @@ export class StreamSubscriptions {
   readonly #service: EntityService;
   readonly #streams = new Set<ViewStream>();
   readonly #watches = new Map<string, SharedWatch>();
+  readonly #poller: RowPoller;
   readonly #countsByCaller = new Map<string, number>();
   #count = 0;
   #isClosed = false;
 
   constructor(service: EntityService) {
     this.#service = service;
+    this.#poller = new RowPoller(service);
     endEarlierStreams(service);
     const close = () => {
       this.#isClosed = true;
@@ -81,6 +84,7 @@ export class StreamSubscriptions {
         if (watch.listeners.size > 0) continue;
         watch.stop();
         this.#watches.delete(id);
+        this.#poller.delete(id);
       }
     });
     this.#streams.add(stream);
@@ -91,7 +95,7 @@ export class StreamSubscriptions {
     return new Response(stream.body, { headers: { ...STREAM_HEADERS } });
   }
 
-  /** Lets the streams that wait for an entity follow it before their next heartbeat. */
+  /** Lets the streams that wait for an entity follow it at once. */
   noteWrite(id: string): void {
     const watch = this.#watches.get(id);
     if (watch && !watch.isFollowing) void watch.refresh();
@@ -100,6 +104,7 @@ export class StreamSubscriptions {
   #watchOf(id: string): SharedWatch {
     const watch = this.#watches.get(id) ?? new SharedWatch(this.#service.entities.get(id));
     this.#watches.set(id, watch);
+    this.#poller.add(id, watch);
     return watch;
   }
 

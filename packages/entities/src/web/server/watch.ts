@@ -25,6 +25,11 @@ export class SharedWatch {
     return this.#upstream?.closed === false;
   }
 
+  /** Whether the entity is known to be missing or finished. */
+  get isDormant(): boolean {
+    return this.#changes > 0 && !this.isFollowing && !this.failure;
+  }
+
   /** Reads the entity, and follows it from there. It never rejects. */
   async refresh(): Promise<void> {
     const changes = this.#changes;
