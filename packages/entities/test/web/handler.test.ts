@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import * as v from 'valibot';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 import { serveEntities } from '../../src/web/server/index.ts';
@@ -27,12 +28,32 @@ describe('a request', () => {
     expect((await call('ann', 'GET 1')).revision).toBe(1);
   });
 
-  it.each([undefined, null, false, 0, '', Number.NaN])('is denied by the view or input %o', async (result) => {
-    const { call, watch } = await servedClaims({ view: () => result, create: { input: async () => result } });
-    const answers = [await call('ann', 'GET 1'), await call('ann', 'POST 1', ADD), await call('ann', 'PUT 2')];
-    expect(answers.map(({ status }) => status)).toEqual([404, 404, 403]);
-    expect(await (await watch('ann', '1'))()).toMatchObject({ error: { status: 404 } });
+  const refusals = [new Response(null, { status: 401 }), new Error('denied')];
+
+  it.each(refusals)('has no user if caller returns %s', async (result) => {
+    const { api, call } = await servedClaims({ caller: () => result, view: () => ({}) });
+    for (const answer of [await call('', 'GET 1'), await call('', 'POST -', { ids: [] })])
+      expect(answer.status).toBe(401);
+    for (const from of [requestOf('', 'GET 1'), result]) expect(await api.read('1', from as never)).toBeUndefined();
   });
+
+  it('is checked by a union of schemas with the type', async () => {
+    const [type, cents] = [v.literal('ADD'), v.number()];
+    const schema = v.union([v.object({ type, euros: cents }), v.object({ type, cents })]);
+    const { call } = await servedClaims({ events: { ADD: schema } });
+    expect((await call('ann', 'POST 1', ADD)).view).toEqual({ cents: 5 });
+    expect((await call('ann', 'POST 1', { ...ADD, cents: '' })).status).toBe(400);
+  });
+
+  it.each([undefined, null, false, 0, '', Number.NaN, ...refusals])(
+    'is denied by the view or input %s',
+    async (result) => {
+      const { call, watch } = await servedClaims({ view: () => result, create: { input: async () => result } });
+      const answers = [await call('ann', 'GET 1'), await call('ann', 'POST 1', ADD), await call('ann', 'PUT 2')];
+      expect(answers.map(({ status }) => status)).toEqual([404, 404, 403]);
+      expect(await (await watch('ann', '1'))()).toMatchObject({ error: { status: 404 } });
+    },
+  );
 
   it.each([
     ['with', v.strictObject({ type: v.literal('ADD'), cents: v.number() })],
@@ -218,11 +239,13 @@ describe('a stream', () => {
   });
 
   it('shares one watch, counts against the limits, and frees both when its reader leaves', async () => {
-    const { call, claims, roles, watch } = await servedClaims({ maxSubscriptions: 10 });
+    const { api, call, claims, clock, roles, watch } = await servedClaims({ maxSubscriptions: 10 });
     for (const user of range(10)) roles.set(`${user}`, 'manager');
     const streams = await Promise.all(range(10).map((user) => watch(`${user}`, '1')));
     await Promise.all(streams.map((next) => next()));
-    expect((await call('0', 'POST -', { ids: ['1'] })).status).toBe(429);
+    const second = api(requestOf('0', 'POST -', { ids: ['1'] }));
+    await setImmediate().then(() => clock.advance(500));
+    expect((await second).status).toBe(429);
     expect((await call('ann', 'POST -', { ids: ['1'] })).status).toBe(503);
     expect((await call('ann', 'POST -', { ids: range(1_001).map(String) })).status).toBe(400);
     expect(claims.status().pending).toBe(1);

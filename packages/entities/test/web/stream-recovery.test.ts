@@ -51,3 +51,12 @@ it.each(['route', undefined])('a further handler ends the earlier streams only w
   for (const next of [open, messagesOf(await opening)]) expect((await next())?.id).toBe(reuse ? undefined : '1');
   expect((await messagesOf(await api(streamRequest()))()).view).toEqual({ cents: 5 });
 });
+
+it('one stream takes the room of another whose end arrives late', async () => {
+  const world = new TestInstances();
+  const { api } = claimsApi(await world.open('a', claimMachine), { maxSubscriptions: 10 });
+  const old = await api(streamRequest());
+  void world.sleep(100).then(() => old.body?.cancel());
+  const answers = await world.settle(Promise.all([api(streamRequest()), api(streamRequest())]));
+  expect(answers.map(({ status }) => status)).toEqual([200, 429]);
+});

@@ -5,7 +5,7 @@ import type { Entities } from '../../types.ts';
 import type { ViewedEntity } from '../wire.ts';
 import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, responseOfProblem } from './problems.ts';
 import { entityIdOf, refuseCrossSite } from './request.ts';
-import { EntityService } from './service.ts';
+import { EntityService, isDenial } from './service.ts';
 import { StreamSubscriptions } from './subscriptions.ts';
 import type { EntitiesHandler, EventRules, ServeOptions, TypesOf } from './types.ts';
 import { createForCaller, readHttpWrite, sendForCaller } from './writes.ts';
@@ -40,7 +40,7 @@ export function serveEntities<
   };
   const read = async (id: string, from: unknown) => {
     const caller = isRequest(from) ? await service.findCaller(from) : await from;
-    return caller && isEntityId(id) ? service.read(id, caller) : undefined;
+    return !isDenial(caller) && isEntityId(id) ? service.read(id, caller) : undefined;
   };
   return Object.assign(handle, { read }) as EntitiesHandler<TypesOf<TEvents, TView, TSchema>, TCaller>;
 }

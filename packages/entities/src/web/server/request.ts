@@ -80,20 +80,29 @@ function checkNesting(value: unknown, depth: number): void {
   for (const each of Object.values(value)) checkNesting(each, depth + 1);
 }
 
-/** Returns the schema's output. The rule `true` allows no field. A schema gets an event's `type` only if it requires it. */
+/** Returns the schema's output. The rule `true` allows no field. A schema gets an event's `type` only if it fails without. */
 export async function checkPayload(rule: StandardSchemaV1 | true, payload: unknown, type?: string): Promise<unknown> {
   if (rule === true) {
     const [field] = typeof payload === 'object' || payload === undefined ? Object.keys(payload ?? {}) : [''];
     if (field !== undefined) throw invalidField(field, 'This request takes no payload.');
     return undefined;
   }
-  const result = await callApp('A schema', () => rule['~standard'].validate(payload));
-  if (!result.issues) return result.value;
+  const plain = await runSchema(rule, payload);
+  if (!plain.issues) return plain.value;
+  const fields = plain.issues.map(({ field }) => field);
+  // A union reports a missing `type` without a field.
+  if (type === undefined || !(fields.includes('type') || fields.includes(''))) throw invalidFields(plain.issues);
+  const typed = await runSchema(rule, { ...(payload as object), type });
+  if (!typed.issues) return typed.value;
+  throw invalidFields(fields.includes('type') ? typed.issues : plain.issues);
+}
+
+async function runSchema(schema: StandardSchemaV1, value: unknown) {
+  const result = await callApp('A schema', () => schema['~standard'].validate(value));
+  if (!result.issues) return { value: result.value };
   const issues = result.issues.slice(0, MAX_ISSUES).map(({ path = [], message }) => ({
     field: Array.from(path, (part) => String(typeof part === 'object' ? part.key : part)).join('.'),
     message,
   }));
-  if (type !== undefined && issues.some(({ field }) => field === 'type'))
-    return checkPayload(rule, { ...(payload as object), type });
-  throw invalidFields(issues);
+  return { issues };
 }

@@ -23,6 +23,12 @@ export async function callApp<T>(what: string, call: () => T | Promise<T>): Prom
   }
 }
 
+/** Some libraries return an error or a `Response` as their refusal. Adapters replace the global `Response`, so its shape decides. */
+export function isDenial(result: unknown): boolean {
+  const { status, headers } = Object(result);
+  return !result || result instanceof Error || (typeof status === 'number' && typeof headers?.get === 'function');
+}
+
 function checkServeOptions(options: ServeOptions): void {
   const check = (isValid: unknown, option: string, advice: string) => {
     if (!isValid) throw entityInvalidError(`option ${option} of serveEntities`, advice);
@@ -75,7 +81,8 @@ export class EntityService {
       const { code, detail } = this.report(error);
       throw new HttpRefusal(503, code, detail);
     });
-    if (!caller) throw new HttpRefusal(401, 'ENTITY_UNAUTHENTICATED', 'The request has no valid session; sign in.');
+    if (isDenial(caller))
+      throw new HttpRefusal(401, 'ENTITY_UNAUTHENTICATED', 'The request has no valid session; sign in.');
     return caller;
   }
 
@@ -88,7 +95,7 @@ export class EntityService {
     if (!snapshot) return undefined;
     try {
       const view = this.options.view(snapshot, caller, id);
-      if (!view) return undefined;
+      if (isDenial(view)) return undefined;
       if (view instanceof Promise) {
         view.catch(() => {});
         throw new Error('it must not be async; load the rights of a user in "caller".');

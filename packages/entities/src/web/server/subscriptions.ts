@@ -13,6 +13,10 @@ import { SharedWatch } from './watch.ts';
 
 const MAX_IDS_BYTES = 1_048_576;
 
+/** A client's new stream can arrive before the end of its old one. It waits this long for the room. */
+const REPLACE_MS = 500;
+const RECHECK_MS = 50;
+
 /** The headers of a stream keep nginx and compressing middleware from holding events back. */
 const STREAM_HEADERS = {
   ...PRIVATE_HEADERS,
@@ -71,7 +75,14 @@ export class StreamSubscriptions {
     const siblings = streamsOf(this.#service);
     const identity = callerIdentity(await this.#service.authenticate(request));
     const ids = await streamIdsOf(request);
-    this.#checkRoom(identity, ids.length);
+    for (
+      let waitedMs = 0;
+      waitedMs < REPLACE_MS && this.#fitsOnlyAsReplacement(identity, ids.length);
+      waitedMs += RECHECK_MS
+    )
+      await new Promise<void>((resolve) => this.#service.instance.clock.setTimer(resolve, RECHECK_MS));
+    const refusal = this.#refusalOf(identity, ids.length);
+    if (refusal) throw refusal;
     this.#add(identity, ids.length);
     const watches = new Map(ids.map((id) => [id, this.#watchOf(id)]));
     const abort = () => stream.end();
@@ -108,14 +119,20 @@ export class StreamSubscriptions {
     return watch;
   }
 
-  #checkRoom(identity: string, wanted: number): void {
+  #fitsOnlyAsReplacement(identity: string, wanted: number): boolean {
+    const held = this.#countsByCaller.get(identity) ?? 0;
+    return !!this.#refusalOf(identity, wanted) && !this.#refusalOf(identity, wanted - held);
+  }
+
+  #refusalOf(identity: string, wanted: number): Error | undefined {
     const { maxSubscriptions = 50_000 } = this.#service.options;
     const share = Math.ceil(maxSubscriptions / 10);
-    if (this.#isClosed) throw entitiesClosedError();
+    if (this.#isClosed) return entitiesClosedError();
     if ((this.#countsByCaller.get(identity) ?? 0) + wanted > share)
-      throw new HttpRefusal(429, 'ENTITY_BUSY', `One caller may have ${share} subscriptions; close some pages.`);
+      return new HttpRefusal(429, 'ENTITY_BUSY', `One caller may have ${share} subscriptions; close some pages.`);
     if (this.#count + wanted > maxSubscriptions)
-      throw new HttpRefusal(503, 'ENTITY_BUSY', 'The server has reached maxSubscriptions; try again later.');
+      return new HttpRefusal(503, 'ENTITY_BUSY', 'The server has reached maxSubscriptions; try again later.');
+    return undefined;
   }
 
   #add(identity: string, change: number): void {

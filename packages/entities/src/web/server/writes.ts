@@ -7,7 +7,7 @@ import type { ViewedEntity } from '../wire.ts';
 import { callerKey, storedReceipt } from './keys.ts';
 import { HttpRefusal, invalidField, NOT_VISIBLE } from './problems.ts';
 import { checkPayload, idempotencyKeyOf, readJsonBody } from './request.ts';
-import { callApp, type EntityService } from './service.ts';
+import { callApp, type EntityService, isDenial } from './service.ts';
 
 interface HttpWrite {
   readonly id: string;
@@ -61,7 +61,7 @@ export async function createForCaller(service: EntityService, write: HttpWrite):
   const forbidden = () => new HttpRefusal(403, 'ENTITY_FORBIDDEN', 'You may not create an entity with this id.');
   const checked = await checkPayload(create?.schema ?? true, body);
   const input = await callApp('The option "create"', () => create?.input(checked, by, id));
-  if (!input) throw forbidden();
+  if (isDenial(input)) throw forbidden();
   try {
     return showWritten(service, write, await service.entities.get(id).create(input, { by, key }));
   } catch (error) {
