@@ -76,8 +76,8 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
   it('entities counts the views that reach subscribers', async () => {
     expect(await bench('entities', '--only', 'subscribers', '--subscribers', '20', '--rounds', '1')).toMatchObject({
       subscribers: [
-        { server: 'baseline', orders: 1, views: 200, delayRatio: 1 },
-        { server: 'handler', orders: 1, views: 200 },
+        { server: 'baseline', orders: 1, views: 100, delayRatio: 1 },
+        { server: 'handler', orders: 1, views: 100 },
         { server: 'baseline', orders: 20, views: 20, delayRatio: 1 },
         { server: 'handler', orders: 20, views: 20 },
       ],

@@ -45,7 +45,7 @@ export class OrderAudience {
 
   constructor(port: number, orders: number) {
     this.#port = port;
-    this.#orders = Array.from({ length: orders }, (_, id) => ({ id: `${id}`, subscribers: [], steps: 0 }));
+    this.#orders = Array.from({ length: orders }, (_, id) => ({ id: `${id}`, subscribers: [], steps: 1 }));
   }
 
   /** Spreads subscribers evenly over the orders, and waits for their first views. */

@@ -17,7 +17,11 @@ const [kind, count] = process.argv.slice(2);
 const system = await createSystem({ node: 'a' });
 // An order that left memory would hide a leak.
 const orders = await entities({ system, name: 'order', machine: benchOrderMachine, idleMs: 3_600_000 });
-for (let id = 0; id < Number(count); id++) await orders.get(`${id}`).create();
+for (let id = 0; id < Number(count); id++) {
+  await orders.get(`${id}`).create();
+  // An order grows with its first step, which must not count for its subscribers.
+  await orders.get(`${id}`).send({ type: 'CHECKOUT' });
+}
 
 const view = ({ value, context }: OrderSnapshot) => ({ value, ...context });
 

@@ -6,6 +6,7 @@ import { OrderAudience } from './audience.ts';
 import type { EntitiesBenchPlan } from './measure.ts';
 
 const WARM_UP_SUBSCRIBERS = 100;
+const ROUND_UPDATES = 5;
 
 /** The allowance for compiled code and Node's pool of HTTP parsers. */
 const SLACK_MB = 3;
@@ -45,16 +46,15 @@ async function measureServer(server: string, subscribers: number, orders: number
   });
   plan.progress(`${server}, process ${child.pid}: ${subscribers} subscribers of ${orders} orders`);
   const audience = new OrderAudience(await answerOf(child), orders);
-  const [pids, updates] = [[child.pid as number], Math.max(10, orders)];
-  // An order grows with its first step, which must not count for its subscribers.
-  await audience.join(Math.min(subscribers, WARM_UP_SUBSCRIBERS));
-  await audience.update(updates);
+  const [pids, warmUp] = [[child.pid as number], Math.min(subscribers, WARM_UP_SUBSCRIBERS)];
+  await audience.join(warmUp);
+  await audience.update(warmUp);
   audience.leave();
   await setTimeout(100);
   const before = await memoryOf(child);
   await audience.join(subscribers);
   const cpuBefore = await cpuUs(pids);
-  const delays = await audience.update(plan.rounds * updates);
+  const delays = await audience.update(Math.max(orders, plan.rounds * ROUND_UPDATES));
   const viewCpuUs = ((await cpuUs(pids)) - cpuBefore) / delays.length;
   const { heldMb, residentMb } = await memoryOf(child);
   const addedMb = heldMb - before.heldMb;
