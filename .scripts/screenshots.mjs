@@ -1,9 +1,12 @@
 // Takes the pictures of the README and the tutorials. Set CHROMIUM to use a browser other than Debian's headless shell.
 // It imports TypeScript, so it needs Node 22.18 or later.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { bootstrap } from './bootstrap.mjs';
 import { root, run } from './run.mjs';
@@ -92,6 +95,34 @@ async function screenshotEntities(browser) {
   }
 }
 
+async function shopAddress(shop) {
+  for await (const line of createInterface(shop.stdout)) if (line.includes(' serves ')) return line.split(' ').at(-1);
+  throw new Error('The shop ended before it printed its address.');
+}
+
+async function screenshotShop(browser, cwd) {
+  const env = { ...process.env, DATABASE_URL: '', PORT: '0' };
+  const options = { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] };
+  const shop = spawn('node', [join(root, 'packages/examples/start.mjs'), 'shop'], options);
+  const url = await shopAddress(shop);
+  try {
+    const page = await browser.newPage({ viewport: { width: 1120, height: 636 } });
+    await page.goto(url);
+    for (const name of ['Start an order', 'Add Green tea', 'Add Cup', 'Add Cup', 'Add Teapot', 'Pay'])
+      await page.getByRole('button', { name, exact: true }).click();
+    await page.getByLabel('Internal note').fill('Regular customer');
+    await page.getByRole('button', { name: 'Save note' }).click();
+    await page.locator('[data-pending="0"] [data-state=paid]').nth(1).waitFor();
+    for (const colorScheme of ['light', 'dark']) {
+      await page.emulateMedia({ colorScheme });
+      await save(page, `shop-${colorScheme}`);
+    }
+  } finally {
+    process.kill(-shop.pid, 'SIGINT');
+    await once(shop, 'exit');
+  }
+}
+
 await bootstrap({ site: false });
 const { chromium } = await import('playwright-core');
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell' });
@@ -103,6 +134,7 @@ try {
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
   await screenshotEntities(browser);
+  await screenshotShop(browser, await mkdtemp(join(folder, 'shop-')));
 } finally {
   await browser.close();
   await rm(folder, { recursive: true });

@@ -7,6 +7,12 @@ import { fileURLToPath } from 'node:url';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const APPS = fileURLToPath(new URL('apps', import.meta.url));
 
+/** The apps that the shop has replaced, each with its subject and the page that covers it. */
+const REPLACED = new Map([
+  ['order', `persistent actors on several nodes, see ${join(ROOT, 'packages/docs/guides/embed.md')}`],
+  ['react', `actors in a page, see ${join(ROOT, 'runtime/README.md')}`],
+]);
+
 function stop(why) {
   process.stderr.write(`${why}\n`);
   process.exit(2);
@@ -40,6 +46,7 @@ const apps = (await readdir(APPS, { withFileTypes: true }))
   .filter((each) => each.isDirectory())
   .map((each) => each.name);
 const here = process.cwd();
+if (REPLACED.has(name)) stop(`The app "shop" has replaced "${name}". For ${REPLACED.get(name)}`);
 if (!apps.includes(name)) stop(`Usage: node start.mjs NAME, in an empty folder. Apps: ${apps.sort().join(', ')}`);
 if ((await readdir(here)).length > 0) stop(`${here} is not empty; call this in an empty folder.`);
 

@@ -6,16 +6,49 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { read } from '../src/pages.ts';
 import { typeErrors } from './support/play.ts';
 import { uninstall } from './support/project.ts';
+import { shell } from './support/shell.ts';
 import { outputOf, SHOP, shopFolder, startShop } from './support/shop.ts';
 
 const PAID = { view: { state: 'paid', items: ['tea'], receipt: expect.stringMatching(/^R-/) } };
 const PAY = { type: 'PAY', card: '4242' };
+const AS_MANAGER = { authorization: 'Bearer max' };
 
 afterAll(uninstall);
 
 describe('the shop example', { tags: 'exhaustive' }, () => {
-  it('has a server of at most 40 lines', () => {
-    expect(read(`${SHOP}/server.ts`).trimEnd().split('\n').length).toBeLessThanOrEqual(40);
+  it('has at most 20 lines of plumbing, besides imports, types and comments', () => {
+    const files = ['instance.ts', 'server.ts', 'dashboard.ts', 'page/use-order.ts'];
+    const lines = files.flatMap((file) => read(`${SHOP}/${file}`).split('\n'));
+    expect(lines.filter((line) => !/^(import |export type |\/\/|$)/.test(line)).length).toBeLessThanOrEqual(20);
+  });
+
+  it('opens the orders of its earlier machine', async () => {
+    const folder = await shopFolder();
+    await writeFile(join(folder, 'earlier.ts'), read('packages/docs/test/support/earlier-shop.ts.txt'));
+    await outputOf(folder, 'jiti earlier.ts');
+    const { json } = await startShop(folder);
+    expect(await json('GET', 'expired')).toMatchObject({ view: { state: 'expired' } });
+    expect(await json('GET', 'paid')).toMatchObject({ view: { state: 'paid', receipt: 'receipt for paid' } });
+    expect(await json('GET', 'paid', undefined, AS_MANAGER)).toMatchObject({ can: { REFUND: false } });
+    expect(await json('POST', 'cart', PAY)).toMatchObject({ code: 'EVENT_NOT_TAKEN' });
+    await json('POST', 'cart', { type: 'REMOVE', item: 'scone' });
+    await json('POST', 'cart', PAY);
+    for (const id of ['cart', 'paying']) await expect.poll(() => json('GET', id)).toMatchObject(PAID);
+  });
+
+  it('gives stored orders the edited code in development, and does not serve its data as files', async () => {
+    const folder = await shopFolder();
+    const vite = shell(folder, 'DATABASE_URL= node node_modules/vite/bin/vite.js --port 0');
+    const sign = /Local: +(\S+)\n/;
+    expect(await vite.shows(sign), vite.output).toBe(true);
+    const [, url] = sign.exec(vite.output) ?? [];
+    const request = (init = {}) => fetch(`${url}api/orders/17`, { headers: { authorization: 'Bearer ann' }, ...init });
+    const refill = async () => (await request({ method: 'POST', body: '{"type":"ADD","item":"tea"}' })).text();
+    await request({ method: 'PUT' });
+    await refill();
+    await writeFile(join(folder, 'order.ts'), read(`${SHOP}/order.ts`).replace('items, item]', "items, 'gift']"));
+    await expect.poll(refill).toContain('"tea","gift"');
+    expect((await fetch(`${url}data/data.mdb`)).status).toBe(403);
   });
 
   it('completes a payment after a kill, without a database', async () => {
@@ -32,6 +65,11 @@ describe('the shop example', { tags: 'exhaustive' }, () => {
       request('PUT', 'x'.repeat(2_000)),
     ];
     expect((await Promise.all(refused)).map(({ status }) => status)).toEqual([409, 404, 404, 400]);
+    expect(await json('POST', '17', { type: 'NOTE', text: 'Regular' }, AS_MANAGER)).toMatchObject({
+      view: { note: 'Regular' },
+    });
+    expect(await json('GET', '17', undefined, AS_MANAGER)).not.toHaveProperty('view.card');
+    expect(await json('GET', '17')).not.toHaveProperty('view.note');
     expect(await kill('SIGTERM')).toBe(0);
   });
 

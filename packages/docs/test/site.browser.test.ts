@@ -90,7 +90,7 @@ describe('in a browser', () => {
     expect(complaints).toEqual([]);
   });
 
-  it('the home page shows the picture of the inspector in the selected theme', async (context) => {
+  it('the home page shows its pictures in the selected theme', async (context) => {
     const { page, complaints } = await open(context, site.url, 'light');
     const shown = () =>
       page
@@ -98,9 +98,9 @@ describe('in a browser', () => {
         .evaluateAll((all: HTMLImageElement[]) =>
           all.map(({ src, naturalWidth }) => naturalWidth > 0 && src.split('/').at(-1)),
         );
-    await expect.poll(shown, PATIENCE).toEqual(['inspector-light.webp']);
+    await expect.poll(shown, PATIENCE).toEqual(['inspector-light.webp', 'shop-light.webp']);
     await page.getByRole('switch', { name: /dark theme/ }).click();
-    await expect.poll(shown, PATIENCE).toEqual(['inspector-dark.webp']);
+    await expect.poll(shown, PATIENCE).toEqual(['inspector-dark.webp', 'shop-dark.webp']);
     expect(complaints).toEqual([]);
   });
 

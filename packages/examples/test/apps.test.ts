@@ -14,8 +14,6 @@ const APPS = fileURLToPath(new URL('../apps', import.meta.url));
 /** The output that shows that each app works. */
 const SIGNS: Record<string, RegExp> = {
   nightly: /writes the report, with token \d+/,
-  order: /The order is sent/,
-  react: /http:\/\/(localhost|127\.0\.0\.1):\d+/,
   seats: /curl /,
   shop: /serves http:\/\/127\.0\.0\.1:\d+/,
   tabs: /http:\/\/(localhost|127\.0\.0\.1):\d+/,
@@ -84,10 +82,23 @@ describe('an app, in an empty folder', { tags: 'exhaustive' }, () => {
     const run = promisify(execFile);
     const options = { cwd: folder, env: environment() };
     const files = (await readdir(folder)).filter((file) => /\.tsx?$/.test(file));
+    if (name === 'shop') {
+      files.push('page/main.tsx');
+      const [, page = ''] = /serves (\S+)/.exec(printed()) ?? [];
+      const [, dashboard = ''] = /dashboard is at (\S+)/.exec(printed()) ?? [];
+      expect(await (await fetch(page)).text()).toMatch(/<script .*src="\/assets\//);
+      expect((await fetch(new URL('/', dashboard))).ok).toBe(false);
+      expect((await fetch(dashboard, { redirect: 'manual' })).status).toBe(303);
+    }
     const { stdout, code } = await run(join(MODULES, '.bin/tsc'), [...COMPILER, ...files], options).catch(
       (error) => error,
     );
     expect([stdout, code]).toEqual(['', undefined]);
+  });
+
+  it.for(['order', 'react'])('%s names its replacement', async (name) => {
+    const stderr = expect.stringContaining(`"shop" has replaced "${name}"`);
+    await expect(promisify(execFile)(process.execPath, [START, name])).rejects.toMatchObject({ code: 2, stderr });
   });
 
   it('is never missing from this test', async () => {

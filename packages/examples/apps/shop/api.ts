@@ -13,9 +13,9 @@ export async function createApi(host: Host, machine = orderMachine) {
     name: 'order',
     machine,
     version: 2,
-    // The orders of version 1 had no customer, and their payment had no id.
+    // The orders of version 1 had no customer. Their running payment starts again, with the new input.
     migrate: {
-      1: { context: (old) => ({ ...emptyOrder, customer: ann.id, ...old }), children: { '0.order.paying': 'charge' } },
+      1: { context: (old) => ({ ...emptyOrder, customer: ann.id, ...old }), children: { '0.order.paying': null } },
     },
     // The operator's dashboard shows these columns and a week of steps, but no card.
     fields: ({ context }) => ({ customer: context.customer, cents: totalOf(context.items) }),
