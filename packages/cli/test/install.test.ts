@@ -58,6 +58,7 @@ async function app(source: string, ...flags: string[]): Promise<string> {
   await writeFile(join(folder, 'calls.ts'), `${calls?.text}\n${WRONG_CALL}`);
   await writeFile(join(folder, 'own.ts'), OWN);
   await cp(join(ROOT, 'packages/cli/test/fixtures/embedding.ts'), join(folder, 'embedding.ts'));
+  await cp(join(ROOT, 'packages/cli/test/fixtures/entity-page.ts.txt'), join(folder, 'hook.ts'));
   const web = fencedBlocksOf(await readFile(join(ROOT, 'packages/entities/WEB.md'), 'utf8'));
   const pages = ['page.ts', 'expense.tsx'];
   await writeFile(join(folder, 'server.ts'), `${web[0]?.text}\nexport { api };`);
@@ -72,7 +73,10 @@ async function app(source: string, ...flags: string[]): Promise<string> {
   };
   await writeFile(
     join(folder, 'tsconfig.json'),
-    JSON.stringify({ compilerOptions, files: ['example.ts', 'calls.ts', 'own.ts', 'embedding.ts', ...pages] }),
+    JSON.stringify({
+      compilerOptions,
+      files: ['example.ts', 'calls.ts', 'own.ts', 'embedding.ts', 'hook.ts', ...pages],
+    }),
   );
   return folder;
 }

@@ -27,6 +27,7 @@ export const BLOCKS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [/^packages\/entities\/STORES/, /^sql.*GRANT/s, 'packages/entities/test/stores/postgres.test.ts'],
   [/^packages\/entities\/STORES/, /^sql/, 'packages/entities/test/stores/postgres-data.test.ts'],
   [/^packages\/entities\/WEB/, /^tsx? (page|expense)\./, 'packages/entities/test/page/react.browser.test.ts'],
+  [/^packages\/entities\/WEB/, /^nginx/, 'packages/docs/test/shop-nginx.test.ts'],
   [/^packages\/kv\/API/, /^ts/, 'packages/kv/test/api/manual.test.ts'],
   [/^packages\/kv\/OBSERVE/, /^yaml prometheus/, 'packages/docs/test/clusters.test.ts'],
   [

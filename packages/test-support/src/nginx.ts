@@ -8,7 +8,11 @@ import { expect, onTestFinished, type TestContext, vi } from 'vitest';
 import { findProgram } from './program.ts';
 
 /** Starts nginx on loopback with the directives of one `location`, and stops it after the test. Returns its host and port. */
-export async function startNginx(context: Pick<TestContext, 'skip'>, directives: string): Promise<string> {
+export async function startNginx(
+  context: Pick<TestContext, 'skip'>,
+  directives: string,
+  upstream = '',
+): Promise<string> {
   const program = findProgram(context, 'nginx');
   const directory = mkdtempSync(join(tmpdir(), 'synod-nginx-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
@@ -21,7 +25,7 @@ export async function startNginx(context: Pick<TestContext, 'skip'>, directives:
   writeFileSync(
     join(directory, 'nginx.conf'),
     `daemon off; master_process off; pid pid; error_log stderr; events {}
-    http { access_log off; ${paths.join(' ')} server { listen ${authority}; location / { ${directives} } } }`,
+    http { access_log off; ${paths.join(' ')} ${upstream} server { listen ${authority}; location / { ${directives} } } }`,
   );
   const child = spawn(program, ['-p', directory, '-c', 'nginx.conf', '-e', 'stderr']);
   let log = '';
