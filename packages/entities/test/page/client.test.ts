@@ -360,6 +360,18 @@ describe('the view', () => {
     expect(note.seen).toEqual(['']);
   });
 
+  it('appears with the answer to a creation that the stream has overtaken', async () => {
+    const { net, watch, until } = await start([]);
+    const [note, request] = [watch('1'), gate()];
+    net.writes = [(forward) => request.opened.then(forward)];
+    const created = note.create();
+    await until(() => note.getState().error?.status === 404);
+    net.flowing = hang();
+    request.open();
+    await created;
+    expect(note.getState()).toMatchObject({ snapshot: { text: '' }, error: undefined });
+  });
+
   it('follows a store whose revisions have started again', async () => {
     const restored = await serveNotes('1');
     const { net, watch, until } = await start();

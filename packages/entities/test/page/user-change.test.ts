@@ -8,7 +8,7 @@ import { type Api, serveNotes } from './notes.ts';
 afterAll(() => void vi.unstubAllGlobals());
 
 type Hook = ReturnType<typeof useEntity<Api>>;
-type Props = { user?: string; headers?: Record<string, string>; savesOnExit?: boolean };
+type Props = Parameters<typeof useEntity<Api>>[2] & { savesOnExit?: boolean };
 
 const ADD = { type: 'ADD', text: 'a' } as const;
 const CANCELLED = { code: 'ENTITY_WRITE_CANCELLED', definite: true };
@@ -53,6 +53,20 @@ it('forgets headers that a hook no longer has', async () => {
   await render({ headers });
   await render({ user: 'ann', headers });
   await expect((await render({})).send(ADD)).rejects.toMatchObject({ status: 401 });
+});
+
+it('ignores a copy of the initial view of the previous user', async () => {
+  const { render } = await start();
+  // Without headers, no stream opens that could replace the view.
+  const never = () => new Promise<never>(() => {});
+  const shown = async (user: string, text: string) => {
+    const initial = { revision: 1, view: { text, since: '' }, can: { CLEAR: true } };
+    return (await render({ user, initial, headers: never })).snapshot?.text;
+  };
+  expect(await shown('ann', 'secret')).toBe('secret');
+  expect(await shown('bob', 'secret')).toBeUndefined();
+  expect(await shown('cy', 'secret')).toBeUndefined();
+  expect(await shown('dee', 'own')).toBe('own');
 });
 
 it('refuses the late writes of the previous user, until that user returns', async () => {

@@ -60,7 +60,7 @@ export function clientOf(endpoint: Endpoint): LiveEntities {
     const write = (method: 'POST' | 'PUT') => (value?: unknown) => {
       const entry = use();
       seed(entry);
-      const written = entry.write(prepareWrite(endpoint, method, id, value));
+      const written = entry.write(prepareWrite(endpoint, method, id, value), method === 'PUT');
       written.then(reconcileSoon, reconcileSoon);
       return written;
     };

@@ -29,6 +29,7 @@ export class Entry {
   #answers = 0;
   /** Counts the events that make earlier views invalid, whatever their revision. */
   #epoch = 0;
+  #isCreating = false;
   #readError: EntityClientError | undefined;
   #writeError: EntityClientError | undefined;
   #queue: Promise<unknown> = Promise.resolve();
@@ -98,11 +99,13 @@ export class Entry {
   }
 
   /** Runs a write after all earlier ones. */
-  write(run: (cancelled: AbortSignal) => Promise<WriteResult>): Promise<unknown> {
+  write(run: (cancelled: AbortSignal) => Promise<WriteResult>, isCreation: boolean): Promise<unknown> {
     const { signal } = this.#writes;
     const written = this.#queue.then(async () => {
       const epoch = this.#epoch;
+      this.#isCreating = isCreation;
       const result = await run(signal);
+      this.#isCreating = false;
       if (!signal.aborted) this.#answered(result, epoch);
       this.#update({ pending: this.state.pending - 1 });
       if (result.error) throw result.error;
@@ -147,7 +150,9 @@ export class Entry {
 
   #fail(error: EntityClientError | undefined, connection: LiveEntityState['connection']): void {
     const isDenied = error !== undefined && deniesAccess(error);
-    if (isDenied) this.#epoch++;
+    // An entity is missing until its creation, so this refusal does not outdate the answer.
+    const isExpected = this.#isCreating && error?.status === 404 && this.state.snapshot === undefined;
+    if (isDenied && !isExpected) this.#epoch++;
     // An outage is no error while there is a view to show.
     const matters =
       error && (!isTransient(error) || isOverLimit(error) || (this.state.snapshot === undefined && !this.#readError));

@@ -1,4 +1,4 @@
-import { useEffect, useInsertionEffect, useMemo, useSyncExternalStore } from 'react';
+import { useEffect, useInsertionEffect, useMemo, useRef, useSyncExternalStore } from 'react';
 import type { ServedApi, ServedTypes } from '../wire.ts';
 import { clientOf } from './client.ts';
 import { firstState } from './entry.ts';
@@ -29,6 +29,11 @@ const clients = new Map<string, Shared>();
 const used = new Set<Shared>();
 /** The URL, user and id with which each `initial` was first mounted. */
 const owners = new WeakMap<object, string>();
+
+/** A copy of a hook's previous `initial` has the same owner. */
+const ownerOf = (initial: object, previous: object | undefined) =>
+  owners.get(initial) ??
+  (previous && JSON.stringify(previous) === JSON.stringify(initial) ? owners.get(previous) : undefined);
 
 function sharedClient(url: string, user: unknown): Shared {
   const [key, endpoint] = [JSON.stringify([url, user]), { url, options: {} }];
@@ -68,16 +73,19 @@ export function useEntity<TApi extends ServedApi = ServedApi>(
 ): LiveEntityState<TApi['~types']> & LiveEntityWrites<TApi['~types']> {
   const shared = useMemo(() => sharedClient(url, user), [url, user]);
   const owner = JSON.stringify([url, user, id]);
+  const previous = useRef<object>(undefined);
   // The stream supersedes a later `initial` of the same entity.
   const [entity, rendered] = useMemo(() => {
     // Props can lag behind a change of the id or the user.
-    const own = initial && (owners.get(initial) ?? owner) === owner ? initial : undefined;
+    const own = initial && (ownerOf(initial, previous.current) ?? owner) === owner ? initial : undefined;
     return [shared.client.get(id, { initial: own }), firstState(initial)] as const;
   }, [shared, id]);
   // React runs this before other effects, so a child that sends from its own effect has the options.
   useInsertionEffect(() => {
     shared.endpoint.options = options;
-    if (initial && !owners.has(initial)) owners.set(initial, owner);
+    if (!initial) return;
+    owners.set(initial, ownerOf(initial, previous.current) ?? owner);
+    previous.current = initial;
   });
   useInsertionEffect(() => mount(shared, entity), [shared, entity]);
   // React can skip the cleanup of an insertion effect in a hidden tree.
