@@ -17,7 +17,7 @@ afterAll(uninstall);
 
 describe('the shop example', { tags: 'exhaustive' }, () => {
   it('has at most 20 lines of plumbing, besides imports, types and comments', () => {
-    const files = ['instance.ts', 'server.ts', 'dashboard.ts', 'page/use-order.ts'];
+    const files = ['store.ts', 'instance.ts', 'server.ts', 'dashboard.ts', 'page/use-order.ts'];
     const lines = files.flatMap((file) => read(`${SHOP}/${file}`).split('\n'));
     expect(lines.filter((line) => !/^(import |export type |\/\/|$)/.test(line)).length).toBeLessThanOrEqual(20);
   });

@@ -1,10 +1,7 @@
-import pg from 'pg';
-import { postgresStore } from 'synod/entities/postgres';
 import { createLmdbStorage, createSystem, createWebSocketTransport } from 'synod/runtime';
 import { createApi } from './api.ts';
+import { store } from './store.ts';
 
-const { DATABASE_URL } = process.env;
-const store = DATABASE_URL ? postgresStore(new pg.Pool({ connectionString: DATABASE_URL })) : undefined;
 const options = store
   ? { node: crypto.randomUUID(), transport: createWebSocketTransport({ cluster: 'shop' }) }
   : { node: 'shop', storage: createLmdbStorage({ cluster: 'shop', directory: 'data' }) };
