@@ -92,6 +92,20 @@ describe.each([
   });
 });
 
+it('tests refusals with one run for each state and one for each guarded transition', () => {
+  const machine = createMachine({
+    context: { owner: 'ann' },
+    initial: 'review',
+    on: { ASSIGN: { guard: isManager, actions: assign({ owner: 'bob' }) } },
+    states: { review: { on: { APPROVE: { guard: isManager, target: 'approved' } } }, approved: {} },
+  });
+  const payloads = createPayloads(machine, { callers: callers.slice(1, 3) });
+  const tests = generateTests(machine, { payloads }).tests.filter(({ target }) => target.kind === 'refusals');
+  // Two events in two states, and two transitions with three callers.
+  expect(tests.flatMap(({ target, also }) => [target, ...also])).toHaveLength(2 * 2 + 2 * 3);
+  expect(tests).toHaveLength(4);
+});
+
 const ORIGIN = { command: 'check', module: 'claim.ts', machine: 'claim', seed: 1, real: false } as const;
 const RIGHTS: Record<string, string[]> = { clerk: [], boss: ['approve'] };
 

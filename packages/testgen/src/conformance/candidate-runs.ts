@@ -69,12 +69,11 @@ function* refusals(survey: ModelSurvey): CandidateSearch {
     const { world } = path;
     const targets: CoverageTarget[] = [];
     for (const type of survey.eventTypes) {
+      const valid = survey.validEvents(type, world).flatMap((each) => graph.step(world, each) ?? []);
+      // A state that accepts the event may refuse it from other callers.
+      const tried = valid.some(isIgnored) ? valid : valid.slice(0, 1).flatMap((edge) => survey.byEachCaller(edge));
       // Send two payloads, because one may be the value that the context already has.
-      const edges = survey
-        .validEvents(type, world)
-        .flatMap((each) => graph.step(world, each) ?? [])
-        .filter(isIgnored)
-        .slice(0, 2);
+      const edges = tried.filter(isIgnored).slice(0, 2);
       const fresh = edges.flatMap(newTargets);
       if (fresh.length > 0) path = edges.reduce(extendPath, path);
       targets.push(...fresh);
@@ -89,7 +88,7 @@ function* refusals(survey: ModelSurvey): CandidateSearch {
   yield* accessRules(survey);
 }
 
-/** Sends the event of each transition as each caller. The refused callers share a test. */
+/** Sends the event of each transition as each caller. The refused callers share a test with the first accepted one. */
 function* accessRules(survey: ModelSurvey): CandidateSearch {
   const covered = new Set<string>();
   for (const { input, edges } of survey.behaviours.values()) {
@@ -105,9 +104,11 @@ function* accessRules(survey: ModelSurvey): CandidateSearch {
     const fresh = all.filter((edge) => covered.size < covered.add(target(edge).id).size);
     const before: ModelPath = { input, edges: edges.slice(0, -1), world: last.from };
     const refused = fresh.filter(isIgnored);
-    if (refused.length > 0)
-      yield { path: [...refused, accepted].reduce(extendPath, before), targets: refused.map(target) };
-    for (const edge of fresh) if (!edge.isRefused) yield { path: extendPath(before, edge), targets: [target(edge)] };
+    const others = fresh.filter((edge) => !edge.isRefused && edge !== accepted);
+    for (const run of [[...refused, accepted], ...others.map((edge) => [edge])]) {
+      const targets = run.filter((edge) => fresh.includes(edge)).map(target);
+      if (targets.length > 0) yield { path: run.reduce(extendPath, before), targets };
+    }
   }
 }
 
