@@ -1,5 +1,6 @@
 // Generates the tests of packages/examples: `node .scripts/examples.mjs` writes, `--check` compares and fails.
-import { readdir } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root, run } from './run.mjs';
@@ -12,11 +13,11 @@ const FOLDER = 'packages/examples';
 const { check } = parseArgs({ options: { check: { type: 'boolean', default: false } } }).values;
 const names = (await readdir(join(root, FOLDER, 'src'))).map((file) => file.replace(/\.ts$/, ''));
 let failed = 0;
-const next = names.values();
+const next = [generateShop, ...names.map((name) => () => generate(name))].values();
 // Two workers share one iterator.
 await Promise.all(
   [next, next].map(async (mine) => {
-    for (const name of mine) if ((await generate(name)) !== 0) failed++;
+    for (const job of mine) if ((await job()) !== 0) failed++;
   }),
 );
 if (failed > 0) {
@@ -33,4 +34,26 @@ function generate(name) {
   const args = [`${FOLDER}/src/${name}.ts`, '--out', `${FOLDER}/test/${name}.generated.test.ts`];
   const flags = [...(EXTRA[name] ?? []), ...(check ? ['--check'] : [])];
   return run('node', ['packages/cli/dist/main.js', 'generate', ...args, ...flags], { quiet: true, tolerate: true });
+}
+
+/** Runs the shop's script `generate` in a copy whose imports name the workspace's packages, which needs no installation. */
+async function generateShop() {
+  const shop = join(root, FOLDER, 'apps/shop');
+  const [, ...args] = JSON.parse(await readFile(join(shop, 'package.json'), 'utf8')).scripts.generate.split(' ');
+  const out = args[args.indexOf('--out') + 1];
+  const cwd = await mkdtemp(join(tmpdir(), 'synod-shop-'));
+  const copied = (file) => readFile(join(cwd, file), 'utf8');
+  try {
+    await cp(shop, cwd, { recursive: true, filter: (path) => path !== join(shop, 'node_modules') });
+    for (const file of await readdir(cwd, { recursive: true }))
+      if (file.endsWith('.ts'))
+        await writeFile(join(cwd, file), (await copied(file)).replaceAll("'synod/", "'@synod/"));
+    await symlink(join(root, 'node_modules'), join(cwd, 'node_modules'));
+    const command = [join(root, 'packages/cli/dist/main.js'), ...args, ...(check ? ['--check'] : [])];
+    const status = await run('node', command, { cwd, quiet: true, tolerate: true });
+    if (status === 0 && !check) await writeFile(join(shop, out), (await copied(out)).replaceAll("'@synod/", "'synod/"));
+    return status;
+  } finally {
+    await rm(cwd, { recursive: true });
+  }
 }

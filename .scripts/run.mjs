@@ -24,9 +24,9 @@ class Failed extends Error {
  * Runs a command to its end. With `quiet`, its output is shown only if it fails.
  * Throws when it fails, unless `tolerate` is set; returns its exit code.
  */
-export async function run(name, args, { quiet = false, tolerate = false, env = {} } = {}) {
+export async function run(name, args, { quiet = false, tolerate = false, env = {}, cwd = root } = {}) {
   const child = spawn(name === 'npx' ? 'npx' : local(name), args, {
-    cwd: root,
+    cwd,
     env: { ...process.env, ...env },
     stdio: quiet ? ['ignore', 'pipe', 'pipe'] : 'inherit',
     shell: false,

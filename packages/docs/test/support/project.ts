@@ -75,10 +75,12 @@ async function addTools(folder: string, main: string): Promise<void> {
   for (const name of ['pg', '@types/pg', 'hono', '@hono']) await link(folder, name, join(MODULES, name));
   for (const name of ['vitest', 'typescript', '@types/node'])
     await link(folder, name, join(ROOT, name === 'typescript' ? 'packages/testgen' : '', 'node_modules', name));
+  await link(folder, '@playwright', join(ROOT, 'packages/examples/node_modules/@playwright'));
   const programs = {
     synod: `"${process.execPath}" "${main}"`,
     jiti: `"${join(MODULES, '.bin/jiti')}"`,
     vite: `"${join(ROOT, 'inspector/node_modules/.bin/vite')}"`,
+    playwright: `"${join(ROOT, 'packages/examples/node_modules/.bin/playwright')}"`,
     vitest: `"${join(ROOT, 'node_modules/.bin/vitest')}"`,
     tsc: `"${join(ROOT, 'node_modules/.bin/tsc')}"`,
     npx: '',

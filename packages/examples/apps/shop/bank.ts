@@ -4,16 +4,23 @@ import { createHash } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { cards } from './catalog.ts';
 
-export type Charge = { key: string; card: string; cents: number; failures: number };
+export type Charge = { key: string; card: string; cents: number };
 export type ChargeResult = { approved: true; receipt: string } | { approved: false };
 export type Refund = { key: string; receipt: string };
 
 const LATENCY_MS = 500;
 
-/** A rejection leaves open whether the card was charged. `failures` only serves to end the simulated outage. */
-export async function charge({ key, card, failures }: Charge): Promise<ChargeResult> {
+/** The failed calls of each key, which end its simulated outage. */
+const outages = new Map<string, number>();
+
+/** A rejection leaves open whether the card was charged. */
+export async function charge({ key, card }: Charge): Promise<ChargeResult> {
   await setTimeout(LATENCY_MS);
-  if (card === cards.outage && failures < 2) throw new Error('The bank did not answer');
+  const failures = outages.get(key) ?? 0;
+  if (card === cards.outage && failures < 2) {
+    outages.set(key, failures + 1);
+    throw new Error('The bank did not answer');
+  }
   if (card === cards.declined) return { approved: false };
   return { approved: true, receipt: `R-${createHash('sha256').update(key).digest('hex').slice(0, 8).toUpperCase()}` };
 }

@@ -79,11 +79,10 @@ export const orderMachine = setup({
         id: 'charge',
         src: 'charge',
         // A retry or a restart repeats the key. Only a decline, which has charged nothing, leads to a new one.
-        input: ({ context: { id, declines, card, items, failures } }) => ({
+        input: ({ context: { id, declines, card, items } }) => ({
           key: `${id}/charge/${declines}`,
           card,
           cents: totalOf(items),
-          failures,
         }),
         onDone: [
           {

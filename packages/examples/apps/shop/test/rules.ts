@@ -1,0 +1,65 @@
+// The rules that `npm run check` verifies, and a model of the bank on which it judges them.
+import type { AppOptions, AppProperty } from 'synod/testgen';
+import type { Charge, ChargeResult, Refund } from '../bank.ts';
+import { cards } from '../catalog.ts';
+import type { Order } from '../order.ts';
+import { ann, type User, users } from '../users.ts';
+
+export { orderMachine } from '../order.ts';
+
+/** The bank's books, by idempotency key. The bank knows nothing of orders, so each new key moves money again. */
+type Bank = { charges: Record<string, ChargeResult>; refunds: Record<string, string> };
+
+const timesCharged = ({ charges }: Bank) => Object.values(charges).filter(({ approved }) => approved).length;
+const timesRefunded = ({ refunds }: Bank) => Object.keys(refunds).length;
+
+export const cases = {
+  callers: users,
+  events: {
+    ADD: [{ item: 'tea' }],
+    REMOVE: [{ item: 'tea' }],
+    PAY: [{ card: cards.good }, { card: cards.declined }],
+    NOTE: [{ text: 'Gift' }],
+  },
+};
+
+export const check: AppOptions<Order, Bank> = {
+  deploy: [{ entity: 'order', id: '17', input: { id: '17', customer: ann.id } }],
+  crashes: 1,
+  maxEvents: 4,
+  // An order must not change during its payment, and the API tells the caller so.
+  ignore: ['dropped'],
+  shared: { charges: {}, refunds: {} },
+  // The check lets each call arrive at any time or never, and may lose its answer.
+  fakes: {
+    charge({ input: { key, card }, shared }: { input: Charge; shared: Bank }) {
+      shared.charges[key] ??= card === cards.declined ? { approved: false } : { approved: true, receipt: 'R-1' };
+      return shared.charges[key];
+    },
+    refund({ input: { key, receipt }, shared }: { input: Refund; shared: Bank }) {
+      shared.refunds[key] ??= receipt;
+    },
+  },
+};
+
+export const properties: AppProperty<Order, Bank>[] = [
+  {
+    name: 'Only a manager can refund',
+    kind: 'step',
+    holds: (before, after, { by }) =>
+      before.matches('refunding') || !after.matches('refunding') || (by as User | undefined)?.role === 'manager',
+  },
+  { name: 'No card is charged twice', kind: 'always', holds: ({ shared }) => timesCharged(shared) <= 1 },
+  {
+    name: 'Refunds never exceed charges',
+    kind: 'always',
+    holds: ({ shared }) => timesRefunded(shared) <= timesCharged(shared),
+  },
+  // These two show that the search reaches the runs that matter.
+  {
+    name: 'A charge can lose its answer',
+    kind: 'sometimes',
+    holds: ({ value, shared }) => value === 'waiting' && timesCharged(shared) > 0,
+  },
+  { name: 'A refund can reach the bank', kind: 'sometimes', holds: ({ shared }) => timesRefunded(shared) > 0 },
+];
