@@ -146,3 +146,7 @@ export type {
   /** @deprecated Internal. */
   Recording,
 } from './server/recording.ts';
+export {
+  /** @deprecated Use `synod inspect --export html`. */
+  standalonePage,
+} from './server/standalone.ts';

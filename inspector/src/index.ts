@@ -2,4 +2,3 @@ export * from './deprecated.ts';
 export { Storyteller } from './pure/narrator/text.ts';
 export type { InspectorOptions, InspectorServer, Tour, TourStage } from './server/options.ts';
 export { startInspector } from './server/server.ts';
-export { standalonePage } from './server/standalone.ts';

@@ -9,7 +9,8 @@ import { savePicture, showView, untilRecordingLoaded, useBrowser } from '@synod/
 import { connectPublisher, fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished, type TestContext } from 'vitest';
-import { standalonePage, startInspector } from '../src/index.ts';
+import { startInspector } from '../src/index.ts';
+import { standalonePage } from '../src/server/standalone.ts';
 
 const open = useBrowser();
 const hostile = '</script><script>document.title="taken"</script><!-- -->';

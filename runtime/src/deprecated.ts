@@ -24,6 +24,10 @@ export type {
 } from './cluster/topics.ts';
 export type {
   /** @deprecated Internal. */
+  Skew,
+} from './faults/skewed-clock.ts';
+export type {
+  /** @deprecated Internal. */
   Instruments,
   /** @deprecated Internal. */
   SpanOfStep,

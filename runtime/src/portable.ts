@@ -11,7 +11,7 @@ export { createSystem } from './create-system.ts';
 export * from './deprecated.ts';
 export type { FaultyTransport, FaultyTransportOptions } from './faults/faulty-transport.ts';
 export { createFaultyTransport } from './faults/faulty-transport.ts';
-export type { Skew, SkewedClock } from './faults/skewed-clock.ts';
+export type { SkewedClock } from './faults/skewed-clock.ts';
 export { createSkewedClock } from './faults/skewed-clock.ts';
 export type { Log, LogEntry } from './log.ts';
 export type { MailboxOptions } from './mailbox.ts';

@@ -1,6 +1,6 @@
 import { check } from '@synod/checker';
-import { assert, type Property, Sequence, type Specification, withMutant } from '@synod/protocol';
-import type { StateProperty } from '@synod/protocol/internal';
+import { assert, type Property, Sequence, type Specification } from '@synod/protocol';
+import { type StateProperty, withMutant } from '@synod/protocol/internal';
 import type { Schedule } from '@synod/simulator';
 import { falseClaims, reportOf } from '@synod/test-support/why/report';
 import { type AppSnapshot, replayRun } from '@synod/testgen/internal';

@@ -1,7 +1,7 @@
 import { check } from '@synod/checker';
 import { ASSERTIONS } from '@synod/checker/internal';
-import { type Specification, withMutant } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import { type Specification } from '@synod/protocol';
+import { type Mutant, withMutant } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import { few } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';

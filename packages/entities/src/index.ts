@@ -24,6 +24,4 @@ export type {
   Entity,
   EntityRequestOptions,
   EntityWriteOptions,
-  MigrateAllOptions,
-  MigrationProgress,
 } from './types.ts';

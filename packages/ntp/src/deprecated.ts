@@ -14,6 +14,10 @@ export {
   /** @deprecated Internal. */
   type Packet,
 } from './packet.ts';
+export type {
+  /** @deprecated Internal. */
+  ServerStatus,
+} from './status.ts';
 export {
   /** @deprecated Internal. */
   fromTimestamp,

@@ -1,4 +1,3 @@
 export { type DisciplinedClock, disciplinedClock } from './clock.ts';
 export * from './deprecated.ts';
 export type { ClockOptions } from './options.ts';
-export type { ServerStatus } from './status.ts';

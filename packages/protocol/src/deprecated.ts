@@ -379,6 +379,10 @@ export type {
 } from './specification.ts';
 export {
   /** @deprecated Internal. */
+  withMutant,
+} from './specification.ts';
+export {
+  /** @deprecated Internal. */
   type ActorOutput,
   /** @deprecated Internal. */
   type ActorOutput as Output,

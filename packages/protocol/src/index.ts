@@ -40,7 +40,7 @@ export { secret } from './secret-marks.ts';
 export { sendToActor } from './send-to-actor.ts';
 export { Sequence } from './sequence.ts';
 export type { Oracle, SimulationConfiguration } from './simulation.ts';
-export { type CheckConfiguration, type Specification, upTo, withMutant } from './specification.ts';
+export { type CheckConfiguration, type Specification, upTo } from './specification.ts';
 export type { HostValues } from './supplies.ts';
 export type { TraceRecord } from './trace.ts';
 export { decodeTrace, encodeRecording, encodeTrace } from './trace-json.ts';

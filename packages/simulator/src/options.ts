@@ -4,9 +4,8 @@ import {
   type Specification,
   SynodError,
   type TraceRecord,
-  withMutant,
 } from '@synod/protocol';
-import { checkPropertyKinds, type Mutant, type Simulation } from '@synod/protocol/internal';
+import { checkPropertyKinds, type Mutant, type Simulation, withMutant } from '@synod/protocol/internal';
 import type { ActorChange } from '@synod/trace/internal';
 import type { EventObject } from 'xstate';
 import { checkNetworkAndDiskOptions, type SimConditions } from './conditions.ts';

@@ -143,6 +143,10 @@ export type {
   LoadedMachine,
 } from './load/machine.ts';
 export {
+  /** @deprecated Use `loadAdapter` of `synod/testgen/load`. */
+  loadAdapter,
+} from './load/machine.ts';
+export {
   /** @deprecated Use `callFactory` of `synod/testgen/play`. */
   callFactory,
   /** @deprecated Internal. */
@@ -210,6 +214,10 @@ export {
   /** @deprecated Use `StepFailed` of `synod/testgen/play`. */
   StepFailed,
 } from './play/failure.ts';
+export type {
+  /** @deprecated Use `MachineAdapterOptions` of `synod/testgen/play`. */
+  MachineAdapterOptions,
+} from './play/machine-adapter.ts';
 export {
   /** @deprecated Internal. */
   applyStimulus,

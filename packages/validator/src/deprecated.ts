@@ -7,6 +7,8 @@ export type {
   AllowedSteps as Allowed,
   /** @deprecated Internal. */
   AllowedTransition,
+  /** @deprecated Use `TraceVerdict['misfit']`. */
+  Misfit,
   /** @deprecated Internal. */
   MisfitCode,
 } from './misfit.ts';

@@ -1,5 +1,4 @@
 export * from './deprecated.ts';
-export type { Misfit } from './misfit.ts';
 export { type ValidateOptions, validate } from './operator.ts';
 export { openTrace } from './trace/read.ts';
 export type { TraceVerdict } from './verdict.ts';

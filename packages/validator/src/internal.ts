@@ -1,6 +1,6 @@
 // For Synod's other packages. This entry is not published.
 
-export type { AllowedSteps, MisfitCode } from './misfit.ts';
+export type { AllowedSteps, Misfit, MisfitCode } from './misfit.ts';
 export { describeAllowed } from './replay/allowed.ts';
 export { judgeTraces } from './trace/judge.ts';
 export { mergeTraces, type TraceReader } from './trace/read.ts';

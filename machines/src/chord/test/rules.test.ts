@@ -1,5 +1,6 @@
 import { check } from '@synod/checker';
-import { upTo, withMutant } from '@synod/protocol';
+import { upTo } from '@synod/protocol';
+import { withMutant } from '@synod/protocol/internal';
 import { createMemoryNetwork, createSystem } from '@synod/runtime';
 import { simulate } from '@synod/simulator';
 import { keyAt, n, PAPER_RING, RING_INPUT, simulateRing } from '@synod/test-support/chord';

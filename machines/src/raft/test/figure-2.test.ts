@@ -1,6 +1,6 @@
 import { check } from '@synod/checker';
-import { address, defineSpecification, inRole, type NodeView, withMutant } from '@synod/protocol';
-import { compile } from '@synod/protocol/internal';
+import { address, defineSpecification, inRole, type NodeView } from '@synod/protocol';
+import { compile, withMutant } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
 import { client, keyValue, keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';

@@ -72,7 +72,7 @@ const OPTIONS_OF: Readonly<Record<'by' | 'axis' | 'theme' | 'epoch', readonly st
 
 async function pageText(source: string, module: string | undefined): Promise<string> {
   const [{ standalonePage }, { loadRecording }] = await Promise.all([
-    import('@synod/inspector'),
+    import('@synod/inspector/internal/export'),
     import('../inspect/run.ts'),
   ]);
   return standalonePage(await loadRecording(source, module));

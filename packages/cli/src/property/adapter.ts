@@ -2,8 +2,8 @@ import { createRequire } from 'node:module';
 import { referenceOf } from '@synod/files/internal/modules';
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import { loadAdapter } from '@synod/testgen';
 import type { AnyAdapter } from '@synod/testgen/internal';
+import { loadAdapter } from '@synod/testgen/load';
 
 /** The parts of Playwright that are used here. The user's project has the package. */
 interface Browser {

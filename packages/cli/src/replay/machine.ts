@@ -3,7 +3,6 @@ import { isPlainObject } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, failureLine, type Output, successLine } from '@synod/terminal/output';
-import { loadAdapter } from '@synod/testgen';
 import {
   type AnyAdapter,
   describeAppFailure,
@@ -14,6 +13,7 @@ import {
   writeRegressionTest,
   writeSystemTest,
 } from '@synod/testgen/internal';
+import { loadAdapter } from '@synod/testgen/load';
 import { loadCases } from '../generate/cases.ts';
 import { destinationOf, fileFormatOf, importPath, relativeImportOf } from '../generate/run.ts';
 import { withAdapter } from '../property/adapter.ts';

@@ -1,6 +1,6 @@
 import { formatCount, paint } from '@synod/terminal/output';
-import type { Misfit, TraceVerdict } from '@synod/validator';
-import { type AllowedSteps, describeAllowed } from '@synod/validator/internal';
+import type { TraceVerdict } from '@synod/validator';
+import { type AllowedSteps, describeAllowed, type Misfit } from '@synod/validator/internal';
 
 const several = (number: number, one: string): string => `${formatCount(number)} ${one}${number === 1 ? '' : 's'}`;
 

@@ -2,7 +2,7 @@ import { publishTrace } from '@synod/inspector/publisher';
 import { swim } from '@synod/machines/swim';
 import { isSynodError } from '@synod/protocol';
 import type { FaultEvent, NetworkFaults } from '@synod/protocol/internal';
-import type { FaultyTransport, Skew, SkewedClock } from '@synod/runtime';
+import type { FaultyTransport, SkewedClock } from '@synod/runtime';
 import {
   type ClusterHandle,
   createFaultyTransport,
@@ -12,6 +12,7 @@ import {
   type System,
   systemClock,
 } from '@synod/runtime';
+import type { Skew } from '@synod/runtime/internal';
 import type { MemberStatusCounts } from '../launcher/managed-cluster.ts';
 import type { MemberRun, SeedMember, SwimRun, WorkerConfig } from '../launcher/member-messages.ts';
 import { PeerAddresses } from './addresses.ts';

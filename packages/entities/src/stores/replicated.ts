@@ -29,7 +29,7 @@ import { nodesOf } from './store-identity.ts';
 import { openStoreMembers } from './store-members.ts';
 import { withNodeData } from './table-restore.ts';
 
-export { type RecoverStoreOptions, recoverStore } from './recover.ts';
+export { recoverStore } from './recover.ts';
 
 /** The options of `replicatedStore`. */
 export interface ReplicatedStoreOptions {

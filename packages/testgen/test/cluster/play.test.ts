@@ -1,6 +1,6 @@
 import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
-import { withMutant } from '@synod/protocol';
+import { withMutant } from '@synod/protocol/internal';
 import { generateClusterTests } from '@synod/testgen';
 import { type ClusterStart, type ClusterStep, clusterOf, playCluster } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';

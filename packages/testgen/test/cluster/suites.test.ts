@@ -3,7 +3,8 @@
 import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
 import { specification as threePhaseCommit } from '@synod/machines/three-phase-commit';
-import { type Specification, withMutant } from '@synod/protocol';
+import type { Specification } from '@synod/protocol';
+import { withMutant } from '@synod/protocol/internal';
 import { generateClusterTests } from '@synod/testgen';
 import { clusterOf, type GeneratedCluster, playCluster } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';
