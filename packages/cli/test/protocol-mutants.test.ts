@@ -1,6 +1,6 @@
 import { check } from '@synod/checker';
 import { ASSERTIONS } from '@synod/checker/internal';
-import { type Specification } from '@synod/protocol';
+import type { Specification } from '@synod/protocol';
 import { type Mutant, withMutant } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import { few } from '@synod/test-support/few';
@@ -58,8 +58,28 @@ describe('the checker finds each mutant that a bounded model can expose', () => 
   });
 });
 
-const searches = (_: string, specification: Specification, { name, violates, simulate: how }: Mutant) => {
-  for (let seed = 1; seed <= (how?.seeds ?? 0); seed++) {
+/** Seeds that are known to find a mutant. Its search starts there, and tries all its other seeds if that one no longer does. */
+const KNOWN_SEEDS: Readonly<Record<string, number>> = {
+  'multi-paxos answers-rivals': 194,
+  'multi-paxos breaks-promise': 15,
+  'multi-paxos queues-retries': 19,
+  'multi-paxos shares-accepted': 19,
+  'raft acknowledges-before-durable': 6,
+  'raft believes-late-disks': 139,
+  'raft counts-old-rounds': 64,
+  'raft counts-starts': 26,
+  'raft forgets-promise': 28,
+  'raft joins-snapshots': 205,
+  'raft names-old-leader': 12,
+  'raft outlives-its-lease': 41,
+  'raft reads-unconfirmed': 29,
+  'raft snapshots-too-much': 21,
+  'raft votes-by-length-alone': 67,
+};
+
+const searches = (title: string, specification: Specification, { name, violates, simulate: how }: Mutant) => {
+  const seeds = Array.from({ length: how?.seeds ?? 0 }, (_, index) => index + 1);
+  for (const seed of new Set([...seeds.filter((each) => each === KNOWN_SEEDS[title]), ...seeds])) {
     const options = { ...how, seed, mutant: name, coverage: false };
     const [violation] = simulate(specification, options).violations;
     if (!violation) continue;
