@@ -107,7 +107,7 @@ function realSteps({ machine, seen, types }: ReturnType<typeof randomMachine>) {
   });
 }
 
-it("outcomes agree with XState's microsteps on random machines", () => {
+it("outcomes agree with XState's microsteps on random machines", { tags: 'exhaustive' }, () => {
   vi.spyOn(console, 'warn').mockImplementation(() => {});
   const covered = new Set<string>();
   for (let seed = 0; seed < 100; seed++) {

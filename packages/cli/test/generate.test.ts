@@ -86,7 +86,7 @@ describe('synod generate', () => {
     expect(code).toBe(0);
   });
 
-  it('reports the result as JSON', async () => {
+  it('reports the result as JSON', { tags: 'exhaustive' }, async () => {
     const { code, json } = await generate(DOOR, ...CASES, '--coverage', 'all');
     expect(Object.keys(json.coverage)).toEqual([
       'states',

@@ -145,7 +145,9 @@ it('no request, watch or keep-alive fails while one endpoint is healthy', async 
   expect(met).toEqual(new Set([...FAULTS, 'healthy']));
 });
 
-it('without a healthy endpoint, errors are definite only if they had no effect, and a lost lease is reported in time', async () => {
+it('without a healthy endpoint, errors are definite only if they had no effect, and a lost lease is reported in time', {
+  tags: 'exhaustive',
+}, async () => {
   const outcomes = new Set<unknown>();
   for (const seed of SEEDS) {
     const { errors, failures } = await simulate(seed, { keepsOneHealthy: false });

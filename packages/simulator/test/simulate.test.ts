@@ -1,5 +1,6 @@
 import type { NodeView, Property } from '@synod/protocol';
 import { AssertionError, type Simulation } from '@synod/protocol/internal';
+import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { mergeCoverage } from '../src/coverage.ts';
@@ -70,7 +71,7 @@ describe('a run under faults', () => {
   it.each(['drop', 'delay', 'duplicate', 'reorder', 'partition', 'crash', 'pause', 'skew', 'disk'])(
     'finds no violation in a correct register under frequent %s faults',
     (fault) => {
-      for (let seed = 1; seed <= 3; seed++) {
+      for (const seed of few([1, 2, 3])) {
         const result = simulate(toys, { seed, simulation: 'registers', seconds: 20, faults: { [fault]: 'high' } });
         expect(result.violations).toEqual([]);
         expect(result.schedule.length).toBeGreaterThan(3);

@@ -242,7 +242,7 @@ describe('history', () => {
     expect(runs).toContainEqual(expect.stringMatching(/locked (shut )+open/));
   });
 
-  it('gives the same tests each time', () => {
+  it('gives the same tests each time', { tags: 'exhaustive' }, () => {
     expect(testsOf(door, 'history')).toEqual(testsOf(door, 'history'));
   });
 });

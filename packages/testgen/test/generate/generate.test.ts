@@ -32,7 +32,7 @@ describe.each(few(Object.entries(MACHINES), 2))('tests of the machine "%s"', (na
     expect(generated.unreached.filter(({ reason }) => reason === '')).toEqual([]);
   });
 
-  it('are byte-identical when generated again', async () => {
+  it('are byte-identical when generated again', { tags: 'exhaustive' }, async () => {
     const options = { module: `./${name}.ts`, name };
     const { source } = writeTests(generated, options);
     expect(writeTests(await generateTestsAsync(machine, ALL), options).source).toBe(source);
