@@ -231,3 +231,9 @@ it('gives concurrent clients their callers', async () => {
   const { race } = parseSavedRun(encodeSavedRun(savedRunOf({ ...ORIGIN, command: 'property' }, failure as never)));
   expect(race?.commands).toMatchObject([{ by: callers[1] }, { by: callers[1] }]);
 });
+
+it('reports an unreached boundary with the name of the imported function', async () => {
+  const machine = claimWith(({ event }) => callerOf(event) !== 'nobody');
+  const result = await explore(machine, { adapter: machineAdapter(machine), values: { callers }, runs: 3, seed: 1 });
+  expect(result.unreachedBoundaries).toEqual([expect.stringMatching(/^callerOf\(event\) !== .nobody. is false/)]);
+});

@@ -57,9 +57,12 @@ export class ReachedBoundaries {
     const gap = this.#gaps.get(`${id}=${outcome}`);
     if (gap === 0 || operator === '' || (isOptional && witness?.offset !== 0)) return undefined;
     const nearest = gap === undefined ? '' : ` (the nearest step was ${Number(gap.toPrecision(13))} away)`;
-    return `${text} is ${outcome}${nearest}: ${title}`;
+    return `${text.replaceAll(IMPORTED_CALLEE, '$1')} is ${outcome}${nearest}: ${title}`;
   }
 }
+
+/** A compiler writes the call of an import as `(0, _module.name)()`. */
+const IMPORTED_CALLEE = /\(0, ?_[\w$]+\.([\w$]+)\)(?=\()/g;
 
 const waitOf = ({ stimulus }: ModelEdge): number => ('wait' in stimulus ? stimulus.wait : 0);
 
