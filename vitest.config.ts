@@ -61,8 +61,12 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** Only `npm run test:release` runs these files: they take long, and mostly check systemd, Docker and npm. */
-export const RELEASE_ONLY = ['packages/cli/test/services.test.ts', 'packages/docs/test/checkout.test.ts'];
+/** Only `npm run test:release` runs these files: they take long, and mostly check systemd, Docker, npm and Next.js. */
+export const RELEASE_ONLY = [
+  'packages/cli/test/services.test.ts',
+  'packages/docs/test/checkout.test.ts',
+  'packages/docs/test/next.test.ts',
+];
 
 /** `.synod` has the build of an earlier commit, with its tests. */
 export const NO_TESTS = ['**/node_modules/**', '.synod/**'];
