@@ -42,7 +42,8 @@ export async function bootstrap({ site = true } = {}) {
     await sources(folders.flatMap((folder) => [`${folder}/src`, `${folder}/tsconfig.json`])),
     folders.map((folder) => `${folder}/dist/.tsbuildinfo`),
     'building the packages',
-    () => run('tsc', ['-b'], { quiet: true }),
+    // The packages are built in parallel. More checkers for each would compute the same types again.
+    () => run('tsc', ['-b', '--checkers', '1'], { quiet: true }),
   );
   await bundleCheckout();
   await whenStale(

@@ -1,12 +1,23 @@
 // `npm test`: runs the quick checks and tests. `--all` adds the exhaustive tests, and `--release` runs those that only a release
 // needs. Other arguments go to Vitest.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
-import { elapsed, phase, run } from './run.mjs';
+import { elapsed, phase, root, run } from './run.mjs';
+import { filesBelow, packages, UNCOMPILED_PACKAGES } from './workspace.mjs';
 
 const SUITES = { '--all': '--config=vitest.all.config.ts', '--release': '--config=vitest.release.config.ts' };
 const suite = process.argv.find((argument) => Object.hasOwn(SUITES, argument));
 const all = suite === '--all';
 const filters = process.argv.slice(2).filter((argument) => argument !== suite);
+
+/** The test files that are exhaustive as a whole. Vitest would import each, only to skip its tests. */
+async function exhaustiveFiles() {
+  const folders = [...(await packages()), ...UNCOMPILED_PACKAGES].map((folder) => `${folder}/test`);
+  const files = (await Promise.all([...folders, 'machines/src'].map(filesBelow))).flat();
+  const isTagged = (file) => readFileSync(join(root, file), 'utf8').startsWith('/** @module-tag exhaustive */');
+  return files.filter((file) => file.endsWith('.test.ts') && isTagged(file));
+}
 
 await bootstrap();
 if (filters.length === 0 && suite !== '--release') {
@@ -14,7 +25,7 @@ if (filters.length === 0 && suite !== '--release') {
   await phase('lint, types, import rules and generated files', () =>
     Promise.all([
       quiet('biome', 'check', '.'),
-      quiet('tsc', '-p', 'inspector/page'),
+      quiet('tsc', '-p', 'inspector/page', '--checkers', '1'),
       quiet('depcruise', '--config', '.dependency-cruiser.cjs', 'packages', 'machines', 'runtime', 'inspector'),
       quiet('node', '.scripts/manifest.mjs', '--check'),
       quiet('node', '.scripts/docs.mjs', '--check'),
@@ -24,7 +35,10 @@ if (filters.length === 0 && suite !== '--release') {
   );
 }
 const choice = SUITES[suite] ?? '--tags-filter=!exhaustive';
-const code = await run('vitest', ['run', choice, ...filters], { tolerate: true });
+const excluded = suite || filters.length > 0 ? [] : (await exhaustiveFiles()).map((file) => `--exclude=${file}`);
+const code = await run('vitest', ['run', choice, ...excluded, ...filters], { tolerate: true });
+if (code === 0 && excluded.length > 0)
+  process.stdout.write(`${excluded.length} more files have only slow tests, and were not loaded.\n`);
 process.stderr.write(
   code === 0
     ? `all is well (${elapsed()}, Node ${process.version})\n`
