@@ -63,7 +63,7 @@ describe('an app that uses the real @statelyai/inspect', () => {
     expect(states.map(({ key }) => key).sort()).toEqual(Object.keys(shopMachine.config.states ?? {}).sort());
   });
 
-  it('may have hundreds of actors and contexts of any kind and size', async () => {
+  it('may have hundreds of actors and contexts of any kind and size', { tags: 'exhaustive' }, async () => {
     const inspector = await start();
     // By default, the library buffers only the latest 200 frames until it connects.
     const url = `${inspector.statelyUrl}&name=crowd`;

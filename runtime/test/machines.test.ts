@@ -275,7 +275,7 @@ describe('a machine of XState', () => {
     expect(await ended).toMatchObject({ reason: 'no card' });
   });
 
-  it('is stopped when its transitions never end', async () => {
+  it('is stopped when its transitions never end', { tags: 'exhaustive' }, async () => {
     const machine = createMachine({
       entry: () => {},
       initial: 'a',

@@ -67,7 +67,7 @@ it('congested entities that send to each other do not deadlock', async () => {
   for (const id of '12') expect((await test.settle(users.get(id).getSnapshot()))?.context.got).toEqual(range(20));
 });
 
-it('the bytes that a sender writes grow linearly with its messages', async () => {
+it('the bytes that a sender writes grow linearly with its messages', { tags: 'exhaustive' }, async () => {
   const test = new TestInstances();
   const topics = await test.open('a', relay('topic'));
   const inboxes = await test.open('a', createMachine({ id: 'inbox' }));

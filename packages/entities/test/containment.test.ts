@@ -91,7 +91,9 @@ it.each([500, 3_000, 9_000])('processes that end every %i ms for other reasons p
   expect(await test.ids(jobs.list({ status: 'active' }))).toEqual(['1']);
 });
 
-it('an entity whose promises keep finishing is no suspect, however often its process ends', async () => {
+it('an entity whose promises keep finishing is no suspect, however often its process ends', {
+  tags: 'exhaustive',
+}, async () => {
   const test = new TestInstances();
   const machine = createMachine({
     id: 'worker',

@@ -78,7 +78,7 @@ const specification = defineSpecification({
 });
 
 describe('ten thousand nodes', () => {
-  it('need time and memory in proportion to the events, not to the pairs of nodes', () => {
+  it('need time and memory in proportion to the events, not to the pairs of nodes', { tags: 'exhaustive' }, () => {
     const names = Array.from({ length: 10_000 }, (_, index) => `n${index + 1}`);
     const [left, right] = [names.slice(0, 5_000), names.slice(5_000)];
     const schedule: Fault[] = [

@@ -331,7 +331,7 @@ describe('an invalid simulation is refused with the cause', () => {
     expect(() => simulate({ ...toys, simulations: [] })).toThrow(/toys has no simulation/);
   });
 
-  it('if a zero-delay timer loop keeps time from advancing', () => {
+  it('if a zero-delay timer loop keeps time from advancing', { tags: 'exhaustive' }, () => {
     const spinning = silent(
       setup({ delays: { none: 0 } }).createMachine({
         id: 'spinning',

@@ -13,7 +13,7 @@ it('the data file grows to hold 24 values of 1 MB', async () => {
   expect((await stored(directory, 'a'))?.log).toHaveLength(24);
 });
 
-it('file sizes stay bounded when a sequence is compacted as fast as it grows', async () => {
+it('file sizes stay bounded when a sequence is compacted as fast as it grows', { tags: 'exhaustive' }, async () => {
   const directory = temporary();
   const storage = onDisk(directory);
   await storage.open('n1');

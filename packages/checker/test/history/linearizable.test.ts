@@ -158,7 +158,7 @@ describe('bounds', () => {
     expect(judgeSequential(registers, much, { maxStates: 2 }).verdict).toBe('unknown');
   });
 
-  it('ten thousand operations on a key are checked quickly', () => {
+  it('ten thousand operations on a key are checked quickly', { tags: 'exhaustive' }, () => {
     const clients = 8;
     const operations: Operation[] = [];
     let value = 0;

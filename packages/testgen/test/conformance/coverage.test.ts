@@ -108,7 +108,7 @@ describe('boundaries', () => {
     ).toEqual(expect.arrayContaining([417, 418]));
   });
 
-  it('are reached by driving the context over several steps', async () => {
+  it('are reached by driving the context over several steps', { tags: 'exhaustive' }, async () => {
     const cart = (limit: number) =>
       createMachine({
         context: { total: 0 },
@@ -236,7 +236,7 @@ describe('history', () => {
     },
   });
 
-  it('repeats cycles, and revisits a state by another path', () => {
+  it('repeats cycles, and revisits a state by another path', { tags: 'exhaustive' }, () => {
     const runs = testsOf(door, 'history').map(({ steps }) => steps.map(({ state }) => state).join(' '));
     expect(runs).toContainEqual(expect.stringMatching(/(open shut.*){4}/));
     expect(runs).toContainEqual(expect.stringMatching(/locked (shut )+open/));
