@@ -38,7 +38,7 @@ describe('the API pages', { tags: ['exhaustive'] }, () => {
   });
 
   it('show options with their comments, and the fields of inferred types', () => {
-    expect(pages.get('testgen.md')).toMatch(/runActions\?: .*<br>./);
+    expect(pages.get('testgen-play.md')).toMatch(/runActions\?: .*<br>./);
     expect(pages.get('kv-client.md')).toMatch(/KvOperation = .*key: string/);
     expect(pages.get('shapes.md')).toMatch(/>LinkFault = .*chance: number/);
     expect(pages.get('shapes.md')).toContain('write: (');
