@@ -37,6 +37,7 @@ const ALLOWED_IMPORTS = {
   'packages/kv': ['packages/protocol', 'packages/quorum', 'machines', 'runtime', 'packages/replicated'],
   'packages/ntp': ['packages/protocol', 'machines', 'runtime'],
   'packages/rpc': ['packages/protocol', 'machines', 'runtime'],
+  'packages/transactions': ['packages/protocol', 'machines', 'runtime'],
   'packages/entities': [
     'packages/files',
     'packages/statechart',

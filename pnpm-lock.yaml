@@ -568,6 +568,9 @@ importers:
       '@synod/testgen':
         specifier: workspace:^
         version: link:../testgen
+      '@synod/transactions':
+        specifier: workspace:^
+        version: link:../transactions
       '@trpc/client':
         specifier: 'catalog:'
         version: 11.25.2(@trpc/server@11.25.2(@types/express@5.0.6)(@types/ws@8.18.2)(typescript@7.1.2))(typescript@7.1.2)
@@ -866,6 +869,9 @@ importers:
       '@synod/trace':
         specifier: workspace:^
         version: link:../trace
+      '@synod/transactions':
+        specifier: workspace:^
+        version: link:../transactions
       '@synod/validator':
         specifier: workspace:^
         version: link:../validator
@@ -1479,6 +1485,34 @@ importers:
         specifier: workspace:^
         version: link:../protocol
     devDependencies:
+      xstate:
+        specifier: 'catalog:'
+        version: 5.33.3
+
+  packages/transactions:
+    dependencies:
+      '@synod/machines':
+        specifier: workspace:^
+        version: link:../../machines
+      '@synod/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@synod/runtime':
+        specifier: workspace:^
+        version: link:../../runtime
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
+      valibot:
+        specifier: 'catalog:'
+        version: 1.5.0(typescript@7.1.2)
+    devDependencies:
+      '@types/pg':
+        specifier: 'catalog:'
+        version: 8.23.1
+      pg:
+        specifier: 'catalog:'
+        version: 8.23.1
       xstate:
         specifier: 'catalog:'
         version: 5.33.3

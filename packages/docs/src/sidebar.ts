@@ -9,7 +9,7 @@ type Item = DefaultTheme.SidebarItem;
 /** The groups of the manual. A page is in the first one that matches its file. */
 const MANUAL: readonly (readonly [string, RegExp])[] = [
   ['Synod', /^[^/]+$/],
-  ['Your app', /^(runtime|packages\/(replicated|rpc|nats|ntp))\//],
+  ['Your app', /^(runtime|packages\/(replicated|transactions|rpc|nats|ntp))\//],
   ['Entities', /^packages\/entities\//],
   ['The key-value store', /^packages\/kv\//],
   ['Check, test, inspect', /^(inspector|packages\/(cli|checker|simulator|testgen|validator))\//],

@@ -1,0 +1,1 @@
+export type { Resource, Transactions } from './types.ts';

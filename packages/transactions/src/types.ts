@@ -1,0 +1,87 @@
+import type { System } from '@synod/runtime';
+
+export type Decision = 'commit' | 'abort';
+
+export type CommitProtocol = 'two-phase' | 'three-phase';
+
+/** The last argument of each function of a resource. */
+export interface ResourceCall {
+  /** Identifies this resource on this node's storage: at most 64 ASCII letters, digits and hyphens. It survives restarts. */
+  readonly owner: string;
+  /** Fires when the transaction aborts during `prepare`, and when the system stops. */
+  readonly signal: AbortSignal;
+}
+
+/** A store that takes part in transactions. Its calls for one transaction never overlap. */
+export interface Resource<Operation = unknown> {
+  /**
+   * Ensures that `commit` can succeed, even after a crash. It refuses by returning `false` or by throwing.
+   * It is called at most once for an id.
+   */
+  prepare(id: string, operation: Operation, call: ResourceCall): unknown;
+  /** Applies the operation. It is repeated until it succeeds, and may be repeated after a crash. */
+  commit(id: string, operation: Operation, call: ResourceCall): unknown;
+  /** Undoes `prepare`, which may have failed or never begun. It is repeated like `commit`. */
+  abort(id: string, operation: Operation, call: ResourceCall): unknown;
+  /** Lists the transactions that the resource holds prepared for `call.owner`. It is called at the start, and then periodically. */
+  prepared?(call: ResourceCall): readonly string[] | Promise<readonly string[]>;
+}
+
+export interface TransactionsOptions {
+  readonly system: System;
+  /** This node's resources by name. A node without resources only coordinates. */
+  // biome-ignore lint/suspicious/noExplicitAny: each resource has its own type of operation
+  readonly resources?: Readonly<Record<string, Resource<any>>> | undefined;
+  /** The protocol of the transactions that this node coordinates. Default: `two-phase`. */
+  readonly protocol?: CommitProtocol | undefined;
+  /** How long a finished transaction and its key stay on disk. Default: 24 hours. */
+  readonly keyTtlMs?: number | undefined;
+  /** The time that resources have to prepare the transactions that this node coordinates. Default: 5,000. */
+  readonly prepareTimeoutMs?: number | undefined;
+}
+
+export interface RunOptions {
+  /** A repeated key gets the decision of its first transaction, on any node. */
+  readonly key?: string | undefined;
+  /** The longest wait for the decision. Default: four times `prepareTimeoutMs`. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface TransactionResult {
+  readonly id: string;
+  readonly decision: Decision;
+  /** The cause of an abort, if known: the resource that refused, threw or was silent. */
+  readonly reason?: string;
+  /** The resources that have not yet confirmed that they applied the decision. They apply it without another call. */
+  readonly pending: readonly string[];
+}
+
+/** This node's part in a transaction that has not finished. */
+export interface TransactionInDoubt {
+  readonly id: string;
+  readonly protocol: CommitProtocol;
+  /** The name of the resource. Unset for the coordinator. */
+  readonly resource?: string;
+  /** The state of the chart, such as `prepared.blocked`. */
+  readonly state: string;
+  /** Set if the decision is known, but not yet applied. */
+  readonly decision?: Decision;
+  /** Whether no decision is possible until a node of `waitingFor` answers. */
+  readonly blocked: boolean;
+  /** The nodes that it waits for. */
+  readonly waitingFor: readonly string[];
+  /** When this node joined the transaction, in milliseconds since 1970. */
+  readonly since: number;
+  /** The last failure of `commit` or `abort`. */
+  readonly error?: string;
+}
+
+/** A node's host of transactions. It ends with its system. */
+export interface Transactions {
+  /** Applies all operations or none. Each property is named `resource@node`. */
+  run(operations: Readonly<Record<string, unknown>>, options?: RunOptions): Promise<TransactionResult>;
+  /** Lists this node's unfinished parts in transactions, oldest first. */
+  inDoubt(): TransactionInDoubt[];
+  /** Imposes a decision on this node's resources in doubt. Use it only if the nodes that they wait for are lost for good. */
+  resolve(id: string, decision: Decision): Promise<void>;
+}
