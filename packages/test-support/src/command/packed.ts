@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { readdir } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -26,10 +26,16 @@ export async function runInCleanShell(cwd: string, command: string, ...args: str
   return stdout;
 }
 
-/** Packs Synod as users install it, and returns the path of the tarball. */
+let packed: { readonly name: string; readonly bytes: Buffer } | undefined;
+
+/** Packs Synod as users install it, and returns the path of the tarball. Later calls in this process get a copy. */
 export async function packTarball(): Promise<string> {
   const folder = await emptyDirectory();
-  await runInCleanShell(ROOT, 'npm', 'pack', '--pack-destination', folder);
-  const [file] = (await readdir(folder)).filter((name) => name.endsWith('.tgz'));
-  return join(folder, file as string);
+  if (packed) await writeFile(join(folder, packed.name), packed.bytes);
+  else {
+    await runInCleanShell(ROOT, 'npm', 'pack', '--pack-destination', folder);
+    const name = (await readdir(folder)).find((each) => each.endsWith('.tgz')) as string;
+    packed = { name, bytes: await readFile(join(folder, name)) };
+  }
+  return join(folder, packed.name);
 }
