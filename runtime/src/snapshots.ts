@@ -9,9 +9,13 @@ interface Subjects {
 
 /** The snapshots and emitted events of a machine. It costs next to nothing while nobody subscribes. */
 export class ActorStreams {
+  /** True while the subscribers of a new snapshot run. */
+  isPublishing = false;
   #subjects: Subjects | undefined;
   #latest: AnyMachineSnapshot | undefined;
   #isComplete = false;
+  /** The emitted events that wait for the first subscribers. */
+  #held: EventObject[] | undefined;
 
   /** Undefined until the machine has started. */
   get latest(): AnyMachineSnapshot | undefined {
@@ -33,7 +37,11 @@ export class ActorStreams {
   }
 
   get emitted$(): Observable<EventObject> {
-    return this.#observed().emitted$.asObservable();
+    return new Observable((subscriber) => {
+      // A microtask later, so that the caller can add further subscribers.
+      if (this.#held) queueMicrotask(() => this.#releaseHeld());
+      return this.#observed().emitted$.subscribe(subscriber);
+    });
   }
 
   /** Emits the actor's error each time it is parked. */
@@ -43,11 +51,22 @@ export class ActorStreams {
 
   next(snapshot: AnyMachineSnapshot): void {
     this.#latest = snapshot;
-    if (this.#subjects?.next$.observed) this.#subjects.next$.next(snapshot);
+    if (!this.#subjects?.next$.observed) return;
+    this.isPublishing = true;
+    this.#subjects.next$.next(snapshot);
+    this.isPublishing = false;
   }
 
   emit(event: EventObject): void {
-    this.#subjects?.emitted$.next(event);
+    if (this.#held) this.#held.push(event);
+    else this.#subjects?.emitted$.next(event);
+  }
+
+  /** Holds back emitted events until they have a subscriber, or `until` calls back. */
+  holdEmitted(until: (release: () => void) => void): void {
+    if (this.#subjects?.emitted$.observed) return;
+    this.#held = [];
+    until(() => this.#releaseHeld());
   }
 
   parked(error: unknown): void {
@@ -62,12 +81,20 @@ export class ActorStreams {
 
   complete(): void {
     this.#isComplete = true;
-    if (this.#subjects) for (const subject of Object.values(this.#subjects)) subject.complete();
+    this.#subjects?.next$.complete();
+    if (!this.#held) this.#subjects?.emitted$.complete();
+    this.#subjects?.parked$.complete();
   }
 
   /** Resolves after `complete`. */
   ended(): Promise<void> {
     return this.#isComplete ? Promise.resolve() : new Promise((complete) => this.parked$.subscribe({ complete }));
+  }
+
+  #releaseHeld(): void {
+    for (const event of this.#held ?? []) this.#subjects?.emitted$.next(event);
+    this.#held = undefined;
+    if (this.#isComplete) this.complete();
   }
 
   #observed(): Subjects {

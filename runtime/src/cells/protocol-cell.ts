@@ -60,7 +60,11 @@ export class ProtocolCell extends Cell {
 
   protected begin(seed: number, stored: DurableState | undefined): void {
     const input = Stepper.input(this.address, seed, stored, this.input);
-    this.beginWith(input, this.stepper.start(input));
+    const first = this.stepper.start(input);
+    // The caller of `spawn` cannot subscribe yet.
+    const mayEmit = this.mailbox.length > 0 || first.outputs.some(({ kind }) => kind === 'emit');
+    if (mayEmit && !this.snapshots.latest) this.snapshots.holdEmitted(this.host.later);
+    this.beginWith(input, first);
   }
 
   protected beginWith(input: CellOptions['input'], first: HostStep): void {

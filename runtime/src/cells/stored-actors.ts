@@ -48,6 +48,9 @@ export class StoredActors {
   readonly write: Storage['write'] = (name, changes) => this.#watch(name, this.#storage.write(name, changes));
 
   readonly erase: Storage['erase'] = async (name) => {
+    const cell = this.#cells.get(name);
+    // A protocol writes a step after its subscribers have run, and the erasure must follow that write.
+    if (cell?.isProtocol && cell.snapshots.isPublishing) await Promise.resolve();
     await Promise.all([this.#stop(name), this.#watch(name, this.#storage.erase(name))]);
   };
 
