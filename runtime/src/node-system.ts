@@ -201,7 +201,7 @@ export class NodeSystem implements System {
   }
 
   async erase(name: string): Promise<void> {
-    await Promise.all([this.stop(name), this.storage.erase(name)]);
+    await Promise.all([this.storage.erase(name), this.stop(name)]);
   }
 
   stored({ prefix = '' } = {}): Promise<StoredMachine[]> {
