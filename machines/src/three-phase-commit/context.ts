@@ -1,4 +1,5 @@
 import { type Address, assert, type HostInput } from '@synod/protocol';
+import type { Forgetting } from '../two-phase-commit/context.ts';
 import type { StateReport } from './messages.ts';
 
 /** A state as reported in a StateReport. */
@@ -18,12 +19,14 @@ export interface CoordinatorDurable extends Log {
 }
 
 export interface ParticipantDurable extends Log {
+  /** Whether the participant will vote yes. False once the embedder has refused. */
+  readonly willing: boolean;
   /** The yes record. If true, this participant can no longer abort alone. */
   readonly voted: boolean;
 }
 
 /** Fields of all processes of a transaction. */
-interface Shared {
+interface Shared extends Forgetting {
   readonly self: Address;
   /** The participants in election order: the first one that seems operational is elected. */
   readonly participants: readonly Address[];
@@ -41,8 +44,6 @@ export interface CoordinatorContext extends CoordinatorDurable, Shared {
 
 export interface ParticipantContext extends ParticipantDurable, Shared {
   readonly coordinator: Address;
-  /** Whether the participant will vote yes. */
-  readonly willing: boolean;
   /**
    * The process that this participant considers the coordinator: 0 for the original one, k for the k-th participant.
    * All earlier ones are considered failed, so this number encodes the set UP of BHG §7.5. It only decreases after a
@@ -112,7 +113,7 @@ export function participantContext(input: ParticipantInput): ParticipantContext 
   return {
     voted: recovered?.voted ?? false,
     ...logOf(recovered),
-    willing: true,
+    willing: recovered?.willing ?? true,
     turn: 0,
     reports: {},
     acks: [],

@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { abortUnstarted, forgetWhenAllFinished, forgotten } from '../two-phase-commit/forgetting.ts';
 import { coordinatorContext } from './context.ts';
 import { actions, delays, guards, types } from './coordinator-rules.ts';
 
@@ -30,6 +31,7 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
           actions: 'requestVotes',
           description: 'Phase 1: write start-3PC record, send VOTE-REQ to all participants',
         },
+        FinishedRequest: abortUnstarted('abort'),
       },
     },
 
@@ -103,13 +105,17 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
       entry: ['logCommit', 'tellCommit'],
       on: {
         DecisionRequest: { actions: 'replyCommit' },
+        ...forgetWhenAllFinished,
       },
     },
     abort: {
       entry: ['logAbort', 'tellAbort'],
       on: {
         DecisionRequest: { actions: 'replyAbort' },
+        ...forgetWhenAllFinished,
       },
     },
+
+    forgotten: forgotten({ DecisionRequest: { actions: 'replyAbort' } }),
   },
 });

@@ -1,5 +1,6 @@
 import type { Received } from '@synod/protocol';
 import * as v from 'valibot';
+import type { ForgetEvent, ForgetMessage } from '../two-phase-commit/messages.ts';
 
 /** VoteRequest: coordinator → participants (BHG §7.5; Skeen 1981: `xact`). Also known as CanCommit. */
 export const voteRequest = v.strictObject({ type: v.literal('VoteRequest') });
@@ -43,10 +44,20 @@ export const decisionUnknown = v.strictObject({
   state: v.picklist(['wait', 'preCommit']),
 });
 
+/** FinishedRequest: one that has finished → all others (not in the papers). The sender wants to forget the transaction. */
+export const finishedRequest = v.strictObject({ type: v.literal('FinishedRequest') });
+
+/** Finished: one that has finished → one that asks (not in the papers). The sender will never ask for the decision again. */
+export const finished = v.strictObject({ type: v.literal('Finished') });
+
+/** Forget: one that has all answers → all others (not in the papers). */
+export const forget = v.strictObject({ type: v.literal('Forget') });
+
 export type Ack = v.InferOutput<typeof ack>;
 export type StateReport = v.InferOutput<typeof stateReport>;
 export type DecisionUnknown = v.InferOutput<typeof decisionUnknown>;
 export type CommitMessage =
+  | ForgetMessage
   | v.InferOutput<typeof voteRequest>
   | v.InferOutput<typeof vote>
   | v.InferOutput<typeof preCommit>
@@ -66,10 +77,10 @@ export interface CoordinatorRequest {
   readonly at: number;
 }
 
-/** The embedder tells a participant that its part of the transaction has failed, so it will vote no. */
+/** The embedder tells a participant that its part of the transaction has failed, so it will vote no. Ignored after a yes vote. */
 export interface ParticipantRequest {
   readonly type: 'participant.abort';
   readonly at: number;
 }
 
-export type CommitEvent = Received<CommitMessage> | CoordinatorRequest | ParticipantRequest;
+export type CommitEvent = Received<CommitMessage> | CoordinatorRequest | ParticipantRequest | ForgetEvent;

@@ -1,3 +1,5 @@
+import { abortUnstarted } from '../two-phase-commit/forgetting.ts';
+
 // The transitions that the participant and the quorum participant have in common.
 
 /** Phase 1, in the state `init`. */
@@ -22,6 +24,7 @@ export const transitionsBeforeVote = {
       actions: ['logAbort', 'replyState'],
       description: 'It has not voted: it aborts, and says so',
     },
+    FinishedRequest: abortUnstarted('abort'),
   },
 } as const;
 

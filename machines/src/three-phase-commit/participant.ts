@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { forgetWhenAllFinished, forgotten } from '../two-phase-commit/forgetting.ts';
 import { participantContext } from './context.ts';
 import { actions, delays, guards, types } from './participant-rules.ts';
 import { adoptDecision, transitionsBeforeVote } from './participant-transitions.ts';
@@ -173,6 +174,7 @@ export const participantMachine = participant.createMachine({
         UrElected: { actions: 'replyCommit' },
         DecisionRequest: { actions: 'replyCommit' },
         StateRequest: { actions: 'replyState' },
+        ...forgetWhenAllFinished,
       },
     },
     abort: {
@@ -182,7 +184,15 @@ export const participantMachine = participant.createMachine({
         UrElected: { actions: 'replyAbort' },
         DecisionRequest: { actions: 'replyAbort' },
         StateRequest: { actions: 'replyState' },
+        ...forgetWhenAllFinished,
       },
     },
+
+    forgotten: forgotten({
+      VoteRequest: { actions: 'voteNo' },
+      StateRequest: { actions: 'replyAbort' },
+      UrElected: { actions: 'replyAbort' },
+      DecisionRequest: { actions: 'replyAbort' },
+    }),
   },
 });

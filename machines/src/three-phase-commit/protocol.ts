@@ -6,6 +6,12 @@ import { quorumCoordinatorMachine } from './quorum-coordinator.ts';
 import { quorumParticipantMachine } from './quorum-participant.ts';
 import { coordinatorStory, participantStory } from './story.ts';
 
+const forgetMessages = {
+  FinishedRequest: messages.finishedRequest,
+  Finished: messages.finished,
+  Forget: messages.forget,
+};
+
 /** The first coordinator of three-phase commit, for crash failures that timeouts detect. */
 export const coordinator = defineProtocol({
   name: 'three-phase-commit-coordinator',
@@ -17,6 +23,7 @@ export const coordinator = defineProtocol({
     Abort: messages.abort,
     DecisionRequest: messages.decisionRequest,
     DecisionUnknown: messages.decisionUnknown,
+    ...forgetMessages,
   },
   durable: ['started', 'prepared', 'decision'],
   view: {
@@ -43,8 +50,9 @@ export const participant = defineProtocol({
     StateReport: messages.stateReport,
     DecisionRequest: messages.decisionRequest,
     DecisionUnknown: messages.decisionUnknown,
+    ...forgetMessages,
   },
-  durable: ['voted', 'prepared', 'decision'],
+  durable: ['willing', 'voted', 'prepared', 'decision'],
   view: { story: participantStory },
 });
 
@@ -58,6 +66,7 @@ export const quorumCoordinator = defineProtocol({
     Commit: messages.commit,
     Abort: messages.abort,
     StateRequest: messages.stateRequest,
+    ...forgetMessages,
   },
   durable: ['started', 'prepared', 'decision'],
   view: { story: coordinatorStory },
@@ -76,7 +85,8 @@ export const quorumParticipant = defineProtocol({
     Abort: messages.abort,
     StateRequest: messages.stateRequest,
     StateReport: messages.stateReport,
+    ...forgetMessages,
   },
-  durable: ['voted', 'prepared', 'decision'],
+  durable: ['willing', 'voted', 'prepared', 'decision'],
   view: { story: participantStory },
 });

@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { abortUnstarted, forgetWhenAllFinished, forgotten } from '../two-phase-commit/forgetting.ts';
 import { coordinatorContext } from './context.ts';
 import { actions, delays, guards, types } from './coordinator-rules.ts';
 
@@ -26,6 +27,7 @@ export const quorumCoordinatorMachine = setup({ types, delays, guards, actions }
           actions: 'requestVotes',
           description: 'Phase 1: ask all participants for their votes',
         },
+        FinishedRequest: abortUnstarted('abort'),
       },
     },
 
@@ -72,7 +74,15 @@ export const quorumCoordinatorMachine = setup({ types, delays, guards, actions }
       },
     },
 
-    commit: { entry: ['logCommit', 'tellCommit'], on: { StateRequest: { actions: 'replyCommit' } } },
-    abort: { entry: ['logAbort', 'tellAbort'], on: { StateRequest: { actions: 'replyAbort' } } },
+    commit: {
+      entry: ['logCommit', 'tellCommit'],
+      on: { StateRequest: { actions: 'replyCommit' }, ...forgetWhenAllFinished },
+    },
+    abort: {
+      entry: ['logAbort', 'tellAbort'],
+      on: { StateRequest: { actions: 'replyAbort' }, ...forgetWhenAllFinished },
+    },
+
+    forgotten: forgotten({ StateRequest: { actions: 'replyAbort' } }),
   },
 });

@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { forgetWhenAllFinished, forgotten } from '../two-phase-commit/forgetting.ts';
 import { participantContext } from './context.ts';
 import { adoptDecision, transitionsBeforeVote } from './participant-transitions.ts';
 import { actions, delays, guards, types } from './quorum-rules.ts';
@@ -37,7 +38,8 @@ const isAnyCommitted = {
 } as const;
 const blocked = {
   target: 'following',
-  description: 'Neither quorum can be had: wait for repair, and try again',
+  actions: ['tellBlocked', 'askCoordinator'],
+  description: 'Neither quorum can be had: ask the first coordinator, and try again later',
 } as const;
 
 const preparing = participant.createStateConfig({
@@ -183,6 +185,7 @@ export const quorumParticipantMachine = participant.createMachine({
         StateRequest: { actions: 'replyState' },
         PreCommit: { actions: 'replyCommit' },
         PreAbort: { actions: 'replyCommit' },
+        ...forgetWhenAllFinished,
       },
     },
     abort: {
@@ -192,7 +195,10 @@ export const quorumParticipantMachine = participant.createMachine({
         StateRequest: { actions: 'replyState' },
         PreCommit: { actions: 'replyAbort' },
         PreAbort: { actions: 'replyAbort' },
+        ...forgetWhenAllFinished,
       },
     },
+
+    forgotten: forgotten({ VoteRequest: { actions: 'voteNo' }, StateRequest: { actions: 'replyAbort' } }),
   },
 });

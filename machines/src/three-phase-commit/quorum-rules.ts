@@ -1,3 +1,4 @@
+import { tellBlocked } from '../two-phase-commit/atomic-commitment.ts';
 import type { ParticipantContext, ReportedState } from './context.ts';
 import * as rules from './participant-rules.ts';
 
@@ -43,6 +44,9 @@ export const actions = {
   ...rules.actions,
   forgetReports: act(() => ({ change: { reports: {}, acks: [] } })),
   requestOthers: act((participant) => ({ send: { to: peers(participant), message: { type: 'StateRequest' } } })),
+  tellBlocked,
+  /** The first coordinator is in no quorum, but it may know the decision. */
+  askCoordinator: act(({ coordinator }) => ({ send: { to: coordinator, message: { type: 'StateRequest' } } })),
   ackPreAbort: act('PreAbort', () => ({
     change: { prepared: 'preAbort' },
     reply: { type: 'Ack', state: 'preAbort' },

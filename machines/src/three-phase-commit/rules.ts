@@ -1,5 +1,6 @@
 import { rulesFor } from '@synod/protocol';
-import { type Decided, decisionActions, otherProcesses } from '../two-phase-commit/atomic-commitment.ts';
+import { type Blocked, type Decided, decisionActions, otherProcesses } from '../two-phase-commit/atomic-commitment.ts';
+import { type Forgettable, forgetActions, forgetGuards } from '../two-phase-commit/forgetting.ts';
 import type { CoordinatorContext, ParticipantContext } from './context.ts';
 import type { CommitEvent, CommitMessage } from './messages.ts';
 
@@ -10,7 +11,7 @@ export interface CommitRuleTypes<Context, Input> {
   readonly event: CommitEvent;
   readonly input: Input;
   readonly message: CommitMessage;
-  readonly emitted: Decided;
+  readonly emitted: Decided | Blocked | Forgettable;
 }
 
 const { guard, act, delay } = rulesFor<CommitRuleTypes<CoordinatorContext | ParticipantContext, unknown>>();
@@ -22,6 +23,7 @@ export const delays = {
 };
 
 export const guards = {
+  ...forgetGuards,
   isPreCommitted: guard(({ prepared }) => prepared === 'preCommit'),
   hasCommitted: guard(({ decision }) => decision === 'commit'),
   hasAborted: guard(({ decision }) => decision === 'abort'),
@@ -35,6 +37,7 @@ export const guards = {
 
 export const actions = {
   ...decisionActions,
+  ...forgetActions,
   sendCommit: act((process) => ({ send: { to: otherProcesses(process), message: { type: 'Commit' } } })),
   countReport: act(['StateReport', 'DecisionUnknown'], ({ reports }, { from, state }) => ({
     change: { reports: { ...reports, [from]: state } },

@@ -10,6 +10,7 @@ export const coordinatorStory: StoryView = {
     '> abort': 'aborts[, as its {timer} has passed][. It has waited {timeout}]',
     countVote: 'gets a yes from {from}',
     countAck: 'gets the acknowledgement of {from}',
+    '> forgotten': 'knows that all have finished, and forgets the transaction',
   },
   outcomes: {
     commit: 'committed',
@@ -31,6 +32,7 @@ export const participantStory: StoryView = {
     electNext: 'has heard no decision and elects the next coordinator',
     replyState: 'reports its state to {from}[: {sent.state}]',
     countReport: 'hears the state of {from}[: {event.state}]',
+    '> forgotten': 'knows that all have finished, and forgets the transaction',
   },
   outcomes: {
     commit: 'committed',

@@ -5,22 +5,27 @@ import type { Ack, Decision, DecisionRequest, Vote } from './messages.ts';
 
 // Rules shared by two-phase and three-phase commit. BHG is Bernstein, Hadzilacos and Goodman (1987).
 
-/** Emitted with the outcome of the transaction. In three-phase commit it is emitted again after a crash. */
+/** Emitted with the outcome of the transaction, and again after each restart. */
 export interface Decided {
   readonly type: 'decided';
   readonly decision: 'commit' | 'abort';
 }
 
+/** Emitted each time that a participant has asked the others, and still cannot decide. */
+export interface Blocked {
+  readonly type: 'blocked';
+}
+
 type Coordinator = Pick<CoordinatorContext, 'participants' | 'votes' | 'acks'>;
 type Participant = Pick<ParticipantContext, 'self' | 'coordinator' | 'participants'>;
 
-interface Terms<Context> {
+interface Terms<Context, Emitted = Decided> {
   readonly context: Context;
   readonly input: unknown;
   /** The events that these rules handle. A chart may have more. */
   readonly event: Received<Vote | Ack> | EventObject;
   readonly message: Vote | Decision | DecisionRequest;
-  readonly emitted: Decided;
+  readonly emitted: Emitted;
 }
 
 export const withMember = (set: readonly Address[], member: Address): readonly Address[] =>
@@ -47,6 +52,8 @@ export const decisionActions = {
 export const voteNo = rulesFor<Terms<Participant>>().act(({ coordinator }) => ({
   send: { to: coordinator, message: { type: 'Vote', vote: 'no' } },
 }));
+
+export const tellBlocked = rulesFor<Terms<Participant, Blocked>>().act(() => ({ emit: { type: 'blocked' } }));
 
 export const countAck = rulesFor<Terms<Pick<Coordinator, 'acks'>>>().act('Ack', ({ acks }, { from }) => ({
   change: { acks: withMember(acks, from) },

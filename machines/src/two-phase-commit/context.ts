@@ -5,8 +5,10 @@ import type { Operations } from './messages.ts';
 // disk before the messages that depend on them are sent.
 
 export interface CoordinatorDurable {
-  /** The commit record. There is no abort record: without a record, abort is presumed (R*). */
+  /** The commit record. Without a record, abort is presumed (R*). */
   readonly committed: boolean;
+  /** The abort record. It keeps a repeated `coordinator.commit` from starting the transaction again after a crash. */
+  readonly aborted?: true;
   /** The end record: all participants have acknowledged, so nobody will ask again. */
   readonly ended: boolean;
 }
@@ -27,7 +29,12 @@ export interface TwoPhaseSettings {
   readonly retryMs: number;
 }
 
-interface Shared {
+export interface Forgetting {
+  /** The processes that have answered FinishedRequest, sorted. Absent before the first answer, and empty after the last. */
+  readonly finished?: readonly Address[];
+}
+
+interface Shared extends Forgetting {
   readonly self: Address;
   readonly participants: readonly Address[];
   readonly settings: TwoPhaseSettings;
@@ -76,6 +83,7 @@ export function coordinatorContext(input: CoordinatorInput): CoordinatorContext 
   assert(participants.length > 0 && !participants.includes(self), 'the coordinator is none of the participants');
   return {
     committed: recovered?.committed ?? false,
+    ...(recovered?.aborted && { aborted: true }),
     ended: recovered?.ended ?? false,
     votes: [],
     acks: [],

@@ -1,6 +1,7 @@
 import { rulesFor } from '@synod/protocol';
 import { type Decided, decisionActions, votingActions, votingGuards, withoutAck } from './atomic-commitment.ts';
 import type { CoordinatorContext, CoordinatorInput } from './context.ts';
+import { type Forgettable, forgetActions, forgetGuards } from './forgetting.ts';
 import type { CommitEvent, CommitMessage } from './messages.ts';
 
 // R* is Mohan, Lindsay and Obermarck (1986).
@@ -10,7 +11,7 @@ export const { types, guard, act, delay } = rulesFor<{
   event: CommitEvent;
   input: CoordinatorInput;
   message: CommitMessage;
-  emitted: Decided;
+  emitted: Decided | Forgettable;
 }>();
 
 export const delays = {
@@ -19,17 +20,21 @@ export const delays = {
 };
 
 export const guards = {
+  ...forgetGuards,
   ...votingGuards,
   hasCommitted: guard(({ committed }) => committed),
+  hasAborted: guard(({ aborted }) => aborted === true),
   hasEnded: guard(({ ended }) => ended),
 };
 
 export const actions = {
   ...decisionActions,
+  ...forgetActions,
   ...votingActions,
   sendPrepare: act(({ participants }) => ({ send: { to: participants, message: { type: 'Prepare' } } })),
   forgetVotes: act(() => ({ change: { votes: [] } })),
   logCommit: act(() => ({ change: { committed: true } })),
+  logAbort: act(() => ({ change: { aborted: true } })),
   sendCommit: act((coordinator) => ({ send: { to: withoutAck(coordinator), message: { type: 'Commit' } } })),
   /** R*: the end record is written when all have acknowledged. */
   logEnd: act(() => ({ change: { ended: true, acks: [] } })),

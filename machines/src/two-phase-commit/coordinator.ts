@@ -1,6 +1,7 @@
 import { setup } from 'xstate';
 import { coordinatorContext } from './context.ts';
 import { actions, delays, guards, types } from './coordinator-rules.ts';
+import { abortUnstarted, forgetWhenAllFinished, forgotten } from './forgetting.ts';
 
 /**
  * The coordinator of two-phase commit with presumed abort: Mohan, Lindsay and Obermarck, *Transaction Management in the R\* Distributed
@@ -14,8 +15,9 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
     initial: {
       // After a crash, the log determines the state.
       always: [
-        { guard: 'hasEnded', target: 'ended' },
-        { guard: 'hasCommitted', target: 'committing' },
+        { guard: 'hasEnded', target: 'ended', actions: 'tellCommit' },
+        { guard: 'hasCommitted', target: 'committing', actions: 'tellCommit' },
+        { guard: 'hasAborted', target: 'aborted' },
       ],
       on: {
         'coordinator.commit': {
@@ -28,6 +30,7 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
           actions: 'replyAbort',
           description: 'No record of the transaction, of which it may have forgotten all in a crash: presume abort',
         },
+        FinishedRequest: abortUnstarted('aborted'),
       },
     },
 
@@ -73,11 +76,17 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
           actions: 'replyAbort',
           description: 'It has forgotten all: presume abort. A question that was overtaken: who asked has acknowledged',
         },
+        ...forgetWhenAllFinished,
       },
     },
     aborted: {
-      entry: 'tellAbort',
-      on: { DecisionRequest: { actions: 'replyAbort', description: 'Presumed abort: no record, no acknowledgement' } },
+      entry: ['logAbort', 'tellAbort'],
+      on: {
+        DecisionRequest: { actions: 'replyAbort', description: 'An abort needs no acknowledgement' },
+        ...forgetWhenAllFinished,
+      },
     },
+
+    forgotten: forgotten({ DecisionRequest: { actions: 'replyAbort' } }),
   },
 });

@@ -25,6 +25,15 @@ export const decisionRequest = v.strictObject({ type: v.literal('DecisionRequest
 /** Uncertain: participant in doubt → participant in doubt (BHG §7.4, cooperative termination). */
 export const uncertain = v.strictObject({ type: v.literal('Uncertain') });
 
+/** FinishedRequest: one that has finished → all others (not in the papers). The sender wants to forget the transaction. */
+export const finishedRequest = v.strictObject({ type: v.literal('FinishedRequest') });
+
+/** Finished: one that has finished → one that asks (not in the papers). The sender will never ask for the decision again. */
+export const finished = v.strictObject({ type: v.literal('Finished') });
+
+/** Forget: one that has all answers → all others (not in the papers). */
+export const forget = v.strictObject({ type: v.literal('Forget') });
+
 /** The operations of a transaction on the accounts of one node: the amount to add to each, negative for a withdrawal. */
 const operations = v.record(v.string(), v.pipe(v.number(), v.safeInteger()));
 const transaction = v.string();
@@ -56,6 +65,7 @@ export type Operations = v.InferOutput<typeof operations>;
 export type Lock = v.InferOutput<typeof lock>;
 export type ApplyOrRelease = v.InferOutput<typeof apply> | v.InferOutput<typeof release>;
 export type CommitMessage =
+  | ForgetMessage
   | v.InferOutput<typeof prepare>
   | Vote
   | Decision
@@ -65,13 +75,20 @@ export type CommitMessage =
 export type ResourceAnswer = v.InferOutput<typeof locked> | v.InferOutput<typeof refused> | v.InferOutput<typeof done>;
 export type ResourceRequest = Lock | ApplyOrRelease;
 
-/**
- * The embedder's request to a coordinator to start the transaction. Send it only once, and not again after a crash: a coordinator without a
- * record may have aborted the transaction, and a late vote would still count.
- */
+export type ForgetMessage = v.InferOutput<typeof finishedRequest | typeof finished | typeof forget>;
+
+/** The embedder's request to find out whether the records may be erased. Only a finished process handles it, and it does not retry. */
+interface ForgetRequest {
+  readonly type: 'transaction.forget';
+  readonly at: number;
+}
+
+export type ForgetEvent = Received<ForgetMessage> | ForgetRequest;
+
+/** The embedder's request to a coordinator to start the transaction. It may be repeated, also after a crash. */
 export interface CoordinatorRequest {
   readonly type: 'coordinator.commit';
   readonly at: number;
 }
 
-export type CommitEvent = Received<CommitMessage | ResourceAnswer> | CoordinatorRequest;
+export type CommitEvent = Received<CommitMessage | ResourceAnswer> | CoordinatorRequest | ForgetEvent;

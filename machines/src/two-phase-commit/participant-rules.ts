@@ -1,15 +1,13 @@
 import { rulesFor } from '@synod/protocol';
-import { type Decided, decisionActions, voteNo, withMember } from './atomic-commitment.ts';
+import { type Blocked, type Decided, decisionActions, tellBlocked, voteNo, withMember } from './atomic-commitment.ts';
 import type { ParticipantContext, ParticipantInput } from './context.ts';
+import { type Forgettable, forgetActions, forgetGuards } from './forgetting.ts';
 import type { CommitEvent, CommitMessage, ResourceRequest } from './messages.ts';
 
 // R* is Mohan, Lindsay and Obermarck (1986), BHG is Bernstein, Hadzilacos and Goodman (1987).
 
 /** The events that a participant emits. */
-export type CommitEmitted =
-  | Decided
-  /** All other participants are in doubt too, and the coordinator does not answer. Locks are held until it returns. */
-  | { readonly type: 'blocked' };
+export type CommitEmitted = Decided | Blocked | Forgettable;
 
 export const { types, guard, act, delay } = rulesFor<{
   context: ParticipantContext;
@@ -27,6 +25,7 @@ export const delays = {
 };
 
 export const guards = {
+  ...forgetGuards,
   isPrepared: guard(({ record }) => record === 'prepared'),
   hasCommitted: guard(({ record }) => record === 'commit'),
   hasAborted: guard(({ record }) => record === 'abort'),
@@ -38,6 +37,7 @@ export const guards = {
 
 export const actions = {
   ...decisionActions,
+  ...forgetActions,
 
   requestLocks: act(({ resource, coordinator: transaction, operations }) => ({
     send: { to: resource, message: { type: 'Lock', transaction, operations } },
@@ -54,7 +54,7 @@ export const actions = {
   })),
   forgetUncertain: act(() => ({ change: { uncertain: [] } })),
   replyUncertain: act(() => ({ reply: { type: 'Uncertain' } })),
-  tellBlocked: act(() => ({ emit: { type: 'blocked' } })),
+  tellBlocked,
 
   /** R*: force a commit record, do what was promised, and release the locks. */
   commit: act(({ resource, coordinator: transaction }) => ({

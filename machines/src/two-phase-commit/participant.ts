@@ -1,5 +1,6 @@
 import { setup } from 'xstate';
 import { participantContext } from './context.ts';
+import { abortUnstarted, forgetWhenAllFinished, forgotten } from './forgetting.ts';
 import { actions, delays, guards, types } from './participant-rules.ts';
 
 /**
@@ -14,8 +15,8 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
     initial: {
       // After a crash, the log determines the state.
       always: [
-        { guard: 'hasCommitted', target: 'committing' },
-        { guard: 'hasAborted', target: 'aborting' },
+        { guard: 'hasCommitted', target: 'committing', actions: 'tellCommit' },
+        { guard: 'hasAborted', target: 'aborting', actions: 'tellAbort' },
         { guard: 'isPrepared', target: 'prepared.asking' },
       ],
       after: {
@@ -29,6 +30,7 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
           actions: ['tellAbort', 'replyAbort'],
           description: 'It has not voted, so nobody can have committed: abort, and say so',
         },
+        FinishedRequest: { ...abortUnstarted('aborting'), actions: ['tellAbort', 'replyFinished'] },
       },
     },
 
@@ -64,7 +66,11 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
           entry: 'askDecision',
           exit: 'forgetUncertain',
           after: {
-            decisionRequestInterval: { target: 'asking', reenter: true, description: 'Ask again' },
+            decisionRequestInterval: {
+              target: 'blocked',
+              actions: 'askDecision',
+              description: 'Nobody that answers knows the decision: ask again',
+            },
           },
           on: {
             Uncertain: [
@@ -96,6 +102,7 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
       on: {
         Commit: { actions: 'sendAck', description: 'Its Ack was lost' },
         DecisionRequest: { actions: 'replyCommit' },
+        ...forgetWhenAllFinished,
       },
     },
 
@@ -112,7 +119,10 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
       on: {
         Prepare: { actions: 'voteNo' },
         DecisionRequest: { actions: 'replyAbort' },
+        ...forgetWhenAllFinished,
       },
     },
+
+    forgotten: forgotten({ Prepare: { actions: 'voteNo' }, DecisionRequest: { actions: 'replyAbort' } }),
   },
 });

@@ -4,12 +4,18 @@ import * as messages from './messages.ts';
 import { participantMachine } from './participant.ts';
 import { coordinatorStory, participantStory } from './story.ts';
 
+const forgetMessages = {
+  FinishedRequest: messages.finishedRequest,
+  Finished: messages.finished,
+  Forget: messages.forget,
+};
+
 /** The coordinator of one transaction. */
 export const coordinator = defineProtocol({
   name: 'two-phase-commit-coordinator',
   machine: coordinatorMachine,
-  messages: { Vote: messages.vote, Ack: messages.ack, DecisionRequest: messages.decisionRequest },
-  durable: ['committed', 'ended'],
+  messages: { Vote: messages.vote, Ack: messages.ack, DecisionRequest: messages.decisionRequest, ...forgetMessages },
+  durable: ['committed', 'aborted', 'ended'],
   view: {
     quorums: [
       { name: 'votes', field: 'votes', members: 'participants', needs: 'all' },
@@ -32,6 +38,7 @@ export const participant = defineProtocol({
     Locked: messages.locked,
     Refused: messages.refused,
     Done: messages.done,
+    ...forgetMessages,
   },
   durable: ['record'],
   view: { story: participantStory },

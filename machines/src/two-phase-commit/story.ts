@@ -7,7 +7,8 @@ export const coordinatorStory: StoryView = {
     '> preparing': 'asks {*participants} to prepare',
     'preparing > committing': 'has a yes from all and commits',
     '> aborted': 'aborts[, as no vote has come for {timeout}]',
-    '> ended': 'has all acknowledgements and forgets the transaction',
+    '> ended': 'has all acknowledgements and ends the transaction',
+    '> forgotten': 'knows that all have finished, and forgets the transaction',
   },
   outcomes: {
     committing: 'committed',
@@ -23,6 +24,7 @@ export const participantStory: StoryView = {
     '> blocked': 'is blocked: nobody that it reaches knows the decision',
     '> committing': 'commits',
     '> aborting': 'aborts',
+    '> forgotten': 'knows that all have finished, and forgets the transaction',
   },
   outcomes: {
     committing: 'committed',

@@ -51,8 +51,8 @@ export const commitModels: readonly Model[] = [
       properties: [...atomicCommitment, ...nonblocking, termination, ...outcomeProperties],
     }),
     expected: [
-      { nodes: 3, distinct: 36_904, depth: 26 },
-      { nodes: 2, distinct: 2_638, depth: 17 },
+      { nodes: 3, distinct: 39_422, depth: 26 },
+      { nodes: 2, distinct: 2_818, depth: 17 },
     ],
   },
   {
@@ -66,7 +66,7 @@ export const commitModels: readonly Model[] = [
       timerMayFire: synchronousTimeouts,
       properties: [...atomicCommitment, ...nonblocking, recovery, ...outcomeProperties],
     }),
-    expected: [{ nodes: 2, distinct: 56_639, depth: 25 }],
+    expected: [{ nodes: 2, distinct: 56_919, depth: 25 }],
   },
   {
     name: 'partition',
@@ -95,7 +95,7 @@ export const commitModels: readonly Model[] = [
       timerMayFire: timeoutsWhenQuiet,
       properties: [...atomicCommitment, ...outcomeProperties],
     }),
-    expected: [{ nodes: 2, distinct: 40_744, depth: 29 }],
+    expected: [{ nodes: 2, distinct: 50_844, depth: 29 }],
   },
   {
     name: 'quorum-failures',
@@ -108,7 +108,7 @@ export const commitModels: readonly Model[] = [
       timerMayFire: timeoutsWhenQuiet,
       properties: [...atomicCommitment, ...outcomeProperties],
     }),
-    expected: [{ nodes: 2, distinct: 195_421, depth: 29 }],
+    expected: [{ nodes: 2, distinct: 240_137, depth: 29 }],
   },
   {
     name: 'quorum-recovery',
@@ -120,8 +120,8 @@ export const commitModels: readonly Model[] = [
       properties: [...atomicCommitment, recovery, ...outcomeProperties],
     }),
     expected: [
-      { nodes: 2, distinct: 9_687, depth: 21 },
-      { nodes: 3, distinct: 605_756, depth: 32 },
+      { nodes: 2, distinct: 9_831, depth: 21 },
+      { nodes: 3, distinct: 611_228, depth: 32 },
     ],
   },
   {
@@ -134,8 +134,8 @@ export const commitModels: readonly Model[] = [
       properties: [...atomicCommitment, termination, ...outcomeProperties],
     }),
     expected: [
-      { nodes: 2, distinct: 7_084, depth: 18, violates: ['Termination'] },
-      { nodes: 3, distinct: 285_077, depth: 29, violates: ['Termination'] },
+      { nodes: 2, distinct: 8_034, depth: 18, violates: ['Termination'] },
+      { nodes: 3, distinct: 335_087, depth: 29, violates: ['Termination'] },
     ],
   },
 ];

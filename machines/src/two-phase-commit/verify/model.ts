@@ -60,8 +60,8 @@ export const commitModels: readonly Model[] = [
       return { ...rest, members: stable, faults: { crashes: 1, restarts: false } };
     },
     expected: [
-      { nodes: 2, distinct: 909, depth: 19, violates: ['Termination'] },
-      { nodes: 3, distinct: 19_462, depth: 35, violates: ['Termination'] },
+      { nodes: 2, distinct: 984, depth: 19, violates: ['Termination'] },
+      { nodes: 3, distinct: 20_494, depth: 35, violates: ['Termination'] },
     ],
   },
   {
@@ -70,7 +70,7 @@ export const commitModels: readonly Model[] = [
       'Any two nodes may crash, possibly in the middle of a step, and recover from their logs. All processes decide and release their locks.',
     nodes: size,
     configure: (count) => ({ ...single(count, [recovery]), faults: { crashes: 2 } }),
-    expected: [{ nodes: 2, distinct: 65_713, depth: 30 }],
+    expected: [{ nodes: 2, distinct: 67_092, depth: 30 }],
   },
   {
     name: 'loss',
@@ -80,7 +80,7 @@ export const commitModels: readonly Model[] = [
       const { timerMayFire: _, ...rest } = single(count, []);
       return { ...rest, network: { order: 'fifo', lossy: true, capacity: 1 } };
     },
-    expected: [{ nodes: 2, distinct: 43_960, depth: 26 }],
+    expected: [{ nodes: 2, distinct: 48_570, depth: 26 }],
   },
   {
     name: 'locks',

@@ -25,7 +25,7 @@ function decisions(nodes: Nodes): Decisions {
   const [committed, aborted] = [new Set<string>(), new Set<string>()];
   for (const { actor, value, context } of coordinators(nodes)) {
     if (context.committed) committed.add(actor);
-    if (value === 'aborted') aborted.add(actor);
+    if (value === 'aborted' || context.aborted) aborted.add(actor);
   }
   for (const { context } of participants(nodes)) {
     const decision = decisionOf(context);
@@ -62,7 +62,11 @@ export const commitProperties: readonly Property[] = [
     evidence: (nodes) =>
       describeFirst(coordinators(nodes), ({ actor, up, value, context }) =>
         describeSplitDecision([
-          { actor, up, decision: context.committed ? 'commit' : value === 'aborted' ? 'abort' : null },
+          {
+            actor,
+            up,
+            decision: context.committed ? 'commit' : value === 'aborted' || context.aborted ? 'abort' : null,
+          },
           ...participants(nodes)
             .filter((each) => each.context.coordinator === actor)
             .map((each) => ({ actor: each.actor, up: each.up, decision: decisionOf(each.context) })),
@@ -165,7 +169,8 @@ export const blockedOrDecided: StateProperty = {
   kind: 'eventually',
   holds: (nodes) =>
     termination.holds(nodes) ||
-    participants(nodes).some(({ up, value }) => up && matchesState({ prepared: 'blocked' }, value)),
+    (participants(nodes).every((each) => !each.up || isInDoubt(each)) &&
+      participants(nodes).some(({ up, value }) => up && matchesState({ prepared: 'blocked' }, value))),
 };
 
 const outcome = (name: string, decision: 'commit' | 'abort'): StateProperty => ({
