@@ -24,6 +24,7 @@ import './style/topology-messages.css';
 import './style/logs.css';
 import './style/calls.css';
 import './style/requests.css';
+import './style/transactions.css';
 import './style/ring.css';
 import './style/entity-counts.css';
 import './style/entities.css';

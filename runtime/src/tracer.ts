@@ -23,6 +23,8 @@ const PRUNED: TraceEvent = {
  */
 export class Tracer {
   readonly trace$: Observable<TraceRecord>;
+  /** Emits just before a subscriber joins `trace$`, and completes with it. */
+  readonly subscribed$ = new Subject<void>();
   readonly pruner: ClockPruner;
   readonly #records = new Subject<TraceRecord>();
   readonly #node: string;
@@ -54,6 +56,7 @@ export class Tracer {
       let more = 0;
       for (const event of present()) subscriber.next(Object.assign(this.#stamp(this.#seq + ++more), hide(event)));
       if (this.#isPruned) subscriber.next(Object.assign(this.#stamp(this.#seq + ++more), PRUNED));
+      this.subscribed$.next();
       if (more === 0) return this.#records.subscribe(subscriber);
       return this.#records.pipe(map((record) => ({ ...record, seq: record.seq + more }))).subscribe(subscriber);
     });
@@ -100,6 +103,7 @@ export class Tracer {
 
   complete(): void {
     this.#records.complete();
+    this.subscribed$.complete();
   }
 
   #stamp(seq: number): TraceBase {

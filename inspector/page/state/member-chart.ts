@@ -28,7 +28,7 @@ function stateValueOf(parent: ChartState, matches: (state: ChartState) => boolea
   return undefined;
 }
 
-const NO_STEPS = { lastTransitions: [], lastGuards: [], counts: noTransitionCounts, timers: noTimers };
+export const NO_STEPS = { lastTransitions: [], lastGuards: [], counts: noTransitionCounts, timers: noTimers };
 
 /** Presents an observer's view of a member as an actor, which the components for charts can draw. */
 export function memberAsActor(observer: TracedActor, chart: Chart, seen: SeenMember | undefined): TracedActor {

@@ -10,7 +10,18 @@ type Preferred = Readonly<Record<PaneName, readonly string[]>>;
 
 const APP: Preferred = { middle: ['clients', 'charts', 'state', 'spacetime'], side: ['why', 'events', 'story'] };
 const CLUSTER: Preferred = {
-  middle: ['entities', 'members', 'ring', 'charts', 'spacetime', 'logs', 'quorums', 'calls', 'topology'],
+  middle: [
+    'entities',
+    'transactions',
+    'members',
+    'ring',
+    'charts',
+    'spacetime',
+    'logs',
+    'quorums',
+    'calls',
+    'topology',
+  ],
   side: ['why', 'story', 'events', 'state'],
 };
 const PREFERRED: Readonly<Record<RunKind, Preferred>> = {

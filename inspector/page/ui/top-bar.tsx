@@ -21,6 +21,7 @@ import { tours, wantsStartPage } from '../state/tours.ts';
 import { showsStartPage } from '../tours/start-page.tsx';
 import { RunPicker } from '../views/app/run-picker.tsx';
 import { DashboardBar } from '../views/entities/dashboard-bar.tsx';
+import { InDoubtButton } from '../views/transactions/transactions.tsx';
 import { showsWhy } from './views.ts';
 
 /** The header: the run's name, file actions and the theme switch. */
@@ -37,6 +38,7 @@ export function TopBar() {
         </span>
       )}
       {connected.value && !recording.value && nodeNames.value.length > 0 && <Liveness />}
+      <InDoubtButton />
       {recording.value && <Recorded head={recording.value} />}
       {!connected.value && !openedFile.value && !isStandalone && <span class="badge bad">disconnected</span>}
       {openedFile.value && loading.value && (
@@ -77,6 +79,7 @@ export const DashboardTopBar = () => (
   <header class="top-bar">
     <Logo />
     <DashboardBar />
+    <InDoubtButton />
     <KeysButton />
     <ThemeButton />
   </header>

@@ -2,6 +2,7 @@ import { computed } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import type { SavableImage } from '../pictures/picture.ts';
 import { showsApp } from '../state/app-runs.ts';
+import { hasTransactions } from '../state/in-doubt.ts';
 import { lab } from '../state/lab.ts';
 import { membershipActorNames } from '../state/membership.ts';
 import { shownExplanation } from '../state/narration.ts';
@@ -24,6 +25,7 @@ import { StateView } from '../views/state/state-view.tsx';
 import { StatisticsView } from '../views/statistics/statistics-view.tsx';
 import { StoryPanel } from '../views/story/story-view.tsx';
 import { TopologyView } from '../views/topology/topology.tsx';
+import { TransactionsView } from '../views/transactions/transactions.tsx';
 import { ClientsView, VerdictsView } from '../views/verdicts/verdicts.tsx';
 import { WhyView } from '../views/why/why-view.tsx';
 import { ChartsView } from './charts.tsx';
@@ -51,6 +53,13 @@ const VIEWS: readonly PaneView[] = [
     isOffered: () => shownExplanation.value !== undefined,
   },
   { id: 'entities', title: 'Entities', panes: ['middle'], component: EntitiesView, isOffered: hasEntities },
+  {
+    id: 'transactions',
+    title: 'Transactions',
+    panes: ['middle'],
+    component: TransactionsView,
+    isOffered: () => hasTransactions.value,
+  },
   {
     id: 'members',
     title: 'Members',

@@ -67,7 +67,7 @@ export class LineStream {
   }
 
   readonly add = (record: TraceRecord): void => {
-    if ((this.#socket?.bufferedAmount ?? 0) > MAX_BACKLOG_BYTES && record.type !== 'spawn') {
+    if ((this.#socket?.bufferedAmount ?? 0) > backlogLimit(record)) {
       this.#skipped++;
       this.#why = 'the inspector was too slow';
       return;
@@ -94,6 +94,13 @@ export class LineStream {
     this.#lines = [];
     this.#characters = 0;
   }
+}
+
+/** The backlog above which a record is skipped. Reports of transactions outlast other records, and an empty one is not repeated. */
+function backlogLimit(record: TraceRecord): number {
+  const report = record.type === 'note' ? record.inDoubt : undefined;
+  if (record.type === 'spawn' || report?.parts.length === 0) return Number.POSITIVE_INFINITY;
+  return report ? 4 * MAX_BACKLOG_BYTES : MAX_BACKLOG_BYTES;
 }
 
 /** A note about skipped records, with the timestamp of the given record. */

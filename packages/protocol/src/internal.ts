@@ -175,5 +175,6 @@ export {
   isLinkFault,
   type TraceFault,
 } from './trace-fault.ts';
+export { IN_DOUBT_NOTE, type InDoubtReport, inDoubtReportSchema, type PartInDoubt } from './trace-in-doubt.ts';
 export { type RecordedLine, recordingHeader, traceHeader, traceRecordSchema, VIEWER_LIMITS } from './trace-json.ts';
 export { faultsOfNotes } from './trace-version-1.ts';

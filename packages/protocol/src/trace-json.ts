@@ -5,6 +5,7 @@ import { plainJson, type TraceLimits } from './plain-json.ts';
 import { TRACE_VERSION, type TraceHeader, type TraceRecord } from './trace.ts';
 import { type TypeNote, typeNotes } from './trace-exact.ts';
 import { faultEventSchema } from './trace-fault.ts';
+import { inDoubtReportSchema } from './trace-in-doubt.ts';
 
 /** Limits for a stream to a viewer, so that transitions do not carry whole logs and stores. */
 export const VIEWER_LIMITS: TraceLimits = { depth: 5, items: 24, characters: 240, values: 2_000 };
@@ -17,8 +18,8 @@ export const traceHeader = (about: Readonly<Record<string, unknown>> = {}): Trac
   about,
 });
 
-/** Fields that limits do not shorten, because readers need them complete. The engine bounds `guards`. */
-const WHOLE = new Set(['chart', 'clock', 'fault', 'guards', 'hidden', 'state']);
+/** Fields that limits do not shorten, because readers need them complete. The engine bounds `guards`, and the host `inDoubt`. */
+const WHOLE = new Set(['chart', 'clock', 'fault', 'guards', 'hidden', 'inDoubt', 'state']);
 
 /**
  * Encodes a record as one line of JSON, without the line break. `limits` do not apply to charts, clocks, faults, guards and states. The machine's
@@ -178,7 +179,14 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
   v.object({ ...base, type: v.literal('restart'), actor: text, attempt: v.number() }),
   v.object({ ...base, type: v.literal('stop'), actor: text }),
   v.object({ ...base, ...faultEventSchema.entries }),
-  v.object({ ...base, type: v.literal('note'), text, code: optional(text), actor: optional(text) }),
+  v.object({
+    ...base,
+    type: v.literal('note'),
+    text,
+    code: optional(text),
+    actor: optional(text),
+    inDoubt: optional(inDoubtReportSchema),
+  }),
 ]);
 
 /** Deepest nesting of a record. Recursive functions can handle this depth. */

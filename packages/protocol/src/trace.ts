@@ -11,6 +11,7 @@ import type {
   TracedGuard,
 } from './trace-app.ts';
 import type { FaultEvent } from './trace-fault.ts';
+import type { InDoubtReport } from './trace-in-doubt.ts';
 
 /** The version of the trace format that is written. Version 1, which recorded faults as notes, can still be read (`faultsOfNotes`). */
 export const TRACE_VERSION = 2;
@@ -172,7 +173,13 @@ export type TraceEvent =
   /** An injected fault begins or ends. Every affected node writes a record. */
   | FaultEvent
   /** Other information: connections, elections, a person's remark. `code` is as in `SynodError`. */
-  | { readonly type: 'note'; readonly text: string; readonly code?: string; readonly actor?: Address };
+  | {
+      readonly type: 'note';
+      readonly text: string;
+      readonly code?: string;
+      readonly actor?: Address;
+      readonly inDoubt?: InDoubtReport;
+    };
 
 /** The reason for a loss. */
 export type DropReason =

@@ -1,4 +1,5 @@
 import type { Chart, TraceRecord } from '@synod/protocol';
+import { IN_DOUBT_NOTE } from '@synod/protocol/internal';
 import { formatStateValue } from '../chart/active.ts';
 import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';
@@ -49,6 +50,8 @@ export class Narrator extends TraceScan {
   readonly #actors = new Map<string, Actor>();
   /** Nodes already reported as down. */
   readonly #down = new Set<string>();
+  /** The last sentence about each node that has transactions in doubt. */
+  readonly #doubts = new Map<string, string>();
   #routine: RoutineSummary;
   #lastFault: NarratedLine | undefined;
   #gaps: TraceStore['gaps'] = [];
@@ -171,14 +174,22 @@ export class Narrator extends TraceScan {
       const text = `${this.#titled(node)} ${code === NODE_GONE ? 'left the cluster' : 'went down'}`;
       this.#ends(index, text, code === NODE_GONE);
     }
-    const record = code === 'CONTROL' ? trace.peekRecord(index) : undefined;
+    const record = code === 'CONTROL' || code === IN_DOUBT_NOTE ? trace.peekRecord(index) : undefined;
     if (record?.type !== 'note' || record.actor !== undefined) return;
-    if (record.text.startsWith('kill ')) this.#ends(index, `You killed ${this.#titled(node)}`);
+    if (record.inDoubt) this.#inDoubt(index, record.text, record.inDoubt.parts.length === 0);
+    else if (record.text.startsWith('kill ')) this.#ends(index, `You killed ${this.#titled(node)}`);
     else if (record.text.startsWith('restart ')) {
       const text = `You restarted ${node}.`;
       this.#addFault(index, { kind: 'repair', label: `restart ${node}`, nodes: [node], text });
       this.#down.delete(node);
     }
+  }
+
+  #inDoubt(index: number, text: string, isEmpty: boolean): void {
+    const node = this.trace.node(index);
+    const isNews = isEmpty ? this.#doubts.delete(node) : this.#doubts.get(node) !== text;
+    if (!isEmpty) this.#doubts.set(node, text);
+    if (isNews) this.#addLine({ index, at: this.trace.at(index), who: '', text, tone: 'plain' });
   }
 
   #rare(index: number, record: TraceRecord): void {

@@ -1,9 +1,10 @@
 import type { TraceRecord } from '@synod/protocol';
+import { IN_DOUBT_NOTE } from '@synod/protocol/internal';
 import { formatStateValue } from '../chart/active.ts';
 import { IMPORTANCE_LEVELS, type RecordImportance } from './block.ts';
 
-/** Codes of per-message notes. A fault on a busy link produces many. */
-const OF_MESSAGES = new Set<string | undefined>(['DELAYED', 'DUPLICATED']);
+/** Codes of the notes that repeat for each message, or each second. */
+const REPEATED = new Set<string | undefined>(['DELAYED', 'DUPLICATED', IN_DOUBT_NOTE]);
 const DETAILS = new Set<string>(['deliver', 'timer.set', 'timer.fired', 'timer.cancelled', 'durable']);
 
 /** Classifies records by importance. Tracks each actor's state to detect state changes. */
@@ -24,7 +25,7 @@ export class ImportanceClassifier {
       // An external event has no send record, so its receive record counts as the message.
       return record.from === undefined && !isOwn ? 'message' : 'detail';
     }
-    if (DETAILS.has(record.type) || (record.type === 'note' && OF_MESSAGES.has(record.code))) return 'detail';
+    if (DETAILS.has(record.type) || (record.type === 'note' && REPEATED.has(record.code))) return 'detail';
     if (record.type !== 'transition' && record.type !== 'spawn') return 'rare';
     const state = formatStateValue(record.state);
     const before = this.#states.get(record.actor);

@@ -1,5 +1,5 @@
 import type { Chart, TraceRecord } from '@synod/protocol';
-import { faultEventSchema, isObject } from '@synod/protocol/internal';
+import { faultEventSchema, type InDoubtReport, inDoubtReportSchema, isObject } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { splitAxisTimePrefix } from './lines.ts';
 
@@ -92,9 +92,14 @@ const CHECKS: Readonly<Record<RecordKind, Check>> = {
   crash: all(texts('reason'), optional('actor')),
   restart: texts('actor'),
   stop: texts('actor'),
-  note: all(texts('text'), optional('code', 'actor')),
+  note: all(texts('text'), optional('code', 'actor'), ({ inDoubt }) =>
+    inDoubt === undefined || isReport(inDoubt) ? undefined : 'inDoubt',
+  ),
   fault: (fields) => (v.is(faultEventSchema, fields) ? undefined : 'phase, id, fault or by'),
 };
+
+const isReport = (report: unknown): boolean =>
+  v.is(inDoubtReportSchema, report) && (report as InDoubtReport).charts.every(isChart);
 
 /** Maximum nesting depth of a chart, beyond that of any real machine. */
 const MAX_DEPTH = 40;

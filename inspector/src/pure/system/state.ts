@@ -1,5 +1,5 @@
 import type { Chart, TraceRecord } from '@synod/protocol';
-import type { GuardOutcome, TransitionRef } from '@synod/protocol/internal';
+import type { GuardOutcome, InDoubtReport, TransitionRef } from '@synod/protocol/internal';
 import {
   addTransitionCounts,
   type CountsByTransition,
@@ -49,6 +49,8 @@ export interface TracedNode {
   /** Metadata from the trace header, such as the process id and cluster. */
   readonly about: Readonly<Record<string, unknown>>;
   readonly actors: Readonly<Record<string, TracedActor>>;
+  /** The node's latest report of its transactions. */
+  readonly inDoubt?: InDoubtReport;
 }
 
 /** Whether a node is connected and has neither crashed nor stopped. A simulated node stays connected when all its actors end. */
@@ -74,7 +76,8 @@ export function applyConnection(
 ): SystemState {
   const known = system[node];
   const actors = up ? {} : mapActors(known?.actors ?? {}, ended('crashed'));
-  return assignNode(system, { node, up, about: about ?? known?.about ?? {}, actors });
+  const inDoubt = !up && known?.inDoubt && { inDoubt: known.inDoubt };
+  return assignNode(system, { node, up, about: about ?? known?.about ?? {}, actors, ...inDoubt });
 }
 
 function withoutNode(system: SystemState, node: string): Record<string, TracedNode> {
@@ -101,9 +104,10 @@ export function applyRecords(system: SystemState, records: Iterable<TraceRecord>
     }
     const node = (next ?? system)[record.node] ?? { node: record.node, up: true, about: {}, actors: {} };
     const actors = nextActors(node.actors, record);
-    if (actors === node.actors) continue;
+    const inDoubt = record.type === 'note' && record.inDoubt;
+    if (actors === node.actors && !inDoubt) continue;
     next ??= Object.assign(Object.create(null), system) as Record<string, TracedNode>;
-    next[record.node] = { ...node, actors };
+    next[record.node] = inDoubt ? { ...node, inDoubt } : { ...node, actors };
   }
   return next ?? system;
 }
