@@ -1,6 +1,7 @@
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
+import { createPostgresQuery } from '@synod/runtime/internal/postgres';
 import { BatchedTable } from '../batched-table.ts';
 import { entityInvalidError } from '../errors.ts';
 import { isHostMember } from '../routing/members.ts';
@@ -8,7 +9,6 @@ import type { EntityStore, EntityTable } from '../store.ts';
 import { localStore } from '../stores/local.ts';
 import { storedKinds } from '../stores/node-data.ts';
 import { type PostgresPool, postgresStore } from '../stores/postgres.ts';
-import { createPostgresQuery } from '../stores/postgres-query.ts';
 
 /** The time limit of each call to a store, in milliseconds. */
 const CALL_MS = 60_000;

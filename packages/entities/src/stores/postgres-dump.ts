@@ -1,4 +1,5 @@
 import type { System } from '@synod/runtime';
+import type { PostgresQuery } from '@synod/runtime/internal/postgres';
 import { MAX_ROW_BYTES, type StorePart } from '../store.ts';
 import {
   decodeRecord,
@@ -10,7 +11,6 @@ import {
   successor,
 } from './postgres-columns.ts';
 import { schemaNumberOf } from './postgres-migration.ts';
-import type { PostgresQuery } from './postgres-query.ts';
 import type { BeginTransaction } from './postgres-transaction.ts';
 
 const PAGE = 2_000;

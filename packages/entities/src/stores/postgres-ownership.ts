@@ -1,7 +1,8 @@
 import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { SynodError } from '@synod/protocol';
+import { sqlText } from '@synod/runtime/internal/postgres';
 import type { EntityTable } from '../store.ts';
-import { BEGIN_BRIEFLY, type PostgresDatabase, sqlText } from './postgres-query.ts';
+import { BEGIN_BRIEFLY, type PostgresDatabase } from './postgres-query.ts';
 import type { PostgresSet } from './postgres-set.ts';
 
 /** The longest time for which a heartbeat waits for those of other sets, in milliseconds. */

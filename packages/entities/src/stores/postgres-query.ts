@@ -1,10 +1,9 @@
-import type { EventEmitter } from 'node:events';
-import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
-import type { PostgresClient } from './postgres-pool.ts';
-
-/** Runs a statement whose rows have one column of JSON text, and returns the parsed values. Without values, it may run several. */
-export type PostgresQuery = <Row>(text: string, ...values: unknown[]) => Promise<Row[]>;
+import {
+  createPostgresQuery,
+  type PostgresClient,
+  type PostgresQuery,
+  postgresFailedError,
+} from '@synod/runtime/internal/postgres';
 
 export interface PostgresDatabase {
   /** The quoted name of the store's schema. */
@@ -18,79 +17,6 @@ export interface PostgresDatabase {
 
 /** Begins a query of several statements. It limits waits for locks, because the server does not notice that a waiting client has left. */
 export const BEGIN_BRIEFLY = `SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '4s'; SET LOCAL jit = off;`;
-
-/** A literal for a query of several statements, which cannot have parameters. All but harmless characters are escaped, whatever the client's encoding. */
-export const sqlText = (text: string): string =>
-  `E'${text.replace(/[^\w ",./:[\]{}-]/gu, (each) => Buffer.from(each).toString('hex').replace(/../g, '\\x$&'))}'`;
-
-/** The SQLSTATE of a query that has failed. */
-export const sqlStateOf = (error: unknown): string => String((error as { cause?: { code?: unknown } }).cause?.code);
-
-export const isLockTimeout = (error: unknown): boolean => sqlStateOf(error) === '55P03';
-
-/** Bypasses the app's type parsers. */
-const AS_TEXT = { rowMode: 'array', types: { getTypeParser: () => String } };
-
-export function postgresFailedError(cause: unknown, definite: boolean): SynodError {
-  // Node reports the failures of a host with several addresses in one error without a message.
-  const reason = describeError(cause instanceof AggregateError ? cause.errors[0] : cause);
-  const what = definite ? 'Cannot get a connection to PostgreSQL' : 'A query to PostgreSQL failed';
-  return new SynodError('POSTGRES_FAILED', `${what} (${reason}); check the database and the pool's settings.`, {
-    cause,
-    definite,
-  });
-}
-
-function within<T>(ms: number, work: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`no response within ${ms} ms`)), ms);
-    void work.then(resolve, reject).then(() => clearTimeout(timer));
-  });
-}
-
-/** PostgreSQL reports success, with a warning, for a commit whose wait for a synchronous standby was cancelled. */
-async function queryDurably(client: PostgresClient, text: string, values: unknown[]): Promise<unknown[]> {
-  let isDurable = true;
-  // The message may be translated, and a fork may have renamed the routine.
-  const onNotice = ({ routine, message }: { routine?: string; message?: string }) => {
-    if (/^SyncRep|synchronous replication/.test(`${routine} ${message}`)) isDurable = false;
-  };
-  const events = client as unknown as EventEmitter;
-  events.on('notice', onNotice);
-  try {
-    const results = await client.query({ text, values, ...AS_TEXT });
-    if (!isDurable) throw new Error('the wait for a synchronous standby was cancelled');
-    return Array.isArray(results) ? results.flatMap(({ rows }) => rows) : results.rows;
-  } finally {
-    events.off('notice', onNotice);
-  }
-}
-
-/** @throws SynodError `POSTGRES_FAILED`. */
-export async function queryWithin<Row>(
-  client: PostgresClient,
-  ms: number,
-  text: string,
-  values: unknown[],
-): Promise<Row[]> {
-  const rows = await within(ms, queryDurably(client, text, values)).catch((cause: unknown) => {
-    throw postgresFailedError(cause, false);
-  });
-  return (rows as [string][]).map(([json]) => JSON.parse(json));
-}
-
-export function createPostgresQuery(connect: () => Promise<PostgresClient>, timeoutMs: number): PostgresQuery {
-  return async <Row>(text: string, ...values: unknown[]) => {
-    const client = await connect().catch((error: unknown) => Promise.reject(postgresFailedError(error, true)));
-    const rows = await queryWithin<Row>(client, timeoutMs, text, values).catch((error: unknown) => {
-      // The connection may hang, lead to a former primary that is now read-only, or remain in a failed transaction.
-      client.release(!isLockTimeout(error) || text.startsWith('BEGIN'));
-      throw error;
-    });
-    client.release();
-    return rows;
-  };
-}
 
 /** The time limit of a statement that may read a whole table. */
 export const scanMsOf = (timeoutMs: number): number => Math.min(Math.ceil(24 * timeoutMs), 2 ** 31 - 1);

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
+import type { PostgresQuery } from '@synod/runtime/internal/postgres';
 import { withoutClients } from '../routing/members.ts';
 import type { StorePart } from '../store.ts';
 import {
@@ -13,7 +14,6 @@ import {
   ROW_COLUMNS,
 } from './postgres-columns.ts';
 import { schemaNumberOf } from './postgres-migration.ts';
-import type { PostgresQuery } from './postgres-query.ts';
 import { postgresSchema } from './postgres-schema.ts';
 import type { BeginTransaction } from './postgres-transaction.ts';
 

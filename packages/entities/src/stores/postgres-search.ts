@@ -1,7 +1,8 @@
+import { sqlText } from '@synod/runtime/internal/postgres';
 import { MAX_GROUPS, OTHER_ERRORS } from '../catalog/filter.ts';
 import type { EntityTable, RowFilter, RowGroup, SearchQuery } from '../store.ts';
 import { decodeSummary, entitiesSql, SUMMARY_JSON, type SummaryJson } from './postgres-columns.ts';
-import { BEGIN_BRIEFLY, sqlText } from './postgres-query.ts';
+import { BEGIN_BRIEFLY } from './postgres-query.ts';
 import type { PostgresSet } from './postgres-set.ts';
 
 // Searches use plain SQL instead of stored routines, so the server plans each with its values, and can use an index that the app has added.

@@ -1,6 +1,11 @@
 import type { System } from '@synod/runtime';
-import type { PostgresConnections } from './postgres-pool.ts';
-import { type PostgresQuery, postgresFailedError, queryWithin, scanMsOf } from './postgres-query.ts';
+import {
+  type PostgresConnections,
+  type PostgresQuery,
+  postgresFailedError,
+  queryWithin,
+} from '@synod/runtime/internal/postgres';
+import { scanMsOf } from './postgres-query.ts';
 
 /** A transaction ends after this many milliseconds without a query. It holds a connection, and keeps vacuum from removing rows. */
 const MAX_IDLE_MS = 600_000;

@@ -1,13 +1,18 @@
 import { SynodError } from '@synod/protocol';
 import { processWide } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import {
+  connectionsOf,
+  createPostgresQuery,
+  type PostgresConnections,
+  type PostgresPool,
+} from '@synod/runtime/internal/postgres';
 import type { EntityStore } from '../store.ts';
 import { warnOfHiddenEntities } from './node-data.ts';
 import { dumpPostgres } from './postgres-dump.ts';
 import { PostgresMigration } from './postgres-migration.ts';
 import { JoinedHeartbeats, postgresOwnership } from './postgres-ownership.ts';
-import { PostgresConnections, type PostgresPool } from './postgres-pool.ts';
-import { createPostgresQuery, createScanQuery, type PostgresDatabase } from './postgres-query.ts';
+import { createScanQuery, type PostgresDatabase } from './postgres-query.ts';
 import { restorePostgres } from './postgres-restore.ts';
 import { postgresRows } from './postgres-rows.ts';
 import { postgresSchema } from './postgres-schema.ts';
@@ -15,7 +20,7 @@ import { postgresSearch } from './postgres-search.ts';
 import { PostgresSet } from './postgres-set.ts';
 import { postgresTransactions } from './postgres-transaction.ts';
 
-export type { PostgresClient, PostgresPool } from './postgres-pool.ts';
+export type { PostgresClient, PostgresPool } from '@synod/runtime/internal/postgres';
 export { postgresSchema };
 
 /** The options of `postgresStore`. */
@@ -36,18 +41,13 @@ interface SharedParts {
   readonly transfers: Pick<EntityStore, 'dump' | 'restore'>;
 }
 
-const pools = processWide(
-  'postgresPools',
-  () => new WeakMap<PostgresPool, { connections: PostgresConnections; parts: Map<string, SharedParts> }>(),
-);
+const pools = processWide('postgresStores', () => new WeakMap<PostgresPool, Map<string, SharedParts>>());
 
 /** Stores with the same pool and options act as one. */
 function sharedPartsOf(pool: PostgresPool, schema: string, timeoutMs: number): SharedParts {
-  const { connections, parts } = pools.get(pool) ?? {
-    connections: new PostgresConnections(pool),
-    parts: new Map<string, SharedParts>(),
-  };
-  pools.set(pool, { connections, parts });
+  const connections = connectionsOf(pool);
+  const parts = pools.get(pool) ?? new Map<string, SharedParts>();
+  pools.set(pool, parts);
   const scanQuery = () => createScanQuery(() => connections.connect('scan', timeoutMs), timeoutMs);
   const begin = postgresTransactions(connections, timeoutMs);
   const database = {

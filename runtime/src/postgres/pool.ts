@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events';
+import { processWide } from '@synod/protocol/internal';
 
-/** The part of `pg.PoolClient` that the store uses. */
+/** The part of `pg.PoolClient` that Synod uses. */
 export interface PostgresClient {
   query(config: { text: string; values: unknown[] }): Promise<{ rows: unknown[] }>;
   release(discard?: boolean): void;
@@ -8,7 +9,7 @@ export interface PostgresClient {
   off(event: 'error', listener: () => void): unknown;
 }
 
-/** The part of `pg.Pool` that the store uses. */
+/** The part of `pg.Pool` that Synod uses. */
 export interface PostgresPool {
   readonly totalCount: number;
   readonly options?: { connectionTimeoutMillis?: number | undefined };
@@ -31,7 +32,7 @@ interface DriverPool extends EventEmitter, Pick<PostgresPool, 'connect' | 'total
 
 type PoolClass = new (options: PoolOptions) => DriverPool;
 
-type Purpose = 'lease' | 'rows' | 'scan';
+type Purpose = 'lease' | 'rows' | 'scan' | 'decision';
 
 /** Each purpose has a spare pool with these settings. It has two connections, because one may hang. */
 const SPARE = { max: 2, min: 0, idleTimeoutMillis: 5_000, allowExitOnIdle: true };
@@ -39,7 +40,7 @@ const SPARE = { max: 2, min: 0, idleTimeoutMillis: 5_000, allowExitOnIdle: true 
 /** A call waits this many milliseconds for the app's pool before it opens a spare connection. */
 const PATIENCE_MS = 25;
 
-/** The store joins the queue of the app's pool no more while it has this many places there. */
+/** Synod joins the queue of the app's pool no more while it has this many places there. */
 const MAX_QUEUED = 256;
 
 /** An `error` event without a listener would end the process. The pool discards the connection, and its query rejects. */
@@ -152,4 +153,13 @@ export class PostgresConnections {
     Object.assign(spare.options, options);
     return spare;
   }
+}
+
+const shared = processWide('postgresConnections', () => new WeakMap<PostgresPool, PostgresConnections>());
+
+/** All users of a pool share its listeners and spare connections. */
+export function connectionsOf(pool: PostgresPool): PostgresConnections {
+  const connections = shared.get(pool) ?? new PostgresConnections(pool);
+  shared.set(pool, connections);
+  return connections;
 }
