@@ -1,1 +1,2 @@
+export { postgresResource } from './postgres/resource.ts';
 export type { Resource, Transactions } from './types.ts';

@@ -1,0 +1,146 @@
+import { createHash } from 'node:crypto';
+import { setTimeout } from 'node:timers/promises';
+import {
+  type PostgresClient,
+  type PostgresPool,
+  type PostgresQuery,
+  postgresFailedError,
+  queryDurably,
+  sqlStateOf,
+  sqlText,
+} from '@synod/runtime/internal/postgres';
+import { cannotPrepareError, invalidWorkError, preparedLostError } from './errors.ts';
+import { runWork } from './work.ts';
+
+const UNDEFINED_OBJECT = '42704';
+const IN_FAILED_TRANSACTION = '25P02';
+const NOT_IN_PREREQUISITE_STATE = '55000';
+const INVALID_PARAMETER = '22023';
+const READ_ONLY = '25006';
+
+/** No setting has this name. Reading it raises an error, for which plain SQL has no statement. */
+const ENDED = 'synod_transaction_ended';
+
+/** The pauses in milliseconds while a terminated session ends. */
+const PAUSES_MS = [2, 10, 50, 250, 0];
+
+function explain(cause: { code?: string; message?: string; hint?: string }): Error {
+  if (cause.hint?.includes('max_prepared_transactions'))
+    return cannotPrepareError(cause.code === NOT_IN_PREREQUISITE_STATE ? '0' : 'used up', cause);
+  if (cause.code === IN_FAILED_TRANSACTION)
+    return invalidWorkError('ignored a failed statement; let the error pass, or roll back to a savepoint');
+  if (cause.message?.includes(ENDED))
+    return invalidWorkError(
+      'ended its transaction or set application_name; remove that statement, and check whether it committed changes',
+    );
+  return postgresFailedError(cause, false);
+}
+
+/** Returns the first value of the first row. */
+async function firstValue(client: PostgresClient, text: string): Promise<string> {
+  const rows = await queryDurably(client, text, []).catch((error) => Promise.reject(explain(error)));
+  return (rows as string[][])[0]?.[0] ?? '';
+}
+
+function unlessAborted<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const stop = () => reject(signal.reason);
+    if (signal.aborted) stop();
+    signal.addEventListener('abort', stop);
+    void promise.then(resolve, reject).then(() => signal.removeEventListener('abort', stop));
+  });
+}
+
+function connect(pool: PostgresPool, signal: AbortSignal): Promise<PostgresClient> {
+  const connecting = pool.connect();
+  return unlessAborted(signal, connecting).catch((error: unknown) => {
+    connecting.then(
+      (client) => client.release(),
+      () => {},
+    );
+    throw postgresFailedError(error, true);
+  });
+}
+
+/** One database's part in a transaction. A new object assumes nothing, because an earlier process may have begun it. */
+export class Branch {
+  readonly #gid: string;
+  /** The `application_name` of the session until it has prepared. Unlike an advisory lock, it lets `work` choose the isolation level. */
+  readonly #mark: string;
+  /** PostgreSQL's number of the transaction, once PREPARE has succeeded. */
+  #xid: string | undefined;
+  #holdsNothing = false;
+
+  constructor(gid: string) {
+    this.#gid = gid;
+    // PostgreSQL cuts the name at 63 bytes.
+    this.#mark = `'synod:${createHash('sha256').update(gid).digest('hex').slice(0, 32)}'`;
+  }
+
+  async prepare(pool: PostgresPool, signal: AbortSignal, work: (client: unknown) => unknown): Promise<boolean> {
+    this.#holdsNothing = true;
+    const client = await connect(pool, signal);
+    this.#holdsNothing = false;
+    const run = (text: string) => unlessAborted(signal, firstValue(client, text));
+    let isReusable = false;
+    try {
+      const role = await run(`BEGIN; SET LOCAL application_name = ${this.#mark}; SHOW role`);
+      const rollBack = async () => {
+        await run('ROLLBACK');
+        isReusable = true;
+        this.#holdsNothing = true;
+      };
+      const vote = await unlessAborted(signal, runWork(client, work)).catch(async (error) => {
+        // A former primary refuses writes, and its connection must not return to the pool.
+        if (!signal.aborted && error?.code !== READ_ONLY) await rollBack().catch(() => {});
+        throw error;
+      });
+      if (vote === false) {
+        await rollBack();
+        return false;
+      }
+      // PREPARE alone reports no error in a failed transaction, or outside one. Only the role that prepares may commit.
+      this.#xid = await run(`SELECT txid_current(), set_config('role', ${sqlText(role)}, true),
+        current_setting(CASE current_setting('application_name') WHEN ${this.#mark} THEN 'role' ELSE '${ENDED}' END);
+        PREPARE TRANSACTION ${sqlText(this.#gid)}`);
+      isReusable = true;
+      return true;
+    } finally {
+      client.release(!isReusable);
+    }
+  }
+
+  async commit(query: PostgresQuery): Promise<void> {
+    if ((await this.#finish(query, 'COMMIT')) || !this.#xid) return;
+    // The status is null if it is too old, and an error if the server has not reached the number.
+    const [isLost] = await query<boolean>(`SELECT to_json(txid_status($1) <> 'committed')`, this.#xid).catch(
+      (error: unknown) => (sqlStateOf(error) === INVALID_PARAMETER ? [true] : Promise.reject(error)),
+    );
+    if (isLost) throw preparedLostError(this.#gid);
+  }
+
+  async abort(query: PostgresQuery): Promise<void> {
+    if (this.#holdsNothing) return;
+    if (!this.#xid) await this.#endSession(query);
+    await this.#finish(query, 'ROLLBACK');
+  }
+
+  /** A session outlives its connection. It may keep its locks while it waits for another, or run a PREPARE that is still on its way. */
+  async #endSession(query: PostgresQuery): Promise<void> {
+    for (const pauseMs of PAUSES_MS) {
+      const sessions = await query(`SET LOCAL ROLE NONE; SELECT to_json(pg_terminate_backend(pid))
+        FROM pg_stat_activity WHERE application_name = ${this.#mark} AND datname = current_database()`);
+      if (sessions.length === 0) return;
+      await setTimeout(pauseMs);
+    }
+    throw postgresFailedError(new Error(`the session ${this.#mark} has not ended`), false);
+  }
+
+  /** Returns whether the prepared transaction existed. All other errors, such as "is busy", leave it open. */
+  #finish(query: PostgresQuery, verb: 'COMMIT' | 'ROLLBACK'): Promise<boolean> {
+    return query(`${verb} PREPARED ${sqlText(this.#gid)}`).then(
+      () => true,
+      (error: unknown) => (sqlStateOf(error) === UNDEFINED_OBJECT ? false : Promise.reject(error)),
+    );
+  }
+}

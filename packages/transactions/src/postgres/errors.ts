@@ -1,0 +1,17 @@
+import { SynodError } from '@synod/protocol';
+
+export const invalidWorkError = (what: string) =>
+  new SynodError('POSTGRES_WORK_INVALID', `The function of postgresResource ${what}.`);
+
+export const cannotPrepareError = (state: string, cause: unknown) =>
+  new SynodError(
+    'POSTGRES_CANNOT_PREPARE',
+    `PostgreSQL's max_prepared_transactions is ${state}; raise it, and restart the server.`,
+    { cause },
+  );
+
+export const preparedLostError = (gid: string) =>
+  new SynodError(
+    'POSTGRES_PREPARED_LOST',
+    `The transaction '${gid}' must commit, but was rolled back by hand or lost in a failover; repeat its statements, and prepare them under that name.`,
+  );

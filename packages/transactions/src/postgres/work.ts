@@ -1,0 +1,29 @@
+import type { PostgresClient } from '@synod/runtime/internal/postgres';
+import { invalidWorkError } from './errors.ts';
+
+/** The statements of an ORM's own transaction. The server's check before PREPARE finds other forms, but cannot undo a COMMIT. */
+const CONTROL = /^\s*(begin|start\s+transaction|commit|end|abort|rollback(?!(\s+(work|transaction))?\s+to\b))\b/i;
+
+/** Runs `work` with a view of the client that cannot end the transaction, or reach the connection's next user. */
+export async function runWork(client: PostgresClient, work: (client: unknown) => unknown): Promise<unknown> {
+  let misuse: Error | undefined;
+  let isOver = false;
+  const query = (...args: [string | { text?: string; submit?: unknown }, ...unknown[]]) => {
+    const config = typeof args[0] === 'string' ? { text: args[0] } : args[0];
+    const control = CONTROL.exec(config?.text ?? '')?.[1];
+    if (isOver) misuse = invalidWorkError('used its client after it returned; await every query');
+    else if (control) misuse ??= invalidWorkError(`ran ${control} inside the resource's transaction; use a savepoint`);
+    if (!misuse) return Reflect.apply(client.query, client, args);
+    // The caller of a cursor or a stream would not see a rejection.
+    if (config.submit) throw misuse;
+    const callback = args.at(-1);
+    return typeof callback === 'function' ? queueMicrotask(() => callback(misuse)) : Promise.reject(misuse);
+  };
+  try {
+    const result = await work(Object.assign(Object.create(client), { query, release() {} }));
+    if (misuse) throw misuse;
+    return result;
+  } finally {
+    isOver = true;
+  }
+}
