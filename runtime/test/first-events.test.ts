@@ -1,4 +1,5 @@
 import * as threePhase from '@synod/machines/three-phase-commit';
+import * as twoPhase from '@synod/machines/two-phase-commit';
 import { defineProtocol, type Protocol } from '@synod/protocol';
 import { lastValueFrom, toArray } from 'rxjs';
 import { describe, expect, test } from 'vitest';
@@ -57,13 +58,20 @@ describe('the events that a protocol emits as it starts', () => {
 });
 
 describe.each<[string, Protocol, Protocol]>([
+  ['two-phase commit', twoPhase.coordinator, twoPhase.participant],
   ['three-phase commit', threePhase.coordinator, threePhase.participant],
   ['three-phase commit by quorums', threePhase.quorumCoordinator, threePhase.quorumParticipant],
 ])('%s', (_, coordinator, participant) => {
-  const input = { coordinator: 'tx@a', participants: ['part@a'] };
+  const input = { coordinator: 'tx@a', participants: ['part@a'], resource: 'accounts@a', operations: {} };
+
+  async function start() {
+    const node = await crashable();
+    await node.system.spawn('accounts', twoPhase.resource, { input: { balances: {} } });
+    return node;
+  }
 
   async function committed() {
-    const node = await crashable();
+    const node = await start();
     const spawn = async () => [
       listen(await node.system.spawn('part', participant, { input }), 'decided'),
       listen(await node.system.spawn('tx', coordinator, { input }), 'decided'),
@@ -84,6 +92,22 @@ describe.each<[string, Protocol, Protocol]>([
     expect(await node.system.stored()).toEqual([]);
   });
 
+  test('a refusal holds across a restart, and both roles tell the abort after another', async () => {
+    const node = await start();
+    const refusing = await node.system.spawn('part', participant, { input: { ...input, operations: { ann: -1 } } });
+    // In two-phase commit, the resource refuses the overdraft.
+    refusing.send({ type: participant === twoPhase.participant ? 'Prepare' : 'participant.abort' });
+    await node.clock.advance(1);
+    for (const isAsked of [true, false]) {
+      await node.restart();
+      const part = listen(await node.system.spawn('part', participant, { input }), 'decided');
+      const tx = listen(await node.system.spawn('tx', coordinator, { input }), 'decided');
+      if (isAsked) node.system.send('tx@a', { type: 'coordinator.commit' });
+      await node.clock.advance(1);
+      expect([part, tx]).toEqual([['abort'], ['abort']]);
+    }
+  });
+
   test('erase frees the names of a finished transaction', async () => {
     const { node, spawn } = await committed();
     await Promise.all([node.system.erase('tx'), node.system.erase('part')]);
@@ -97,7 +121,7 @@ describe.each<[string, Protocol, Protocol]>([
   });
 
   test('erase leaves nothing if a subscriber calls it during the deciding step', async () => {
-    const { system, clock, storage } = await crashable();
+    const { system, clock, storage } = await start();
     const part = await system.spawn('part', participant, { input });
     part.subscribe(({ value }) => String(value).startsWith('commit') && void system.erase('part'));
     (await system.spawn('tx', coordinator, { input })).send({ type: 'coordinator.commit' });
