@@ -1,5 +1,5 @@
 import { rulesFor } from '@synod/protocol';
-import { votingActions, votingGuards, withoutAck } from '../two-phase-commit/atomic-commitment.ts';
+import { votingActions, votingGuards } from '../two-phase-commit/atomic-commitment.ts';
 import type { CoordinatorContext, CoordinatorInput } from './context.ts';
 import * as rules from './rules.ts';
 
@@ -29,9 +29,9 @@ export const actions = {
     send: { to: participants, message: { type: 'VoteRequest' } },
   })),
   /** Skeen 1981: the state is written before the messages of a transition are sent. */
-  sendPreCommit: act((coordinator) => ({
+  sendPreCommit: act(({ participants }) => ({
     change: { prepared: 'preCommit', votes: [] },
-    send: { to: withoutAck(coordinator), message: { type: 'PreCommit' } },
+    send: { to: participants, message: { type: 'PreCommit' } },
   })),
   logCommit: act(() => ({ change: { decision: 'commit', acks: [], reports: {} } })),
   logAbort: act(() => ({ change: { decision: 'abort', votes: [], reports: {} } })),

@@ -64,7 +64,7 @@ export const quorumCoordinatorMachine = setup({ types, delays, guards, actions }
         ackTimeout: {
           target: 'preCommit',
           reenter: true,
-          description: 'No commit quorum yet: ask those again who have not acknowledged',
+          description: 'No commit quorum yet: ask all again, since any may have learnt a decision',
         },
       },
       on: {

@@ -1,6 +1,8 @@
 import { address, type CheckConfiguration, upTo } from '@synod/protocol';
 import type { Model } from '@synod/protocol/internal';
-import { atomicCommitment, nonblocking, outcomeProperties, recovery, termination } from './properties.ts';
+import { forgetAt, forgettingIsPossible, oneRoundAtATime } from '../../two-phase-commit/verify/app-requests.ts';
+import type { ParticipantContext } from '../context.ts';
+import { decidedOrNoQuorum, recordsKept, refusalStands, atomicCommitment, nonblocking, outcomeProperties, recovery, termination } from './properties.ts';
 import { synchronousTimeouts, timeoutsWhenQuiet } from './timing.ts';
 
 type Roles = readonly [coordinator: string, participant: string];
@@ -37,6 +39,32 @@ const quorums = (count: number) => ({
 });
 
 const size = (fallback: number) => ({ default: fallback, min: 1, max: 5 });
+
+/** The transaction starts only after the refusal, so the verdict does not depend on what the participant remembers. */
+function refusal(count: number, roles: Roles): CheckConfiguration {
+const { members, requests } = transaction(count, roles);
+return {
+members,
+requests: [...requests, ...requests.slice(0, 1)],
+requestMayCome: ({ event }, nodes) => event.type !== 'coordinator.commit' || nodes.some(({ context }) => (context as ParticipantContext).willing === false),
+faults: { crashes: 1 },
+timerMayFire: synchronousTimeouts,
+properties: [...atomicCommitment, refusalStands, ...outcomeProperties.slice(1)],
+};
+}
+
+function forgetting(count: number, roles: Roles): CheckConfiguration {
+const { members, requests } = transaction(count, roles);
+return {
+members,
+requests: [...requests.slice(0, 1), forgetAt('coordinator@c'), forgetAt('participant@p1')],
+requestMayCome: oneRoundAtATime,
+network: { order: 'fifo' },
+faults: { crashes: 1 },
+timerMayFire: synchronousTimeouts,
+properties: [...atomicCommitment, recordsKept, forgettingIsPossible, ...outcomeProperties],
+};
+}
 
 export const commitModels: readonly Model[] = [
   {
@@ -95,7 +123,7 @@ export const commitModels: readonly Model[] = [
       timerMayFire: timeoutsWhenQuiet,
       properties: [...atomicCommitment, ...outcomeProperties],
     }),
-    expected: [{ nodes: 2, distinct: 50_844, depth: 29 }],
+    expected: [{ nodes: 2, distinct: 58_734, depth: 30 }],
   },
   {
     name: 'quorum-failures',
@@ -108,7 +136,7 @@ export const commitModels: readonly Model[] = [
       timerMayFire: timeoutsWhenQuiet,
       properties: [...atomicCommitment, ...outcomeProperties],
     }),
-    expected: [{ nodes: 2, distinct: 240_137, depth: 29 }],
+    expected: [{ nodes: 2, distinct: 262_673, depth: 30 }],
   },
   {
     name: 'quorum-recovery',
@@ -120,7 +148,7 @@ export const commitModels: readonly Model[] = [
       properties: [...atomicCommitment, recovery, ...outcomeProperties],
     }),
     expected: [
-      { nodes: 2, distinct: 9_831, depth: 21 },
+      { nodes: 2, distinct: 9_927, depth: 21 },
       { nodes: 3, distinct: 611_228, depth: 32 },
     ],
   },
@@ -131,11 +159,30 @@ export const commitModels: readonly Model[] = [
     configure: (count) => ({
       ...quorums(count),
       faults: { crashes: 2, restarts: false },
-      properties: [...atomicCommitment, termination, ...outcomeProperties],
+      properties: [...atomicCommitment, termination, decidedOrNoQuorum, ...outcomeProperties],
     }),
     expected: [
-      { nodes: 2, distinct: 8_034, depth: 18, violates: ['Termination'] },
-      { nodes: 3, distinct: 335_087, depth: 29, violates: ['Termination'] },
+      { nodes: 2, distinct: 8_202, depth: 18, violates: ['Termination'] },
+      { nodes: 3, distinct: 335_855, depth: 29, violates: ['Termination'] },
     ],
   },
+{
+name: 'refusal', about: 'The app refuses at a participant, and then asks twice to commit. A process may crash and recover.', nodes: size(2), configure: (count) => refusal(count, CRASHES), expected: [{ nodes: 2, distinct: 1_685, depth: 14 }] },
+{
+name: 'quorum-refusal', about: 'With quorums. The app refuses at a participant, and then asks twice to commit. A process may crash and recover.', nodes: size(2), configure: (count) => refusal(count, QUORUMS), expected: [{ nodes: 2, distinct: 1_451, depth: 14 }] },
+{
+name: 'forgetting', about: 'The app asks the coordinator and a participant to forget the transaction. A process may crash and recover.', nodes: size(2), configure: (count) => forgetting(count, CRASHES), expected: [{ nodes: 2, distinct: 27_281, depth: 27 }] },
+{
+name: 'quorum-forgetting', about: 'With quorums. The app asks the coordinator and a participant to forget the transaction. A process may crash and recover.', nodes: size(2), configure: (count) => forgetting(count, QUORUMS), expected: [{ nodes: 2, distinct: 31_270, depth: 29 }] },
+{
+name: 'quorum-lost-decision',
+about: 'With quorums. A message is lost, and a process crashes permanently. A decision reaches all running processes.',
+nodes: size(2),
+configure: (count) => ({
+...quorums(count),
+faults: { crashes: 1, restarts: false, drops: 1 },
+properties: [...atomicCommitment, decidedOrNoQuorum, ...outcomeProperties],
+}),
+expected: [{ nodes: 2, distinct: 8_674, depth: 20 }],
+},
 ];

@@ -1,6 +1,7 @@
 import type { NodeView, Property } from '@synod/protocol';
 import type { StateProperty } from '@synod/protocol/internal';
 import { describeFirst, describeFirstPair, describeSplitDecision, namesOf } from '../../_shared/evidence.ts';
+import { keptWhileNeeded } from '../../two-phase-commit/verify/app-requests.ts';
 import type { CoordinatorContext, ParticipantContext } from '../context.ts';
 
 type Process = NodeView<CoordinatorContext | ParticipantContext>;
@@ -163,3 +164,37 @@ export const outcomeProperties: readonly StateProperty[] = [
   everybody('Commit is possible', 'commit'),
   everybody('Abort is possible', 'abort'),
 ];
+
+export const recordsKept = keptWhileNeeded((nodes) => nodes.filter((each) => decisionOf(each as Process) === null));
+
+/** For a model in which the app always refuses before the transaction starts. */
+export const refusalStands: StateProperty = {
+  name: 'Refusal Stands',
+  about: 'No process commits a transaction that the app has refused at a participant.',
+  source: 'AC3: BHG §7.3, seen from the app',
+  kind: 'always',
+  holds: (nodes) => !someDecided(nodes as readonly Process[], 'commit'),
+  evidence: () => 'The transaction has committed, although the app had refused it before the vote.',
+};
+
+/** Whether the running processes have no decision, and their states allow neither quorum. */
+function lackQuorum(processes: readonly Process[]): boolean {
+  const running = processes.filter(({ up }) => up);
+  const states = running.filter(({ context }) => 'voted' in context).map(stateName);
+  const count = (state: string) => states.filter((each) => each === state).length;
+  const { commitQuorum, abortQuorum } = (processes[0] as Process).context.settings;
+  const mayCommit = count('preCommit') > 0 && count('preCommit') + count('wait') >= commitQuorum;
+  const mayAbort = count('init') > 0 || count('preAbort') + count('wait') >= abortQuorum;
+  return !mayCommit && !mayAbort && running.every((each) => decisionOf(each) === null);
+}
+
+/** The progress that quorums guarantee when crashed processes stay down. */
+export const decidedOrNoQuorum: StateProperty = {
+  ...termination,
+  name: 'Decided or No Quorum',
+  about: 'Every running process decides in the end, unless none of them knows the decision and they can form neither quorum.',
+  source: 'Skeen 1982, termination protocol',
+  kind: 'leadsTo',
+  when: () => true,
+  holds: inEach((processes) => termination.holds(processes) || lackQuorum(processes)),
+};

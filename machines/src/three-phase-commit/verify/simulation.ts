@@ -1,20 +1,23 @@
 import { type Address, inRole, type Member, type NodeView, type Property, upTo } from '@synod/protocol';
 import type { Simulation } from '@synod/protocol/internal';
+import { laterRequests } from '../../two-phase-commit/verify/app-requests.ts';
 import type { ParticipantContext } from '../context.ts';
-import { atomicCommitment, nonblocking } from './properties.ts';
+import { atomicCommitment, nonblocking, recordsKept } from './properties.ts';
 
 /** Simulated milliseconds between the beginnings of two transactions of one client. */
 const EVERY_MS = 500;
 /** Transactions of one client. */
 const TRANSACTIONS = 30;
 
-interface Roles {
+interface Variant {
   readonly coordinator: string;
   readonly participant: string;
+  /** More requests of the app for each transaction. */
+  readonly later?: typeof laterRequests;
 }
 
 /** Each client's transactions are coordinated on one node after the other, and all other nodes take part. */
-function transactions(nodes: number, clients: number, roles: Roles) {
+function transactions(nodes: number, clients: number, variant: Variant) {
   const numbers = upTo(clients * TRANSACTIONS);
   const each = numbers.map((number) => {
     const home = (number % nodes) + 1;
@@ -27,16 +30,17 @@ function transactions(nodes: number, clients: number, roles: Roles) {
     const failing = number % 5 === 0 ? [participants[number % participants.length] as Address] : [];
     return {
       members: [
-        { address: coordinator, role: roles.coordinator, input: { participants } },
+        { address: coordinator, role: variant.coordinator, input: { participants } },
         ...participants.map((address) => ({
           address,
-          role: roles.participant,
+          role: variant.participant,
           input: waiting(participants, coordinator),
         })),
       ] satisfies Member[],
       requests: [
         { to: coordinator, atMs, event: { type: 'coordinator.commit' } },
         ...failing.map((to) => ({ to, atMs: atMs + (number % 3), event: { type: 'participant.abort' } })),
+...(variant.later?.(coordinator, participants, atMs) ?? []),
       ],
     };
   });
@@ -53,18 +57,18 @@ const waiting = (participants: readonly Address[], coordinator: Address) => ({
 const areAllDecided = (role: string) => (nodes: readonly NodeView[]) =>
   inRole<ParticipantContext>(nodes, role).every(({ context }) => context.decision !== null || !context.voted);
 
-const simulation = (name: string, about: string, roles: Roles, properties: readonly Property[]): Simulation => ({
+const simulation = (name: string, about: string, variant: Variant, properties: readonly Property[]): Simulation => ({
   name,
   about,
   nodes: { default: 4, min: 2, max: 7 },
   clients: { default: 1, min: 1, max: 4 },
   configure: ({ nodes, clients }) => ({
-    ...transactions(nodes, clients, roles),
+    ...transactions(nodes, clients, variant),
     properties,
     progress: {
       about: 'every participant that has voted yes has its decision',
       withinMs: 30_000,
-      holds: areAllDecided(roles.participant),
+      holds: areAllDecided(variant.participant),
     },
   }),
 });
@@ -82,4 +86,5 @@ export const commitSimulations: readonly Simulation[] = [
     { coordinator: 'coordinator', participant: 'participant' },
     [...atomicCommitment, ...nonblocking],
   ),
+simulation('requests', 'Transactions with quorums, whose app also repeats its requests to commit, and asks all processes to forget.', { coordinator: 'quorumCoordinator', participant: 'quorumParticipant', later: laterRequests }, [...atomicCommitment, recordsKept]),
 ];

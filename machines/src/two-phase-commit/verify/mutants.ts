@@ -2,6 +2,7 @@ import { forgetting, replacing } from '@synod/protocol';
 import type { Mutant } from '@synod/protocol/internal';
 import * as coordinator from '../coordinator-rules.ts';
 import * as participant from '../participant-rules.ts';
+import { forgetsWithoutAsking } from './app-requests.ts';
 
 // Mutants for mistakes that the papers warn about, each in one guard, one action or one list of records.
 
@@ -124,4 +125,14 @@ export const commitMutants: readonly Mutant[] = [
     check: { model: 'locks', nodes: 2 },
     simulate: { simulation: 'bank', faults: [], seeds: 5, seconds: 20 },
   },
+{
+name: 'starts-again-after-abort',
+mistake: 'A coordinator loses its abort in a crash. The app asks again to commit, and a late vote counts.',
+source: 'Synod 0.3.0',
+role: 'coordinator',
+mutate: forgetting('aborted'),
+violates: ['Agreement', 'Unanimity'],
+check: { model: 'repeated-commit', nodes: 1 },
+},
+{ ...forgetsWithoutAsking, role: 'participant', check: { model: 'forgetting', nodes: 2 }, simulate: { ...bank, simulation: 'requests', seeds: 20 } },
 ];

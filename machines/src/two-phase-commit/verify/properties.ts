@@ -4,6 +4,7 @@ import { matchesState } from 'xstate';
 import { describeFirst, describeSplitDecision, namesOf } from '../../_shared/evidence.ts';
 import type { CoordinatorContext, ParticipantContext } from '../context.ts';
 import type { ResourceContext } from '../resource.ts';
+import { keptWhileNeeded } from './app-requests.ts';
 
 type Nodes = readonly NodeView[];
 
@@ -219,3 +220,8 @@ export const areAllTransactionsDone = (nodes: Nodes): boolean =>
   nodes.every(({ up }) => up) &&
   participants(nodes).every((each) => !isInDoubt(each) && each.value !== 'locking') &&
   resources(nodes).every(({ context }) => Object.keys(context.held).length === 0);
+
+export const recordsKept = keptWhileNeeded((nodes) => [
+  ...coordinators(nodes).filter(({ context }) => !context.committed && !context.aborted),
+  ...participants(nodes).filter(({ context }) => decisionOf(context) === null),
+]);

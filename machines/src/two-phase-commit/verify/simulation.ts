@@ -1,6 +1,7 @@
 import { type Address, type Member, type NodeView, upTo } from '@synod/protocol';
 import type { Simulation } from '@synod/protocol/internal';
-import { areAllTransactionsDone, balancesConserved, commitProperties } from './properties.ts';
+import { laterRequests } from './app-requests.ts';
+import { areAllTransactionsDone, balancesConserved, commitProperties, recordsKept } from './properties.ts';
 
 /** Simulated milliseconds between the beginnings of two transactions of one client. */
 const EVERY_MS = 500;
@@ -39,12 +40,11 @@ function transfers(nodes: number, clients: number) {
       })),
     ];
     const atMs = Math.ceil(number / clients) * EVERY_MS + (number % clients) * 2;
-    return { members, request: { to: coordinator, atMs, event: { type: 'coordinator.commit' } } };
+    return { members, request: { to: coordinator, atMs, event: { type: 'coordinator.commit' } }, later: laterRequests(coordinator, participants, atMs) };
   });
 }
 
-export const commitSimulations: readonly Simulation[] = [
-  {
+const bank: Simulation = {
     name: 'bank',
     about:
       'Transfers between accounts on different nodes. No money is lost under any faults, and all locks are finally released.',
@@ -71,5 +71,18 @@ export const commitSimulations: readonly Simulation[] = [
         },
       };
     },
-  },
-];
+};
+
+const requests: Simulation = {
+...bank,
+name: 'requests',
+about: 'The bank, whose app also repeats its requests to commit, and asks all processes to forget.',
+clients: { ...bank.clients, default: 1 },
+configure: (parameters) => {
+const { properties, ...rest } = bank.configure(parameters);
+const all = transfers(parameters.nodes, parameters.clients);
+return { ...rest, requests: all.flatMap(({ request, later }) => [request, ...later]), properties: [...properties, recordsKept] };
+},
+};
+
+export const commitSimulations: readonly Simulation[] = [bank, requests];
