@@ -2,7 +2,16 @@ import { address, type CheckConfiguration, upTo } from '@synod/protocol';
 import type { Model } from '@synod/protocol/internal';
 import { forgetAt, forgettingIsPossible, oneRoundAtATime } from '../../two-phase-commit/verify/app-requests.ts';
 import type { ParticipantContext } from '../context.ts';
-import { decidedOrNoQuorum, recordsKept, refusalStands, atomicCommitment, nonblocking, outcomeProperties, recovery, termination } from './properties.ts';
+import {
+  atomicCommitment,
+  decidedOrNoQuorum,
+  nonblocking,
+  outcomeProperties,
+  recordsKept,
+  recovery,
+  refusalStands,
+  termination,
+} from './properties.ts';
 import { synchronousTimeouts, timeoutsWhenQuiet } from './timing.ts';
 
 type Roles = readonly [coordinator: string, participant: string];
@@ -42,28 +51,30 @@ const size = (fallback: number) => ({ default: fallback, min: 1, max: 5 });
 
 /** The transaction starts only after the refusal, so the verdict does not depend on what the participant remembers. */
 function refusal(count: number, roles: Roles): CheckConfiguration {
-const { members, requests } = transaction(count, roles);
-return {
-members,
-requests: [...requests, ...requests.slice(0, 1)],
-requestMayCome: ({ event }, nodes) => event.type !== 'coordinator.commit' || nodes.some(({ context }) => (context as ParticipantContext).willing === false),
-faults: { crashes: 1 },
-timerMayFire: synchronousTimeouts,
-properties: [...atomicCommitment, refusalStands, ...outcomeProperties.slice(1)],
-};
+  const { members, requests } = transaction(count, roles);
+  return {
+    members,
+    requests: [...requests, ...requests.slice(0, 1)],
+    requestMayCome: ({ event }, nodes) =>
+      event.type !== 'coordinator.commit' ||
+      nodes.some(({ context }) => (context as ParticipantContext).willing === false),
+    faults: { crashes: 1 },
+    timerMayFire: synchronousTimeouts,
+    properties: [...atomicCommitment, refusalStands, ...outcomeProperties.slice(1)],
+  };
 }
 
 function forgetting(count: number, roles: Roles): CheckConfiguration {
-const { members, requests } = transaction(count, roles);
-return {
-members,
-requests: [...requests.slice(0, 1), forgetAt('coordinator@c'), forgetAt('participant@p1')],
-requestMayCome: oneRoundAtATime,
-network: { order: 'fifo' },
-faults: { crashes: 1 },
-timerMayFire: synchronousTimeouts,
-properties: [...atomicCommitment, recordsKept, forgettingIsPossible, ...outcomeProperties],
-};
+  const { members, requests } = transaction(count, roles);
+  return {
+    members,
+    requests: [...requests.slice(0, 1), forgetAt('coordinator@c'), forgetAt('participant@p1')],
+    requestMayCome: oneRoundAtATime,
+    network: { order: 'fifo' },
+    faults: { crashes: 1 },
+    timerMayFire: synchronousTimeouts,
+    properties: [...atomicCommitment, recordsKept, forgettingIsPossible, ...outcomeProperties],
+  };
 }
 
 export const commitModels: readonly Model[] = [
@@ -166,23 +177,46 @@ export const commitModels: readonly Model[] = [
       { nodes: 3, distinct: 335_855, depth: 29, violates: ['Termination'] },
     ],
   },
-{
-name: 'refusal', about: 'The app refuses at a participant, and then asks twice to commit. A process may crash and recover.', nodes: size(2), configure: (count) => refusal(count, CRASHES), expected: [{ nodes: 2, distinct: 1_685, depth: 14 }] },
-{
-name: 'quorum-refusal', about: 'With quorums. The app refuses at a participant, and then asks twice to commit. A process may crash and recover.', nodes: size(2), configure: (count) => refusal(count, QUORUMS), expected: [{ nodes: 2, distinct: 1_451, depth: 14 }] },
-{
-name: 'forgetting', about: 'The app asks the coordinator and a participant to forget the transaction. A process may crash and recover.', nodes: size(2), configure: (count) => forgetting(count, CRASHES), expected: [{ nodes: 2, distinct: 27_281, depth: 27 }] },
-{
-name: 'quorum-forgetting', about: 'With quorums. The app asks the coordinator and a participant to forget the transaction. A process may crash and recover.', nodes: size(2), configure: (count) => forgetting(count, QUORUMS), expected: [{ nodes: 2, distinct: 31_270, depth: 29 }] },
-{
-name: 'quorum-lost-decision',
-about: 'With quorums. A message is lost, and a process crashes permanently. A decision reaches all running processes.',
-nodes: size(2),
-configure: (count) => ({
-...quorums(count),
-faults: { crashes: 1, restarts: false, drops: 1 },
-properties: [...atomicCommitment, decidedOrNoQuorum, ...outcomeProperties],
-}),
-expected: [{ nodes: 2, distinct: 8_674, depth: 20 }],
-},
+  {
+    name: 'refusal',
+    about: 'The app refuses at a participant, and then asks twice to commit. A process may crash and recover.',
+    nodes: size(2),
+    configure: (count) => refusal(count, CRASHES),
+    expected: [{ nodes: 2, distinct: 1_685, depth: 14 }],
+  },
+  {
+    name: 'quorum-refusal',
+    about:
+      'With quorums. The app refuses at a participant, and then asks twice to commit. A process may crash and recover.',
+    nodes: size(2),
+    configure: (count) => refusal(count, QUORUMS),
+    expected: [{ nodes: 2, distinct: 1_451, depth: 14 }],
+  },
+  {
+    name: 'forgetting',
+    about: 'The app asks the coordinator and a participant to forget the transaction. A process may crash and recover.',
+    nodes: size(2),
+    configure: (count) => forgetting(count, CRASHES),
+    expected: [{ nodes: 2, distinct: 27_281, depth: 27 }],
+  },
+  {
+    name: 'quorum-forgetting',
+    about:
+      'With quorums. The app asks the coordinator and a participant to forget the transaction. A process may crash and recover.',
+    nodes: size(2),
+    configure: (count) => forgetting(count, QUORUMS),
+    expected: [{ nodes: 2, distinct: 31_270, depth: 29 }],
+  },
+  {
+    name: 'quorum-lost-decision',
+    about:
+      'With quorums. A message is lost, and a process crashes permanently. A decision reaches all running processes.',
+    nodes: size(2),
+    configure: (count) => ({
+      ...quorums(count),
+      faults: { crashes: 1, restarts: false, drops: 1 },
+      properties: [...atomicCommitment, decidedOrNoQuorum, ...outcomeProperties],
+    }),
+    expected: [{ nodes: 2, distinct: 8_674, depth: 20 }],
+  },
 ];

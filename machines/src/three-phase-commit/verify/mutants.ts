@@ -7,10 +7,10 @@ import * as participant from '../participant-rules.ts';
 // Mutants for mistakes that the papers warn about, each in one guard or one list of fields.
 
 const forgetsRefusal = {
-mistake: "A participant loses the app's refusal in a crash, and then votes yes.",
-source: 'Synod 0.3.0',
-mutate: forgetting('willing'),
-violates: ['Refusal Stands'],
+  mistake: "A participant loses the app's refusal in a crash, and then votes yes.",
+  source: 'Synod 0.3.0',
+  mutate: forgetting('willing'),
+  violates: ['Refusal Stands'],
 };
 
 export const commitMutants: readonly Mutant[] = [
@@ -89,25 +89,36 @@ export const commitMutants: readonly Mutant[] = [
     violates: ['Agreement'],
     check: { model: 'quorum-failures', nodes: 2 },
   },
-{ ...forgetsRefusal, name: 'forgets-a-refusal', role: 'participant', check: { model: 'refusal', nodes: 2 } },
-{ ...forgetsRefusal, name: 'forgets-a-refusal-with-quorums', role: 'quorumParticipant', check: { model: 'quorum-refusal', nodes: 2 } },
-{ ...forgetsWithoutAsking, role: 'quorumParticipant', violates: ['Kept While Needed', 'Agreement'], check: { model: 'quorum-forgetting', nodes: 2 }, simulate: { simulation: 'requests', faults: ['all'], seeds: 20, seconds: 20 } },
-{
-name: 'forgets-after-one-answer',
-mistake: 'The coordinator tells all to forget the transaction when the first participant has finished.',
-source: 'BHG §7.5, recovery: a process that restarts asks the others',
-role: 'coordinator',
-mutate: replacing({ haveAllFinished: () => true }),
-violates: ['Kept While Needed', 'Agreement'],
-check: { model: 'forgetting', nodes: 2 },
-},
-{
-name: 'never-asks-the-coordinator',
-mistake: 'A participant without a quorum waits, although the coordinator runs and knows the decision.',
-source: 'Synod 0.3.0',
-role: 'quorumParticipant',
-mutate: replacing({ askCoordinator: participant.act(() => ({})) }),
-violates: ['Decided or No Quorum'],
-check: { model: 'quorum-lost-decision', nodes: 2 },
-},
+  { ...forgetsRefusal, name: 'forgets-a-refusal', role: 'participant', check: { model: 'refusal', nodes: 2 } },
+  {
+    ...forgetsRefusal,
+    name: 'forgets-a-refusal-with-quorums',
+    role: 'quorumParticipant',
+    check: { model: 'quorum-refusal', nodes: 2 },
+  },
+  {
+    ...forgetsWithoutAsking,
+    role: 'quorumParticipant',
+    violates: ['Kept While Needed', 'Agreement'],
+    check: { model: 'quorum-forgetting', nodes: 2 },
+    simulate: { simulation: 'requests', faults: ['all'], seeds: 20, seconds: 20 },
+  },
+  {
+    name: 'forgets-after-one-answer',
+    mistake: 'The coordinator tells all to forget the transaction when the first participant has finished.',
+    source: 'BHG §7.5, recovery: a process that restarts asks the others',
+    role: 'coordinator',
+    mutate: replacing({ haveAllFinished: () => true }),
+    violates: ['Kept While Needed', 'Agreement'],
+    check: { model: 'forgetting', nodes: 2 },
+  },
+  {
+    name: 'never-asks-the-coordinator',
+    mistake: 'A participant without a quorum waits, although the coordinator runs and knows the decision.',
+    source: 'Synod 0.3.0',
+    role: 'quorumParticipant',
+    mutate: replacing({ askCoordinator: participant.act(() => ({})) }),
+    violates: ['Decided or No Quorum'],
+    check: { model: 'quorum-lost-decision', nodes: 2 },
+  },
 ];

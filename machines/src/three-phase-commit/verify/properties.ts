@@ -192,7 +192,8 @@ function lackQuorum(processes: readonly Process[]): boolean {
 export const decidedOrNoQuorum: StateProperty = {
   ...termination,
   name: 'Decided or No Quorum',
-  about: 'Every running process decides in the end, unless none of them knows the decision and they can form neither quorum.',
+  about:
+    'Every running process decides in the end, unless none of them knows the decision and they can form neither quorum.',
   source: 'Skeen 1982, termination protocol',
   kind: 'leadsTo',
   when: () => true,

@@ -40,7 +40,7 @@ function transactions(nodes: number, clients: number, variant: Variant) {
       requests: [
         { to: coordinator, atMs, event: { type: 'coordinator.commit' } },
         ...failing.map((to) => ({ to, atMs: atMs + (number % 3), event: { type: 'participant.abort' } })),
-...(variant.later?.(coordinator, participants, atMs) ?? []),
+        ...(variant.later?.(coordinator, participants, atMs) ?? []),
       ],
     };
   });
@@ -86,5 +86,10 @@ export const commitSimulations: readonly Simulation[] = [
     { coordinator: 'coordinator', participant: 'participant' },
     [...atomicCommitment, ...nonblocking],
   ),
-simulation('requests', 'Transactions with quorums, whose app also repeats its requests to commit, and asks all processes to forget.', { coordinator: 'quorumCoordinator', participant: 'quorumParticipant', later: laterRequests }, [...atomicCommitment, recordsKept]),
+  simulation(
+    'requests',
+    'Transactions with quorums, whose app also repeats its requests to commit, and asks all processes to forget.',
+    { coordinator: 'quorumCoordinator', participant: 'quorumParticipant', later: laterRequests },
+    [...atomicCommitment, recordsKept],
+  ),
 ];

@@ -8,4 +8,10 @@ describe('in simulated time, under every fault', () => {
     expect(violations).toEqual([]);
     expect(steps).toBeGreaterThan(1_000);
   });
+
+  it('all properties hold while the app repeats its requests and forgets transactions', () => {
+    const { violations, steps } = simulate(specification, { simulation: 'requests', seed: 1, seconds: 10 });
+    expect(violations).toEqual([]);
+    expect(steps).toBeGreaterThan(500);
+  });
 });

@@ -15,7 +15,8 @@ export const forgetAt = (to: Address) => ({ to, event: { type: FORGET } });
 
 /** Allows one round of forgetting at a time, which keeps a model small. */
 export const oneRoundAtATime: NonNullable<CheckConfiguration['requestMayCome']> = ({ event }, _, { inFlight }) =>
-  event.type !== FORGET || inFlight.every(({ message }) => !['FinishedRequest', 'Finished', 'Forget'].includes(message.type));
+  event.type !== FORGET ||
+  inFlight.every(({ message }) => !['FinishedRequest', 'Finished', 'Forget'].includes(message.type));
 
 /** For a transaction that starts at `atMs`: the app asks again to commit, and asks each process to forget, both too early and later. */
 export const laterRequests = (coordinator: Address, participants: readonly Address[], atMs: number) =>
@@ -51,7 +52,8 @@ export const forgettingIsPossible: Property = {
 
 export const forgetsWithoutAsking: Omit<Mutant, 'role'> = {
   name: 'forgets-without-asking',
-  mistake: 'A participant forgets a committed transaction while another is in doubt, and then answers it with an abort.',
+  mistake:
+    'A participant forgets a committed transaction while another is in doubt, and then answers it with an abort.',
   source: 'BHG §7.4: a process in doubt may ask any other',
   mutate: replacing({ askFinished: raise({ type: 'Forget' }) }),
   violates: ['Kept While Needed', 'Agreement', 'Unanimity', 'Conservation'],

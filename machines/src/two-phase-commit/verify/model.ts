@@ -98,30 +98,32 @@ export const commitModels: readonly Model[] = [
     }),
     expected: [{ nodes: 2, distinct: 115_556, depth: 35 }],
   },
-{
-name: 'repeated-commit',
-about: 'The app asks twice to commit, votes may be late, and any two nodes may crash and recover. An abort stays an abort.',
-nodes: { ...size, default: 1 },
-configure: (count) => ({
-...single(count, [recovery]),
-requests: [start('c'), start('c')],
-timerMayFire: ({ id }, _, { inFlight }) => inFlight.length === 0 || id.includes('.voteTimeout.'),
-faults: { crashes: 2 },
-}),
-expected: [{ nodes: 1, distinct: 3_921, depth: 17 }],
-},
-{
-name: 'forgetting',
-about: 'The app asks the coordinator and a participant to forget the transaction, and a node may crash and recover.',
-nodes: size,
-configure: (count) => ({
-...single(count, [recordsKept, forgettingIsPossible]),
-requests: [start('c'), forgetAt('coordinator@c'), forgetAt('participant-c@n1')],
-requestMayCome: oneRoundAtATime,
-faults: { crashes: 1 },
-}),
-expected: [{ nodes: 2, distinct: 92_237, depth: 36 }],
-},
+  {
+    name: 'repeated-commit',
+    about:
+      'The app asks twice to commit, votes may be late, and any two nodes may crash and recover. An abort stays an abort.',
+    nodes: { ...size, default: 1 },
+    configure: (count) => ({
+      ...single(count, [recovery]),
+      requests: [start('c'), start('c')],
+      timerMayFire: ({ id }, _, { inFlight }) => inFlight.length === 0 || id.includes('.voteTimeout.'),
+      faults: { crashes: 2 },
+    }),
+    expected: [{ nodes: 1, distinct: 3_921, depth: 17 }],
+  },
+  {
+    name: 'forgetting',
+    about:
+      'The app asks the coordinator and a participant to forget the transaction, and a node may crash and recover.',
+    nodes: size,
+    configure: (count) => ({
+      ...single(count, [recordsKept, forgettingIsPossible]),
+      requests: [start('c'), forgetAt('coordinator@c'), forgetAt('participant-c@n1')],
+      requestMayCome: oneRoundAtATime,
+      faults: { crashes: 1 },
+    }),
+    expected: [{ nodes: 2, distinct: 92_237, depth: 36 }],
+  },
 ];
 
 /** A transfer between the accounts of two nodes. */

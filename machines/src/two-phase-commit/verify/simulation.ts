@@ -40,49 +40,57 @@ function transfers(nodes: number, clients: number) {
       })),
     ];
     const atMs = Math.ceil(number / clients) * EVERY_MS + (number % clients) * 2;
-    return { members, request: { to: coordinator, atMs, event: { type: 'coordinator.commit' } }, later: laterRequests(coordinator, participants, atMs) };
+    return {
+      members,
+      request: { to: coordinator, atMs, event: { type: 'coordinator.commit' } },
+      later: laterRequests(coordinator, participants, atMs),
+    };
   });
 }
 
 const bank: Simulation = {
-    name: 'bank',
-    about:
-      'Transfers between accounts on different nodes. No money is lost under any faults, and all locks are finally released.',
-    nodes: { default: 4, min: 3, max: 7 },
-    clients: { default: 3, min: 1, max: 8 },
-    configure: ({ nodes, clients }) => {
-      const all = transfers(nodes, clients);
-      const accounts = upTo(ACCOUNTS).map((number) => [`account-${number - 1}`, BALANCE] as const);
-      return {
-        members: [
-          ...upTo(nodes).map((node) => ({
-            address: resourceAt(node),
-            role: 'resource',
-            input: { balances: Object.fromEntries(accounts) },
-          })),
-          ...all.flatMap(({ members }) => members),
-        ],
-        requests: all.map(({ request }) => request),
-        properties: [...commitProperties, balancesConserved(nodes * ACCOUNTS * BALANCE)],
-        progress: {
-          about: 'nobody is in doubt, and no account is locked',
-          withinMs: 30_000,
-          holds: (now: readonly NodeView[]) => areAllTransactionsDone(now),
-        },
-      };
-    },
+  name: 'bank',
+  about:
+    'Transfers between accounts on different nodes. No money is lost under any faults, and all locks are finally released.',
+  nodes: { default: 4, min: 3, max: 7 },
+  clients: { default: 3, min: 1, max: 8 },
+  configure: ({ nodes, clients }) => {
+    const all = transfers(nodes, clients);
+    const accounts = upTo(ACCOUNTS).map((number) => [`account-${number - 1}`, BALANCE] as const);
+    return {
+      members: [
+        ...upTo(nodes).map((node) => ({
+          address: resourceAt(node),
+          role: 'resource',
+          input: { balances: Object.fromEntries(accounts) },
+        })),
+        ...all.flatMap(({ members }) => members),
+      ],
+      requests: all.map(({ request }) => request),
+      properties: [...commitProperties, balancesConserved(nodes * ACCOUNTS * BALANCE)],
+      progress: {
+        about: 'nobody is in doubt, and no account is locked',
+        withinMs: 30_000,
+        holds: (now: readonly NodeView[]) => areAllTransactionsDone(now),
+      },
+    };
+  },
 };
 
 const requests: Simulation = {
-...bank,
-name: 'requests',
-about: 'The bank, whose app also repeats its requests to commit, and asks all processes to forget.',
-clients: { ...bank.clients, default: 1 },
-configure: (parameters) => {
-const { properties, ...rest } = bank.configure(parameters);
-const all = transfers(parameters.nodes, parameters.clients);
-return { ...rest, requests: all.flatMap(({ request, later }) => [request, ...later]), properties: [...properties, recordsKept] };
-},
+  ...bank,
+  name: 'requests',
+  about: 'The bank, whose app also repeats its requests to commit, and asks all processes to forget.',
+  clients: { ...bank.clients, default: 1 },
+  configure: (parameters) => {
+    const { properties, ...rest } = bank.configure(parameters);
+    const all = transfers(parameters.nodes, parameters.clients);
+    return {
+      ...rest,
+      requests: all.flatMap(({ request, later }) => [request, ...later]),
+      properties: [...properties, recordsKept],
+    };
+  },
 };
 
 export const commitSimulations: readonly Simulation[] = [bank, requests];
