@@ -13,7 +13,7 @@ import type { Implementation } from '../../src/steps/implementation.ts';
 import { writeTests } from '../../src/write/file.ts';
 
 /** Testing all roles takes a minute, so the default is a diverse subset. */
-const BOUNDS = isRelease ? { worlds: 3_000, patience: 1_500 } : { worlds: 200, patience: 150 };
+const BOUNDS = isRelease ? { worlds: 3_000, patience: 1_500 } : { worlds: 300, patience: 150 };
 
 const DEFAULT = ['raft server', 'paxos acceptor', 'three-phase-commit participant', 'heartbeat-detector detector'];
 
