@@ -50,13 +50,10 @@ const SURVIVORS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'three-phase-commit participant': {
     'preCommit.judging → abort always when areAllUncertain: is gone':
       'TR3 is asked in preCommit too, where it never applies: who judges there is not uncertain',
-    'preCommit.judging → abort always when areAllUncertain: leads to init': 'the same',
+    'preCommit.judging → abort always when areAllUncertain: leads to forgotten': 'the same',
     'preCommit.judging → abort always when areAllUncertain: does not sendAbort': 'the same',
   },
-  'three-phase-commit quorumCoordinator': {
-    'init → abort always when hasAborted: is gone':
-      'one that aborted before its PreCommit aborts again, since it had started; it takes one that aborted after it',
-  },
+  'three-phase-commit quorumCoordinator': {},
   'gossip replica': {},
 };
 
