@@ -1,2 +1,3 @@
 export { postgresResource } from './postgres/resource.ts';
+export { transactions } from './transactions.ts';
 export type { Resource, Transactions } from './types.ts';

@@ -1,0 +1,68 @@
+import type { Address, Message } from '@synod/protocol';
+import type { HostStep } from '@synod/protocol/internal';
+import type { EventObject } from 'xstate';
+import type { ChartItem } from './messages.ts';
+import { Part } from './part.ts';
+
+/** The part that collects the votes of a transaction. */
+export class Coordinator extends Part {
+  #operations: ReadonlyMap<Address, Uint8Array> | undefined;
+
+  get #isVoting(): boolean {
+    return this.snapshot.value === this.charts.voting;
+  }
+
+  /** Asks for the votes. A participant that gets no operation refuses. */
+  begin(operations: ReadonlyMap<Address, Uint8Array> | undefined): void {
+    // The requests need not wait for this row: without it, abort is presumed.
+    this.owner.open.set(this.name, this);
+    this.host.store.save(this.row);
+    this.#operations = operations;
+    this.start().deliver({ type: 'coordinator.commit' });
+    this.#operations = undefined;
+  }
+
+  /** Counts a missing vote as no, like the chart's timeout. It does nothing once all have voted. */
+  giveUp(reason: string): void {
+    if (!this.#isVoting) return;
+    this.explain(reason);
+    this.deliver({ type: 'Vote', vote: 'no' } as Message, this.awaited()[0]);
+  }
+
+  protected awaited(): readonly Address[] {
+    const { votes, acks } = this.snapshot.context;
+    return this.row.header.participants.filter((each) => !(this.#isVoting ? votes : acks).includes(each));
+  }
+
+  /** Two-phase commit presumes abort only when it is asked. Asking for the participants releases their locks sooner. */
+  protected recover(): void {
+    const { header, decision } = this.row;
+    if (header.protocol !== 'two-phase' || decision === 'commit') return;
+    this.explain(`The coordinator ${this.host.node} restarted.`);
+    for (const each of header.participants) this.deliver({ type: 'DecisionRequest' }, each);
+  }
+
+  protected decided(): void {
+    this.owner.decided(this.row);
+  }
+
+  protected override timedOut(event: EventObject): void {
+    if (this.#isVoting)
+      this.explain(`${this.awaited().join(', ')} did not vote within ${this.row.header.prepareTimeoutMs} ms.`);
+    if (this.isUncertain) this.block();
+    super.timedOut(event);
+  }
+
+  protected override itemFor(to: Address, message: Message): ChartItem {
+    // After its end record, the chart answers as if it had no record. That would mislead a participant restored from a backup.
+    const isMisleading = message.type === 'Abort' && this.row.decision === 'commit';
+    const item = super.itemFor(to, isMisleading ? { type: 'Commit' } : message);
+    if (this.#operations) item.operation = this.#operations.get(to);
+    return item;
+  }
+
+  protected override conclude(step: HostStep): void {
+    super.conclude(step);
+    if (this.row.decision && this.charts.finished.includes(this.state)) this.finish();
+  }
+}

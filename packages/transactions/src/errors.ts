@@ -1,0 +1,47 @@
+import { SynodError } from '@synod/protocol';
+
+export const optionInvalidError = (name: string, todo: string) =>
+  new SynodError('OPTION_INVALID', `Invalid option ${name}; ${todo}.`);
+
+export const transactionInvalidError = (what: string, todo: string) =>
+  new SynodError('TRANSACTION_INVALID', `Invalid ${what}; ${todo}.`);
+
+export const resourceUnknownError = (resource: string) =>
+  new SynodError(
+    'TRANSACTION_RESOURCE_UNKNOWN',
+    `There is no resource ${resource}; check its spelling, and the option resources on that node.`,
+  );
+
+export const overloadedError = (node: string) =>
+  new SynodError(
+    'TRANSACTION_OVERLOADED',
+    `${node} has too many open transactions; try again later, and look at inDoubt().`,
+  );
+
+export const unwritableError = (node: string, cause: unknown) =>
+  new SynodError('TRANSACTION_STORAGE_FAILED', `${node} cannot store transactions; repair its disk, or free space.`, {
+    cause,
+  });
+
+const indefiniteError = (code: string, what: string, id: string) =>
+  new SynodError(code, `${what}; transaction ${id} may still commit, so repeat it only with the same key.`, {
+    definite: false,
+    details: { id },
+  });
+
+export const timeoutError = (id: string, timeoutMs: number) =>
+  indefiniteError('TRANSACTION_TIMEOUT', `No decision was known after ${timeoutMs} ms`, id);
+
+export const interruptedError = (id: string) => indefiniteError('SYSTEM_STOPPED', 'The system has stopped', id);
+
+export const stoppedError = () => new SynodError('SYSTEM_STOPPED', 'The system has stopped; create a new one.');
+
+export const notResolvedError = (id: string, why: string) =>
+  new SynodError('TRANSACTION_NOT_RESOLVED', `Cannot resolve transaction ${id}, because ${why}.`);
+
+export const resolutionPendingError = (id: string) =>
+  new SynodError(
+    'TRANSACTION_NOT_RESOLVED',
+    `The decision for transaction ${id} may not be stored; repeat it when the node and its disk work.`,
+    { definite: false, details: { id } },
+  );

@@ -1,0 +1,82 @@
+// The messages between the hosts of different nodes.
+
+import { type Address, isAddress } from '@synod/protocol';
+import * as v from 'valibot';
+
+export const MAX_PARTICIPANTS = 64;
+export const MAX_OPERATION_BYTES = 1_000_000;
+export const MAX_REASON_LENGTH = 1_000;
+export const MIN_PREPARE_TIMEOUT_MS = 10;
+
+/** The coordinator's name in addresses. No resource can have it. */
+export const COORDINATOR = '_coordinator';
+
+export const isKey = (key: unknown): key is string =>
+  typeof key === 'string' && key.length > 0 && key.length <= 256 && key.isWellFormed() && !key.includes('\0');
+
+/** An id consists of the coordinator's storage, the start of its host, and a counter. */
+export const isId = (id: unknown): id is string =>
+  typeof id === 'string' && /^[a-z0-9]{1,20}-[a-z0-9]{1,20}-\d{1,16}$/.test(id);
+
+const id = v.custom<string>(isId);
+const address = v.custom<Address>(isAddress);
+const storage = v.pipe(v.string(), v.maxLength(20));
+const reason = v.optional(v.pipe(v.string(), v.maxLength(MAX_REASON_LENGTH)));
+
+/** The facts that all parts of a transaction share. */
+const header = v.object({
+  protocol: v.picklist(['two-phase', 'three-phase']),
+  coordinator: address,
+  participants: v.pipe(v.array(address), v.minLength(1), v.maxLength(MAX_PARTICIPANTS)),
+  /** The identity of each participant's storage. It is empty if the node did not answer; no resource then prepares. */
+  storages: v.pipe(v.array(storage), v.maxLength(MAX_PARTICIPANTS)),
+  prepareTimeoutMs: v.pipe(v.number(), v.finite(), v.minValue(MIN_PREPARE_TIMEOUT_MS)),
+  key: v.optional(v.custom<string>(isKey)),
+});
+
+const route = { id, from: address, to: address };
+
+/** A message of a chart. It has the header if a receiver without a record must answer. */
+const chartItem = v.object({
+  kind: v.literal('chart'),
+  ...route,
+  message: v.looseObject({ type: v.string() }),
+  header: v.optional(header),
+  operation: v.optional(v.custom<Uint8Array>((it) => it instanceof Uint8Array && it.length <= MAX_OPERATION_BYTES)),
+  reason,
+});
+
+/** Asks a participant for a report, and binds the transaction's key if it is free. */
+const inquiry = v.object({ kind: v.literal('inquiry'), ...route });
+
+/** A participant's progress in `first`: the transaction to which its node has bound the key, or else `id`. */
+const report = v.object({
+  kind: v.literal('report'),
+  ...route,
+  first: id,
+  decision: v.optional(v.picklist(['commit', 'abort'])),
+  isApplied: v.boolean(),
+  reason,
+});
+
+const profileRequest = v.object({ kind: v.literal('profileRequest') });
+const profile = v.object({ kind: v.literal('profile'), storage, resources: v.array(v.string()) });
+
+export const batch = v.object({
+  type: v.literal('Batch'),
+  items: v.array(v.variant('kind', [chartItem, report, inquiry, profileRequest, profile])),
+});
+
+export type Header = v.InferOutput<typeof header>;
+export type ChartItem = v.InferOutput<typeof chartItem>;
+export type Inquiry = v.InferOutput<typeof inquiry>;
+export type Report = v.InferOutput<typeof report>;
+export type Profile = v.InferOutput<typeof profile>;
+export type Batch = v.InferOutput<typeof batch>;
+export type Item = Batch['items'][number];
+
+export const processesOf = ({ coordinator, participants }: Header): Address[] => [coordinator, ...participants];
+
+/** The identity of the storage on which a process of a transaction keeps its record. */
+export const storageOf = (id: string, header: Header, process: Address): string | undefined =>
+  process === header.coordinator ? id.slice(0, id.indexOf('-')) : header.storages[header.participants.indexOf(process)];

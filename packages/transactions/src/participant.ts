@@ -1,0 +1,140 @@
+import { type Address, actorOf, nodeOf } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { unpack } from './codec.ts';
+import { resourceUnknownError } from './errors.ts';
+import { type ChartItem, processesOf } from './messages.ts';
+import { Part } from './part.ts';
+import { backOffMs } from './scheduler.ts';
+import type { Decision, ResourceCall } from './types.ts';
+
+/** A node with this many open parts refuses new transactions. */
+export const MAX_OPEN = 10_000;
+
+/** The part that calls a resource: `prepare` once its intent is durable, and `commit` or `abort` once the decision is. */
+export class Participant extends Part {
+  /** Settles when `prepare` has. */
+  #preparing: Promise<void> | undefined;
+  /** The controller of the call in progress. */
+  #call: AbortController | undefined;
+
+  override receive(item: ChartItem): void {
+    const { row } = this;
+    if (item.message.type !== this.charts.request || row.decision) return super.receive(item);
+    if (this.isOpen || item.from !== row.header.coordinator) return;
+    const obstacle = item.operation && this.#obstacle();
+    this.#tell('preparing');
+    if (!item.operation || obstacle) return this.#refuse(obstacle ?? 'was not asked to prepare.');
+    row.operation = item.operation;
+    this.save();
+    this.whenDurable(() => {
+      if (!row.decision) this.#preparing = this.#prepare();
+    });
+  }
+
+  /** Fires the signal of the call in progress. */
+  interrupt(): void {
+    this.#call?.abort();
+  }
+
+  protected awaited(): readonly Address[] {
+    const { header, self } = this.row;
+    if (!this.isUncertain) return [];
+    if (this.timeouts === 0) return [header.coordinator];
+    const isSilent = (peer: Address) => (this.heard.get(peer) ?? 0) < Math.max(1, this.timeouts - 2);
+    return processesOf(header).filter((each) => each === header.coordinator || (each !== self && isSilent(each)));
+  }
+
+  protected recover(): void {
+    if (this.row.decision || this.isUncertain) return;
+    this.#tell('preparing');
+    this.#refuse('restarted while it prepared.');
+  }
+
+  protected override replay(): void {
+    this.#tell('applied');
+  }
+
+  protected decided(decision: Decision): void {
+    this.interrupt();
+    void this.#apply(decision);
+  }
+
+  /** Returns the reason why the resource must not prepare. If there is none, the key is now bound to this transaction. */
+  #obstacle(): string | undefined {
+    const { row, host } = this;
+    if (!host.settings.resources.has(actorOf(row.self))) return 'does not exist.';
+    if (host.store.mayHaveErased(row.id)) return 'got the request too late.';
+    if (this.owner.open.size >= MAX_OPEN) return 'is on a node with too many open transactions.';
+    return host.store.bind(row).id === row.id ? undefined : 'knows the key from another transaction.';
+  }
+
+  #tell(progress: keyof typeof this.charts.events): void {
+    for (const type of this.charts.events[progress]) this.deliver({ type });
+  }
+
+  #refuse(why: string): void {
+    this.explain(`${this.row.self} ${why}`);
+    this.#tell('refused');
+  }
+
+  async #prepare(): Promise<void> {
+    const { prepareTimeoutMs } = this.row.header;
+    // The coordinator times out first, unless it has failed.
+    const timer = this.host.scheduler.after(1.1 * prepareTimeoutMs, () =>
+      this.#refuse(`did not vote within ${prepareTimeoutMs} ms.`),
+    );
+    const refusal = await this.#invoke('prepare').then(
+      (result) => (result === false ? 'refused.' : undefined),
+      (error: unknown) => `failed to prepare: ${describeError(error)}`,
+    );
+    timer.cancel();
+    if (refusal) this.#refuse(refusal);
+    else this.#tell('prepared');
+  }
+
+  async #apply(decision: Decision): Promise<void> {
+    const { scheduler, runtime, endpoint } = this.host;
+    const { id, self, header, operation, reason } = this.row;
+    await this.#preparing;
+    for (let failures = 0; operation; failures++) {
+      try {
+        await this.#invoke(decision);
+        break;
+      } catch (error) {
+        if (scheduler.isStopped) return;
+        this.error = describeError(error);
+        runtime.warn('TRANSACTION_RESOURCE_FAILED', `${self} failed to ${decision}, and retries: ${this.error}`, error);
+        await scheduler.sleep(backOffMs(failures));
+      }
+    }
+    if (scheduler.isStopped) return;
+    this.#tell('applied');
+    this.finish();
+    // A report confirms that the key is bound, which is certain only with an operation.
+    if (!operation && header.key !== undefined) return;
+    const to = header.coordinator;
+    endpoint.send(nodeOf(to), { kind: 'report', id, from: self, to, first: id, decision, isApplied: true, reason });
+  }
+
+  async #invoke(method: 'prepare' | Decision): Promise<unknown> {
+    const { settings, store, scheduler } = this.host;
+    const { id, self, operation } = this.row;
+    if (scheduler.isStopped) return false;
+    const resource = settings.resources.get(actorOf(self));
+    if (!resource) throw resourceUnknownError(self);
+    const controller = new AbortController();
+    const call: ResourceCall = {
+      owner: store.ownerOf(actorOf(self)),
+      // Node creates a signal at its first use, which is slow.
+      get signal() {
+        return controller.signal;
+      },
+    };
+    this.#call = controller;
+    try {
+      return await resource[method](id, operation && unpack(operation), call);
+    } finally {
+      this.#call = undefined;
+    }
+  }
+}

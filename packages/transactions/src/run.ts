@@ -1,0 +1,111 @@
+import { type Address, nodeOf } from '@synod/protocol';
+import type { HostContext } from './context.ts';
+import { timeoutError } from './errors.ts';
+import type { Report } from './messages.ts';
+import type { Timer } from './scheduler.ts';
+import type { Row } from './store.ts';
+import type { TransactionResult } from './types.ts';
+
+/** After the decision, a run asks for missing reports this often within `prepareTimeoutMs`. */
+const POLLS = 10;
+
+/** After this many polls, a run stops waiting for resources to apply the decision. */
+const PATIENCE = 5;
+
+/** One call of `run`. It waits for the decision, and then for the participants' reports. */
+export class Run {
+  id: string;
+  isSettled = false;
+  readonly result: Promise<TransactionResult>;
+  readonly #host: HostContext;
+  readonly #reports = new Map<Address, Report>();
+  readonly #deadline: Timer;
+  #poll: Timer | undefined;
+  #polls = 0;
+  /** The coordinator's row, once its decision is durable. */
+  #row: Row | undefined;
+  #resolve!: (result: TransactionResult) => void;
+  #reject!: (error: unknown) => void;
+
+  constructor(host: HostContext, id: string, timeoutMs: number) {
+    this.#host = host;
+    this.id = id;
+    this.result = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    this.#deadline = host.scheduler.after(timeoutMs, () => this.end(timeoutError(this.id, timeoutMs)));
+  }
+
+  /** `isRepeat`: the participants may have reported before this run began. */
+  decided(row: Row, isRepeat = false): void {
+    if (this.#row || this.isSettled) return;
+    this.#row = row;
+    if (isRepeat || (row.decision === 'abort' && row.header.key !== undefined)) this.#inquire(row);
+    this.#wait(row);
+  }
+
+  receive(report: Report): void {
+    if (!this.#hasApplied(report.from)) this.#reports.set(report.from, report);
+    this.#check();
+  }
+
+  /** Resolves if the result is known, and otherwise rejects with `error`. */
+  end(error?: unknown): void {
+    const result = this.#known();
+    this.isSettled = true;
+    this.#deadline.cancel();
+    this.#poll?.cancel();
+    if (result) this.#resolve(result);
+    else this.#reject(error);
+  }
+
+  #hasApplied(participant: Address): boolean {
+    return this.#reports.get(participant)?.isApplied === true;
+  }
+
+  #wait(row: Row): void {
+    this.#poll = this.#host.scheduler.after(row.header.prepareTimeoutMs / POLLS, () => {
+      this.#polls++;
+      this.#inquire(row);
+      this.#wait(row);
+    });
+    this.#check();
+  }
+
+  /** Repeats the decision first, because a participant may have missed it. */
+  #inquire({ id, self: from, header, decision, reason }: Row): void {
+    const { endpoint } = this.#host;
+    const news = decision === 'commit' ? { message: { type: 'Commit' } } : { message: { type: 'Abort' }, header };
+    for (const to of header.participants.filter((each) => !this.#hasApplied(each))) {
+      endpoint.send(nodeOf(to), { kind: 'chart', id, from, to, reason, ...news });
+      endpoint.send(nodeOf(to), { kind: 'inquiry', id, from, to });
+    }
+  }
+
+  #check(): void {
+    const isDue = this.#polls >= PATIENCE || this.#row?.header.participants.every((each) => this.#hasApplied(each));
+    if (isDue && this.#known()) this.end();
+  }
+
+  #known(): TransactionResult | undefined {
+    const outcome = this.#row && this.#outcome(this.#row);
+    if (!this.#row || !outcome?.decision) return undefined;
+    const { id, decision, reason } = outcome;
+    const pending = this.#row.header.participants.filter((each) => !this.#hasApplied(each));
+    return { id, decision, ...(decision === 'abort' && reason !== undefined && { reason }), pending };
+  }
+
+  /**
+   * An abort says nothing about other transactions with the same key. A commit needs the key at every participant, so
+   * one participant that has bound it to an aborted transaction proves that none commits.
+   */
+  #outcome(row: Row): Pick<Report, 'id' | 'decision' | 'reason'> | undefined {
+    if (row.decision === 'commit' || row.header.key === undefined) return row;
+    const reports = row.header.participants.flatMap((each) => this.#reports.get(each) ?? []);
+    const others = reports.filter(({ first }) => first !== row.id);
+    const other = others.find(({ decision }) => decision === 'commit') ?? others.find(({ decision }) => decision);
+    if (other) return { ...other, id: other.first };
+    return others.length === 0 && reports.length > 0 ? row : undefined;
+  }
+}

@@ -1,0 +1,109 @@
+import { type Address, nodeOf } from '@synod/protocol';
+import { wallTime } from '@synod/runtime/internal/hosting';
+import type { HostContext } from './context.ts';
+import { Coordinator } from './coordinator.ts';
+import type { Directory } from './directory.ts';
+import { interruptedError, overloadedError, resourceUnknownError, unwritableError } from './errors.ts';
+import type { RunRequest } from './input.ts';
+import { COORDINATOR, type Report } from './messages.ts';
+import { MAX_OPEN } from './participant.ts';
+import type { Parts } from './parts.ts';
+import { Run } from './run.ts';
+import type { TransactionResult } from './types.ts';
+
+/** The calls of `run` in progress. Each begins a transaction, or joins the one that this node began for its key. */
+export class Runs {
+  /** Set at shutdown. No further transaction begins. */
+  isClosing = false;
+  readonly #host: HostContext;
+  readonly #parts: Parts;
+  readonly #directory: Directory;
+  readonly #self: Address;
+  readonly #all = new Set<Run>();
+  readonly #byId = new Map<string, Set<Run>>();
+
+  constructor(host: HostContext, parts: Parts, directory: Directory) {
+    this.#host = host;
+    this.#parts = parts;
+    this.#directory = directory;
+    this.#self = `${COORDINATOR}@${host.node}`;
+    parts.decided = (row) => {
+      for (const run of this.#byId.get(row.id) ?? []) run.decided(row);
+    };
+  }
+
+  async run(request: RunRequest): Promise<TransactionResult> {
+    const { node, store } = this.#host;
+    if (this.#all.size >= MAX_OPEN) throw overloadedError(node);
+    const id = store.nextId();
+    const run = new Run(this.#host, id, request.timeoutMs);
+    this.#all.add(run);
+    this.#start(run, request).catch((error: unknown) => run.end(error));
+    try {
+      const result = await run.result;
+      // The key belongs to another transaction, and must expire with that one.
+      if (result.id !== run.id && request.key !== undefined) store.setRun(request.key, undefined);
+      if (result.id === id && result.decision === 'abort')
+        for (const each of request.operations.keys()) this.#check(each);
+      return result;
+    } finally {
+      this.#all.delete(run);
+      const others = this.#byId.get(run.id);
+      if (others?.delete(run) && others.size === 0) this.#byId.delete(run.id);
+    }
+  }
+
+  receive(report: Report): void {
+    for (const run of this.#byId.get(report.id) ?? []) run.receive(report);
+  }
+
+  stop(): void {
+    for (const run of this.#all) run.end(interruptedError(run.id));
+  }
+
+  async #start(run: Run, request: RunRequest): Promise<void> {
+    if (this.#join(run, request)) return;
+    const unknown = [...request.operations.keys()].filter((each) => !this.#directory.has(each));
+    if (unknown.length > 0) {
+      await Promise.all(unknown.map((each) => this.#directory.refresh(nodeOf(each)).then(() => this.#check(each))));
+      if (run.isSettled || this.isClosing || this.#join(run, request)) return;
+    }
+    this.#begin(run, request);
+  }
+
+  #check(resource: Address): void {
+    if (this.#directory.has(resource) === false) throw resourceUnknownError(resource);
+  }
+
+  #join(run: Run, { key }: RunRequest): boolean {
+    const { store, journal } = this.#host;
+    const id = key === undefined ? undefined : store.runOf(key);
+    const row = id === undefined ? undefined : this.#parts.rowOf({ id, self: this.#self });
+    if (!row) return false;
+    run.id = row.id;
+    this.#watch(run);
+    if (row.decision) journal.whenDurable(() => run.decided(row, true));
+    return true;
+  }
+
+  #begin(run: Run, { operations, key }: RunRequest): void {
+    const { node, store, journal, runtime, settings } = this.#host;
+    if (journal.failure) throw unwritableError(node, journal.failure.error);
+    if (this.#parts.open.size >= MAX_OPEN) throw overloadedError(node);
+    const { protocol, prepareTimeoutMs } = settings;
+    const participants = [...operations.keys()];
+    const storages = participants.map((each) => this.#directory.storageOf(each));
+    const header = { protocol, coordinator: this.#self, participants, storages, prepareTimeoutMs, key };
+    const row = { id: run.id, self: this.#self, header, since: wallTime(runtime.clock) };
+    this.#watch(run);
+    if (key !== undefined) store.setRun(key, run.id);
+    const silent = participants.filter((_, index) => storages[index] === '');
+    const coordinator = new Coordinator(this.#host, this.#parts, row);
+    coordinator.begin(silent.length > 0 ? undefined : operations);
+    if (silent.length > 0) coordinator.giveUp(`${silent.join(', ')} did not answer within ${prepareTimeoutMs} ms.`);
+  }
+
+  #watch(run: Run): void {
+    this.#byId.set(run.id, (this.#byId.get(run.id) ?? new Set<Run>()).add(run));
+  }
+}

@@ -1,0 +1,48 @@
+import type { Clock } from '@synod/runtime';
+
+export type Timer = ReturnType<Clock['setTimer']>;
+
+/** The delay before a failed call is repeated. */
+export const backOffMs = (failures: number): number => Math.min(50 * 2 ** failures, 5_000);
+
+/** The timers of a host, which end with it. */
+export class Scheduler {
+  readonly #clock: Clock;
+  readonly #timers = new Set<Timer>();
+  readonly #stopping = new AbortController();
+  readonly #isKilled: () => boolean;
+
+  constructor(clock: Clock, isKilled: () => boolean) {
+    this.#clock = clock;
+    this.#isKilled = isKilled;
+  }
+
+  get signal(): AbortSignal {
+    return this.#stopping.signal;
+  }
+
+  get isStopped(): boolean {
+    return this.signal.aborted || this.#isKilled();
+  }
+
+  after(delayMs: number, callback: () => void): Timer {
+    if (this.isStopped) return { cancel() {} };
+    const timer = this.#clock.setTimer(() => {
+      this.#timers.delete(timer);
+      if (!this.isStopped) callback();
+    }, delayMs);
+    this.#timers.add(timer);
+    return { cancel: () => void (this.#timers.delete(timer) && timer.cancel()) };
+  }
+
+  /** Never resolves once the host has stopped, which ends the loop that waits. */
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.after(delayMs, resolve));
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+    for (const timer of this.#timers) timer.cancel();
+    this.#timers.clear();
+  }
+}
