@@ -106,7 +106,9 @@ export abstract class Part {
     const { self, header, chart } = this.row;
     const { coordinator, participants, prepareTimeoutMs } = header;
     const input = { coordinator, participants, ...this.charts.input(prepareTimeoutMs, this.isCoordinator) };
-    this.conclude(this.stepper.start(Stepper.input(self, 0, chart, input)));
+    const step = this.stepper.start(Stepper.input(self, 0, chart, input));
+    // The initial values of the durable fields need no record.
+    this.conclude(chart ? step : { ...step, changes: undefined });
     return this;
   }
 
