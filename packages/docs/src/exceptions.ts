@@ -30,6 +30,7 @@ export const BLOCKS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [/^packages\/entities\/STORES/, /^sql/, 'packages/entities/test/stores/postgres-data.test.ts'],
   [/^packages\/entities\/WEB/, /^tsx? (page|expense)\./, 'packages/entities/test/page/react.browser.test.ts'],
   [/^packages\/entities\/WEB/, /^nginx/, 'packages/docs/test/shop-nginx.test.ts'],
+  [/^packages\/transactions\/POSTGRES/, /^ts/, 'packages/transactions/test/postgres-host.test.ts'],
   [/^packages\/kv\/API/, /^ts/, 'packages/kv/test/api/manual.test.ts'],
   [/^packages\/kv\/OBSERVE/, /^yaml prometheus/, 'packages/docs/test/clusters.test.ts'],
   [
