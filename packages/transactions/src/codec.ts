@@ -1,9 +1,41 @@
-import { unpackText } from '@synod/runtime/internal';
+import { isDeepStrictEqual } from 'node:util';
+import { SynodError } from '@synod/protocol';
+import { checkSerialisable, unpackText } from '@synod/runtime/internal';
 import { Packr } from 'msgpackr';
 
-const packr = new Packr({ useRecords: false, variableMapSize: true, moreTypes: true, copyBuffers: true });
+const rows = new Packr({ useRecords: false, copyBuffers: true });
+
+// With `useRecords`, plain objects and Maps keep their types.
+const operations = new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true });
 
 /** The result shares its memory with other results, so copy it to keep it for long. */
-export const pack = (value: unknown): Uint8Array => packr.pack(value);
+export const pack = (value: unknown): Uint8Array => rows.pack(value);
 
-export const unpack = (bytes: Uint8Array): unknown => unpackText(packr, bytes);
+export const unpack = (bytes: Uint8Array): unknown => unpackText(rows, bytes);
+
+export const unpackOperation = (bytes: Uint8Array): unknown => unpackText(operations, bytes);
+
+function isPlain(operation: unknown): boolean {
+  try {
+    checkSerialisable(operation, '');
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** @throws SynodError `NOT_SERIALISABLE` unless the resource would get an equal value. */
+export function packOperation(resource: string, operation: unknown): Uint8Array {
+  let cause: unknown;
+  try {
+    const bytes = new Uint8Array(operations.pack(operation));
+    if (isPlain(operation) || isDeepStrictEqual(unpackOperation(bytes), operation)) return bytes;
+  } catch (error) {
+    cause = error;
+  }
+  throw new SynodError(
+    'NOT_SERIALISABLE',
+    `Cannot store the operation of ${resource}; use only plain data, bigint, Date, Map, Set and Uint8Array, without functions, other classes or cycles.`,
+    { cause },
+  );
+}

@@ -5,7 +5,6 @@ import { describeError } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import type { HostContext } from './context.ts';
-import { Coordinator } from './coordinator.ts';
 import { Directory, sendProfile } from './directory.ts';
 import { Endpoint } from './endpoint.ts';
 import { optionInvalidError, stoppedError } from './errors.ts';
@@ -107,7 +106,7 @@ function stopWith(system: System, { node, scheduler, journal, endpoint }: HostCo
   system.beforeShutdown(async () => {
     runs.isClosing = true;
     for (const part of parts.open.values())
-      if (part instanceof Coordinator) part.giveUp(`The coordinator ${node} shut down.`);
+      part.giveUp(`${part.isCoordinator ? `The coordinator ${node}` : part.row.self} shut down.`);
     await journal.settled();
     endpoint.flush();
     scheduler.stop();

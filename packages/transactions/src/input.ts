@@ -2,8 +2,7 @@
 
 import { type Address, actorOf, isAddress } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal';
-import { checkSerialisable } from '@synod/runtime/internal';
-import { pack } from './codec.ts';
+import { packOperation } from './codec.ts';
 import { optionInvalidError, transactionInvalidError } from './errors.ts';
 import { isKey, MAX_OPERATION_BYTES, MAX_PARTICIPANTS, MIN_PREPARE_TIMEOUT_MS } from './messages.ts';
 import type { CommitProtocol, Resource, RunOptions, TransactionsOptions } from './types.ts';
@@ -59,14 +58,13 @@ export function readSettings(options: TransactionsOptions): Settings {
 function readOperation(resource: string, operation: unknown): [Address, Uint8Array] {
   if (!isAddress(resource) || !isName(actorOf(resource)))
     throw transactionInvalidError(`resource ${JSON.stringify(resource.slice(0, 200))}`, 'write resource@node');
-  checkSerialisable(operation, `the operation of ${resource}`);
-  const bytes = pack(operation);
+  const bytes = packOperation(resource, operation);
   if (bytes.length > MAX_OPERATION_BYTES)
     throw transactionInvalidError(
       `operation of ${resource}`,
       `it has ${bytes.length} bytes, and the limit is ${MAX_OPERATION_BYTES}`,
     );
-  return [resource, new Uint8Array(bytes)];
+  return [resource, bytes];
 }
 
 export function readRunRequest(operations: unknown, options: RunOptions, settings: Settings): RunRequest {

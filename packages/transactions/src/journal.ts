@@ -43,6 +43,9 @@ export class Journal {
     this.#table = table;
     this.#runtime = runtime;
     this.#scheduler = scheduler;
+    scheduler.signal.addEventListener('abort', () => {
+      for (const watcher of this.#watchers) watcher();
+    });
   }
 
   /** The write after which all changes so far are durable. */
@@ -83,15 +86,12 @@ export class Journal {
 
   /** Resolves when all changes so far are durable, a write has failed, or the host has stopped. */
   settled(): Promise<void> {
-    const { signal } = this.#scheduler;
     return new Promise((resolve) => {
-      if (this.failure || signal.aborted) return resolve();
+      if (this.failure || this.#scheduler.isStopped) return resolve();
       const done = () => {
-        signal.removeEventListener('abort', done);
         this.#watchers.delete(done);
         resolve();
       };
-      signal.addEventListener('abort', done);
       this.#watchers.add(done);
       this.whenDurable(done);
     });

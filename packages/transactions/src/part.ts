@@ -90,6 +90,9 @@ export abstract class Part {
     return [...new Set(this.awaited().map(nodeOf))];
   }
 
+  /** Aborts the transaction if this part still may do so alone. */
+  abstract giveUp(reason: string): void;
+
   protected abstract awaited(): readonly Address[];
 
   /** Continues the work that a restart interrupted. */

@@ -1,6 +1,6 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import { unpack } from './codec.ts';
+import { unpackOperation } from './codec.ts';
 import { resourceUnknownError } from './errors.ts';
 import { type ChartItem, processesOf } from './messages.ts';
 import { Part } from './part.ts';
@@ -29,6 +29,12 @@ export class Participant extends Part {
     this.whenDurable(() => {
       if (!row.decision) this.#preparing = this.#prepare();
     });
+  }
+
+  giveUp(reason: string): void {
+    if (this.row.decision || this.isUncertain) return;
+    this.explain(reason);
+    this.#tell('refused');
   }
 
   /** Fires the signal of the call in progress. */
@@ -73,8 +79,7 @@ export class Participant extends Part {
   }
 
   #refuse(why: string): void {
-    this.explain(`${this.row.self} ${why}`);
-    this.#tell('refused');
+    this.giveUp(`${this.row.self} ${why}`);
   }
 
   async #prepare(): Promise<void> {
@@ -132,7 +137,7 @@ export class Participant extends Part {
     };
     this.#call = controller;
     try {
-      return await resource[method](id, operation && unpack(operation), call);
+      return await resource[method](id, operation && unpackOperation(operation), call);
     } finally {
       this.#call = undefined;
     }

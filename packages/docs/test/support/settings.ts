@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { System } from '@synod/runtime';
 import * as v from 'valibot';
+import { expect } from 'vitest';
 import { createMachine, fromPromise, setup } from 'xstate';
 import { ROOT } from '../../src/paths.ts';
 import type { SnippetHost, SnippetScope } from './evaluate.ts';
@@ -134,6 +135,13 @@ export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Pr
       connected.call.withdraw(amount, { ...options, timeoutMs: 60_000 });
     const client = { node: connected.node, trace$: connected.trace$, call: { withdraw } };
     return { ...published(host), defineInterface, v, server, client, signal: new AbortController().signal };
+  },
+  async 'packages/transactions/README.md'(host) {
+    const { transactions } = await importInApp<typeof import('@synod/transactions')>('synod/transactions');
+    const ledger = { prepare: nothing, commit: nothing, abort: nothing };
+    await transactions({ system: await host.system('b'), resources: { ledger } });
+    host.outcome = () => expect(host.printed).toEqual(['commit']);
+    return { ...ledger, system: await host.system('a') };
   },
   'packages/statechart/README.md': () => ({ machine, input: {} }),
   'packages/testgen/README.md': (host) => ({
