@@ -42,6 +42,11 @@ export class Coordinator extends Part {
     for (const each of header.participants) this.deliver({ type: 'DecisionRequest' }, each);
   }
 
+  /** `resolve` finishes a coordinator without the missing acknowledgements. Forgetting still needs everybody's consent. */
+  protected override replay(): void {
+    if (this.state === 'committing') for (const each of this.awaited()) this.deliver({ type: 'Ack' }, each);
+  }
+
   protected decided(): void {
     this.owner.decided(this.row);
   }

@@ -70,6 +70,9 @@ export class Parts implements PartOwner {
     const { id, to, header, message } = item;
     if (!header || !processesOf(header).includes(to)) return undefined;
     const isRequest = message.type === CHARTS[header.protocol].request;
+    // Parts that cannot be stored would pile up in memory, while the other resources hold their locks.
+    if (this.#host.journal.failure)
+      return isRequest ? this.#voteNo(item, `${to} is on a node whose storage fails.`) : undefined;
     const mayPresume = this.#mayPresume(item, header);
     if (isRequest && !(mayPresume && this.#host.settings.resources.has(actorOf(to))))
       sendProfile(this.#host, nodeOf(item.from));
@@ -77,10 +80,13 @@ export class Parts implements PartOwner {
     if (mayPresume) return this.create({ id, self: to, header, since: wallTime(this.#host.runtime.clock) }).start();
     const reason = `${this.#host.node} no longer has the storage on which a transaction began.`;
     this.#host.runtime.warn('TRANSACTION_STORAGE_REPLACED', `${reason} Look at inDoubt() on the other nodes.`);
-    // This vote is not recorded. It counts only while the coordinator is still free to abort.
-    const vote = { id, from: to, to: item.from, message: { type: 'Vote', vote: 'no' }, reason };
-    if (isRequest) this.#host.endpoint.send(nodeOf(item.from), { kind: 'chart', ...vote });
-    return undefined;
+    return isRequest ? this.#voteNo(item, reason) : undefined;
+  }
+
+  /** This vote is not recorded. It counts only while the coordinator is still free to abort. */
+  #voteNo({ id, from, to }: ChartItem, reason: string): undefined {
+    const message = { type: 'Vote', vote: 'no' };
+    this.#host.endpoint.send(nodeOf(from), { kind: 'chart', id, from: to, to: from, message, reason });
   }
 
   /** Gives the answer of a forgotten chart. A new row would start another round of forgetting. */
@@ -92,9 +98,11 @@ export class Parts implements PartOwner {
   }
 
   /** A missing record proves nothing on another storage than the one that the transaction knew. */
-  #mayPresume({ id, to, message: { type } }: ChartItem, header: Header): boolean {
+  #mayPresume({ id, from, to, message: { type } }: ChartItem, header: Header): boolean {
     const { store } = this.#host;
     if (to === header.coordinator) return type === 'FinishedRequest' || store.hasIssued(id);
+    // This coordinator has aborted, has all acknowledgements, or was told by `resolve` that the earlier storage is lost.
+    if (type === 'FinishedRequest' && header.protocol === 'two-phase' && from === header.coordinator) return true;
     const storage = storageOf(id, header, to);
     return storage === store.identity || storage === '' || type === 'Abort';
   }

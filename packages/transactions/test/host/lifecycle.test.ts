@@ -1,0 +1,110 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createLmdbStorage, createSystem, createWebSocketTransport, type SystemOptions } from '@synod/runtime';
+import { describe, expect, expectTypeOf, onTestFinished, test } from 'vitest';
+import { transactions } from '../../src/index.ts';
+import { Store } from './store.ts';
+import { fails, ORDER, PROTOCOLS, World } from './world.ts';
+
+async function start(options: Partial<SystemOptions> = {}) {
+  const system = await createSystem({ node: 'a', log: false, ...options });
+  onTestFinished(() => system.shutdown());
+  return system;
+}
+
+test('three plain functions are a resource, and two-phase commit is the default', async () => {
+  const system = await start();
+  const seen: unknown[] = [];
+  const prepare = async (_id: string, { count }: { sku: string; count: number }) => count < 5;
+  const commit = async (_id: string, { sku }: { sku: string }): Promise<void> => {
+    seen.push(sku, tx.inDoubt()[0]?.protocol);
+  };
+  const abort = async () => {};
+  const tx = await transactions({ system, resources: { stock: { prepare, commit, abort } } });
+  const { decision } = await tx.run({ 'stock@a': { sku: 'tea', count: 1 } }, { key: 'k' });
+  expectTypeOf(decision).toEqualTypeOf<'commit' | 'abort'>();
+  expect([decision, ...seen]).toEqual(['commit', 'tea', 'two-phase']);
+});
+
+test.each([
+  ['system', { system: undefined }],
+  ['protocol', { protocol: '3pc' }],
+  ['keyTtlMs', { keyTtlMs: -1 }],
+  ['prepareTimeoutMs', { prepareTimeoutMs: Number.NaN }],
+  ['abort', { resources: { stock: { prepare() {}, commit() {} } } }],
+  ['stock', { resources: { stock: null } }],
+  ['stock@a', { resources: { 'stock@a': new Store().connect() } }],
+])('an invalid option is an error that names %s, and leaves the system usable', async (name, options) => {
+  const system = await start();
+  const error = { name: 'SynodError', message: expect.stringContaining(name) };
+  await expect(transactions({ system, ...(options as object) })).rejects.toMatchObject(error);
+  expect((await transactions({ system })).inDoubt()).toEqual([]);
+});
+
+test('a second call on a system is an error', async () => {
+  const system = await start();
+  const calls = await Promise.allSettled([transactions({ system }), transactions({ system })]);
+  expect(calls).toMatchObject([{ status: 'fulfilled' }, { reason: { name: 'SynodError' } }]);
+});
+
+test('a second call on a system with reuse replaces the resources', async () => {
+  const system = await start({ reuse: 'transactions' });
+  const stores = [new Store(), new Store()];
+  const hosts = await Promise.all(stores.map((each) => transactions({ system, resources: { stock: each.connect() } })));
+  for (const tx of hosts) await tx.run({ 'stock@a': 1 });
+  expect(stores.map(({ applied }) => applied.size)).toEqual([0, 2]);
+});
+
+test('a storage in memory gets a warning', async () => {
+  const log: unknown[] = [];
+  await transactions({ system: await start({ log: (entry) => log.push(entry) }) });
+  expect(JSON.stringify(log)).toContain('memory');
+});
+
+describe.each(PROTOCOLS)('%s', (protocol) => {
+  test('shutdown ends calls and timers although prepare hangs, and the next start finishes the rest', async () => {
+    const world = await World.start(protocol);
+    const { a, nodes, clock } = world;
+    a.store.before.prepare = () => new Promise(() => {});
+    const [plain, keyed] = [{}, { key: 'k' }].map((options) => a.tx.run(ORDER, options).catch((error) => error));
+    await clock.advance(50);
+    await world.settle(Promise.all(nodes.map(({ system }) => system.shutdown())));
+    expect(await plain).toMatchObject({ decision: 'abort', reason: expect.stringContaining('shut down') });
+    // No participant has confirmed that the key had no earlier transaction.
+    expect(await keyed).toMatchObject({ code: 'SYSTEM_STOPPED', definite: false });
+    await expect(a.run()).rejects.toMatchObject({ code: 'SYSTEM_STOPPED', definite: true });
+    expect(a.store.calls[0]?.signal.aborted).toBe(true);
+    await clock.advance(5);
+    expect(clock.pending).toBe(0);
+    for (const node of nodes) await node.start();
+    expect(await world.committed()).toEqual([]);
+  });
+
+  test('a commit resumes on LMDB and WebSockets after both nodes have restarted', async () => {
+    const root = mkdtempSync(join(tmpdir(), 'synod-transactions-'));
+    onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+    const [stock, ledger, urls] = [new Store(), new Store(), new Map<string, string | undefined>()];
+    const open = async (node: string, name: string, store: Store) => {
+      const transport = createWebSocketTransport({ cluster: 'shop', peers: (peer) => urls.get(peer) });
+      const storage = createLmdbStorage({ cluster: 'shop', directory: join(root, node) });
+      const system = await start({ node, transport, storage });
+      urls.set(node, transport.url);
+      return { system, tx: await transactions({ system, protocol, resources: { [name]: store.connect() } }) };
+    };
+    const openBoth = () => Promise.all([open('a', 'stock', stock), open('b', 'ledger', ledger)]);
+    const before = await openBoth();
+    ledger.before.commit = fails;
+    const first = before[0].tx.run(ORDER, { key: 'k' }).catch(() => {});
+    await expect.poll(() => ledger.methods, { timeout: 10_000 }).toContain('commit');
+    await Promise.all([first, ...before.map(({ system }) => system.shutdown())]);
+    ledger.before = {};
+    urls.clear();
+    const [, b] = await openBoth();
+    const { id, decision } = await b.tx.run(ORDER, { key: 'k' });
+    expect(decision).toBe('commit');
+    const applied = () => [stock, ledger].flatMap((store) => [...store.applied]);
+    await expect.poll(applied, { timeout: 10_000 }).toEqual(Object.values(ORDER).map((each) => [id, each]));
+    expect([...stock.violations, ...ledger.violations]).toEqual([]);
+  });
+});
