@@ -194,7 +194,7 @@ describe('without its coordinator', () => {
   });
 });
 
-describe.each(PROTOCOLS)('%s: forgetting', (protocol) => {
+describe.each(PROTOCOLS)('%s: forgetting', { tags: 'exhaustive' }, (protocol) => {
   const rowCounts = (world: World) => Promise.all(world.nodes.map(async (node) => (await node.rows()).length));
 
   test('rows and keys stay for keyTtlMs, and then leave the disk', async () => {

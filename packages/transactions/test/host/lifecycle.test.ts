@@ -1,7 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Address, Message } from '@synod/protocol';
 import { createLmdbStorage, createSystem, createWebSocketTransport, type SystemOptions } from '@synod/runtime';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { describe, expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { transactions } from '../../src/index.ts';
 import { Store } from './store.ts';
@@ -107,4 +109,55 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     await expect.poll(applied, { timeout: 10_000 }).toEqual(Object.values(ORDER).map((each) => [id, each]));
     expect([...stock.violations, ...ledger.violations]).toEqual([]);
   });
+});
+
+describe('the endpoint', () => {
+  test('batches the messages of concurrent transactions', async () => {
+    const world = await World.start('two-phase');
+    await world.settle(Promise.all(Array.from({ length: 50 }, () => world.c.tx.run(ORDER))));
+    expect(await world.committed()).toHaveLength(50);
+    expect(world.sent.length).toBeLessThan(50);
+  });
+
+  test("runs the coordinator's protocol", async () => {
+    const world = await World.start('two-phase');
+    await world.c.restart({ protocol: 'three-phase' });
+    const id = await world.orphan();
+    expect(world.a.tx.inDoubt()).toMatchObject([{ id, protocol: 'three-phase' }]);
+    expect(await world.committed([world.a, world.b])).toEqual([]);
+  });
+
+  test('takes a decision only from the host of the node that it names as its sender', async () => {
+    const world = await World.start('two-phase');
+    const id = await world.orphan();
+    const abortAs = async (sender: Address, from: unknown) => {
+      const items = [{ kind: 'chart', id, from, to: 'stock@a', message: { type: 'Abort' } }];
+      internalsOf(world.b.system).host.send(sender, 'transactions@a', { type: 'Batch', items } as Message);
+      await world.clock.advance(20);
+      return world.a.store.held.size === 0;
+    };
+    for (const from of ['_coordinator@c', 'other@b', 7]) expect(await abortAs('transactions@b', from)).toBe(false);
+    expect(await abortAs('app@b', 'ledger@b')).toBe(false);
+    expect(await abortAs('transactions@b', 'ledger@b')).toBe(true);
+  });
+});
+
+test('a held transaction without a record is listed, and waits for resolve', async () => {
+  const world = await World.start('two-phase');
+  const { b } = world;
+  b.store.held.set('lost', '');
+  await b.restart({ resources: { ledger: { ...b.store.connect(), prepared: () => [...b.store.held.keys()] } } });
+  await world.clock.advance(10_000);
+  expect(b.tx.inDoubt()).toMatchObject([{ id: 'lost', resource: 'ledger', state: 'orphaned' }]);
+  await world.settle(b.tx.resolve('lost', 'commit'));
+  expect([b.store.methods, b.tx.inDoubt()]).toEqual([['commit'], []]);
+});
+
+test('too many open calls are a definite error, until they have ended', { tags: 'exhaustive' }, async () => {
+  const world = await World.start('two-phase');
+  const open = Array.from({ length: 10_000 }, () => world.c.begin({ timeoutMs: 1 }));
+  await expect(world.c.run()).rejects.toMatchObject({ code: 'TRANSACTION_OVERLOADED', definite: true });
+  await world.settle(Promise.all(open));
+  const { id } = await world.c.run();
+  expect(await world.committed()).toEqual([id]);
 });
