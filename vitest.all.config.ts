@@ -14,7 +14,7 @@ const PARTS = {
       'packages/bench/test/benches.test.ts',
       'packages/cli/test/{backup,cluster,disk-full,doctor-processes,keys,kv-faults,kv-over-nats,launcher,machines}.test.ts',
       'packages/cli/test/{member,members,mutex,node,power-cut,repair,secure,upgrade,validate,worker}.test.ts',
-      'packages/docs/test/{clusters,entities,shop-nginx,snippets,vite}.test.ts',
+      'packages/docs/test/{bank,clusters,entities,shop-nginx,snippets,vite}.test.ts',
       'packages/{entities,examples,transactions}/test/**/*postgres*.test.ts',
       'packages/entities/test/upgrade/*.test.ts',
       'packages/kv/test/{,api/}{http*,client,manual}.test.ts',

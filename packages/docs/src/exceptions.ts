@@ -13,6 +13,7 @@ export const BLOCKS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [/^packages\/docs\/guides\/bundle/, ALL, 'packages/cli/test/install.test.ts'],
   [/guides\/frameworks/, /^\w+ (app\/|next|instrumentation)|getShop|npx next/, 'packages/docs/test/next.test.ts'],
   [/guides\/frameworks/, ALL, 'packages/docs/test/vite.test.ts'],
+  [/guides\/two-databases/, ALL, 'packages/docs/test/bank.test.ts'],
   [/guides\/commands/, /synod run swim/, 'packages/cli/test/members.test.ts'],
   [/MUTUAL-EXCLUSION/, /^sh \n(.*(run mutex|status).*\n)+$/, 'packages/cli/test/mutex.test.ts'],
   [/^packages\/cli\/README/, /^sh \nsynod torture kv --shards/, 'packages/torture/test/bank.test.ts'],
