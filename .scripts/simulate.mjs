@@ -7,7 +7,7 @@ import { bootstrap } from './bootstrap.mjs';
 import { root, run } from './run.mjs';
 
 const SOURCES = join(root, 'packages/test-support/src/simulation');
-const SIMULATIONS = ['cluster', 'entities'];
+const SIMULATIONS = ['cluster', 'entities', 'transactions'];
 // The runtime's own dependencies resolve from this folder.
 const CACHE = join(root, 'runtime/node_modules/.cache');
 
@@ -36,7 +36,8 @@ const options = Object.fromEntries(
 );
 const { values, positionals } = parseArgs({ options, strict: false });
 const simulation = positionals.join(' ') || 'cluster';
-if (!SIMULATIONS.includes(simulation)) refuse(`Unknown simulation "${simulation}"; use ${SIMULATIONS.join(' or ')}.`);
+if (!SIMULATIONS.includes(simulation))
+  refuse(`Unknown simulation "${simulation}"; use one of: ${SIMULATIONS.join(', ')}.`);
 const files = values.mutant === undefined ? new Map() : await mutatedFiles(simulation, values.mutant);
 if (!existsSync(join(root, 'node_modules/rolldown'))) await bootstrap({ site: false });
 const { build } = await import('rolldown');

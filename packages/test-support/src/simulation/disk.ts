@@ -1,6 +1,10 @@
 import type { FaultyStorage } from '@synod/runtime';
-import { createFaultyStorage, createMemoryStorage, type Storage } from '@synod/runtime';
+import { createFaultyStorage, createMemoryStorage, type Storage, type StorageTable } from '@synod/runtime';
+import { storageFailedError } from '../../../../runtime/src/storage/storage-errors.ts';
 import type { VirtualProcess } from './process.ts';
+
+/** Decides whether a write to a table fails, and whether it takes effect nevertheless. */
+type WriteFault = () => 'lost' | 'stored' | undefined;
 
 /** The disk of a node. It outlasts the node's processes, and keeps only the writes whose sync has finished. */
 export class SimulatedDisk {
@@ -8,6 +12,8 @@ export class SimulatedDisk {
   syncMs = 1;
   readonly #data = createMemoryStorage({ commit: (done) => this.#sync(done) });
   #mounted: { readonly process: VirtualProcess; readonly storage: FaultyStorage } | undefined;
+  readonly #tables = new Map<string, StorageTable>();
+  #writeFault: WriteFault | undefined;
   #isFull = false;
   #isHung = false;
   #hungSync: (() => void) | undefined;
@@ -20,7 +26,21 @@ export class SimulatedDisk {
     const storage = createFaultyStorage(this.#data, { clock: process.clock, seed: 1 });
     this.#mounted = { process, storage };
     this.setFull(this.#isFull);
-    return storage;
+    const table = storage.table as (name: string) => StorageTable;
+    return Object.assign(storage, { table: (name: string) => this.#watched(name, table(name)) });
+  }
+
+  /** The keys in all tables. The node must be running. */
+  rows(): string[] {
+    return [...this.#tables.values()].flatMap((table) => table.reader().keys('', '', Infinity));
+  }
+
+  /** Returns the function that ends the fault. */
+  failWrites(fault: WriteFault): () => void {
+    this.#writeFault = fault;
+    return () => {
+      this.#writeFault = undefined;
+    };
   }
 
   /** Loses the writes that are not durable. */
@@ -42,6 +62,18 @@ export class SimulatedDisk {
     this.#isHung = isHung;
     this.#hungSync = undefined;
     if (waiting) this.#sync(waiting);
+  }
+
+  #watched(name: string, table: StorageTable): StorageTable {
+    this.#tables.set(name, table);
+    const fail = () => Promise.reject(storageFailedError('a disk', new Error('simulated failure')));
+    return {
+      ...table,
+      write: (changes) => {
+        const fate = this.#writeFault?.();
+        return fate ? table.write(fate === 'stored' ? changes : []).then(fail) : table.write(changes);
+      },
+    };
   }
 
   #sync(done: () => void): void {

@@ -1,7 +1,7 @@
 import type { RandomStream } from '@synod/protocol/internal';
 import type { SimulatedNetwork } from './network.ts';
 import type { VirtualProcess } from './process.ts';
-import type { SimulatedWorld } from './world.ts';
+import type { Incarnation, SimulatedWorld } from './world.ts';
 
 /** The faults of one node's connections, process and disk, which all simulations have. */
 type NodeFault =
@@ -58,6 +58,29 @@ export function injectNodeFault(
       disk.setHung(true);
       return () => disk.setHung(false);
   }
+}
+
+interface MessageFault {
+  readonly fault: 'duplicated messages' | 'lost and late messages';
+  readonly share: number;
+  readonly delaysMs: readonly number[];
+}
+
+/** Disturbs the messages that arrive at the running processes. */
+export function disturbMessages(
+  instances: ReadonlyMap<string, Incarnation>,
+  random: RandomStream,
+  { fault, share, delaysMs }: MessageFault,
+): Repair {
+  for (const { transport, process } of instances.values())
+    transport.route = (deliver) => {
+      const isHit = random.chance(fault === 'duplicated messages' ? 3 * share : share);
+      if (isHit && random.chance(0.8)) process.clock.setTimer(deliver, random.pick(delaysMs));
+      if (!isHit || fault === 'duplicated messages') deliver();
+    };
+  return () => {
+    for (const { transport } of instances.values()) transport.route = undefined;
+  };
 }
 
 /** Silences the open connections of a node, in one direction or in both. Sometimes only the node learns of it. */

@@ -5,11 +5,15 @@ import { parseArgs } from 'node:util';
 import type { RunResult, WorldOptions } from './world.ts';
 
 interface Simulation {
+  /** The events that must occur in `COVERING_RUNS` or more seeds with their own plans. */
+  readonly REQUIRED?: readonly string[];
   drawPlan(seed: number): object;
   runPlan(plan: object, print: WorldOptions['print']): Promise<RunResult>;
 }
 
-const HELP = `Usage: npm run simulate -- [cluster | entities] [options]
+const COVERING_RUNS = 30;
+
+const HELP = `Usage: npm run simulate -- [cluster | entities | transactions] [options]
 
 Runs real systems under random faults in virtual time. Ends with status 1 if a property is violated.
 The default simulation is cluster.
@@ -31,10 +35,16 @@ const { values, positionals } = parseArgs({
     ...{ 'keep-going': flag, verbose: flag, json: flag, help: flag },
   },
 });
-const { drawPlan, runPlan }: Simulation =
-  positionals[0] === 'entities'
-    ? { ...(await import('./entities/plan.ts')), ...(await import('./entities/run.ts')) }
-    : { ...(await import('./cluster/plan.ts')), ...(await import('./cluster/run.ts')) };
+const SIMULATIONS = {
+  cluster: async () => ({ ...(await import('./cluster/plan.ts')), ...(await import('./cluster/run.ts')) }),
+  entities: async () => ({ ...(await import('./entities/plan.ts')), ...(await import('./entities/run.ts')) }),
+  transactions: async () => ({
+    ...(await import('./transactions/plan.ts')),
+    ...(await import('./transactions/run.ts')),
+  }),
+};
+const chosen = (positionals[0] ?? 'cluster') as keyof typeof SIMULATIONS;
+const { drawPlan, runPlan, REQUIRED = [] }: Simulation = await SIMULATIONS[chosen]();
 const print = (line: string) => void process.stdout.write(`${line}\n`);
 const progress = (line: string) => void process.stderr.write(`${line}\n`);
 
@@ -89,6 +99,11 @@ async function main(): Promise<void> {
     reportedAt = Date.now();
     progress(summary());
   } while (runs < maxRuns && Date.now() < end);
+  const missing = runs < COVERING_RUNS || values.plan ? [] : REQUIRED.filter((what) => !counts[what]);
+  if (missing.length > 0) {
+    progress(`These events never occurred: ${missing.join(', ')}.`);
+    process.exitCode = 1;
+  }
   if (values.json) return print(JSON.stringify({ firstSeed, runs, virtualHours, violations, counts }));
   for (const what of Object.keys(counts).sort()) print(`${String(counts[what]).padStart(9)}  ${what}`);
   print(summary());

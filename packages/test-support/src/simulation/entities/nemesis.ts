@@ -1,5 +1,5 @@
 import type { RandomStream } from '@synod/protocol/internal';
-import { injectNodeFault, type Repair } from '../faults.ts';
+import { disturbMessages, injectNodeFault, type Repair } from '../faults.ts';
 import { STOPS } from '../world.ts';
 import type { Fleet } from './fleet.ts';
 import type { EntityFault } from './plan.ts';
@@ -50,15 +50,7 @@ export class EntityNemesis {
         return world.network.cut((from, to) => from === node || to === node);
       case 'duplicated messages':
       case 'lost and late messages':
-        for (const { transport, process } of instances.values())
-          transport.route = (deliver) => {
-            const isHit = random.chance(fault === 'duplicated messages' ? 3 * share : share);
-            if (isHit && random.chance(0.8)) process.clock.setTimer(deliver, random.pick([0, 50, 1_000, 4_000]));
-            if (!isHit || fault === 'duplicated messages') deliver();
-          };
-        return () => {
-          for (const { transport } of instances.values()) transport.route = undefined;
-        };
+        return disturbMessages(instances, random, { fault, share, delaysMs: [0, 50, 1_000, 4_000] });
       case 'wrong clock': {
         const trustClocks = fleet.app.oracle.distrustClocks();
         fleet.setClockError(node, random.between(-1, 1) * random.pick([5_000, 500_000, 10_000_000]));

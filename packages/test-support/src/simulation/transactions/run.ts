@@ -1,0 +1,112 @@
+import { type RunResult, SimulatedWorld, STOPS, type WorldOptions } from '../world.ts';
+import { Callers } from './callers.ts';
+import { Fleet } from './fleet.ts';
+import { CLOCK_ERROR_MS, LATE_MS, TransactionNemesis } from './nemesis.ts';
+import { FAULTS, PROTOCOLS, ROUNDS, type TransactionPlan } from './plan.ts';
+import { abortOrphans, heldLock, RECOVERY_MS, SCENARIOS, type Stage } from './rounds.ts';
+
+/** The events that a series of seeds must contain. */
+export const REQUIRED: readonly string[] = [
+  ...FAULTS,
+  ...STOPS,
+  ...ROUNDS.map((round) => `round: ${round}`),
+  ...[...PROTOCOLS, 'repeated'].flatMap((kind) => [`${kind} commit`, `${kind} abort`]),
+  'refusal',
+  'late prepare',
+  'failed write',
+  'definite error',
+  'indefinite error',
+  'answer with pending resources',
+  'key answered on the same node',
+  'key answered on another node',
+  'blocked transaction',
+  'decision of an operator',
+  'three-phase commit decides without its coordinator',
+];
+
+/** The longest time of a round, in milliseconds. */
+const ROUND_MS = 1_200_000;
+
+/** Runs the app of a plan through its rounds, until the first violation. */
+export async function runPlan(plan: TransactionPlan, print?: WorldOptions['print']): Promise<RunResult> {
+  const world = new SimulatedWorld({ seed: plan.seed, links: plan.links, print });
+  const fleet = new Fleet(world, plan);
+  const [callers, nemesis] = [new Callers(fleet), new TransactionNemesis(fleet)];
+  const stage = { world, fleet, callers, nemesis, random: world.random('rounds') };
+  await world.run(async () => {
+    fleet.start();
+    await checkRecovery(stage);
+    for (const round of plan.rounds) {
+      const timer = world.time.setTimer(() => world.fail('a round ends', `"${round}" does not`), ROUND_MS);
+      world.note(`round: ${round}`);
+      world.count(`round: ${round}`);
+      await SCENARIOS[round](stage);
+      world.note('the faults have ended');
+      await checkRecovery(stage);
+      timer.cancel();
+    }
+    await checkErasure(stage);
+  });
+  const { result } = world;
+  for (const instance of fleet.instances.values()) world.kill(instance);
+  return result;
+}
+
+async function checkRecovery({ world, fleet, callers, random }: Stage): Promise<void> {
+  const { nodes } = fleet;
+  const eventually = async (property: string, subject: string, succeeds: () => Promise<unknown>) => {
+    for (const end = world.time.now() + RECOVERY_MS; !(await succeeds()); await world.sleep(3_000))
+      if (world.time.now() > end) world.fail(property, `${subject} does not`);
+    world.count(property);
+  };
+  await world.within(RECOVERY_MS, 'each node starts', () => nodes.find((node) => !fleet.host(node)));
+  // This check comes first, because a request could wake a transaction that has failed to resume by itself.
+  await checkRest(fleet);
+  const addresses = callers.addresses.filter((address) => address.startsWith('stock'));
+  await Promise.all([
+    ...nodes.map((node) =>
+      eventually('each node commits', node, async () => (await callers.run(node, { addresses })) === 'commit'),
+    ),
+    ...[...callers.unanswered].map((order) =>
+      eventually('a repeated key gets an answer', `${order.key}`, () => callers.run(random.pick(nodes), order)),
+    ),
+  ]);
+  callers.unanswered.clear();
+  await checkRest(fleet);
+}
+
+async function checkRest(fleet: Fleet): Promise<void> {
+  const { world, nodes, resources, oracle } = fleet;
+  const operator = world.time.setTimer(() => world.background(() => abortOrphans(fleet)), 0.8 * RECOVERY_MS);
+  await world.within(RECOVERY_MS, 'no lock stays', () => heldLock(fleet) ?? (resources.underWay > 0 && 'calls go on'));
+  operator.cancel();
+  await world.within(RECOVERY_MS, 'nothing stays in doubt', () => {
+    const listed = nodes.flatMap(
+      (node) =>
+        fleet
+          .host(node)
+          ?.inDoubt()
+          .map((each) => ({ node, ...each })) ?? [],
+    );
+    for (const { id, decision, node } of listed) if (decision) oracle.decided(id, decision, `the list of ${node}`);
+    return listed.length > 0 && JSON.stringify(listed.slice(0, 4));
+  });
+}
+
+/** After `keyTtlMs`, a disk may keep one row for itself, and two for each start of a process. */
+async function checkErasure({ world, fleet }: Stage): Promise<void> {
+  const { nodes, plan, oracle } = fleet;
+  // A late message may still create a row, which then has its own `keyTtlMs`.
+  await world.sleep(LATE_MS);
+  for (const node of nodes) fleet.moveClock(node, 3 * plan.keyTtlMs + 12 * CLOCK_ERROR_MS);
+  await world.within(5 * RECOVERY_MS, 'rows are erased', () => {
+    const ids = [...oracle.transactions.keys(), 'order#'];
+    for (const node of nodes) {
+      const rows = world.disk(node).rows();
+      if (rows.length > 1 + 2 * fleet.starts || rows.some((row) => ids.some((id) => row.includes(id))))
+        return `${node} has ${rows.length} rows: ${rows.slice(0, 20).join(', ')}`;
+    }
+    return undefined;
+  });
+  await checkRest(fleet);
+}
