@@ -1,6 +1,7 @@
 import { describeError } from '@synod/protocol/internal';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import type { HostContext } from './context.ts';
+import { notResolvedError } from './errors.ts';
 import { isId } from './messages.ts';
 import type { Parts } from './parts.ts';
 import { nameOf } from './store.ts';
@@ -46,8 +47,9 @@ export class Leftovers {
   /** Applies a decision to the orphans of a transaction, whose operations are unknown. Calls run one at a time. */
   resolve(id: string, decision: Decision): Promise<void> {
     const resolved = this.#resolving.then(async () => {
-      for (const [name, { id: held, resource }] of this.orphans) {
-        if (held !== id) continue;
+      const held = [...this.orphans].filter(([, orphan]) => orphan.id === id);
+      if (held.length === 0) throw notResolvedError(id, 'no resource holds it any more');
+      for (const [name, { resource }] of held) {
         await this.#host.settings.resources.get(resource)?.[decision](id, undefined, this.#callOf(resource));
         this.orphans.delete(name);
       }
