@@ -64,11 +64,20 @@ export class SimulatedDisk {
     if (waiting) this.#sync(waiting);
   }
 
+  /** As with LMDB, `reader` throws after a failed write, until `read` reopens the storage. */
   #watched(name: string, table: StorageTable): StorageTable {
     this.#tables.set(name, table);
-    const fail = () => Promise.reject(storageFailedError('a disk', new Error('simulated failure')));
+    let hasFailed = false;
+    const fail = () => {
+      hasFailed = true;
+      throw storageFailedError('a disk', new Error('simulated failure'));
+    };
     return {
-      ...table,
+      reader: () => (hasFailed ? fail() : table.reader()),
+      read: (query) => {
+        hasFailed = false;
+        return table.read(query);
+      },
       write: (changes) => {
         const fate = this.#writeFault?.();
         return fate ? table.write(fate === 'stored' ? changes : []).then(fail) : table.write(changes);
