@@ -16,6 +16,7 @@ const SIMULATION = 'sim raft --simulation store --seed 2 --nodes 5 --clients 1 -
 const MOMENT = /(leads|leader).* term 2/;
 const VIEWPORT = { width: 1440, height: 666 };
 
+const load = (path) => import(pathToFileURL(join(root, path)));
 const synod = (...args) => run('node', ['packages/cli/dist/main.js', ...args], { quiet: true });
 
 async function screenshot(browser, file, colorScheme) {
@@ -74,7 +75,6 @@ async function screenshotApp(browser, [name, buttons, outcome]) {
 }
 
 async function screenshotEntities(browser) {
-  const load = (path) => import(pathToFileURL(join(root, path)));
   const { startInspector } = await load('inspector/dist/index.js');
   const { publishTrace } = await load('inspector/dist/publisher/publisher.js');
   const { openStuckOrders } = await load('packages/entities/test/stuck-orders.ts');
@@ -92,6 +92,29 @@ async function screenshotEntities(browser) {
     await save(page, 'entities');
   } finally {
     await Promise.all([publisher.stop(), inspector.stop(), system.kill()]);
+  }
+}
+
+async function screenshotTransactions(browser) {
+  const { startInspector } = await load('inspector/dist/index.js');
+  const { publishTrace } = await load('inspector/dist/publisher/publisher.js');
+  const { openShop } = await load('packages/transactions/test/inspector/stuck-shop.ts');
+  const [{ nodes, time, block, close }, inspector] = [await openShop('two-phase'), await startInspector()];
+  await block(2);
+  const { publishUrl: url, publisherToken: token } = inspector;
+  const publishers = ['depot', 'bank'].map((node) =>
+    publishTrace({ url, token, node, trace$: nodes[node].system.trace$ }),
+  );
+  try {
+    const page = await browser.newPage({ viewport: { width: 1600, height: 1000 }, reducedMotion: 'reduce' });
+    await page.goto(inspector.newUrl());
+    while ((await page.locator('.in-doubt-list tbody tr').count()) < 6) await time.advance(10);
+    await page.locator('.transactions .active').first().waitFor();
+    // Let the chart finish scrolling.
+    await page.waitForTimeout(2_000);
+    await save(page, 'transactions');
+  } finally {
+    await Promise.all([...publishers.map((each) => each.stop()), inspector.stop(), close()]);
   }
 }
 
@@ -134,6 +157,7 @@ try {
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
   await screenshotEntities(browser);
+  await screenshotTransactions(browser);
   await screenshotShop(browser, await mkdtemp(join(folder, 'shop-')));
 } finally {
   await browser.close();

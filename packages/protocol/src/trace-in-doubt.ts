@@ -10,7 +10,7 @@ export interface PartInDoubt {
   readonly protocol: string;
   /** Unset for the coordinator. */
   readonly resource?: string | undefined;
-  /** An index into the report's `charts`. */
+  /** An index into the report's `charts`, or -1 if no chart runs. */
   readonly chart: number;
   /** A dotted path, such as `prepared.blocked`. */
   readonly state: string;

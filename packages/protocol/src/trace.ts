@@ -63,7 +63,7 @@ export type TraceEvent =
       readonly missingActions?: readonly string[];
       /** The app's `serialize` option may have changed the recorded values. */
       readonly serialized?: true;
-      /** An app's actor that did not start in its initial state, or started before the trace. */
+      /** An app's actor that did not start in its initial state, or an actor that started before the trace. */
       readonly resumed?: true;
       /** The ids of the states that each history state of a resumed actor remembers. */
       readonly history?: Readonly<Record<string, readonly string[]>>;

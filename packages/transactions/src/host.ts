@@ -19,6 +19,7 @@ import { Runs } from './runs.ts';
 import { Scheduler } from './scheduler.ts';
 import { type Row, Store } from './store.ts';
 import { sweepForever } from './sweep.ts';
+import { traceInDoubt } from './tracing.ts';
 import type { Transactions } from './types.ts';
 
 export interface StartedHost {
@@ -49,7 +50,9 @@ export async function startHost(system: System, settings: Settings): Promise<Sta
         'Transactions are stored in memory, so a restart can leave resources locked; pass a storage on disk to createSystem.',
       );
     const host = { node: system.node, runtime, scheduler, journal, store, endpoint, settings };
-    return { host, api: serve(system, host, rows) };
+    const api = serve(system, host, rows);
+    traceInDoubt(system, api.inDoubt);
+    return { host, api };
   } catch (error) {
     scheduler.stop();
     throw error;

@@ -51,7 +51,7 @@ export class ProtocolCell extends Cell {
   }
 
   *present(): Iterable<TraceEvent> {
-    if (this.phase === 'running') yield this.#spawned(this.snapshots.latest as AnyMachineSnapshot);
+    if (this.phase === 'running') yield { ...this.#spawned(this.snapshots.latest as AnyMachineSnapshot), resumed: true };
   }
 
   validate(message: Message, _from: Address): MessageValidation {
@@ -192,7 +192,7 @@ export class ProtocolCell extends Cell {
     this.#timers.set(id, delayMs, (isCurrent) => this.post({ kind: 'timer', id, event, isCurrent }));
   }
 
-  #spawned(snapshot: AnyMachineSnapshot, input?: Readonly<Record<string, unknown>>): TraceEvent {
+  #spawned(snapshot: AnyMachineSnapshot, input?: Readonly<Record<string, unknown>>) {
     return spawnRecord(this.address, this.protocol, snapshot, this.recovered, input);
   }
 }

@@ -216,7 +216,7 @@ export class Narrator extends TraceScan {
     }
   }
 
-  #spawn(index: number, { actor, node, chart, recovered }: Extract<TraceRecord, { type: 'spawn' }>): void {
+  #spawn(index: number, { actor, node, chart, recovered, resumed }: Extract<TraceRecord, { type: 'spawn' }>): void {
     const state = this.trace.state(index);
     const isKnown = this.#actors.has(actor);
     this.#runs(actor, node, chart, state);
@@ -229,7 +229,7 @@ export class Narrator extends TraceScan {
     }
     this.health.judge(index, this.trace.at(index), undefined, true);
     if (isKnown && who !== node && !this.#isApp) return;
-    this.#offer(index, `spawn ${chart.id}`, true, () => ({ who, text: `starts${where}.` }));
+    this.#offer(index, `spawn ${chart.id}`, true, () => ({ who, text: `${resumed ? 'already runs' : 'starts'}${where}.` }));
   }
 
   /** Handles the end of a node or actor, which several records may report. */
