@@ -51,7 +51,8 @@ export class ProtocolCell extends Cell {
   }
 
   *present(): Iterable<TraceEvent> {
-    if (this.phase === 'running') yield { ...this.#spawned(this.snapshots.latest as AnyMachineSnapshot), resumed: true };
+    if (this.phase === 'running')
+      yield { ...this.#spawned(this.snapshots.latest as AnyMachineSnapshot), resumed: true };
   }
 
   validate(message: Message, _from: Address): MessageValidation {

@@ -54,12 +54,12 @@ export function TransactionsView() {
                       {partName(row)}
                     </button>
                   </td>
-                  <td>{row.state}</td>
-                  <td>{formatAge(row.ageMs)}</td>
                   <td>
-                    {nodeList(row.waitingFor)} {row.blocked && <strong>blocked</strong>}{' '}
+                    {row.state} {row.blocked && <strong>blocked</strong>}
                     {row.failing && <strong>{row.decision ?? 'resource'} fails</strong>}
                   </td>
+                  <td>{formatAge(row.ageMs)}</td>
+                  <td>{nodeList(row.waitingFor)}</td>
                 </tr>
               ))}
             </tbody>

@@ -229,7 +229,10 @@ export class Narrator extends TraceScan {
     }
     this.health.judge(index, this.trace.at(index), undefined, true);
     if (isKnown && who !== node && !this.#isApp) return;
-    this.#offer(index, `spawn ${chart.id}`, true, () => ({ who, text: `${resumed ? 'already runs' : 'starts'}${where}.` }));
+    this.#offer(index, `spawn ${chart.id}`, true, () => ({
+      who,
+      text: `${resumed ? 'already runs' : 'starts'}${where}.`,
+    }));
   }
 
   /** Handles the end of a node or actor, which several records may report. */

@@ -28,7 +28,7 @@ it('the page opens on the transactions of a dead coordinator, which leave when i
     });
 
   await text('.in-doubt-summary').toBe('2 transactions in doubt. Reported by bank and depot. No report from shop.');
-  await text('.in-doubt-list tbody tr').toMatch(/ledger@bankprepared\.blocked1 h.*shop blocked/);
+  await text('.in-doubt-list tbody tr').toMatch(/ledger@bankprepared\.blocked blocked1 h.*shop/);
   await page.getByRole('button', { name: 'stock@depot' }).last().click();
   await page.getByLabel('Chart of stock@depot').locator('.chart .active[data-state$="prepared.blocked"]').waitFor();
   await expectAccessible(page);

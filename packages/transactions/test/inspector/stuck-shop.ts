@@ -23,7 +23,11 @@ export async function openShop(protocol: 'two-phase' | 'three-phase') {
   let [origin, keys] = [Date.UTC(2026, 4, 4, 9), 0];
   const clock = { ...time, wall: () => origin + time.now() };
   const disks = { shop: createMemoryStorage(), depot: createMemoryStorage(), bank: createMemoryStorage() };
-  const resources = { shop: {}, depot: { stock: slowResource(time) }, bank: { ledger: slowResource(time), points: slowResource(time) } };
+  const resources = {
+    shop: {},
+    depot: { stock: slowResource(time) },
+    bank: { ledger: slowResource(time), points: slowResource(time) },
+  };
   const start = async (node: Node) => {
     const system = await createSystem({
       node,
@@ -38,7 +42,10 @@ export async function openShop(protocol: 'two-phase' | 'three-phase') {
   };
   const nodes = { shop: await start('shop'), depot: await start('depot'), bank: await start('bank') };
   const order = (node: Node, operation = 'private order') =>
-    nodes[node].tx.run({ 'stock@depot': operation, 'ledger@bank': 'private payment', 'points@bank': 'private bonus' }, { key: `private ${keys++}` });
+    nodes[node].tx.run(
+      { 'stock@depot': operation, 'ledger@bank': 'private payment', 'points@bank': 'private bonus' },
+      { key: `private ${keys++}` },
+    );
   return {
     nodes,
     time,
