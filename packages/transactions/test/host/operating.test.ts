@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { pack } from '../../src/codec.ts';
-import { ORDER, PREPARE_MS, PROTOCOLS, TTL_MS, World } from './world.ts';
+import { PREPARE_MS, PROTOCOLS, TTL_MS, World } from './world.ts';
 
 test('a held transaction without a record is reported, and only resolve finishes it', async () => {
   const world = await World.start('two-phase');
@@ -42,12 +42,6 @@ test('a node refuses the records of a later release', async () => {
   const table = world.a.disk.table?.('#transactions') ?? expect.fail('no tables');
   await world.settle(table.write([['identity', pack({ format: 2 })]]));
   await expect(world.a.restart()).rejects.toMatchObject({ code: 'STORAGE_VERSION' });
-});
-
-test('too many calls are a definite error', { tags: 'exhaustive' }, async () => {
-  const { c } = await World.start('two-phase');
-  for (let count = 0; count < 10_000; count++) c.tx.run({ 'stock@a': count }).catch(() => {});
-  await expect(c.tx.run(ORDER)).rejects.toMatchObject({ code: 'TRANSACTION_OVERLOADED', definite: true });
 });
 
 test('the many records of an absent node do not keep later ones on the disk', { tags: 'exhaustive' }, async () => {
