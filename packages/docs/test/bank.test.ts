@@ -49,23 +49,31 @@ async function audit(servers: Servers, told: Bank['told']): Promise<void> {
   expect(gain).toBe(0);
 }
 
+async function openAccounts(servers: Servers, names: string[]): Promise<void> {
+  for (const side of SIDES)
+    await sql(servers[side], 'INSERT INTO accounts SELECT unnest($1::text[]), $2', names, OPENING_CENTS);
+}
+
 /**
- * Moves money in both directions. Each two clients compete for an account on `a`, and one of them repeats its
- * requests on other nodes. Every fifth transfer would overdraw an account.
+ * Moves money in both directions between new accounts, and resolves after some commits and aborts. Each two clients
+ * compete for an account on `a`, and one of them repeats its requests on other nodes. Every fourth transfer would overdraw.
  */
-function startClients(bank: Bank) {
+async function startClients(bank: Bank, servers: Servers, group: string) {
+  const accounts = Array.from({ length: CLIENTS }, (_, client) => `${group}-${client}`);
+  await openAccounts(servers, accounts);
+  const decisions = new Set<string>();
   let isStopped = false;
-  onTestFinished(() => {
-    isStopped = true;
-  });
-  const clients = Array.from({ length: CLIENTS }, async (_, client) => {
+  const clients = accounts.map(async (to, client) => {
     for (let count = 1; !isStopped; count++) {
-      const cents = (count % 5 === 0 ? 1_000_000 : 1 + (count % 7)) * (-1) ** count;
-      const order = { from: String(client >> 1), to: String(client), cents };
-      await bank.transfer(`${client}-${count}`, order, client % 2 ? ['teller', 'a', 'b'] : ['teller']);
+      const cents = (count % 4 === 0 ? 1_000_000 : 1 + (count % 7)) * (-1) ** (count + client);
+      const order = { from: `${group}-${client >> 1}`, to, cents };
+      const decision = await bank.transfer(`${to}-${count}`, order, client % 2 ? ['teller', 'a', 'b'] : ['teller']);
+      if (!decision) return;
+      decisions.add(decision);
       await setTimeout(20);
     }
   });
+  await eventually(() => expect(decisions).toEqual(new Set(['commit', 'abort'])));
   return () => {
     isStopped = true;
     return Promise.all(clients);
@@ -103,6 +111,40 @@ async function hold(bank: Bank, servers: Servers, side: Side, key: string) {
   throw new Error(`No transfer was prepared on ${side}.`);
 }
 
+async function killNode(bank: Bank, servers: Servers, node: Side | 'teller'): Promise<void> {
+  const side = node === 'teller' ? 'a' : node;
+  const held = await hold(bank, servers, side, `held-${node}`);
+  await bank.kill(node);
+  expect(await preparedAs(servers[side]), `prepared when ${node} died`).toBe(held.gid);
+  await held.release();
+  await bank.start(node);
+  await held.decision;
+}
+
+/** The server of `b` is down when the decision arrives, so it must recover the prepared transaction from its log. */
+async function crashDatabase(bank: Bank, servers: Servers): Promise<void> {
+  const held = await hold(bank, servers, 'b', 'held-database');
+  await servers.b.crash();
+  await held.release();
+  const failing = expect.objectContaining({ id: held.id, decision: 'commit', error: expect.any(String) });
+  await eventually(async () => expect(await bank.inDoubt('b')).toContainEqual(failing));
+  await servers.b.restart();
+  expect(await held.decision).toBe('commit');
+}
+
+/** The teller dies for good after it has counted the votes. Only `b` has heard of the result. */
+async function loseTeller(bank: Bank, servers: Servers, protocol: string): Promise<void> {
+  const held = await hold(bank, servers, 'a', 'held-last');
+  await bank.kill('a');
+  await held.release();
+  const parts = protocol === 'two-phase' ? [] : [{ state: expect.stringMatching(/^preCommit/) }];
+  await eventually(async () => expect(await bank.inDoubt('b')).toMatchObject(parts));
+  await bank.kill('teller');
+  expect(await preparedAs(servers.a)).toBe(held.gid);
+  await bank.start('a');
+  expect(await held.decision).toBe('commit');
+}
+
 afterAll(uninstall);
 
 describe.skipIf(lacksPostgres)('a bank on two PostgreSQL servers', { timeout: 240_000 }, () => {
@@ -112,66 +154,25 @@ describe.skipIf(lacksPostgres)('a bank on two PostgreSQL servers', { timeout: 24
     await audit(servers, new Map([['rent', { from: 'ann', to: 'bob', cents: 300, decision: 'commit' }]]));
   });
 
-  it.for(['two-phase', 'three-phase'])(
-    'keeps its money with %s commit when nodes and a database crash',
-    async (protocol) => {
-      const servers = await startServers();
-      const bank = await startBank(servers, protocol);
-      const names = ['held', ...Array(CLIENTS).keys()];
-      for (const side of SIDES)
-        await sql(servers[side], 'INSERT INTO accounts SELECT unnest($1::text[]), $2', names, OPENING_CENTS);
-      const stopClients = startClients(bank);
-      const count = (decision: string) => [...bank.told.values()].filter((each) => each.decision === decision).length;
-      const progress = (before = count('commit')) =>
-        eventually(() => expect(count('commit')).toBeGreaterThan(before + 10));
+  it.for(['two-phase', 'three-phase'])('keeps its money through crashes, with %s commit', async (protocol) => {
+    const servers = await startServers();
+    const bank = await startBank(servers, protocol);
+    await openAccounts(servers, ['held']);
+    // Each fault gets new clients, because the earlier ones may be waiting for a timeout.
+    const stopping = [];
+    for (const victim of ['teller', 'a', 'b', 'database'] as const) {
+      const stop = await startClients(bank, servers, victim);
+      await (victim === 'database' ? crashDatabase(bank, servers) : killNode(bank, servers, victim));
+      stopping.push(stop());
+    }
+    await Promise.all(stopping);
+    for (const node of [...SIDES, 'teller'] as const)
+      await eventually(async () => expect(await bank.inDoubt(node), node).toEqual([]));
+    await audit(servers, bank.told);
 
-      for (const [node, side] of [
-        ['a', 'a'],
-        ['b', 'b'],
-        ['teller', 'a'],
-      ] as const) {
-        await progress();
-        const held = await hold(bank, servers, side, `kill-${node}`);
-        await bank.kill(node);
-        expect(await preparedAs(servers[side]), `prepared when ${node} died`).toBe(held.gid);
-        await held.release();
-        await bank.start(node);
-        await held.decision;
-      }
-
-      await progress();
-      const crashed = await hold(bank, servers, 'b', 'crash');
-      await servers.b.crash();
-      await crashed.release();
-      await eventually(async () =>
-        expect(await bank.inDoubt('b')).toContainEqual(
-          expect.objectContaining({ id: crashed.id, decision: 'commit', error: expect.any(String) }),
-        ),
-      );
-      await servers.b.restart();
-      expect(await crashed.decision).toBe('commit');
-      await progress();
-      await stopClients();
-      for (const node of [...SIDES, 'teller'] as const)
-        await eventually(async () => expect(await bank.inDoubt(node)).toEqual([]));
-
-      // The teller dies for good after it has counted the votes. Only `b` has heard from it.
-      const last = await hold(bank, servers, 'a', 'last');
-      await bank.kill('a');
-      await last.release();
-      const states = protocol === 'two-phase' ? [] : [{ state: expect.stringMatching(/^preCommit/) }];
-      await eventually(async () => expect(await bank.inDoubt('b')).toMatchObject(states));
-      await bank.kill('teller');
-      expect(await preparedAs(servers.a)).toBe(last.gid);
-      await bank.start('a');
-      expect(await last.decision).toBe('commit');
-
-      expect(count('abort')).toBeGreaterThan(0);
-      await audit(servers, bank.told);
-      // The remaining nodes answer for repeated keys, and apply none again.
-      const repeated = [...bank.told].filter(([key], index) => /^\D/.test(key) || index % 10 === 0);
-      await Promise.all(repeated.map(([key, order], index) => bank.transfer(key, order, [index % 2 ? 'a' : 'b'])));
-      await audit(servers, bank.told);
-    },
-  );
+    await loseTeller(bank, servers, protocol);
+    // The remaining nodes know every key, and apply none again.
+    await Promise.all([...bank.told].map(([key, order], index) => bank.transfer(key, order, [index % 2 ? 'a' : 'b'])));
+    await audit(servers, bank.told);
+  });
 });
