@@ -15,12 +15,20 @@ interface Operated {
   readonly leftovers: Leftovers;
 }
 
-const describe = ({ row, isCoordinator, state, isBlocked, waitingFor, error }: Part): TransactionInDoubt => ({
+const describe = ({
+  row,
+  isCoordinator,
+  state,
+  isBlocked,
+  waitingFor,
+  error,
+  durableDecision,
+}: Part): TransactionInDoubt => ({
   id: row.id,
   protocol: row.header.protocol,
   ...(!isCoordinator && { resource: actorOf(row.self) }),
   state,
-  ...(row.decision && { decision: row.decision }),
+  ...(durableDecision && { decision: durableDecision }),
   blocked: isBlocked,
   waitingFor,
   since: row.since,
@@ -30,7 +38,9 @@ const describe = ({ row, isCoordinator, state, isBlocked, waitingFor, error }: P
 export function listInDoubt({ host, parts, leftovers }: Operated): TransactionInDoubt[] {
   const orphaned = { protocol: host.settings.protocol, state: 'orphaned', blocked: true, waitingFor: [] };
   const orphans = Array.from(leftovers.orphans.values(), (orphan) => ({ ...orphan, ...orphaned }));
-  return [...Array.from(parts.open.values(), describe), ...orphans].sort((a, b) => a.since - b.since);
+  // A participant without an operation holds nothing. Its abort may only answer a late message about an erased commit.
+  const open = [...parts.open.values()].filter(({ isCoordinator, row }) => isCoordinator || row.operation);
+  return [...open.map(describe), ...orphans].sort((a, b) => a.since - b.since);
 }
 
 export async function resolve({ host, parts, leftovers }: Operated, id: string, decision: Decision): Promise<void> {

@@ -46,6 +46,8 @@ export abstract class Part {
   snapshot!: AnyMachineSnapshot;
   /** The last failure of the resource. */
   error: string | undefined;
+  /** The decision, once no crash can undo it. */
+  durableDecision: Decision | undefined;
   protected readonly host: HostContext;
   protected readonly owner: PartOwner;
   protected readonly charts: (typeof CHARTS)[keyof typeof CHARTS];
@@ -122,7 +124,7 @@ export abstract class Part {
     this.#write = this.host.journal.latest;
     this.start();
     this.recover();
-    if (decision) this.whenDurable(() => this.decided(decision));
+    if (decision) this.#announce(decision);
   }
 
   /** Starts the chart of a finished row, without repeating its outputs. */
@@ -200,13 +202,20 @@ export abstract class Part {
       const item = this.itemFor(output.to, output.message);
       this.whenDurable(() => host.endpoint.send(nodeOf(item.to), item));
     }
-    if (decision) this.whenDurable(() => this.decided(decision));
+    if (decision) this.#announce(decision);
     if (emitted('blocked')) this.block();
   }
 
   protected timedOut(event: EventObject): void {
     if (this.isUncertain) this.timeouts++;
     this.#take(toTimedEvent(event, this.host.runtime.clock.now()));
+  }
+
+  #announce(decision: Decision): void {
+    this.whenDurable(() => {
+      this.durableDecision = decision;
+      this.decided(decision);
+    });
   }
 
   #take(event: EventObject): void {

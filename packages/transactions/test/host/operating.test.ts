@@ -58,3 +58,27 @@ test('the many records of an absent node do not keep later ones on the disk', { 
   await world.clock.advance(0.3 * TTL_MS);
   expect(await finished()).toEqual([0, 0]);
 });
+
+test.for(PROTOCOLS)('%s: late messages do not list an erased commit as an abort', async (protocol) => {
+  const world = await World.start(protocol);
+  const { id, decision } = await world.c.run();
+  const late = [...world.sent];
+  await world.clock.advance(2 * TTL_MS);
+  expect([decision, await world.rowsOf(id)]).toEqual(['commit', []]);
+  for (const node of world.nodes) node.onWrite = (write) => world.sleep(100).then(write);
+  for (const deliver of late) deliver();
+  await world.clock.advance(50);
+  expect(world.nodes.flatMap(({ tx }) => tx.inDoubt())).toEqual([]);
+});
+
+test('a decision that a crash can still undo is not listed', async () => {
+  const world = await World.start('two-phase');
+  const { c } = world;
+  c.onWrite = () => new Promise(() => {});
+  void c.begin();
+  await world.clock.advance(100);
+  expect(c.tx.inDoubt().map(({ state, decision }) => [state, decision])).toEqual([['committing', undefined]]);
+  c.onWrite = (write) => write();
+  await c.restart();
+  expect(await world.committed()).toEqual([]);
+});

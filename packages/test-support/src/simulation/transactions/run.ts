@@ -35,6 +35,7 @@ export async function runPlan(plan: TransactionPlan, print?: WorldOptions['print
   const stage = { world, fleet, callers, nemesis, random: world.random('rounds') };
   await world.run(async () => {
     fleet.start();
+    world.background(() => watchLists(fleet));
     await checkRecovery(stage);
     for (const round of plan.rounds) {
       const timer = world.time.setTimer(() => world.fail('a round ends', `"${round}" does not`), ROUND_MS);
@@ -50,6 +51,14 @@ export async function runPlan(plan: TransactionPlan, print?: WorldOptions['print
   const { result } = world;
   for (const instance of fleet.instances.values()) world.kill(instance);
   return result;
+}
+
+/** An operator may copy a decision from one node's list to another node, so each listed decision must be final. */
+async function watchLists(fleet: Fleet): Promise<never> {
+  for (; ; await fleet.world.sleep(200))
+    for (const node of fleet.nodes)
+      for (const { id, decision } of fleet.host(node)?.inDoubt() ?? [])
+        if (decision) fleet.oracle.decided(id, decision, `the list of ${node}`);
 }
 
 async function checkRecovery({ world, fleet, callers, random }: Stage): Promise<void> {
@@ -76,7 +85,7 @@ async function checkRecovery({ world, fleet, callers, random }: Stage): Promise<
 }
 
 async function checkRest(fleet: Fleet): Promise<void> {
-  const { world, nodes, resources, oracle } = fleet;
+  const { world, nodes, resources } = fleet;
   const operator = world.time.setTimer(() => world.background(() => abortOrphans(fleet)), 0.8 * RECOVERY_MS);
   await world.within(RECOVERY_MS, 'no lock stays', () => heldLock(fleet) ?? (resources.underWay > 0 && 'calls go on'));
   operator.cancel();
@@ -88,7 +97,6 @@ async function checkRest(fleet: Fleet): Promise<void> {
           ?.inDoubt()
           .map((each) => ({ node, ...each })) ?? [],
     );
-    for (const { id, decision, node } of listed) if (decision) oracle.decided(id, decision, `the list of ${node}`);
     return listed.length > 0 && JSON.stringify(listed.slice(0, 4));
   });
 }
