@@ -78,6 +78,7 @@ describe('the guide to Vite and Hono', { tags: 'exhaustive' }, () => {
     await expect.poll(() => server.output, PATIENCE).toMatch(/error/i);
     await setStep(10_000);
     await expectStep(10_000, 11_111);
+    await expect.poll(() => page.locator('vite-error-overlay').count(), PATIENCE).toBe(0);
 
     const stored = (await readdir(join(folder, 'data'), { recursive: true })).find((name) => name.endsWith('.mdb'));
     expect((await fetch(`${server.url}/data/${stored}`)).status).toBe(403);

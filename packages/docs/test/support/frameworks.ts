@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { expect, vi } from 'vitest';
@@ -21,7 +21,9 @@ export function frameworkGuide(framework: 'Vite and Hono' | 'Next.js') {
 export async function writeAppFiles(folder: string, files: Record<string, string>): Promise<void> {
   for (const [name, text] of Object.entries(files)) {
     await mkdir(dirname(join(folder, name)), { recursive: true });
-    await writeFile(join(folder, name), text);
+    // A dev server must not read a file that is half written.
+    await writeFile(join(folder, `${name}.new`), text);
+    await rename(join(folder, `${name}.new`), join(folder, name));
   }
 }
 
