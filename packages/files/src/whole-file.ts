@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
-import { mkdir, readlink, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readlink, rename, rm, stat } from 'node:fs/promises';
 import { dirname, isAbsolute } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { SynodError } from '@synod/protocol';
@@ -36,7 +36,9 @@ export async function writeWhole(
     await mkdir(dirname(path), { recursive: true });
     const target = await followLinks(path);
     draft = `${target}.${randomBytes(4).toString('hex')}`;
-    await pipeline(chunks, createWriteStream(draft, { flags: 'wx', mode: 0o600, flush: true }), { signal });
+    // A stream that opens the draft itself could create it after a failure has removed it.
+    const fd = await open(draft, 'wx', 0o600);
+    await pipeline(chunks, createWriteStream(draft, { fd, flush: true }), { signal });
     // Another process may have created the file meanwhile.
     await check();
     await rename(draft, target);
