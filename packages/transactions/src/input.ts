@@ -1,7 +1,7 @@
 // Checks the arguments that an app passes.
 
-import { type Address, actorOf, isAddress } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { type Address, actorOf } from '@synod/protocol';
+import { isAddress, isName } from '@synod/protocol/internal';
 import { packOperation } from './codec.ts';
 import { optionInvalidError, transactionInvalidError } from './errors.ts';
 import { isKey, MAX_OPERATION_BYTES, MAX_PARTICIPANTS, MIN_PREPARE_TIMEOUT_MS } from './messages.ts';

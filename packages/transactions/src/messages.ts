@@ -1,6 +1,7 @@
 // The messages between the hosts of different nodes.
 
-import { type Address, isAddress } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
+import { isAddress } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 export const MAX_PARTICIPANTS = 64;
