@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vite';
+import { defineConfig, minifySync } from 'vite';
 import { elkLicence } from '../elk-licence.ts';
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
@@ -9,6 +9,14 @@ const path = (relative: string): string => fileURLToPath(new URL(relative, impor
 export default defineConfig({
   root: path('.'),
   plugins: [
+    {
+      // Vite formats the modules of a library, which would add 0.6 MB to ELK.
+      name: 'compact-elk',
+      generateBundle(_options, { 'elk.bundled.js': elk }) {
+        if (elk?.type === 'chunk')
+          elk.code = minifySync(elk.fileName, elk.code, { compress: false, mangle: false }).code;
+      },
+    },
     elkLicence(),
     {
       name: 'elk-worker',
