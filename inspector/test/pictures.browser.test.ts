@@ -3,10 +3,12 @@
 import { readFile } from 'node:fs/promises';
 import { specification as chord } from '@synod/machines/chord';
 import { specification as rpc } from '@synod/machines/rpc';
-import { specification as commit } from '@synod/machines/two-phase-commit';
-import type { Specification, TraceRecord } from '@synod/protocol';
+import { specification as commit, participant } from '@synod/machines/two-phase-commit';
+import { chartOf, type Specification, type TraceRecord } from '@synod/protocol';
+import { IN_DOUBT_NOTE } from '@synod/protocol/internal';
 import { savePicture, showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
+import { fakeNote } from '@synod/test-support/inspector';
 import type { Locator, Page } from 'playwright-core';
 import { SaxesParser } from 'saxes';
 import { expect, it, onTestFinished } from 'vitest';
@@ -43,9 +45,21 @@ const verdicts: Recording['verdicts'] = {
 };
 
 /** The views that do not apply to Raft. Entities need a live system, so their package tests that view's pictures. */
-const OTHERS = ['Members', 'Quorums', 'Ring', 'Calls', 'Entities'];
+const OTHERS = ['Members', 'Quorums', 'Ring', 'Calls', 'Transactions', 'Entities'];
 
 const beginning = (records: readonly TraceRecord[] = []): readonly TraceRecord[] => records.slice(0, 700);
+
+const blocked = { id: 't1', protocol: 'two-phase', resource: 'stock', chart: 0, state: 'prepared.blocked', since: 0 };
+const inDoubt = {
+  ...fakeNote('a', 'a has 1 transaction in doubt, and waits for b.'),
+  code: IN_DOUBT_NOTE,
+  inDoubt: {
+    now: 9_000,
+    parts: [{ ...blocked, blocked: true, failing: false, waitingFor: ['b'] }],
+    omitted: 0,
+    charts: [chartOf(participant.machine)],
+  },
+} as TraceRecord;
 
 /** Runs that together give every view something to show. */
 const runs: readonly (readonly [
@@ -59,6 +73,7 @@ const runs: readonly (readonly [
   ['2pc', { records: beginning(run(commit as Specification, 3)), about: {} }, undefined, ['Quorums']],
   ['chord', { records: beginning(run(chord as Specification, 5)), about: {} }, undefined, ['Ring']],
   ['rpc', { records: beginning(run(rpc as Specification, 12)), about: {} }, undefined, ['Calls']],
+  ['transactions', { records: beginning([inDoubt, ...raft]), about: {} }, undefined, ['Transactions']],
 ];
 
 async function saved(page: Page, title: string, type: 'svg' | 'png'): Promise<Buffer> {
@@ -177,6 +192,7 @@ for (const [name, recording, ofLab, titles] of runs) {
         const pane = page.locator(`.pane.${side}`);
         await showView(page, title, side);
         if (title === 'Lab') await pane.getByRole('button', { name: 'Show state graph' }).click();
+        if (title === 'Transactions') await pane.getByText('stock').first().waitFor();
         await scroll(pane);
         // The Space–time view saves only its diagram.
         await expectPictures(page, title, pane.locator(title === 'Space–time' ? 'canvas' : '.view'));
