@@ -1,4 +1,4 @@
-// For Synod's other packages. This entry is not published, and does not load the specification.
+// For Synod's other packages. This entry is not published.
 
 export type { CoordinatorContext, ParticipantContext, TwoPhaseSettings } from './context.ts';
 export { coordinator, participant } from './protocol.ts';

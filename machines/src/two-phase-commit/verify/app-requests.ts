@@ -1,6 +1,6 @@
 import { type Address, type CheckConfiguration, type NodeView, type Property, replacing } from '@synod/protocol';
 import type { Mutant } from '@synod/protocol/internal';
-import { raise } from 'xstate';
+import * as xstate from 'xstate';
 import { namesOf } from '../../_shared/evidence.ts';
 
 // The app's requests in the models and simulations of two-phase and three-phase commit.
@@ -55,6 +55,6 @@ export const forgetsWithoutAsking: Omit<Mutant, 'role'> = {
   mistake:
     'A participant forgets a committed transaction while another is in doubt, and then answers it with an abort.',
   source: 'BHG §7.4: a process in doubt may ask any other',
-  mutate: replacing({ askFinished: raise({ type: 'Forget' }) }),
+  mutate: replacing({ askFinished: xstate.raise({ type: 'Forget' }) }),
   violates: ['Kept While Needed', 'Agreement', 'Unanimity', 'Conservation'],
 };
