@@ -56,6 +56,15 @@ function refuseUnfit(name: string, is: Option['is'], value: unknown): void {
     throw new Error(`--${name} must be one of ${is.join(', ')}`);
 }
 
+/** Exits with status 2 unless `text` is a whole number of at least `min`. */
+export function wholeNumberOrExit(bench: string, option: string, text: string, min: number): number {
+  if (Number.isInteger(Number(text)) && Number(text) >= min) return Number(text);
+  process.stderr.write(
+    `--${option} requires a whole number of at least ${min}; see npm run bench -- ${bench} --help.\n`,
+  );
+  process.exit(2);
+}
+
 /** Up to this many values are listed beside the option; more are listed after its description. */
 const MOST_IN_LINE = 6;
 

@@ -1,6 +1,6 @@
 import { startPostgresServer } from '@synod/cluster/postgres';
 import pg from 'pg';
-import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
+import { JSON_OPTION, parseArgumentsOrExit, wholeNumberOrExit } from './arguments.ts';
 import { MANY_CLIENTS } from './entities/load.ts';
 import {
   type EntitiesBenchPlan,
@@ -10,8 +10,8 @@ import {
   measureEntityThroughput,
 } from './entities/measure.ts';
 import { measureEntitySubscribers } from './entities/subscribers.ts';
-import { markdownTable } from './kv/report.ts';
 import { BenchWorkspace } from './kv/site.ts';
+import { type Columns, tableOf } from './rounds.ts';
 
 const STORES = ['postgres', 'local', 'replicated'] as const;
 const PARTS = {
@@ -22,8 +22,7 @@ const PARTS = {
   subscribers: measureEntitySubscribers,
 };
 
-/** The heading of each field of the report, and its number of decimals. */
-const COLUMNS: Record<string, readonly [string, number?]> = {
+const COLUMNS: Columns = {
   perSecond: ['steps/s'],
   p50Ms: ['p50 ms', 1],
   p99Ms: ['p99 ms', 1],
@@ -70,29 +69,13 @@ const options = parseArgumentsOrExit({
   },
 });
 
-function wholeNumber(option: string, text: string, min: number): number {
-  if (Number.isInteger(Number(text)) && Number(text) >= min) return Number(text);
-  process.stderr.write(
-    `--${option} requires a whole number of at least ${min}; see npm run bench -- entities --help.\n`,
-  );
-  process.exit(2);
-}
+const wholeNumber = (option: string, text: string, min: number) => wholeNumberOrExit('entities', option, text, min);
 
 const ascendingNumbers = (option: 'sizes' | 'subscribers', min: number): number[] =>
   options[option]
     .split(',')
     .map((text) => wholeNumber(option, text, min))
     .sort((a, b) => a - b);
-
-function tableOf(rows: readonly Record<string, string | number | undefined>[]): string {
-  const fields = Object.keys(rows[0] ?? {});
-  const cell = (value: string | number = '–', digits = 0) =>
-    value.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits });
-  return markdownTable(
-    fields.map((field) => COLUMNS[field]?.[0] ?? field),
-    rows.map((row) => fields.map((field) => cell(row[field], COLUMNS[field]?.[1]))),
-  );
-}
 
 const numbers = {
   ids: wholeNumber('ids', options.ids, MANY_CLIENTS),
@@ -128,7 +111,7 @@ for (const [part, measure] of Object.entries(PARTS)) {
   report[part] = rows;
   if (!options.json)
     process.stdout.write(
-      `\n${part}:\n\n${rows.length > 0 ? tableOf(rows) : 'No deployment matches these options.\n'}\n`,
+      `\n${part}:\n\n${rows.length > 0 ? tableOf(rows, COLUMNS) : 'No deployment matches these options.\n'}\n`,
     );
 }
 if (options.json) process.stdout.write(`${JSON.stringify(report)}\n`);

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import type pg from 'pg';
-import { max, median, quantile, sum } from 'simple-statistics';
-import { cpuUs } from '../kv/usage.ts';
+import { max, median } from 'simple-statistics';
+import { measureLoad, medians, type Round } from '../rounds.ts';
 import { type DeploymentOptions, OrderDeployment } from './deployment.ts';
 import { MANY_CLIENTS, OrderLoad } from './load.ts';
 import type { OrderStoreName } from './types.ts';
@@ -25,34 +25,10 @@ export interface EntitiesBenchPlan extends DeploymentOptions {
 const INSTANCES = { baseline: [1], postgres: [1, 3], local: [1], replicated: [3] } as const;
 const COPIES_PER_COMMIT = 512;
 
-/** The CPU time of each process of PostgreSQL. A worker may exit at any time. */
-async function databaseCpuUs(database: pg.Pool | undefined): Promise<Map<number, number>> {
-  const rows = (await database?.query<{ pid: number }>('SELECT pid FROM pg_stat_activity'))?.rows ?? [];
-  return new Map(await Promise.all(rows.map(async ({ pid }) => [pid, await cpuUs([pid]).catch(() => 0)] as const)));
-}
-
-async function measureRound(load: OrderLoad, clients: number, plan: EntitiesBenchPlan) {
+function measureRound(load: OrderLoad, clients: number, plan: EntitiesBenchPlan): Promise<Round> {
   const { servers, store } = load.deployment;
-  const pids = servers.map(({ pid }) => pid);
-  const database = store === 'baseline' || store === 'postgres' ? plan.database : undefined;
-  const [databaseBefore, serversBefore, start] = [await databaseCpuUs(database), await cpuUs(pids), performance.now()];
-  const latencies = await load.run(clients, plan.seconds);
-  const [end, serversAfter, databaseAfter] = [performance.now(), await cpuUs(pids), await databaseCpuUs(database)];
-  const databaseUs = sum([...databaseAfter].map(([pid, us]) => Math.max(0, us - (databaseBefore.get(pid) ?? 0))));
-  return {
-    perSecond: (latencies.length / (end - start)) * 1_000,
-    p50Ms: quantile(latencies, 0.5),
-    p99Ms: quantile(latencies, 0.99),
-    serverCpuUs: (serversAfter - serversBefore) / latencies.length,
-    databaseCpuUs: databaseUs / latencies.length,
-  };
-}
-
-type Round = Awaited<ReturnType<typeof measureRound>>;
-
-function medians<T extends Record<string, number>>(rounds: readonly T[]): T {
-  const keys = Object.keys(rounds[0] as T);
-  return Object.fromEntries(keys.map((key) => [key, median(rounds.map((round) => round[key] as number))])) as T;
+  const databases = plan.database && (store === 'baseline' || store === 'postgres') ? [plan.database] : [];
+  return measureLoad(servers, databases, () => load.run(clients, plan.seconds));
 }
 
 /** All deployments stay up and take turns, in alternating order. `ratio` is the median of each round's ratio to the baseline. */

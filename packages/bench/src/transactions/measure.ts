@@ -1,0 +1,91 @@
+import type pg from 'pg';
+import { median, sum } from 'simple-statistics';
+import { measureLoad, medians, type Round } from '../rounds.ts';
+import { Bank, type BankOptions } from './bank.ts';
+import { ACCOUNTS_PER_CLIENT } from './ledger.ts';
+
+export interface TransactionsBenchPlan extends BankOptions {
+  readonly databases: readonly pg.Pool[];
+  readonly protocols: readonly ('two-phase' | 'three-phase')[];
+  readonly processes: readonly (1 | 3)[];
+  readonly rounds: number;
+  readonly seconds: number;
+  /** The memory is measured after a tenth of this number of transactions, and after all. */
+  readonly count: number;
+  progress(text: string): void;
+}
+
+/** The heap of a node may grow by this much, in MB. The storage's log keeps a varying number of writes in memory. */
+const MAX_GROWTH_MB = 15;
+
+async function createAccounts({ databases, clients }: TransactionsBenchPlan): Promise<void> {
+  for (const database of databases)
+    await database.query(`DROP TABLE IF EXISTS accounts, decisions;
+      CREATE TABLE decisions (key text PRIMARY KEY);
+      CREATE TABLE accounts (id int PRIMARY KEY, cents int NOT NULL);
+      INSERT INTO accounts SELECT generate_series(0, ${clients * ACCOUNTS_PER_CLIENT - 1}), 0;
+      ANALYZE accounts`);
+}
+
+/** Stops the banks, and throws unless each database has exactly their transfers, and nothing prepared. */
+async function audit({ databases }: TransactionsBenchPlan, banks: readonly Bank[]): Promise<void> {
+  await Promise.all(banks.map((bank) => bank.stop()));
+  const transfers = sum(banks.map((bank) => bank.transfers));
+  for (const database of databases) {
+    const { rows } = await database.query(
+      'SELECT abs(sum(cents))::int AS cents, (SELECT count(*)::int FROM pg_prepared_xacts) AS prepared FROM accounts',
+    );
+    if (transfers === 0 || rows[0].cents !== transfers || rows[0].prepared > 0)
+      throw new Error(`after ${transfers} transfers, a database has ${JSON.stringify(rows[0])}`);
+  }
+}
+
+/** All banks stay up and take turns, in alternating order. `ratio` is the median of each round's ratio to the hand-written code. */
+export async function measureTransactionThroughput(plan: TransactionsBenchPlan) {
+  const { seconds, databases } = plan;
+  await createAccounts(plan);
+  const baseline = { bank: await Bank.start('hand-written', 1, plan), rounds: [] as Round[] };
+  const cases = [baseline];
+  for (const protocol of plan.protocols)
+    for (const processes of plan.processes)
+      cases.push({ bank: await Bank.start(protocol, processes, plan), rounds: [] });
+  for (const { bank } of cases) {
+    plan.progress(`${bank.protocol}: warming up the processes ${bank.nodes.map(({ pid }) => pid).join(', ')}`);
+    await bank.run({ seconds: 3 * seconds });
+  }
+  for (let round = 1; round <= plan.rounds; round++) {
+    plan.progress(`round ${round} of ${plan.rounds}`);
+    for (const { bank, rounds } of round % 2 ? cases : cases.toReversed())
+      rounds.push(await measureLoad(bank.nodes, databases, () => bank.run({ seconds })));
+  }
+  await audit(
+    plan,
+    cases.map(({ bank }) => bank),
+  );
+  return cases.map(({ bank, rounds }) => {
+    const ratio = median(rounds.map(({ perSecond }, at) => perSecond / (baseline.rounds[at] as Round).perSecond));
+    return { protocol: bank.protocol, processes: bank.nodes.length, ...medians(rounds), ratio };
+  });
+}
+
+/** The memory of each node after a collection. It throws if a heap grows. */
+export async function measureTransactionMemory(plan: TransactionsBenchPlan) {
+  const rows = [];
+  for (const protocol of plan.protocols) {
+    await createAccounts(plan);
+    const bank = await Bank.start(protocol, plan.processes.at(-1) ?? 3, plan);
+    const after = async (count: number) => {
+      plan.progress(`${protocol}: running ${count} transactions`);
+      await bank.run({ count: count - bank.transfers });
+      return (await bank.memory()).map((memory) => ({ protocol, transactions: bank.transfers, ...memory }));
+    };
+    const [early, late] = [await after(Math.ceil(plan.count / 10)), await after(plan.count)];
+    await audit(plan, [bank]);
+    for (const [at, { node, heapMb }] of late.entries()) {
+      const growthMb = heapMb - (early[at]?.heapMb ?? 0);
+      if (growthMb > MAX_GROWTH_MB) throw new Error(`${protocol}: the heap of ${node} grew by ${growthMb} MB`);
+    }
+    rows.push(...early, ...late);
+  }
+  return rows;
+}
