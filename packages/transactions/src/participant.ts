@@ -1,11 +1,12 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
+import { Call } from './call.ts';
 import { unpackOperation } from './codec.ts';
 import { resourceUnknownError } from './errors.ts';
 import { type ChartItem, processesOf } from './messages.ts';
 import { Part } from './part.ts';
 import { backOffMs } from './scheduler.ts';
-import type { Decision, ResourceCall } from './types.ts';
+import type { Decision } from './types.ts';
 
 /** A node with this many open parts refuses new transactions. */
 export const MAX_OPEN = 10_000;
@@ -14,8 +15,8 @@ export const MAX_OPEN = 10_000;
 export class Participant extends Part {
   /** Settles when `prepare` has. */
   #preparing: Promise<void> | undefined;
-  /** The controller of the call in progress. */
-  #call: AbortController | undefined;
+  /** The call in progress. */
+  #call: Call | undefined;
 
   override receive(item: ChartItem): void {
     const { row } = this;
@@ -39,7 +40,7 @@ export class Participant extends Part {
 
   /** Fires the signal of the call in progress. */
   interrupt(): void {
-    this.#call?.abort();
+    if (this.#call) Call.interrupt(this.#call);
   }
 
   protected awaited(): readonly Address[] {
@@ -127,15 +128,8 @@ export class Participant extends Part {
     if (scheduler.isStopped) return false;
     const resource = settings.resources.get(actorOf(self));
     if (!resource) throw resourceUnknownError(self);
-    const controller = new AbortController();
-    const call: ResourceCall = {
-      owner: store.ownerOf(actorOf(self)),
-      // Node creates a signal at its first use, which is slow.
-      get signal() {
-        return controller.signal;
-      },
-    };
-    this.#call = controller;
+    const call = new Call(store.ownerOf(actorOf(self)));
+    this.#call = call;
     try {
       return await resource[method](id, operation && unpackOperation(operation), call);
     } finally {

@@ -42,18 +42,35 @@ async function firstValue(client: PostgresClient, text: string): Promise<string>
   return (rows as string[][])[0]?.[0] ?? '';
 }
 
-function unlessAborted<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const stop = () => reject(signal.reason);
-    if (signal.aborted) stop();
-    signal.addEventListener('abort', stop);
-    void promise.then(resolve, reject).then(() => signal.removeEventListener('abort', stop));
-  });
+/** Ends the waits of one `prepare` when its signal fires. They share a listener, because Node adds and removes listeners slowly. */
+class Interruption {
+  readonly #signal: AbortSignal;
+  #reject: ((reason: unknown) => void) | undefined;
+  readonly #stop = () => this.#reject?.(this.#signal.reason);
+
+  constructor(signal: AbortSignal) {
+    this.#signal = signal;
+    signal.addEventListener('abort', this.#stop);
+  }
+
+  /** Only one wait may be in progress. */
+  wait<T>(promise: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#reject = reject;
+      if (this.#signal.aborted) this.#stop();
+      promise.then(resolve, reject);
+    });
+  }
+
+  end(): void {
+    this.#signal.removeEventListener('abort', this.#stop);
+  }
 }
 
-function connect(pool: PostgresPool, signal: AbortSignal): Promise<PostgresClient> {
+function connect(pool: PostgresPool, interruption: Interruption): Promise<PostgresClient> {
   const connecting = pool.connect();
-  return unlessAborted(signal, connecting).catch((error: unknown) => {
+  return interruption.wait(connecting).catch((error: unknown) => {
+    interruption.end();
     connecting.then(
       (client) => client.release(),
       () => {},
@@ -79,9 +96,10 @@ export class Branch {
 
   async prepare(pool: PostgresPool, signal: AbortSignal, work: (client: unknown) => unknown): Promise<boolean> {
     this.#holdsNothing = true;
-    const client = await connect(pool, signal);
+    const interruption = new Interruption(signal);
+    const client = await connect(pool, interruption);
     this.#holdsNothing = false;
-    const run = (text: string) => unlessAborted(signal, firstValue(client, text));
+    const run = (text: string) => interruption.wait(firstValue(client, text));
     let isReusable = false;
     try {
       const role = await run(`BEGIN; SET LOCAL application_name = ${this.#mark}; SHOW role`);
@@ -90,7 +108,7 @@ export class Branch {
         isReusable = true;
         this.#holdsNothing = true;
       };
-      const vote = await unlessAborted(signal, runWork(client, work)).catch(async (error) => {
+      const vote = await interruption.wait(runWork(client, work)).catch(async (error) => {
         // A former primary refuses writes, and its connection must not return to the pool.
         if (!signal.aborted && error?.code !== READ_ONLY) await rollBack().catch(() => {});
         throw error;
@@ -106,6 +124,7 @@ export class Branch {
       isReusable = true;
       return true;
     } finally {
+      interruption.end();
       client.release(!isReusable);
     }
   }

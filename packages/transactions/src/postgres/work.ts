@@ -4,6 +4,13 @@ import { invalidWorkError } from './errors.ts';
 /** The statements of an ORM's own transaction. The server's check before PREPARE finds other forms, but cannot undo a COMMIT. */
 const CONTROL = /^\s*(begin|start\s+transaction|commit|end|abort|rollback(?!(\s+(work|transaction))?\s+to\b))\b/i;
 
+/** A proxy, because V8 slows down all code that uses an object once it is a prototype. Assignments change only the view. */
+const viewOf = (client: object, own: object): object =>
+  new Proxy(client, {
+    get: (_, name) => Reflect.get(Object.hasOwn(own, name) ? own : client, name),
+    set: (_, name, value) => Reflect.set(own, name, value),
+  });
+
 /** Runs `work` with a view of the client that cannot end the transaction, or reach the connection's next user. */
 export async function runWork(client: PostgresClient, work: (client: unknown) => unknown): Promise<unknown> {
   let misuse: Error | undefined;
@@ -20,7 +27,7 @@ export async function runWork(client: PostgresClient, work: (client: unknown) =>
     return typeof callback === 'function' ? queueMicrotask(() => callback(misuse)) : Promise.reject(misuse);
   };
   try {
-    const result = await work(Object.assign(Object.create(client), { query, release() {} }));
+    const result = await work(viewOf(client, { query, release() {} }));
     if (misuse) throw misuse;
     return result;
   } finally {
