@@ -45,6 +45,9 @@ export const isSynodError = (error: unknown, code?: string): error is SynodError
 export function describeError(error: unknown): string {
   try {
     if (isSynodError(error)) return `${error.code}: ${error.message}`;
+    // Node reports the failures of a host with several addresses in one error without a message.
+    if (error instanceof AggregateError && !error.message && error.errors.length > 0)
+      return describeError(error.errors[0]);
     return String(error instanceof Error ? error.message : error);
   } catch {
     return 'an error that cannot be told';

@@ -5,6 +5,7 @@ describe('describeError', () => {
   it.each([
     { what: 'an error', error: new Error('no'), line: 'no' },
     { what: 'a coded error', error: new SynodError('NO', 'not now'), line: 'NO: not now' },
+    { what: 'several errors without a message', error: new AggregateError([new Error('no')]), line: 'no' },
     { what: 'a text', error: 'no', line: 'no' },
     { what: 'nothing', error: undefined, line: 'undefined' },
     { what: 'a value that cannot become a string', error: Object.create(null), line: 'an error that cannot be told' },

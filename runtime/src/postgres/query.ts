@@ -19,13 +19,15 @@ export const isLockTimeout = (error: unknown): boolean => sqlStateOf(error) === 
 const AS_TEXT = { rowMode: 'array', types: { getTypeParser: () => String } };
 
 export function postgresFailedError(cause: unknown, definite: boolean): SynodError {
-  // Node reports the failures of a host with several addresses in one error without a message.
-  const reason = describeError(cause instanceof AggregateError ? cause.errors[0] : cause);
   const what = definite ? 'Cannot get a connection to PostgreSQL' : 'A query to PostgreSQL failed';
-  return new SynodError('POSTGRES_FAILED', `${what} (${reason}); check the database and the pool's settings.`, {
-    cause,
-    definite,
-  });
+  return new SynodError(
+    'POSTGRES_FAILED',
+    `${what} (${describeError(cause)}); check the database and the pool's settings.`,
+    {
+      cause,
+      definite,
+    },
+  );
 }
 
 function within<T>(ms: number, work: Promise<T>): Promise<T> {

@@ -83,6 +83,8 @@ const describeCauses = (error: unknown): string =>
 const COMPILER_PLACE = /^\s*((?:\/|[A-Za-z]:[\\/]).*:\d+):\d+$/m;
 
 function messageOf(error: unknown): string {
+  // Its members follow as causes.
+  if (error instanceof AggregateError && !error.message) return error.name;
   const text = error instanceof Error || typeof error === 'string' ? describeError(error) : inspect(redactValue(error));
   const lines = redactValue(text).replace('ParseError: ', '').replace(COMPILER_PLACE, '').split('\n');
   return (
