@@ -1,6 +1,6 @@
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { add, holdingLink, resourceOn, sharedDatabase } from './postgres-support.ts';
+import { ADD, add, holdingLink, resourceOn, sharedDatabase } from './postgres-support.ts';
 
 const FAILED = { code: 'POSTGRES_FAILED' };
 
@@ -30,6 +30,46 @@ describe.skipIf(lacksPostgres)('postgresResource under faults', { tags: ['exhaus
     vi.advanceTimersByTime(5_000).useRealTimers();
     await expect(committing).rejects.toThrow('no response');
     await bank.commit('1');
+    expect(await db.cents()).toBe(1);
+  });
+
+  it('finds that the commit of a repaired transaction succeeded, although its answer was lost', async () => {
+    const pool = postgresPool(db.server.url, { max: 1 });
+    const bank = resourceOn(pool);
+    await bank.prepare('1');
+    await db.sql("ROLLBACK PREPARED 'synod:bank:1'");
+    await expect(bank.commit('1')).rejects.toMatchObject({ code: 'POSTGRES_PREPARED_LOST' });
+    await db.sql(`BEGIN; ${ADD}; PREPARE TRANSACTION 'synod:bank:1'`);
+    const client = await pool.connect();
+    const query = client.query.bind(client);
+    vi.spyOn(client, 'query').mockImplementation(async (config) => {
+      const result = await query(config);
+      return JSON.stringify(config).includes('COMMIT PREPARED') ? Promise.reject(new Error('no answer')) : result;
+    });
+    client.release();
+    await expect(bank.commit('1')).rejects.toThrow('no answer');
+    await bank.commit('1');
+    expect(await db.cents()).toBe(1);
+  });
+
+  it('leaves no session behind when it gives up on a decision that waits for a standby', async () => {
+    const bank = db.open({ max: 2 });
+    const waiting = () => db.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+    const requireStandby = async (names: string) => {
+      await db.sql(`ALTER SYSTEM SET synchronous_standby_names = '${names}'`);
+      await db.server.restart();
+      await expect.poll(() => db.sql('SELECT 1')).toEqual([1]);
+    };
+    await bank.prepare('1');
+    for (const id of '234') await bank.prepare(id, (client) => client.query('SELECT txid_current()'));
+    await requireStandby('*');
+    const attempts = Promise.allSettled([bank.commit('1'), ...[...'234'].map(bank.abort)]);
+    await expect.poll(waiting, { timeout: 4_000 }).toHaveLength(4);
+    expect((await attempts).map(({ status }) => status)).toEqual(Array(4).fill('rejected'));
+    const left = await waiting();
+    await requireStandby('');
+    expect(left).toEqual([]);
+    await Promise.all([bank.commit('1'), ...[...'234'].map(bank.abort)]);
     expect(await db.cents()).toBe(1);
   });
 

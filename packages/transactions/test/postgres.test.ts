@@ -54,6 +54,10 @@ describe.skipIf(lacksPostgres)('postgresResource', () => {
     ['rolls back', ignoring('ROLLBACK'), 'ran ROLLBACK'],
     ['rolls back in a batch', ignoring('SELECT 1; ROLLBACK'), 'ended its transaction'],
     ['begins anew in a batch', ignoring(`SELECT 1; ROLLBACK; BEGIN; ${ADD}`), 'ended its transaction'],
+    ['commits after a comment', ignoring('/* app */ -- x\n COMMIT'), 'ran COMMIT'],
+    ['prepares', ignoring("PREPARE TRANSACTION 'mine'"), 'ran PREPARE TRANSACTION'],
+    ['continues after its end', (client) => client.query('SELECT 1; ROLLBACK').then(() => add(client)), 'ended its'],
+    ['refuses after its end', (client) => client.query('SELECT 1; COMMIT').then(() => false), 'ended its'],
     ['notifies', ignoring('NOTIFY x'), 'cannot PREPARE'],
   ])('refuses if the work %s', async (_, work, message) => {
     const bank = db.open({ max: 1 });

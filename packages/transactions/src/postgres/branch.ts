@@ -1,15 +1,14 @@
-import { createHash } from 'node:crypto';
-import { setTimeout } from 'node:timers/promises';
+import { hash } from 'node:crypto';
 import {
   type PostgresClient,
   type PostgresPool,
-  type PostgresQuery,
   postgresFailedError,
   queryDurably,
   sqlStateOf,
   sqlText,
 } from '@synod/runtime/internal/postgres';
-import { cannotPrepareError, invalidWorkError, preparedLostError } from './errors.ts';
+import type { Database } from './database.ts';
+import { cannotPrepareError, endedWorkError, invalidWorkError, preparedLostError } from './errors.ts';
 import { runWork } from './work.ts';
 
 const UNDEFINED_OBJECT = '42704';
@@ -21,18 +20,18 @@ const READ_ONLY = '25006';
 /** No setting has this name. Reading it raises an error, for which plain SQL has no statement. */
 const ENDED = 'synod_transaction_ended';
 
-/** The pauses in milliseconds while a terminated session ends. */
-const PAUSES_MS = [2, 10, 50, 250, 0];
+/** Whether a query was sent, and the server has neither completed nor refused it. */
+function isUnanswered(error: unknown): boolean {
+  const { definite, cause } = error as { definite?: boolean; cause?: { severity?: string } };
+  return definite === false && cause?.severity === undefined;
+}
 
 function explain(cause: { code?: string; message?: string; hint?: string }): Error {
   if (cause.hint?.includes('max_prepared_transactions'))
     return cannotPrepareError(cause.code === NOT_IN_PREREQUISITE_STATE ? '0' : 'used up', cause);
   if (cause.code === IN_FAILED_TRANSACTION)
     return invalidWorkError('ignored a failed statement; let the error pass, or roll back to a savepoint');
-  if (cause.message?.includes(ENDED))
-    return invalidWorkError(
-      'ended its transaction or set application_name; remove that statement, and check whether it committed changes',
-    );
+  if (cause.message?.includes(ENDED)) return endedWorkError();
   return postgresFailedError(cause, false);
 }
 
@@ -81,23 +80,27 @@ function connect(pool: PostgresPool, interruption: Interruption): Promise<Postgr
 
 /** One database's part in a transaction. A new object assumes nothing, because an earlier process may have begun it. */
 export class Branch {
+  readonly #database: Database;
   readonly #gid: string;
   /** The `application_name` of the session until it has prepared. Unlike an advisory lock, it lets `work` choose the isolation level. */
   readonly #mark: string;
   /** PostgreSQL's number of the transaction, once PREPARE has succeeded. */
   #xid: string | undefined;
   #holdsNothing = false;
+  /** Set while the transaction must commit, and the server lacks it. */
+  #isLost = false;
 
-  constructor(gid: string) {
+  constructor(database: Database, gid: string) {
+    this.#database = database;
     this.#gid = gid;
     // PostgreSQL cuts the name at 63 bytes.
-    this.#mark = `'synod:${createHash('sha256').update(gid).digest('hex').slice(0, 32)}'`;
+    this.#mark = `'synod:${hash('sha256', gid).slice(0, 32)}'`;
   }
 
-  async prepare(pool: PostgresPool, signal: AbortSignal, work: (client: unknown) => unknown): Promise<boolean> {
+  async prepare(signal: AbortSignal, work: (client: unknown) => unknown): Promise<boolean> {
     this.#holdsNothing = true;
     const interruption = new Interruption(signal);
-    const client = await connect(pool, interruption);
+    const client = await connect(this.#database.pool, interruption);
     this.#holdsNothing = false;
     const run = (text: string) => interruption.wait(firstValue(client, text));
     let isReusable = false;
@@ -129,37 +132,41 @@ export class Branch {
     }
   }
 
-  async commit(query: PostgresQuery): Promise<void> {
-    if ((await this.#finish(query, 'COMMIT')) || !this.#xid) return;
+  async commit(): Promise<void> {
+    const { query } = this.#database;
+    if (this.#isLost) {
+      const held = await query('SELECT to_json(gid) FROM pg_prepared_xacts WHERE gid = $1', this.#gid);
+      // A repaired transaction has another number.
+      if (held.length > 0) [this.#xid, this.#isLost] = [undefined, false];
+    }
+    if ((!this.#isLost && (await this.#finish('COMMIT'))) || !this.#xid) return;
     // The status is null if it is too old, and an error if the server has not reached the number.
     const [isLost] = await query<boolean>(`SELECT to_json(txid_status($1) <> 'committed')`, this.#xid).catch(
       (error: unknown) => (sqlStateOf(error) === INVALID_PARAMETER ? [true] : Promise.reject(error)),
     );
+    this.#isLost = isLost === true;
     if (isLost) throw preparedLostError(this.#gid);
   }
 
-  async abort(query: PostgresQuery): Promise<void> {
+  async abort(): Promise<void> {
     if (this.#holdsNothing) return;
-    if (!this.#xid) await this.#endSession(query);
-    await this.#finish(query, 'ROLLBACK');
-  }
-
-  /** A session outlives its connection. It may keep its locks while it waits for another, or run a PREPARE that is still on its way. */
-  async #endSession(query: PostgresQuery): Promise<void> {
-    for (const pauseMs of PAUSES_MS) {
-      const sessions = await query(`SET LOCAL ROLE NONE; SELECT to_json(pg_terminate_backend(pid))
-        FROM pg_stat_activity WHERE application_name = ${this.#mark} AND datname = current_database()`);
-      if (sessions.length === 0) return;
-      await setTimeout(pauseMs);
-    }
-    throw postgresFailedError(new Error(`the session ${this.#mark} has not ended`), false);
+    // The session may keep its locks while it waits for another, or run a PREPARE that is still on its way.
+    if (!this.#xid) await this.#database.endSessions(`application_name = ${this.#mark}`);
+    await this.#finish('ROLLBACK');
   }
 
   /** Returns whether the prepared transaction existed. All other errors, such as "is busy", leave it open. */
-  #finish(query: PostgresQuery, verb: 'COMMIT' | 'ROLLBACK'): Promise<boolean> {
-    return query(`${verb} PREPARED ${sqlText(this.#gid)}`).then(
-      () => true,
-      (error: unknown) => (sqlStateOf(error) === UNDEFINED_OBJECT ? false : Promise.reject(error)),
-    );
+  async #finish(verb: 'COMMIT' | 'ROLLBACK'): Promise<boolean> {
+    const text = `${verb} PREPARED ${sqlText(this.#gid)}`;
+    try {
+      await this.#database.query(text);
+      return true;
+    } catch (error) {
+      if (sqlStateOf(error) === UNDEFINED_OBJECT) return false;
+      // Sessions that wait for an absent standby would use up the server's connections.
+      if (isUnanswered(error))
+        await this.#database.endSessions(`state = 'active' AND query = ${sqlText(text)}`).catch(() => {});
+      throw error;
+    }
   }
 }

@@ -3,6 +3,11 @@ import { SynodError } from '@synod/protocol';
 export const invalidWorkError = (what: string) =>
   new SynodError('POSTGRES_WORK_INVALID', `The function of postgresResource ${what}.`);
 
+export const endedWorkError = () =>
+  invalidWorkError(
+    'ended its transaction or set application_name; remove that statement, and check whether it committed changes',
+  );
+
 export const cannotPrepareError = (state: string, cause: unknown) =>
   new SynodError(
     'POSTGRES_CANNOT_PREPARE',

@@ -1,7 +1,8 @@
 import { SynodError } from '@synod/protocol';
-import { connectionsOf, createPostgresQuery, type PostgresPool } from '@synod/runtime/internal/postgres';
+import type { PostgresPool } from '@synod/runtime/internal/postgres';
 import type { Resource, ResourceCall } from '../types.ts';
 import { Branch } from './branch.ts';
+import { openDatabase } from './database.ts';
 
 /** The client's type where it is not inferred from the pool. Apps without PostgreSQL lack the types of `pg`. */
 interface QueryClient {
@@ -18,15 +19,12 @@ interface PoolOf<Client> extends Omit<PostgresPool, 'connect'> {
   connect(callback: never): void;
 }
 
-/** Outside `prepare`, a query waits this many milliseconds for a connection, and as long for its response. */
-const TIMEOUT_MS = 5_000;
-
 /** An owner and an id have at most 64 bytes each, and PostgreSQL allows 199. */
 const prefixOf = ({ owner }: ResourceCall): string => `synod:${owner}:`;
 
 /**
  * A resource that runs `work` in a PostgreSQL transaction, and holds it with `PREPARE TRANSACTION`. `work` refuses by
- * returning `false` or by throwing. While the pool is full, the resource opens up to two more connections. It never ends the pool.
+ * returning `false` or by throwing. While the pool is full, the resource opens up to four more connections. It never ends the pool.
  * @throws SynodError `POSTGRES_INVALID`
  */
 export function postgresResource<Operation = unknown, Client = QueryClient>(
@@ -38,27 +36,23 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
       'POSTGRES_INVALID',
       'postgresResource needs a pool and a function; pass new pg.Pool({ connectionString }) and async (client, operation) => { … }.',
     );
-  const driver = pool as PostgresPool;
-  const connections = connectionsOf(driver);
-  // Spare connections close when idle, and do not keep the process alive.
-  connections.retain();
-  const query = createPostgresQuery(() => connections.connect('decision', TIMEOUT_MS), TIMEOUT_MS);
+  const database = openDatabase(pool as PostgresPool);
   const branches = new Map<string, Branch>();
   const finish = async (decision: 'commit' | 'abort', gid: string) => {
-    await (branches.get(gid) ?? new Branch(gid))[decision](query);
+    await (branches.get(gid) ?? new Branch(database, gid))[decision]();
     branches.delete(gid);
   };
   return {
     prepare(id, operation, call) {
       const gid = prefixOf(call) + id;
-      const branch = new Branch(gid);
+      const branch = new Branch(database, gid);
       branches.set(gid, branch);
-      return branch.prepare(driver, call.signal, (client) => work(client as Client, operation, id));
+      return branch.prepare(call.signal, (client) => work(client as Client, operation, id));
     },
     commit: (id, _operation, call) => finish('commit', prefixOf(call) + id),
     abort: (id, _operation, call) => finish('abort', prefixOf(call) + id),
     prepared: (call) =>
-      query<string>(
+      database.query<string>(
         `SELECT to_json(substr(gid, length($1) + 1)) FROM pg_prepared_xacts
           WHERE database = current_database() AND starts_with(gid, $1) ORDER BY prepared`,
         prefixOf(call),

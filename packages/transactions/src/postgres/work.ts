@@ -1,8 +1,13 @@
 import type { PostgresClient } from '@synod/runtime/internal/postgres';
-import { invalidWorkError } from './errors.ts';
+import { endedWorkError, invalidWorkError } from './errors.ts';
 
-/** The statements of an ORM's own transaction. The server's check before PREPARE finds other forms, but cannot undo a COMMIT. */
-const CONTROL = /^\s*(begin|start\s+transaction|commit|end|abort|rollback(?!(\s+(work|transaction))?\s+to\b))\b/i;
+/** The statements of an ORM's own transaction, after any comments. Other forms are noticed only once they have run. */
+const CONTROL =
+  /^(?:\s|--[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*(begin|(?:start|prepare)\s+transaction|commit|end|abort|rollback(?!(\s+(work|transaction))?\s+to\b))\b/i;
+
+/** Older versions of `pg` cannot tell. The server's check before PREPARE then notices it. */
+const hasEnded = (client: PostgresClient & { getTransactionStatus?(): unknown }): boolean =>
+  client.getTransactionStatus?.() === 'I';
 
 /** A proxy, because V8 slows down all code that uses an object once it is a prototype. Assignments change only the view. */
 const viewOf = (client: object, own: object): object =>
@@ -20,6 +25,7 @@ export async function runWork(client: PostgresClient, work: (client: unknown) =>
     const control = CONTROL.exec(config?.text ?? '')?.[1];
     if (isOver) misuse = invalidWorkError('used its client after it returned; await every query');
     else if (control) misuse ??= invalidWorkError(`ran ${control} inside the resource's transaction; use a savepoint`);
+    else if (hasEnded(client)) misuse ??= endedWorkError();
     if (!misuse) return Reflect.apply(client.query, client, args);
     // The caller of a cursor or a stream would not see a rejection.
     if (config.submit) throw misuse;
@@ -28,7 +34,7 @@ export async function runWork(client: PostgresClient, work: (client: unknown) =>
   };
   try {
     const result = await work(viewOf(client, { query, release() {} }));
-    if (misuse) throw misuse;
+    if (misuse || hasEnded(client)) throw misuse ?? endedWorkError();
     return result;
   } finally {
     isOver = true;
