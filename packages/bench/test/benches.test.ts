@@ -84,6 +84,21 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
     });
   });
 
+  it('transactions audits each bank, and measures the memory of each node', async ({ skip }) => {
+    skip(!findPostgres() && !process.env.CI, 'PostgreSQL is not installed');
+    const small = '--protocol three-phase --clients 4 --rounds 1 --seconds 0.05 --count 100'.split(' ');
+    const positive = expect.toSatisfy((value: number) => value > 0);
+    expect(await bench('transactions', ...small)).toMatchObject({
+      throughput: [
+        { protocol: 'hand-written', processes: 1, perSecond: positive, ratio: 1 },
+        ...[1, 3].map((processes) => ({ protocol: 'three-phase', processes, ratio: positive })),
+      ],
+      memory: [10, 100].flatMap((transactions) =>
+        ['teller', 'a', 'b'].map((node) => ({ node, transactions, heapMb: positive })),
+      ),
+    });
+  });
+
   const measured = {
     ...{ perSecond: expect.any(Number), p50Ms: expect.any(Number), p99Ms: expect.any(Number) },
     ...{ cpuUs: expect.any(Number), errors: 0 },
