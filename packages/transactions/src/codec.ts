@@ -13,7 +13,9 @@ export const pack = (value: unknown): Uint8Array => rows.pack(value);
 
 export const unpack = (bytes: Uint8Array): unknown => unpackText(rows, bytes);
 
-export const unpackOperation = (bytes: Uint8Array): unknown => unpackText(operations, bytes);
+/** A Buffer in the operation gets the class of the input. */
+export const unpackOperation = ({ buffer, byteOffset, length }: Uint8Array): unknown =>
+  unpackText(operations, Buffer.from(buffer, byteOffset, length));
 
 function isPlain(operation: unknown): boolean {
   try {

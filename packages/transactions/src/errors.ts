@@ -32,6 +32,13 @@ const indefiniteError = (code: string, what: string, id: string) =>
 export const timeoutError = (id: string, timeoutMs: number) =>
   indefiniteError('TRANSACTION_TIMEOUT', `No decision was known after ${timeoutMs} ms`, id);
 
+export const splitError = (id: string) =>
+  new SynodError(
+    'TRANSACTION_SPLIT',
+    `Transaction ${id} is both committed and aborted, after a wrong resolve or a restored backup; compare its resources, and repair their data.`,
+    { definite: false, details: { id } },
+  );
+
 export const interruptedError = (id: string) => indefiniteError('SYSTEM_STOPPED', 'The system has stopped', id);
 
 export const stoppedError = () => new SynodError('SYSTEM_STOPPED', 'The system has stopped; create a new one.');

@@ -1,4 +1,4 @@
-// Assembles a node's host, and stops it with its system.
+// Assembles a node's host.
 
 import { nodeOf } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
@@ -13,10 +13,10 @@ import { Journal } from './journal.ts';
 import { Leftovers } from './leftovers.ts';
 import type { Item } from './messages.ts';
 import { listInDoubt, resolve } from './operator.ts';
-import { Participant } from './participant.ts';
 import { Parts } from './parts.ts';
 import { Runs } from './runs.ts';
 import { Scheduler } from './scheduler.ts';
+import { stopWith } from './shutdown.ts';
 import { type Row, Store } from './store.ts';
 import { sweepForever } from './sweep.ts';
 import { traceInDoubt } from './tracing.ts';
@@ -32,7 +32,7 @@ export async function startHost(system: System, settings: Settings): Promise<Sta
   const table = runtime.storage.table?.('#transactions');
   if (!table) throw optionInvalidError('system', 'give it a storage with tables, such as createLmdbStorage');
   const endpoint = new Endpoint(system);
-  const scheduler = new Scheduler(runtime.clock, () => endpoint.hasEnded);
+  const scheduler = new Scheduler(runtime, () => endpoint.hasEnded);
   void system.closed.then(() => scheduler.stop());
   try {
     const journal = new Journal(table, runtime, scheduler);
@@ -85,7 +85,7 @@ function serve(system: System, host: HostContext, rows: readonly Row[]): Transac
   leftovers.watch();
   void sweepForever(host, parts);
   const checkRunning = () => {
-    if (runs.isClosing || host.scheduler.isStopped) throw stoppedError();
+    if (parts.isClosing || host.scheduler.isStopped) throw stoppedError();
   };
   return {
     async run(operations, options = {}) {
@@ -98,20 +98,4 @@ function serve(system: System, host: HostContext, rows: readonly Row[]): Transac
       return resolve({ host, parts, leftovers }, id, decision);
     },
   };
-}
-
-/** A shutdown aborts the transactions that still collect votes, so that their participants are not blocked. */
-function stopWith(system: System, { node, scheduler, journal, endpoint }: HostContext, parts: Parts, runs: Runs): void {
-  scheduler.signal.addEventListener('abort', () => {
-    runs.stop();
-    for (const part of parts.open.values()) if (part instanceof Participant) part.interrupt();
-  });
-  system.beforeShutdown(async () => {
-    runs.isClosing = true;
-    for (const part of parts.open.values())
-      part.giveUp(`${part.isCoordinator ? `The coordinator ${node}` : part.row.self} shut down.`);
-    await journal.settled();
-    endpoint.flush();
-    scheduler.stop();
-  });
 }

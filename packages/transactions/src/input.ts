@@ -4,7 +4,13 @@ import { type Address, actorOf } from '@synod/protocol';
 import { isAddress, isName } from '@synod/protocol/internal';
 import { packOperation } from './codec.ts';
 import { optionInvalidError, transactionInvalidError } from './errors.ts';
-import { isKey, MAX_OPERATION_BYTES, MAX_PARTICIPANTS, MIN_PREPARE_TIMEOUT_MS } from './messages.ts';
+import {
+  isKey,
+  MAX_OPERATION_BYTES,
+  MAX_PARTICIPANTS,
+  MAX_TRANSACTION_BYTES,
+  MIN_PREPARE_TIMEOUT_MS,
+} from './messages.ts';
 import type { CommitProtocol, Resource, RunOptions, TransactionsOptions } from './types.ts';
 
 export interface Settings {
@@ -75,5 +81,9 @@ export function readRunRequest(operations: unknown, options: RunOptions, setting
   const entries = isRecord(operations) ? Object.entries(operations) : [];
   if (entries.length === 0 || entries.length > MAX_PARTICIPANTS)
     throw transactionInvalidError('operations', `name 1 to ${MAX_PARTICIPANTS} resources: { 'stock@a': operation }`);
-  return { operations: new Map(entries.map((entry) => readOperation(...entry))), key, timeoutMs };
+  const packed = entries.map((entry) => readOperation(...entry));
+  const total = packed.reduce((sum, [, bytes]) => sum + bytes.length, 0);
+  if (total > MAX_TRANSACTION_BYTES)
+    throw transactionInvalidError('operations', `they have ${total} bytes, and the limit is ${MAX_TRANSACTION_BYTES}`);
+  return { operations: new Map(packed), key, timeoutMs };
 }

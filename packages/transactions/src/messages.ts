@@ -6,6 +6,7 @@ import * as v from 'valibot';
 
 export const MAX_PARTICIPANTS = 64;
 export const MAX_OPERATION_BYTES = 1_000_000;
+export const MAX_TRANSACTION_BYTES = 8_000_000;
 export const MAX_REASON_LENGTH = 1_000;
 export const MIN_PREPARE_TIMEOUT_MS = 10;
 
@@ -22,6 +23,7 @@ export const isId = (id: unknown): id is string =>
 const id = v.custom<string>(isId);
 const address = v.custom<Address>(isAddress);
 const storage = v.pipe(v.string(), v.maxLength(20));
+const decision = v.optional(v.picklist(['commit', 'abort']));
 const reason = v.optional(v.pipe(v.string(), v.maxLength(MAX_REASON_LENGTH)));
 
 /** The facts that all parts of a transaction share. */
@@ -44,6 +46,8 @@ const chartItem = v.object({
   message: v.looseObject({ type: v.string() }),
   header: v.optional(header),
   operation: v.optional(v.custom<Uint8Array>((it) => it instanceof Uint8Array && it.length <= MAX_OPERATION_BYTES)),
+  /** The sender's decision, unless it is only presumed. The receiver compares it with its own. */
+  proven: decision,
   reason,
 });
 
@@ -55,7 +59,8 @@ const report = v.object({
   kind: v.literal('report'),
   ...route,
   first: id,
-  decision: v.optional(v.picklist(['commit', 'abort'])),
+  decision,
+  proven: decision,
   isApplied: v.boolean(),
   reason,
 });

@@ -14,7 +14,7 @@ import type { HostContext } from './context.ts';
 import type { Write } from './journal.ts';
 import { type ChartItem, MAX_REASON_LENGTH } from './messages.ts';
 import type { Timer } from './scheduler.ts';
-import { nameOf, type Row } from './store.ts';
+import { nameOf, provenDecision, type Row } from './store.ts';
 import type { Decision } from './types.ts';
 
 export interface PartOwner {
@@ -22,6 +22,8 @@ export interface PartOwner {
   readonly open: Map<string, Part>;
   /** The finished parts that collect the others' consent to forget, by name. */
   readonly forgetting: Map<string, Part>;
+  /** Set at shutdown. No further transaction begins, and no further resource prepares. */
+  readonly isClosing: boolean;
   /** Called when a coordinator's decision is durable. */
   decided(row: Row): void;
 }
@@ -34,7 +36,7 @@ const pathOf = (value: StateValue = ''): string =>
         .join();
 
 /**
- * One process of one transaction. It steps a chart, stores its record, and sends its messages once that is durable.
+ * One process of one transaction. It steps a chart, stores its record, and sends its messages to other nodes once that is durable.
  * Only an open part has timers. Any other exists just long enough to answer a message.
  */
 export abstract class Part {
@@ -138,6 +140,8 @@ export abstract class Part {
   }
 
   receive({ message, from, reason }: ChartItem): void {
+    // A message within the node does not wait for the disk, so its consequences must. Writes become durable in order.
+    if (nodeOf(from) === this.host.node) this.#write = this.host.journal.latest;
     this.heard.set(from, this.timeouts);
     if (reason !== undefined) this.explain(reason);
     this.deliver(message, from);
@@ -175,9 +179,11 @@ export abstract class Part {
 
   protected itemFor(to: Address, message: Message): ChartItem {
     const { id, self, header, reason } = this.row;
+    const proven = provenDecision(this.row);
     const item: ChartItem = { kind: 'chart', id, from: self, to, message: message as ChartItem['message'] };
     if (OPENING_MESSAGES.has(message.type)) item.header = header;
     if (reason !== undefined) item.reason = reason;
+    if (proven) item.proven = proven;
     return item;
   }
 
@@ -200,7 +206,8 @@ export abstract class Part {
     for (const output of outputs) {
       if (output.kind !== 'send' || output.to === RESOURCE) continue;
       const item = this.itemFor(output.to, output.message);
-      this.whenDurable(() => host.endpoint.send(nodeOf(item.to), item));
+      if (nodeOf(item.to) === host.node) host.endpoint.send(host.node, item);
+      else this.whenDurable(() => host.endpoint.send(nodeOf(item.to), item));
     }
     if (decision) this.#announce(decision);
     if (emitted('blocked')) this.block();
@@ -224,7 +231,7 @@ export abstract class Part {
 
   #arm(timer: TimerEffect): void {
     this.#timers.get(timer.id)?.cancel();
-    if (timer.kind === 'cancelTimer') return;
+    if (timer.kind === 'cancelTimer') return void this.#timers.delete(timer.id);
     const fire = () => this.timedOut(timer.event);
     this.#timers.set(timer.id, this.host.scheduler.after(timer.delayMs, fire));
   }

@@ -6,6 +6,7 @@ import { resourceUnknownError } from './errors.ts';
 import { type ChartItem, processesOf } from './messages.ts';
 import { Part } from './part.ts';
 import { backOffMs } from './scheduler.ts';
+import { provenDecision } from './store.ts';
 import type { Decision } from './types.ts';
 
 /** A node with this many open parts refuses new transactions. */
@@ -69,6 +70,7 @@ export class Participant extends Part {
   /** Returns the reason why the resource must not prepare. If there is none, the key is now bound to this transaction. */
   #obstacle(): string | undefined {
     const { row, host } = this;
+    if (this.owner.isClosing) return 'shut down.';
     if (!host.settings.resources.has(actorOf(row.self))) return 'does not exist.';
     if (host.store.mayHaveErased(row.id)) return 'got the request too late.';
     if (this.owner.open.size >= MAX_OPEN) return 'is on a node with too many open transactions.';
@@ -118,8 +120,18 @@ export class Participant extends Part {
     this.finish();
     // A report confirms that the key is bound, which is certain only with an operation.
     if (!operation && header.key !== undefined) return;
-    const to = header.coordinator;
-    endpoint.send(nodeOf(to), { kind: 'report', id, from: self, to, first: id, decision, isApplied: true, reason });
+    const [to, proven] = [header.coordinator, provenDecision(this.row)];
+    endpoint.send(nodeOf(to), {
+      kind: 'report',
+      id,
+      from: self,
+      to,
+      first: id,
+      decision,
+      proven,
+      isApplied: true,
+      reason,
+    });
   }
 
   async #invoke(method: 'prepare' | Decision): Promise<unknown> {
@@ -134,6 +146,8 @@ export class Participant extends Part {
       return await resource[method](id, operation && unpackOperation(operation), call);
     } finally {
       this.#call = undefined;
+      // Steps that run together need less CPU time than steps between the reads and writes of sockets.
+      await scheduler.nextTurn();
     }
   }
 }

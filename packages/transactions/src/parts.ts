@@ -5,15 +5,17 @@ import { CHARTS } from './charts.ts';
 import type { HostContext } from './context.ts';
 import { Coordinator } from './coordinator.ts';
 import { sendProfile } from './directory.ts';
+import { splitError } from './errors.ts';
 import { type ChartItem, type Header, type Inquiry, processesOf, storageOf } from './messages.ts';
 import type { Part, PartOwner } from './part.ts';
 import { Participant } from './participant.ts';
-import { nameOf, type PartName, type Row } from './store.ts';
+import { nameOf, type PartName, provenDecision, type Row } from './store.ts';
 
 /** The coordinators and participants of one node. It finds, restores or starts the receiver of each message. */
 export class Parts implements PartOwner {
   readonly open = new Map<string, Part>();
   readonly forgetting = new Map<string, Part>();
+  isClosing = false;
   decided: (row: Row) => void = () => {};
   readonly #host: HostContext;
 
@@ -33,6 +35,11 @@ export class Parts implements PartOwner {
   receive(item: ChartItem): void {
     const part = this.#find(nameOf({ id: item.id, self: item.to })) ?? this.#start(item);
     if (!part || !processesOf(part.row.header).includes(item.from)) return;
+    const proven = provenDecision(part.row);
+    if (proven && item.proven && proven !== item.proven) {
+      const { code, message } = splitError(item.id);
+      this.#host.runtime.warn(code, message);
+    }
     const { message } = validateMessage(part.stepper.protocol, item.message);
     if (message && this.#admits(part, message.type)) part.receive(item);
   }
@@ -46,7 +53,13 @@ export class Parts implements PartOwner {
     const row = this.rowOf({ id: holder.id, self: to }) ?? this.rowOf(holder);
     if (!row) return;
     const isApplied = row.finishedAt !== undefined || !row.operation;
-    const progress = { first: row.id, decision: row.decision, reason: row.reason, isApplied };
+    const progress = {
+      first: row.id,
+      decision: row.decision,
+      proven: provenDecision(row),
+      reason: row.reason,
+      isApplied,
+    };
     journal.whenDurable(() => endpoint.send(nodeOf(from), { kind: 'report', id, from: to, to: from, ...progress }));
   }
 

@@ -1,6 +1,6 @@
 import { type Address, nodeOf } from '@synod/protocol';
 import type { HostContext } from './context.ts';
-import { timeoutError } from './errors.ts';
+import { splitError, timeoutError } from './errors.ts';
 import type { Report } from './messages.ts';
 import type { Timer } from './scheduler.ts';
 import type { Row } from './store.ts';
@@ -52,12 +52,13 @@ export class Run {
 
   /** Resolves if the result is known, and otherwise rejects with `error`. */
   end(error?: unknown): void {
-    const result = this.#known();
+    const split = this.#split();
+    const result = split === undefined ? this.#known() : undefined;
     this.isSettled = true;
     this.#deadline.cancel();
     this.#poll?.cancel();
     if (result) this.#resolve(result);
-    else this.#reject(error);
+    else this.#reject(split === undefined ? error : splitError(split));
   }
 
   #hasApplied(participant: Address): boolean {
@@ -88,6 +89,15 @@ export class Run {
     if (isDue && this.#known()) this.end();
   }
 
+  /** The id of a transaction that has committed in one place, and aborted in another. */
+  #split(): string | undefined {
+    const reports = [...this.#reports.values()];
+    const hasCommitted = (id: string) =>
+      (this.#row?.id === id && this.#row.decision === 'commit') ||
+      reports.some(({ first, proven }) => first === id && proven === 'commit');
+    return reports.find(({ first, proven }) => proven === 'abort' && hasCommitted(first))?.first;
+  }
+
   #known(): TransactionResult | undefined {
     const outcome = this.#row && this.#outcome(this.#row);
     if (!this.#row || !outcome?.decision) return undefined;
@@ -104,7 +114,8 @@ export class Run {
     if (row.decision === 'commit' || row.header.key === undefined) return row;
     const reports = row.header.participants.flatMap((each) => this.#reports.get(each) ?? []);
     const others = reports.filter(({ first }) => first !== row.id);
-    const other = others.find(({ decision }) => decision === 'commit') ?? others.find(({ decision }) => decision);
+    // A commit of this transaction counts too: a coordinator that was restored from a backup may have presumed its abort.
+    const other = reports.find(({ decision }) => decision === 'commit') ?? others.find(({ decision }) => decision);
     if (other) return { ...other, id: other.first };
     return others.length === 0 && reports.length > 0 ? row : undefined;
   }

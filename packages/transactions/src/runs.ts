@@ -3,21 +3,21 @@ import { wallTime } from '@synod/runtime/internal/hosting';
 import type { HostContext } from './context.ts';
 import { Coordinator } from './coordinator.ts';
 import type { Directory } from './directory.ts';
-import { interruptedError, overloadedError, resourceUnknownError, unwritableError } from './errors.ts';
+import { interruptedError, overloadedError, resourceUnknownError, stoppedError, unwritableError } from './errors.ts';
 import type { RunRequest } from './input.ts';
 import { COORDINATOR, type Report } from './messages.ts';
 import { MAX_OPEN } from './participant.ts';
 import type { Parts } from './parts.ts';
 import { Run } from './run.ts';
+import { Throttle } from './throttle.ts';
 import type { TransactionResult } from './types.ts';
 
 /** The calls of `run` in progress. Each begins a transaction, or joins the one that this node began for its key. */
 export class Runs {
-  /** Set at shutdown. No further transaction begins. */
-  isClosing = false;
   readonly #host: HostContext;
   readonly #parts: Parts;
   readonly #directory: Directory;
+  readonly #throttle: Throttle;
   readonly #self: Address;
   readonly #all = new Set<Run>();
   readonly #byId = new Map<string, Set<Run>>();
@@ -26,10 +26,15 @@ export class Runs {
     this.#host = host;
     this.#parts = parts;
     this.#directory = directory;
+    this.#throttle = new Throttle(host.node);
     this.#self = `${COORDINATOR}@${host.node}`;
     parts.decided = (row) => {
       for (const run of this.#byId.get(row.id) ?? []) run.decided(row);
     };
+  }
+
+  get size(): number {
+    return this.#all.size;
   }
 
   async run(request: RunRequest): Promise<TransactionResult> {
@@ -64,10 +69,12 @@ export class Runs {
   async #start(run: Run, request: RunRequest): Promise<void> {
     if (this.#join(run, request)) return;
     const unknown = [...request.operations.keys()].filter((each) => !this.#directory.has(each));
-    if (unknown.length > 0) {
+    if (unknown.length > 0)
       await Promise.all(unknown.map((each) => this.#directory.refresh(nodeOf(each)).then(() => this.#check(each))));
-      if (run.isSettled || this.isClosing || this.#join(run, request)) return;
-    }
+    const turn = this.#throttle.claim(request.operations, run.result);
+    if (turn) await turn;
+    if (this.#parts.isClosing) throw stoppedError();
+    if (run.isSettled || ((turn || unknown.length > 0) && this.#join(run, request))) return;
     this.#begin(run, request);
   }
 

@@ -2,18 +2,26 @@ import type { Clock } from '@synod/runtime';
 
 export type Timer = ReturnType<Clock['setTimer']>;
 
+interface Time {
+  readonly clock: Clock;
+  later(turn: () => void): void;
+}
+
 /** The delay before a failed call is repeated. */
 export const backOffMs = (failures: number): number => Math.min(50 * 2 ** failures, 5_000);
 
 /** The timers of a host, which end with it. */
 export class Scheduler {
   readonly #clock: Clock;
+  readonly #later: Time['later'];
   readonly #timers = new Set<Timer>();
   readonly #stopping = new AbortController();
   readonly #isKilled: () => boolean;
+  #turn: Promise<void> | undefined;
 
-  constructor(clock: Clock, isKilled: () => boolean) {
+  constructor({ clock, later }: Time, isKilled: () => boolean) {
     this.#clock = clock;
+    this.#later = later;
     this.#isKilled = isKilled;
   }
 
@@ -38,6 +46,14 @@ export class Scheduler {
   /** Never resolves once the host has stopped, which ends the loop that waits. */
   sleep(delayMs: number): Promise<void> {
     return new Promise((resolve) => this.after(delayMs, resolve));
+  }
+
+  /** Resolves after pending I/O, for all callers at once. */
+  nextTurn(): Promise<void> {
+    this.#turn ??= new Promise<void>((resolve) => this.#later(resolve)).then(() => {
+      this.#turn = undefined;
+    });
+    return this.#turn;
   }
 
   stop(): void {

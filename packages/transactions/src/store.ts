@@ -39,6 +39,10 @@ export interface Row extends PartName {
 
 export const nameOf = ({ id, self }: PartName): string => `${id}/${actorOf(self)}`;
 
+/** A process without a record presumes abort, even of a commit that it has erased. So only the abort of a resource that was called proves one. */
+export const provenDecision = ({ decision, operation }: Row): Decision | undefined =>
+  decision === 'commit' || operation ? decision : undefined;
+
 const epochOf = (id: string) => id.slice(0, id.lastIndexOf('-'));
 const floorKey = (id: string) => `floor/${epochOf(id)}`;
 const counterOf = (id: string) => Number(id.slice(id.lastIndexOf('-') + 1));

@@ -8,6 +8,7 @@ test.each([
   undefined,
   { cents: 5n, huge: 2n ** 90n, safe: 2 ** 53 - 1 },
   { bytes: Uint8Array.of(1, 2), at: new Date(5), byId: new Map([[1, new Set(['a'])]]) },
+  { buffer: Buffer.from('tea'), bytes: Uint8Array.of(1) },
   { text: `\ufeff${'x'.repeat(100)}` },
 ])('an operation is unchanged after it was stored in a row: %#', (operation) => {
   const row = unpack(pack({ operation: packOperation('stock@a', operation) })) as { operation: Uint8Array };

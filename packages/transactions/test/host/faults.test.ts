@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { describe, expect, test } from 'vitest';
-import type { CommitProtocol } from '../../src/types.ts';
+import type { CommitProtocol, RunOptions } from '../../src/types.ts';
 import { Store } from './store.ts';
 import { fails, type Node, PREPARE_MS, PROTOCOLS, TTL_MS, World } from './world.ts';
 
@@ -33,15 +33,16 @@ async function faultAt(world: World, caller: Node, victim: Node, fault: keyof ty
 }
 
 /** Commits at `a`, while `b` has voted and then heard nothing more. */
-async function commitWithoutB(protocol: CommitProtocol) {
+async function commitWithoutB(protocol: CommitProtocol, options: RunOptions = {}) {
   const world = await World.start(protocol);
   const { a, b, c } = world;
   // A third resource, so that a quorum runs without b.
   await a.restart({ resources: { stock: a.store.connect(), audit: new Store().connect() } });
   world.delays = (_, to) => (to === 'b' && b.store.held.size > 0 ? [] : [1]);
-  const { id, decision } = await c.run({}, { 'stock@a': 1, 'audit@a': 1, 'ledger@b': 1 });
+  const operations = { 'stock@a': 1, 'audit@a': 1, 'ledger@b': 1 };
+  const { id, decision } = await c.run(options, operations);
   expect(decision).toBe('commit');
-  return { world, id };
+  return { world, id, operations };
 }
 
 describe.each(PROTOCOLS)('%s: crashes and disks', (protocol) => {
@@ -150,6 +151,30 @@ describe.each(PROTOCOLS)('%s: lost nodes', (protocol) => {
     await b.restart();
     expect(await world.committed([a, b])).toEqual([id]);
     await refuses(b.tx.resolve(id, 'abort'));
+  });
+
+  test('a coordinator whose backup lacks the decision reports the commit of a repeated key', async () => {
+    const world = await World.start(protocol);
+    const { a, b, c } = world;
+    b.store.before.prepare = () => world.sleep(50);
+    const first = c.begin({ key: 'k' });
+    await world.until(() => a.store.held.size);
+    const restore = await c.backUp();
+    const result = await world.settle(first);
+    expect([result?.decision, await world.committed()]).toEqual(['commit', [result?.id]]);
+    await restore();
+    expect(await c.run({ key: 'k' })).toEqual(result);
+  });
+
+  test('a decision that resolve has split is an error for its key, and is logged', async () => {
+    const { world, id, operations } = await commitWithoutB(protocol, { key: 'k' });
+    const { b, nodes } = world;
+    await world.settle(b.tx.resolve(id, 'abort'));
+    world.isolate();
+    const split = { code: 'TRANSACTION_SPLIT', definite: false, details: { id } };
+    for (const node of nodes) await expect(node.run({ key: 'k' }, operations)).rejects.toMatchObject(split);
+    await world.clock.advance(2 * TTL_MS);
+    expect(b.log).toContainEqual(expect.objectContaining({ code: split.code, text: expect.stringContaining(id) }));
   });
 
   test('a transaction waits for a resource that a deployment has left out', async () => {

@@ -7,7 +7,7 @@ import { internalsOf } from '@synod/runtime/internal/hosting';
 import { describe, expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { transactions } from '../../src/index.ts';
 import { Store } from './store.ts';
-import { fails, ORDER, PROTOCOLS, World } from './world.ts';
+import { fails, ORDER, PREPARE_MS, PROTOCOLS, World } from './world.ts';
 
 async function start(options: Partial<SystemOptions> = {}) {
   const system = await createSystem({ node: 'a', log: false, ...options });
@@ -68,9 +68,11 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   test('shutdown ends calls and timers although prepare hangs, and the next start finishes the rest', async () => {
     const world = await World.start(protocol);
     const { a, nodes, clock } = world;
-    a.store.before.prepare = () => new Promise(() => {});
-    const [plain, keyed] = [{}, { key: 'k' }].map((options) => a.tx.run(ORDER, options).catch((error) => error));
+    for (const { store } of nodes) store.before.prepare = () => new Promise(() => {});
+    const plain = a.tx.run(ORDER);
+    const keyed = a.tx.run({ 'ledger@b': 1 }, { key: 'k' }).catch((error) => error);
     await clock.advance(50);
+    world.isolate(a);
     await world.settle(Promise.all(nodes.map(({ system }) => system.shutdown())));
     expect(await plain).toMatchObject({ decision: 'abort', reason: expect.stringContaining('shut down') });
     // No participant has confirmed that the key had no earlier transaction.
@@ -79,8 +81,48 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(a.store.calls[0]?.signal.aborted).toBe(true);
     await clock.advance(5);
     expect(clock.pending).toBe(0);
+    world.isolate();
     for (const node of nodes) await node.start();
     expect(await world.committed()).toEqual([]);
+  });
+
+  test('shutdown releases the locks of the transactions that it aborts, also after a slow prepare', async () => {
+    const world = await World.start(protocol);
+    const { a } = world;
+    const audit = new Store();
+    await a.restart({ resources: { stock: a.store.connect(), audit: audit.connect() } });
+    audit.before.prepare = () => world.sleep(200);
+    a.store.before.abort = () => world.sleep(100);
+    const result = a.tx.run({ 'stock@a': 1, 'audit@a': 1 }, { key: 'k' });
+    await world.until(() => a.store.held.size);
+    await world.settle(a.system.shutdown());
+    expect(await result).toMatchObject({ decision: 'abort', pending: [] });
+    await world.clock.advance(PREPARE_MS);
+    expect([a.store.held.size, audit.held.size]).toEqual([0, 0]);
+  });
+
+  test('shutdown waits for the decision of a prepared resource, and refuses further requests', async () => {
+    const world = await World.start(protocol);
+    const { a, b, c } = world;
+    b.store.before.prepare = () => world.sleep(200);
+    void c.begin();
+    await world.clock.advance(50);
+    const stopped = a.system.shutdown();
+    expect(await c.run({}, { 'stock@a': 1 })).toMatchObject({ decision: 'abort', reason: 'stock@a shut down.' });
+    await world.settle(stopped);
+    expect([a.store.methods, a.store.held.size]).toEqual([['prepare', 'commit'], 0]);
+  });
+
+  test('the roles on one node share their writes: one before prepare, one for the decision, and one at the end', async () => {
+    const world = await World.start(protocol);
+    let writes = 0;
+    world.a.onWrite = (write) => {
+      writes++;
+      return write();
+    };
+    await world.a.run({ key: 'k' }, { 'stock@a': 1 });
+    await world.clock.advance(50);
+    expect([writes, world.a.store.applied.size]).toEqual([3, 1]);
   });
 
   test('a commit resumes on LMDB and WebSockets after both nodes have restarted', async () => {
@@ -117,6 +159,41 @@ describe('the endpoint', () => {
     await world.settle(Promise.all(Array.from({ length: 50 }, () => world.c.tx.run(ORDER))));
     expect(await world.committed()).toHaveLength(50);
     expect(world.sent.length).toBeLessThan(50);
+  });
+
+  test("does not overflow the transport's queue with large operations", { tags: 'exhaustive' }, async () => {
+    const urls = new Map<string, string | undefined>();
+    const open = async (node: string) => {
+      const transport = createWebSocketTransport({ cluster: 'shop', peers: (peer) => urls.get(peer) });
+      const system = await start({ node, transport });
+      urls.set(node, transport.url);
+      return transactions({ system, resources: { stock: new Store().connect() }, prepareTimeoutMs: 20_000 });
+    };
+    const [tx] = [await open('a'), await open('b')];
+    const operations = Array.from({ length: 80 }, (_, at) => 'x'.repeat(at % 2 ? 900_000 : 1));
+    const results = await Promise.all(operations.map((each) => tx.run({ 'stock@b': each })));
+    expect(results.map(({ decision }) => decision)).toEqual(operations.map(() => 'commit'));
+  });
+
+  test('holds back large operations only for the node that is behind, until their time is over', async () => {
+    const world = await World.start('two-phase');
+    const { b, c } = world;
+    const large = 'x'.repeat(900_000);
+    await c.run();
+    b.store.before.prepare = () => world.sleep(500);
+    const slow = Array.from({ length: 5 }, () => c.tx.run({ 'ledger@b': large }));
+    await expect(c.run({ timeoutMs: 50 }, { 'ledger@b': large })).rejects.toMatchObject({
+      code: 'TRANSACTION_TIMEOUT',
+    });
+    expect(await c.run({ timeoutMs: 50 }, { 'stock@a': large })).toMatchObject({ decision: 'commit' });
+    await world.settle(Promise.all([...slow, c.tx.run({ 'ledger@b': large })]));
+    expect(b.store.applied.size).toBe(1 + 5 + 1);
+  });
+
+  test('refuses operations that together exceed the limit', async () => {
+    const world = await World.start('two-phase');
+    const operations = Object.fromEntries(Array.from({ length: 9 }, (_, at) => [`r${at}@a`, 'x'.repeat(900_000)]));
+    await expect(world.c.run({}, operations)).rejects.toMatchObject({ code: 'TRANSACTION_INVALID', definite: true });
   });
 
   test("runs the coordinator's protocol", async () => {

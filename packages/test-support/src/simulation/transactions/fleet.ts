@@ -87,6 +87,7 @@ export class Fleet {
   async #supervise(node: string): Promise<void> {
     const { world, plan } = this;
     const log = ({ level, code, text, error }: LogEntry) => {
+      if (code === 'TRANSACTION_SPLIT') world.fail('no split is reported', `${node} logs: ${text}`);
       if (level === 'error' && !EXPECTED.includes(code) && !text.includes('simulated'))
         world.fail('no unexpected error', `${node} logs ${code}: ${text}\n${(error as Error | undefined)?.stack}`);
     };
