@@ -122,11 +122,23 @@ describe.skipIf(lacksPostgres)('postgresResource under faults', { tags: ['exhaus
     await bank.prepare('1');
     await expect(second.prepare('2')).rejects.toThrow('read-only');
     expect(pool.totalCount).toBe(0);
+    const wrap = (cause: unknown) => Promise.reject(new Error('Failed query', { cause }));
+    await expect(second.prepare('3', (client) => client.query(ADD).catch(wrap))).rejects.toThrow('Failed query');
+    expect(pool.totalCount).toBe(0);
     await expect(second.commit('1')).rejects.toMatchObject(FAILED);
     await expect(second.abort('unknown')).rejects.toMatchObject(FAILED);
     await standby.promote();
     await second.commit('1');
     expect((await pool.query('TABLE accounts')).rows).toEqual([{ cents: 1 }]);
+
+    for (const level of ['off', 'local']) {
+      const [hasty, stop] = [db.open({ options: `-c synchronous_commit=${level}` }), new AbortController()];
+      const preparing = hasty.prepare(level, () => {}, stop.signal);
+      await db.waits('SyncRep');
+      stop.abort(new Error('too late'));
+      await expect(preparing).rejects.toThrow('too late');
+      await hasty.abort(level);
+    }
 
     const waiting = bank.commit('1').catch(String);
     await db.waits('SyncRep');

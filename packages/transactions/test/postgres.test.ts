@@ -55,6 +55,8 @@ describe.skipIf(lacksPostgres)('postgresResource', () => {
     ['rolls back in a batch', ignoring('SELECT 1; ROLLBACK'), 'ended its transaction'],
     ['begins anew in a batch', ignoring(`SELECT 1; ROLLBACK; BEGIN; ${ADD}`), 'ended its transaction'],
     ['commits after a comment', ignoring('/* app */ -- x\n COMMIT'), 'ran COMMIT'],
+    ['commits after a semicolon', ignoring(';COMMIT'), 'ran COMMIT'],
+    ['hides why BEGIN failed', (client) => client.query('begin').catch(() => Promise.reject(Error('no'))), 'ran begin'],
     ['prepares', ignoring("PREPARE TRANSACTION 'mine'"), 'ran PREPARE TRANSACTION'],
     ['continues after its end', (client) => client.query('SELECT 1; ROLLBACK').then(() => add(client)), 'ended its'],
     ['refuses after its end', (client) => client.query('SELECT 1; COMMIT').then(() => false), 'ended its'],

@@ -15,10 +15,13 @@ const UNDEFINED_OBJECT = '42704';
 const IN_FAILED_TRANSACTION = '25P02';
 const NOT_IN_PREREQUISITE_STATE = '55000';
 const INVALID_PARAMETER = '22023';
-const READ_ONLY = '25006';
 
 /** No setting has this name. Reading it raises an error, for which plain SQL has no statement. */
 const ENDED = 'synod_transaction_ended';
+
+/** A vote must survive a failover, even if the app's other writes do not wait for the standby. */
+const REPLICATE = `CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
+  THEN set_config('synchronous_commit', 'on', true) END`;
 
 /** Whether a query was sent, and the server has neither completed nor refused it. */
 function isUnanswered(error: unknown): boolean {
@@ -107,13 +110,12 @@ export class Branch {
     try {
       const role = await run(`BEGIN; SET LOCAL application_name = ${this.#mark}; SHOW role`);
       const rollBack = async () => {
-        await run('ROLLBACK');
-        isReusable = true;
+        // A standby or a former primary refuses writes, and its connection must not return to the pool.
+        isReusable = (await run('ROLLBACK; SHOW transaction_read_only')) === 'off';
         this.#holdsNothing = true;
       };
       const vote = await interruption.wait(runWork(client, work)).catch(async (error) => {
-        // A former primary refuses writes, and its connection must not return to the pool.
-        if (!signal.aborted && error?.code !== READ_ONLY) await rollBack().catch(() => {});
+        if (!signal.aborted) await rollBack().catch(() => {});
         throw error;
       });
       if (vote === false) {
@@ -122,7 +124,7 @@ export class Branch {
       }
       // PREPARE alone reports no error in a failed transaction, or outside one. Only the role that prepares may commit.
       this.#xid = await run(`SELECT txid_current(), set_config('role', ${sqlText(role)}, true),
-        current_setting(CASE current_setting('application_name') WHEN ${this.#mark} THEN 'role' ELSE '${ENDED}' END);
+        current_setting(CASE current_setting('application_name') WHEN ${this.#mark} THEN 'role' ELSE '${ENDED}' END), ${REPLICATE};
         PREPARE TRANSACTION ${sqlText(this.#gid)}`);
       isReusable = true;
       return true;

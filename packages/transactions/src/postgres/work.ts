@@ -3,7 +3,7 @@ import { endedWorkError, invalidWorkError } from './errors.ts';
 
 /** The statements of an ORM's own transaction, after any comments. Other forms are noticed only once they have run. */
 const CONTROL =
-  /^(?:\s|--[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*(begin|(?:start|prepare)\s+transaction|commit|end|abort|rollback(?!(\s+(work|transaction))?\s+to\b))\b/i;
+  /^(?:[\s;]|--[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*(begin|(?:start|prepare)\s+transaction|commit|end|abort|rollback(?!(\s+(work|transaction))?\s+to\b))\b/i;
 
 /** Older versions of `pg` cannot tell. The server's check before PREPARE then notices it. */
 const hasEnded = (client: PostgresClient & { getTransactionStatus?(): unknown }): boolean =>
@@ -36,6 +36,9 @@ export async function runWork(client: PostgresClient, work: (client: unknown) =>
     const result = await work(viewOf(client, { query, release() {} }));
     if (misuse || hasEnded(client)) throw misuse ?? endedWorkError();
     return result;
+  } catch (error) {
+    // An ORM may have wrapped the error that names the cause.
+    throw misuse ?? error;
   } finally {
     isOver = true;
   }
