@@ -1,4 +1,16 @@
-import { SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError, truncateText } from '@synod/protocol/internal';
+
+/** Describes an error of a resource. An ORM keeps the database's message in the cause, whereas Synod's errors quote theirs. */
+export function describeFailure(error: unknown): string {
+  const text = describeError(error);
+  try {
+    const cause = error instanceof Error && !isSynodError(error) ? error.cause : undefined;
+    return cause === undefined ? text : `${truncateText(text, 400)}; caused by: ${describeError(cause)}`;
+  } catch {
+    return text;
+  }
+}
 
 export const optionInvalidError = (name: string, todo: string) =>
   new SynodError('OPTION_INVALID', `Invalid option ${name}; ${todo}.`);

@@ -81,7 +81,10 @@ function serve(system: System, host: HostContext, rows: readonly Row[]): Transac
     }
   };
   stopWith(system, host, parts, runs);
-  for (const row of rows) parts.create(row).resume();
+  for (const row of rows) {
+    if (row.self === row.header.coordinator) runs.follow(row);
+    parts.create(row).resume();
+  }
   leftovers.watch();
   void sweepForever(host, parts);
   const checkRunning = () => {

@@ -1,8 +1,7 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import { Call } from './call.ts';
 import { unpackOperation } from './codec.ts';
-import { resourceUnknownError } from './errors.ts';
+import { describeFailure, resourceUnknownError } from './errors.ts';
 import { type ChartItem, processesOf } from './messages.ts';
 import { Part } from './part.ts';
 import { backOffMs } from './scheduler.ts';
@@ -93,7 +92,7 @@ export class Participant extends Part {
     );
     const refusal = await this.#invoke('prepare').then(
       (result) => (result === false ? 'refused.' : undefined),
-      (error: unknown) => `failed to prepare: ${describeError(error)}`,
+      (error: unknown) => `failed to prepare: ${describeFailure(error)}`,
     );
     timer.cancel();
     if (refusal) this.#refuse(refusal);
@@ -110,7 +109,7 @@ export class Participant extends Part {
         break;
       } catch (error) {
         if (scheduler.isStopped) return;
-        this.error = describeError(error);
+        this.error = describeFailure(error);
         runtime.warn('TRANSACTION_RESOURCE_FAILED', `${self} failed to ${decision}, and retries: ${this.error}`, error);
         await scheduler.sleep(backOffMs(failures));
       }

@@ -15,6 +15,8 @@ const PATIENCE = 5;
 /** One call of `run`. It waits for the decision, and then for the participants' reports. */
 export class Run {
   id: string;
+  /** Whether this call began its transaction, and did not join it. */
+  hasBegun = false;
   isSettled = false;
   readonly result: Promise<TransactionResult>;
   readonly #host: HostContext;

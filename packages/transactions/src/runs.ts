@@ -9,6 +9,7 @@ import { COORDINATOR, type Report } from './messages.ts';
 import { MAX_OPEN } from './participant.ts';
 import type { Parts } from './parts.ts';
 import { Run } from './run.ts';
+import type { Row } from './store.ts';
 import { Throttle } from './throttle.ts';
 import type { TransactionResult } from './types.ts';
 
@@ -40,22 +41,27 @@ export class Runs {
   async run(request: RunRequest): Promise<TransactionResult> {
     const { node, store } = this.#host;
     if (this.#all.size >= MAX_OPEN) throw overloadedError(node);
-    const id = store.nextId();
-    const run = new Run(this.#host, id, request.timeoutMs);
+    const run = new Run(this.#host, store.nextId(), request.timeoutMs);
     this.#all.add(run);
     this.#start(run, request).catch((error: unknown) => run.end(error));
     try {
       const result = await run.result;
       // The key belongs to another transaction, and must expire with that one.
       if (result.id !== run.id && request.key !== undefined) store.setRun(request.key, undefined);
-      if (result.id === id && result.decision === 'abort')
+      if (run.hasBegun && result.id === run.id && result.decision === 'abort')
         for (const each of request.operations.keys()) this.#check(each);
       return result;
     } finally {
-      this.#all.delete(run);
-      const others = this.#byId.get(run.id);
-      if (others?.delete(run) && others.size === 0) this.#byId.delete(run.id);
+      this.#remove(run);
     }
+  }
+
+  /** Repeats the decision of a resumed coordinator until its participants report. Like a call of `run`, this delays a shutdown. */
+  follow({ id, header }: Row): void {
+    const run = new Run(this.#host, id, header.prepareTimeoutMs);
+    this.#all.add(run);
+    this.#watch(run);
+    void run.result.catch(() => {}).then(() => this.#remove(run));
   }
 
   receive(report: Report): void {
@@ -74,7 +80,11 @@ export class Runs {
     const turn = this.#throttle.claim(request.operations, run.result);
     if (turn) await turn;
     if (this.#parts.isClosing) throw stoppedError();
-    if (run.isSettled || ((turn || unknown.length > 0) && this.#join(run, request))) return;
+    if (turn || unknown.length > 0) {
+      if (run.isSettled || this.#join(run, request)) return;
+      // A participant refuses an id that is older than one that it has erased.
+      run.id = this.#host.store.nextId();
+    }
     this.#begin(run, request);
   }
 
@@ -103,11 +113,18 @@ export class Runs {
     const header = { protocol, coordinator: this.#self, participants, storages, prepareTimeoutMs, key };
     const row = { id: run.id, self: this.#self, header, since: wallTime(runtime.clock) };
     this.#watch(run);
+    run.hasBegun = true;
     if (key !== undefined) store.setRun(key, run.id);
     const silent = participants.filter((_, index) => storages[index] === '');
     const coordinator = new Coordinator(this.#host, this.#parts, row);
     coordinator.begin(silent.length > 0 ? undefined : operations);
     if (silent.length > 0) coordinator.giveUp(`${silent.join(', ')} did not answer within ${prepareTimeoutMs} ms.`);
+  }
+
+  #remove(run: Run): void {
+    this.#all.delete(run);
+    const others = this.#byId.get(run.id);
+    if (others?.delete(run) && others.size === 0) this.#byId.delete(run.id);
   }
 
   #watch(run: Run): void {

@@ -7,14 +7,15 @@ import type { Runs } from './runs.ts';
 
 const POLL_MS = 5;
 
-/** Whether a part may hold locks, and can be expected to release them soon. */
-const isFinishing = ({ row, isBlocked, error }: Part): boolean =>
-  row.operation !== undefined && !isBlocked && error === undefined;
+/** Whether a part may hold locks or owe a decision, and can be expected to finish soon. */
+const isFinishing = ({ row, isUncertain, isBlocked, error }: Part): boolean =>
+  (row.operation !== undefined || isUncertain) && !isBlocked && error === undefined;
 
 /** A shutdown aborts the transactions that still collect votes, and gives all others half of `prepareTimeoutMs` to finish. */
 export function stopWith(system: System, host: HostContext, parts: Parts, runs: Runs): void {
   const { node, scheduler, journal, endpoint, runtime } = host;
-  const isBusy = () => !journal.failure && (runs.size > 0 || [...parts.open.values()].some(isFinishing));
+  const isBusy = () =>
+    !journal.failure && (runs.size > 0 || parts.forgetting.size > 0 || [...parts.open.values()].some(isFinishing));
   const stopped = new Promise<void>((resolve) =>
     scheduler.signal.addEventListener('abort', () => {
       runs.stop();

@@ -18,14 +18,15 @@ const intervalOf = ({ settings }: HostContext) => Math.min(Math.max(settings.key
 const peerStorages = ({ id, header, self }: Row) =>
   processesOf(header).flatMap((each) => (each === self ? [] : [storageOf(id, header, each) || each]));
 
+/** The first sweep is at the start, because a script may end before the second. */
 export async function sweepForever(host: HostContext, parts: Parts): Promise<never> {
   for (;;) {
-    await host.scheduler.sleep(intervalOf(host));
     await sweep(host, parts).catch((error: unknown) => {
       parts.forgetting.clear();
       const text = `Finished transactions could not be erased: ${describeError(error)}`;
       if (!host.scheduler.isStopped) host.runtime.warn('TRANSACTION_STORAGE_FAILED', text, error);
     });
+    await host.scheduler.sleep(intervalOf(host));
   }
 }
 

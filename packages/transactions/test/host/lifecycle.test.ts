@@ -7,7 +7,7 @@ import { internalsOf } from '@synod/runtime/internal/hosting';
 import { describe, expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { transactions } from '../../src/index.ts';
 import { Store } from './store.ts';
-import { fails, ORDER, PREPARE_MS, PROTOCOLS, World } from './world.ts';
+import { fails, ORDER, PREPARE_MS, PROTOCOLS, TTL_MS, World } from './world.ts';
 
 async function start(options: Partial<SystemOptions> = {}) {
   const system = await createSystem({ node: 'a', log: false, ...options });
@@ -56,6 +56,13 @@ test('a second call on a system with reuse replaces the resources', async () => 
   const hosts = await Promise.all(stores.map((each) => transactions({ system, resources: { stock: each.connect() } })));
   for (const tx of hosts) await tx.run({ 'stock@a': 1 });
   expect(stores.map(({ applied }) => applied.size)).toEqual([0, 2]);
+});
+
+test('the reason for an abort has the causes of the error', async () => {
+  const cause = new Error('duplicate key');
+  const prepare = () => Promise.reject(new Error(`Failed query: ${'x'.repeat(2_000)}`, { cause }));
+  const tx = await transactions({ system: await start(), resources: { stock: { prepare, commit() {}, abort() {} } } });
+  expect((await tx.run({ 'stock@a': 1 })).reason).toMatch(/Failed query: x+.*; caused by: duplicate key$/);
 });
 
 test('a storage in memory gets a warning', async () => {
@@ -111,6 +118,45 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(await c.run({}, { 'stock@a': 1 })).toMatchObject({ decision: 'abort', reason: 'stock@a shut down.' });
     await world.settle(stopped);
     expect([a.store.methods, a.store.held.size]).toEqual([['prepare', 'commit'], 0]);
+  });
+
+  test('a coordinator that restarts only briefly still frees the locks of its crash', async () => {
+    const world = await World.start(protocol);
+    const { a, b, c } = world;
+    await world.orphan();
+    // The first messages are lost, as on a transport that has not connected yet.
+    world.isolate(c);
+    await c.start();
+    const stopped = c.system.shutdown();
+    await world.clock.advance(50);
+    world.isolate();
+    await world.settle(stopped);
+    expect([a.store.held.size, b.store.held.size]).toEqual([0, 0]);
+  });
+
+  test('a coordinator that runs only briefly erases the transactions of its earlier runs', async () => {
+    const world = await World.start(protocol);
+    const { c } = world;
+    const { id } = await c.run({ key: 'k' });
+    await world.settle(c.system.shutdown());
+    await world.clock.advance(1.3 * TTL_MS);
+    await c.start();
+    await world.settle(c.system.shutdown());
+    await world.clock.advance(50);
+    await c.disk.open('c');
+    expect(await world.rowsOf(id)).toEqual([]);
+  });
+
+  test('shutdown finishes a transaction with all its votes whose caller has timed out', async () => {
+    const world = await World.start(protocol);
+    const { a, b, c } = world;
+    await c.run();
+    world.delays = () => [20];
+    void c.begin({ timeoutMs: 1 });
+    await world.until(() => c.tx.inDoubt().some(({ state }) => ['committing', 'preCommit'].includes(state)));
+    await world.settle(c.system.shutdown());
+    await world.clock.advance(50);
+    expect([a.store.applied.size, b.store.applied.size]).toEqual([2, 2]);
   });
 
   test('the roles on one node share their writes: one before prepare, one for the decision, and one at the end', async () => {
@@ -188,6 +234,17 @@ describe('the endpoint', () => {
     expect(await c.run({ timeoutMs: 50 }, { 'stock@a': large })).toMatchObject({ decision: 'commit' });
     await world.settle(Promise.all([...slow, c.tx.run({ 'ledger@b': large })]));
     expect(b.store.applied.size).toBe(1 + 5 + 1);
+  });
+
+  test('prepares an operation that has waited while a later transaction was erased', async () => {
+    const world = await World.start('two-phase');
+    const { b, c } = world;
+    for (const node of world.nodes) await node.restart({ keyTtlMs: 0 });
+    await c.run();
+    b.store.before.prepare = () => b.store.calls.at(-1)?.operation === 1 || world.sleep(800);
+    const operations = [...Array(6).fill('x'.repeat(900_000)), 1];
+    const results = await world.settle(Promise.all(operations.map((each) => c.tx.run({ 'ledger@b': each }))));
+    expect(results.map(({ decision }) => decision)).toEqual(operations.map(() => 'commit'));
   });
 
   test('refuses operations that together exceed the limit', async () => {
