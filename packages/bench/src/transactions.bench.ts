@@ -22,6 +22,7 @@ const COLUMNS: Columns = {
   heapMb: ['heap and buffers MB', 1],
   anonymousMb: ['resident MB without mapped files'],
   residentMb: ['resident MB'],
+  diskMb: ['data file MB'],
 };
 
 const options = parseArgumentsOrExit({

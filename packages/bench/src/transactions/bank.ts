@@ -71,7 +71,10 @@ export class Bank {
     return Promise.all(
       this.nodes.map(async ({ name, child }) => {
         child.send('memory');
-        return { node: name, ...(await answerOf<Record<'heapMb' | 'anonymousMb' | 'residentMb', number>>(child)) };
+        return {
+          node: name,
+          ...(await answerOf<Record<'heapMb' | 'anonymousMb' | 'residentMb' | 'diskMb', number>>(child)),
+        };
       }),
     );
   }

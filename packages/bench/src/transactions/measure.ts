@@ -15,8 +15,8 @@ export interface TransactionsBenchPlan extends BankOptions {
   progress(text: string): void;
 }
 
-/** The heap of a node may grow by this much, in MB. The storage's log keeps a varying number of writes in memory. */
-const MAX_GROWTH_MB = 15;
+/** The heap of a node may grow by this much, in MB, as compiled code and caches fill. */
+const MAX_GROWTH_MB = 4;
 
 async function createAccounts({ databases, clients }: TransactionsBenchPlan): Promise<void> {
   for (const database of databases)

@@ -1,6 +1,7 @@
 // One process of a bank. It answers each message of its parent: with the latencies of a load, or with its memory.
 import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { createLmdbStorage, createSystem, createWebSocketTransport } from '@synod/runtime';
 import { postgresResource, transactions } from '@synod/transactions';
@@ -14,13 +15,15 @@ process.once('disconnect', () => process.exit());
 const { protocol, node, ports, directory, ledgers, clients }: BankNodeConfig = JSON.parse(process.env.BANK_NODE ?? '');
 const poolOf = (connectionString: string) => new pg.Pool({ connectionString, max: clients, idleTimeoutMillis: 0 });
 
+const cluster = 'bench';
+const storage = createLmdbStorage({ cluster, directory });
+
 async function hostedTransfer(protocol: 'two-phase' | 'three-phase'): Promise<Transfer> {
-  const cluster = 'bench';
   const peers = (peer: string) => `ws://127.0.0.1:${ports[peer]}`;
   const port = ports[node];
   const system = await createSystem({
     node,
-    storage: createLmdbStorage({ cluster, directory }),
+    storage,
     ...(port && { transport: createWebSocketTransport({ cluster, listen: { port }, peers }) }),
   });
   const own = Object.entries(ledgers).filter(([name]) => name.endsWith(`@${node}`));
@@ -56,11 +59,14 @@ async function run({ seconds, count }: BankLoad): Promise<number[]> {
 }
 
 async function memory() {
+  // This makes a checkpoint. The storage keeps up to 16 MiB of its log in memory, which would hide a leak.
+  await storage.tableNames?.();
   // Finalizers run between collections.
   for (let pass = 0; pass < 2; pass++) await setImmediate((gc as () => void)());
   const { heapUsed, external, rss } = process.memoryUsage();
   const anonymousKb = Number.parseInt(readFileSync('/proc/self/status', 'utf8').split('RssAnon:')[1] ?? '', 10);
-  return { heapMb: (heapUsed + external) / 1e6, anonymousMb: anonymousKb / 1e3, residentMb: rss / 1e6 };
+  const diskMb = statSync(join(directory, 'data.mdb')).size / 1e6;
+  return { heapMb: (heapUsed + external) / 1e6, anonymousMb: anonymousKb / 1e3, residentMb: rss / 1e6, diskMb };
 }
 
 process.on('message', async (load: BankLoad | 'memory') =>
