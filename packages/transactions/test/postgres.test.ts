@@ -57,6 +57,8 @@ describe.skipIf(lacksPostgres)('postgresResource', () => {
     ['commits after a comment', ignoring('/* app */ -- x\n COMMIT'), 'ran COMMIT'],
     ['commits after a semicolon', ignoring(';COMMIT'), 'ran COMMIT'],
     ['hides why BEGIN failed', (client) => client.query('begin').catch(() => Promise.reject(Error('no'))), 'ran begin'],
+    ['commits after a comment that ends with CR', ignoring('-- x\rcommit'), 'ran commit'],
+    ['does not await a query', (client) => void add(client), 'returned during a query'],
     ['prepares', ignoring("PREPARE TRANSACTION 'mine'"), 'ran PREPARE TRANSACTION'],
     ['continues after its end', (client) => client.query('SELECT 1; ROLLBACK').then(() => add(client)), 'ended its'],
     ['refuses after its end', (client) => client.query('SELECT 1; COMMIT').then(() => false), 'ended its'],
@@ -77,6 +79,8 @@ describe.skipIf(lacksPostgres)('postgresResource', () => {
       kept = client;
       for (const text of ['SET TRANSACTION ISOLATION LEVEL SERIALIZABLE', ADD, 'SAVEPOINT s', ADD, 'ROLLBACK TO s'])
         await client.query(text);
+      await client.query('rollback /* orm */ to savepoint s');
+      await client.query(`/* ${'x'.repeat(9_000_000)} */ SELECT 1`);
       client.release();
     });
     await bank.commit('1');
