@@ -11,7 +11,7 @@ import {
 } from './entities/measure.ts';
 import { measureEntitySubscribers } from './entities/subscribers.ts';
 import { BenchWorkspace } from './kv/site.ts';
-import { type Columns, tableOf } from './rounds.ts';
+import { type Columns, ROUND_COLUMNS, tableOf } from './rounds.ts';
 
 const STORES = ['postgres', 'local', 'replicated'] as const;
 const PARTS = {
@@ -24,11 +24,9 @@ const PARTS = {
 
 const COLUMNS: Columns = {
   perSecond: ['steps/s'],
-  p50Ms: ['p50 ms', 1],
-  p99Ms: ['p99 ms', 1],
+  ...ROUND_COLUMNS,
   serverCpuUs: ['server µs/step'],
   databaseCpuUs: ['database µs/step'],
-  ratio: ['ratio', 2],
   cpuRatio: ['ratio by CPU time', 2],
   longRatio: ['step after long / short history', 2],
   pageMs: ['page ms', 1],

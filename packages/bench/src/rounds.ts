@@ -42,6 +42,8 @@ export function medians<T extends Record<string, number>>(rounds: readonly T[]):
 /** The heading of each field of a report, and its number of decimals. */
 export type Columns = Record<string, readonly [string, number?]>;
 
+export const ROUND_COLUMNS: Columns = { p50Ms: ['p50 ms', 1], p99Ms: ['p99 ms', 1], ratio: ['ratio', 2] };
+
 export function tableOf(rows: readonly Record<string, string | number | undefined>[], columns: Columns): string {
   const fields = Object.keys(rows[0] ?? {});
   const cell = (value: string | number = '–', digits = 0) =>

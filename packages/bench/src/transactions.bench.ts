@@ -2,7 +2,7 @@ import { startPostgresServer } from '@synod/cluster/postgres';
 import pg from 'pg';
 import { JSON_OPTION, parseArgumentsOrExit, wholeNumberOrExit } from './arguments.ts';
 import { BenchWorkspace } from './kv/site.ts';
-import { type Columns, tableOf } from './rounds.ts';
+import { type Columns, ROUND_COLUMNS, tableOf } from './rounds.ts';
 import {
   measureTransactionMemory,
   measureTransactionThroughput,
@@ -14,11 +14,9 @@ const PARTS = { throughput: measureTransactionThroughput, memory: measureTransac
 
 const COLUMNS: Columns = {
   perSecond: ['transactions/s'],
-  p50Ms: ['p50 ms', 1],
-  p99Ms: ['p99 ms', 1],
+  ...ROUND_COLUMNS,
   serverCpuUs: ['Node µs/transaction'],
   databaseCpuUs: ['database µs/transaction'],
-  ratio: ['ratio', 2],
   heapMb: ['heap and buffers MB', 1],
   anonymousMb: ['resident MB without mapped files'],
   residentMb: ['resident MB'],
