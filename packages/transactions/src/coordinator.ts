@@ -31,7 +31,11 @@ export class Coordinator extends Part {
 
   protected awaited(): readonly Address[] {
     const { votes, acks } = this.snapshot.context;
-    return this.row.header.participants.filter((each) => !(this.#isVoting ? votes : acks).includes(each));
+    const answered = this.#isVoting ? votes : acks;
+    // A participant that has acknowledged PreCommit may since have decided with the others.
+    return this.row.header.participants.filter(
+      (each) => !answered.includes(each) || (this.isUncertain && this.isSilent(each)),
+    );
   }
 
   /** Two-phase commit presumes abort only when it is asked. Asking for the participants releases their locks sooner. */

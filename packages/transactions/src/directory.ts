@@ -36,7 +36,7 @@ export class Directory {
     for (const done of this.#waiting.get(node) ?? []) done();
   }
 
-  /** Asks a node for its profile, and waits up to `prepareTimeoutMs`. */
+  /** Asks a node for its profile, and waits up to `prepareTimeoutMs`. Without an answer, it drops the earlier profile, which may be outdated. */
   async refresh(node: string): Promise<void> {
     const { endpoint, scheduler, settings } = this.#host;
     if (node === this.#host.node) return;
@@ -48,7 +48,11 @@ export class Directory {
         resolve();
       };
       const ask = (tries: number) => {
-        if (tries === TRIES || !waiting.has(done)) return done();
+        if (!waiting.has(done)) return;
+        if (tries === TRIES) {
+          this.#profiles.delete(node);
+          return done();
+        }
         const [oldest] = waiting;
         if (oldest === done) endpoint.send(node, { kind: 'profileRequest' });
         scheduler.after(settings.prepareTimeoutMs / TRIES, () => ask(tries + 1));

@@ -68,6 +68,7 @@ function serve(system: System, host: HostContext, rows: readonly Row[]): Transac
     if (item.kind === 'profileRequest') return sendProfile(host, node);
     if (item.kind === 'profile') return directory.receive(item, node);
     if (nodeOf(item.from) !== node || nodeOf(item.to) !== host.node) return;
+    if (item.kind === 'chart' && item.message.type === 'Vote') runs.noteVote(item);
     if (item.kind === 'chart') parts.receive(item);
     else if (item.kind === 'inquiry') parts.answer(item);
     else runs.receive(item);

@@ -61,9 +61,13 @@ export async function resolve({ host, parts, leftovers }: Operated, id: string, 
   if (open.some((part) => !part.row.decision && !part.isUncertain))
     throw notResolvedError(id, 'its votes are still being collected; it decides or times out by itself');
   for (const part of open) {
-    if (part.isUncertain) part.deliver({ type: decision === 'commit' ? 'Commit' : 'Abort' });
-    // The coordinator stops repeating its decision. Its record stays, in case the lost node returns and asks.
-    else if (part.isCoordinator) part.finish();
+    if (part.isUncertain) {
+      part.row.isImposed = true;
+      part.deliver({ type: decision === 'commit' ? 'Commit' : 'Abort' });
+    } else if (part.isCoordinator) {
+      // The coordinator stops repeating its decision. Its record stays, in case the lost node returns and asks.
+      part.finish();
+    }
   }
   await journal.settled();
   if (journal.failure || scheduler.isStopped) throw resolutionPendingError(id);

@@ -165,6 +165,16 @@ export abstract class Part {
     this.owner.open.delete(this.name);
   }
 
+  /** Whether a process has not answered the latest attempts to decide. */
+  protected isSilent(process: Address): boolean {
+    return this.timeouts > 0 && (this.heard.get(process) ?? 0) < Math.max(1, this.timeouts - 2);
+  }
+
+  /** The delay with which a timer of the chart is set. */
+  protected delayOf(delayMs: number): number {
+    return delayMs;
+  }
+
   /** Keeps the first reason for an abort. */
   protected explain(reason: string): void {
     if (!this.row.decision) this.row.reason ??= reason.slice(0, MAX_REASON_LENGTH).toWellFormed();
@@ -233,7 +243,7 @@ export abstract class Part {
     this.#timers.get(timer.id)?.cancel();
     if (timer.kind === 'cancelTimer') return void this.#timers.delete(timer.id);
     const fire = () => this.timedOut(timer.event);
-    this.#timers.set(timer.id, this.host.scheduler.after(timer.delayMs, fire));
+    this.#timers.set(timer.id, this.host.scheduler.after(this.delayOf(timer.delayMs), fire));
   }
 
   #erase(): void {

@@ -47,8 +47,13 @@ export class Participant extends Part {
     const { header, self } = this.row;
     if (!this.isUncertain) return [];
     if (this.timeouts === 0) return [header.coordinator];
-    const isSilent = (peer: Address) => (this.heard.get(peer) ?? 0) < Math.max(1, this.timeouts - 2);
-    return processesOf(header).filter((each) => each === header.coordinator || (each !== self && isSilent(each)));
+    const silent = processesOf(header).filter((each) => each !== self && this.isSilent(each));
+    return silent.length > 0 ? silent : [header.coordinator];
+  }
+
+  /** After a failed attempt to decide, the peers get at least as much time to answer as they had to vote. */
+  protected override delayOf(delayMs: number): number {
+    return this.isBlocked ? Math.max(delayMs, 1.1 * this.row.header.prepareTimeoutMs) : delayMs;
   }
 
   protected recover(): void {

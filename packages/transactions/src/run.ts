@@ -3,7 +3,7 @@ import type { HostContext } from './context.ts';
 import { splitError, timeoutError } from './errors.ts';
 import type { Report } from './messages.ts';
 import type { Timer } from './scheduler.ts';
-import type { Row } from './store.ts';
+import { provenDecision, type Row } from './store.ts';
 import type { TransactionResult } from './types.ts';
 
 /** After the decision, a run asks for missing reports this often within `prepareTimeoutMs`. */
@@ -93,11 +93,10 @@ export class Run {
 
   /** The id of a transaction that has committed in one place, and aborted in another. */
   #split(): string | undefined {
-    const reports = [...this.#reports.values()];
-    const hasCommitted = (id: string) =>
-      (this.#row?.id === id && this.#row.decision === 'commit') ||
-      reports.some(({ first, proven }) => first === id && proven === 'commit');
-    return reports.find(({ first, proven }) => proven === 'abort' && hasCommitted(first))?.first;
+    const own = this.#row ? [{ first: this.#row.id, proven: provenDecision(this.#row) }] : [];
+    const all = [...own, ...this.#reports.values()];
+    const hasCommitted = (id: string) => all.some(({ first, proven }) => first === id && proven === 'commit');
+    return all.find(({ first, proven }) => proven === 'abort' && hasCommitted(first))?.first;
   }
 
   #known(): TransactionResult | undefined {

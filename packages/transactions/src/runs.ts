@@ -5,7 +5,7 @@ import { Coordinator } from './coordinator.ts';
 import type { Directory } from './directory.ts';
 import { interruptedError, overloadedError, resourceUnknownError, stoppedError, unwritableError } from './errors.ts';
 import type { RunRequest } from './input.ts';
-import { COORDINATOR, type Report } from './messages.ts';
+import { type ChartItem, COORDINATOR, type Report } from './messages.ts';
 import { MAX_OPEN } from './participant.ts';
 import type { Parts } from './parts.ts';
 import { Run } from './run.ts';
@@ -18,7 +18,7 @@ export class Runs {
   readonly #host: HostContext;
   readonly #parts: Parts;
   readonly #directory: Directory;
-  readonly #throttle: Throttle;
+  readonly #throttle: Throttle<Run>;
   readonly #self: Address;
   readonly #all = new Set<Run>();
   readonly #byId = new Map<string, Set<Run>>();
@@ -68,6 +68,11 @@ export class Runs {
     for (const run of this.#byId.get(report.id) ?? []) run.receive(report);
   }
 
+  /** A vote shows that the operation has left the transport's queue. */
+  noteVote({ id, from }: ChartItem): void {
+    for (const run of this.#byId.get(id) ?? []) this.#throttle.release(run, from);
+  }
+
   stop(): void {
     for (const run of this.#all) run.end(interruptedError(run.id));
   }
@@ -77,11 +82,11 @@ export class Runs {
     const unknown = [...request.operations.keys()].filter((each) => !this.#directory.has(each));
     if (unknown.length > 0)
       await Promise.all(unknown.map((each) => this.#directory.refresh(nodeOf(each)).then(() => this.#check(each))));
-    const turn = this.#throttle.claim(request.operations, run.result);
+    const turn = run.isSettled ? undefined : this.#throttle.claim(run, request.operations);
     if (turn) await turn;
     if (this.#parts.isClosing) throw stoppedError();
     if (turn || unknown.length > 0) {
-      if (run.isSettled || this.#join(run, request)) return;
+      if (run.isSettled || this.#join(run, request)) return this.#throttle.release(run);
       // A participant refuses an id that is older than one that it has erased.
       run.id = this.#host.store.nextId();
     }
@@ -123,6 +128,7 @@ export class Runs {
 
   #remove(run: Run): void {
     this.#all.delete(run);
+    this.#throttle.release(run);
     const others = this.#byId.get(run.id);
     if (others?.delete(run) && others.size === 0) this.#byId.delete(run.id);
   }

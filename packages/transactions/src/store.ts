@@ -33,15 +33,17 @@ export interface Row extends PartName {
   /** Stored before `prepare` is called. Without it, the resource never hears of the transaction. */
   operation?: Uint8Array;
   decision?: Decision;
+  /** Set if `resolve` made the decision. */
+  isImposed?: true;
   reason?: string | undefined;
   finishedAt?: number | undefined;
 }
 
 export const nameOf = ({ id, self }: PartName): string => `${id}/${actorOf(self)}`;
 
-/** A process without a record presumes abort, even of a commit that it has erased. So only the abort of a resource that was called proves one. */
-export const provenDecision = ({ decision, operation }: Row): Decision | undefined =>
-  decision === 'commit' || operation ? decision : undefined;
+/** A process without a record presumes abort, even of a commit that it has erased. So an abort counts only if it reached a resource, or was imposed. */
+export const provenDecision = ({ decision, operation, isImposed }: Row): Decision | undefined =>
+  decision === 'commit' || operation || isImposed ? decision : undefined;
 
 const epochOf = (id: string) => id.slice(0, id.lastIndexOf('-'));
 const floorKey = (id: string) => `floor/${epochOf(id)}`;

@@ -198,12 +198,53 @@ describe.each(PROTOCOLS)('%s: lost nodes', (protocol) => {
   });
 });
 
+describe('three-phase commit without the acknowledgement of b', () => {
+  async function stuck() {
+    const world = await World.start('three-phase');
+    const { b, c } = world;
+    world.delays = (from, to) => (from === 'c' && to === 'b' && b.store.held.size > 0 ? [] : [1]);
+    void c.begin({ key: 'k' });
+    const { id } = await world.until(() => c.tx.inDoubt().find(({ state }) => state === 'preCommit'));
+    await world.clock.advance(20);
+    return { world, id };
+  }
+
+  test('a resource waits for the silent node, and not for a coordinator that runs', async () => {
+    const { world } = await stuck();
+    await world.b.kill();
+    await world.clock.advance(20 * PREPARE_MS);
+    for (const { tx } of [world.a, world.c]) expect(tx.inDoubt()).toMatchObject([{ blocked: true, waitingFor: ['b'] }]);
+  });
+
+  test('the coordinator also waits for a node that has acknowledged and then fallen silent', async () => {
+    const { world, id } = await stuck();
+    const { a, b, c } = world;
+    world.isolate(c);
+    await world.clock.advance(20 * PREPARE_MS);
+    expect(await world.committed([a, b])).toEqual([id]);
+    expect(c.tx.inDoubt()).toMatchObject([{ blocked: true, waitingFor: ['a', 'b'] }]);
+    await world.settle(c.tx.resolve(id, 'abort'));
+    world.isolate(b);
+    await expect(c.run({ key: 'k' })).rejects.toMatchObject({ code: 'TRANSACTION_SPLIT' });
+  });
+});
+
 describe('without its coordinator', () => {
   test('three-phase commit decides', async () => {
     const world = await World.start('three-phase');
     const id = await world.orphan({ key: 'k' });
     expect(await world.committed([world.a, world.b])).toEqual([]);
     expect(await world.a.run({ key: 'k' })).toMatchObject({ id, decision: 'abort' });
+  });
+
+  test('three-phase commit decides on any link that is fast enough for a commit', async () => {
+    const world = await World.start('three-phase');
+    const { a, b, c } = world;
+    world.delays = () => [0.45 * PREPARE_MS];
+    void c.begin();
+    await world.until(() => a.tx.inDoubt()[0]?.state.startsWith('preCommit'));
+    await c.kill();
+    expect(await world.committed([a, b])).toHaveLength(1);
   });
 
   test('two-phase commit reports once that it is blocked, until the coordinator returns', async () => {

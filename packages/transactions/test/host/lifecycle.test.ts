@@ -236,6 +236,16 @@ describe('the endpoint', () => {
     expect(b.store.applied.size).toBe(1 + 5 + 1);
   });
 
+  test('does not let a dead node hold back the operations for another', async () => {
+    const world = await World.start('two-phase');
+    const { b, c } = world;
+    await c.run();
+    await b.kill();
+    for (let at = 0; at < 16; at++) c.tx.run({ 'stock@a': 'x'.repeat(900_000), 'ledger@b': 1 }).catch(() => {});
+    const result = await c.run({ timeoutMs: PREPARE_MS / 2 }, { 'stock@a': 'x'.repeat(2_000) });
+    expect(result).toMatchObject({ decision: 'commit' });
+  });
+
   test('prepares an operation that has waited while a later transaction was erased', async () => {
     const world = await World.start('two-phase');
     const { b, c } = world;

@@ -82,3 +82,13 @@ test('a decision that a crash can still undo is not listed', async () => {
   await c.restart();
   expect(await world.committed()).toEqual([]);
 });
+
+test('a resource that a silent node lacked earlier is not reported as unknown', async () => {
+  const world = await World.start('two-phase');
+  const { b, c } = world;
+  await c.run();
+  await b.restart({ resources: { audit: b.store.connect() } });
+  expect(await b.run({ key: 'k' }, { 'audit@b': 1 })).toMatchObject({ decision: 'commit' });
+  await b.kill();
+  await expect(c.run({ key: 'k' }, { 'audit@b': 1 })).rejects.toMatchObject({ code: 'TRANSACTION_TIMEOUT' });
+});
