@@ -20,13 +20,13 @@ async function exhaustiveFiles() {
 }
 
 await bootstrap();
-if (filters.length === 0 && suite !== '--release') {
+const checksAll = filters.length === 0 && suite !== '--release';
+if (checksAll) {
   const quiet = (name, ...args) => run(name, args, { quiet: true });
-  await phase('lint, types, import rules and generated files', () =>
+  await phase('lint, types and generated files', () =>
     Promise.all([
       quiet('biome', 'check', '.'),
       quiet('tsc', '-p', 'inspector/page', '--checkers', '1'),
-      quiet('depcruise', '--config', '.dependency-cruiser.cjs', 'packages', 'machines', 'runtime', 'inspector'),
       quiet('node', '.scripts/manifest.mjs', '--check'),
       quiet('node', '.scripts/docs.mjs', '--check'),
       // The slow checks: the types of tests, and the generated tests of the examples.
@@ -36,7 +36,16 @@ if (filters.length === 0 && suite !== '--release') {
 }
 const choice = SUITES[suite] ?? '--tags-filter=!exhaustive';
 const excluded = suite || filters.length > 0 ? [] : (await exhaustiveFiles()).map((file) => `--exclude=${file}`);
-const code = await run('vitest', ['run', choice, ...excluded, ...filters], { tolerate: true });
+const IMPORT_RULES = ['--config', '.dependency-cruiser.cjs', 'packages', 'machines', 'runtime', 'inspector'];
+// The check of the import rules is slow and uses one core, so it runs beside the tests.
+const [code, importsCode] = await Promise.all([
+  run('vitest', ['run', choice, ...excluded, ...filters], { tolerate: true }),
+  checksAll ? run('depcruise', IMPORT_RULES, { quiet: true, tolerate: true }) : 0,
+]);
+if (importsCode !== 0) {
+  process.stderr.write('The import rules are violated; npm run check:imports lists the violations.\n');
+  process.exit(importsCode);
+}
 if (code === 0 && excluded.length > 0)
   process.stdout.write(`${excluded.length} more files have only slow tests, and were not loaded.\n`);
 process.stderr.write(
