@@ -86,7 +86,7 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
 
   it('transactions audits each bank, and measures the memory of each node', async ({ skip }) => {
     skip(!findPostgres() && !process.env.CI, 'PostgreSQL is not installed');
-    const small = '--protocol three-phase --clients 4 --rounds 1 --seconds 0.05 --count 100'.split(' ');
+    const small = '--protocol three-phase --clients 4 --rounds 1 --seconds 0 --count 100'.split(' ');
     const positive = expect.toSatisfy((value: number) => value > 0);
     expect(await bench('transactions', ...small)).toMatchObject({
       throughput: [

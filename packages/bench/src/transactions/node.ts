@@ -46,7 +46,7 @@ async function run({ seconds, count }: BankLoad): Promise<number[]> {
   const end = performance.now() + seconds * 1_000;
   let begun = 0;
   const runClient = async (_: unknown, client: number) => {
-    while (begun++ < count && performance.now() < end) {
+    while (begun++ < count && (latencies.length === 0 || performance.now() < end)) {
       const account = client * ACCOUNTS_PER_CLIENT + Math.floor(Math.random() * ACCOUNTS_PER_CLIENT);
       const entries = [-1, 1].map((cents) => ({ account, cents }));
       const start = performance.now();
