@@ -336,10 +336,15 @@ describe.skipIf(lacksPostgres)('waits for locks', { tags: ['exhaustive'], timeou
     expect([work.mock.calls.length, await db.cents()]).toEqual([50, text === ADD ? 51 : 50]);
   });
 
-  it('lets others pass a slow queue whose holder keeps changing', async () => {
+  it.each([
+    ['locks at once', 'SET LOCAL jit = off'],
+    ['first reads the row', 'TABLE accounts'],
+    ['first reads the time', 'SELECT clock_timestamp()'],
+  ])('lets others pass a slow queue whose holder keeps changing, if work %s', async (_, first) => {
     const pool = postgresPool(db.server.url);
     let holdSeconds = 0.12;
     const work: Work = async (client) => {
+      await client.query(first);
       await add(client);
       await client.query('SELECT pg_sleep($1)', [holdSeconds]);
     };
@@ -349,6 +354,7 @@ describe.skipIf(lacksPostgres)('waits for locks', { tags: ['exhaustive'], timeou
     holdSeconds = 0;
     expect(await Promise.all(waiters)).toEqual(Array(100).fill('commit'));
     expect(before).toBeLessThan(90);
+    expect(await db.cents()).toBe(100);
   });
 
   it.skipIf(lacksPgbouncer)('resumes each waiter when its own lock is free, through PgBouncer', async () => {

@@ -108,7 +108,7 @@ export class LockWaits {
     const starts = [...queued, ...waiting.map(([, each]) => each)].map(({ beganAt }) => beganAt).sort((a, b) => a - b);
     const latest = starts[Math.max(0, this.#places - 1)] ?? Number.POSITIVE_INFINITY;
     for (const [resume, { beganAt }] of waiting) if (beganAt <= latest) resume();
-    return queued.filter(({ beganAt, isRepeatable, followsRows }) => beganAt > latest && isRepeatable && !followsRows);
+    return queued.filter(({ beganAt, isRepeatable }) => beganAt > latest && isRepeatable);
   }
 
   /** Returns whether it has displaced a waiter. */

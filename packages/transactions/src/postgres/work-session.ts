@@ -27,6 +27,7 @@ export class WorkSession {
   readonly #mark: string;
   readonly #limitMs: number;
   readonly #signal: AbortSignal;
+  readonly #beganAt: number;
   readonly #history: { readonly args: unknown[]; readonly answers: unknown[] }[] = [];
   #answerCount = 0;
   #hasRows = false;
@@ -38,14 +39,14 @@ export class WorkSession {
   client!: PostgresClient & { connection?: EventEmitter; getTransactionStatus?(): unknown };
   isRepeatable = true;
   hasStaleResults = false;
-  readonly #beganAt = performance.now();
   #isDisplaced = false;
 
-  constructor(database: Database, mark: string, limitMs: number, signal: AbortSignal) {
+  constructor(database: Database, mark: string, limitMs: number, signal: AbortSignal, beganAt: number) {
     this.#database = database;
     this.#mark = mark;
     this.#limitMs = limitMs;
     this.#signal = signal;
+    this.#beganAt = beganAt;
   }
 
   /** Whether `work` has ended the transaction. Older versions of `pg` cannot tell. The server's check before PREPARE then notices it. */
