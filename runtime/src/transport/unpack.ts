@@ -129,7 +129,8 @@ class Reader {
     if (same <= length) {
       this.at = start + 1;
       // `Object.keys` returns V8's interned copy of the string, which is faster to look up.
-      KEYS[slot] = Object.keys({ [this.#newKey(length)]: 0 })[0] as string;
+      // An object without a prototype is a hash table, so V8 creates no hidden class for the key.
+      KEYS[slot] = Object.keys({ __proto__: null, [this.#newKey(length)]: 0 })[0] as string;
       KEY_BYTES.set(bytes.subarray(start, this.at), 32 * slot);
     }
     return KEYS[slot] as string;
