@@ -9,11 +9,12 @@ const json = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta
 /** Renders Mermaid code blocks as diagrams, and shows a code block's file name above it. */
 function blocks(md: MarkdownRenderer): void {
   const { fence } = md.renderer.rules;
-  md.renderer.rules.fence = (tokens, at, ...rest) => {
+  md.renderer.rules.fence = (tokens, at, options, env, renderer) => {
     const { info = '', content = '' } = tokens[at] ?? {};
     if (info === 'mermaid') return `<Mermaid source="${encodeURIComponent(content)}" />`;
     const [, file] = /^\w+ (\S+\.\w+)$/.exec(info) ?? [];
-    return (file ? `<p class="file">${md.utils.escapeHtml(file)}</p>` : '') + fence?.(tokens, at, ...rest);
+    const code = fence?.(tokens, at, env.isForSearch ? { ...options, highlight: null } : options, env, renderer);
+    return (file ? `<p class="file">${md.utils.escapeHtml(file)}</p>` : '') + code;
   };
   // Vue would evaluate `{{ … }}`.
   md.renderer.rules.code_inline = (tokens, at) =>

@@ -3,6 +3,11 @@ import type { DefaultTheme } from 'vitepress';
 // VitePress sends these functions to the browser as text, so they use nothing outside themselves.
 export const search: DefaultTheme.LocalSearchOptions = {
   detailedView: true,
+  // The index needs only the text of code blocks, and highlighting them is slow.
+  _render(source, env, md) {
+    const html = md.render(source, Object.assign(env, { isForSearch: true }));
+    return env.frontmatter?.search === false ? '' : html;
+  },
   miniSearch: {
     options: {
       // A code such as KV_TIMEOUT is one word. The replacements add synonyms.
