@@ -30,6 +30,10 @@ async function skipTypeCheck() {
   const file = join(folder, 'tsconfig.base.json');
   const { compilerOptions } = JSON.parse(await readFile(file, 'utf8'));
   await writeFile(file, JSON.stringify({ compilerOptions: { ...compilerOptions, noCheck: true } }));
+  if (!compilerOptions.emitDeclarationOnly) return;
+  // A bundler writes the code of this release, and no test reads its declarations. The compiler needs at least one project.
+  const references = [{ path: 'packages/statechart' }];
+  await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ files: [], references }));
 }
 
 await withLock(`${commit}.lock`, async () => {

@@ -34,16 +34,24 @@ it('each edit of a mutant matches one place in the source', () => {
     for (const { file, from } of edits) expect(read(file).split(from).length - 1, `${name}: ${from}`).toBe(1);
 });
 
-/** The commands that pass without a mutant. */
+/** Runs without a mutant need no bundle of their own, so they share this process and its compiled code. */
+async function violationWithoutMutant(simulation: string, seed: number, plan: object) {
+  const { drawPlan } = await import(`../src/simulation/${simulation}/plan.ts`);
+  const { runPlan } = await import(`../src/simulation/${simulation}/run.ts`);
+  return (await runPlan({ ...drawPlan(seed), ...plan })).violation;
+}
+
+/** The runs that pass without a mutant. */
 const passed = new Set<string>();
 
 it.for(mutants)('the simulation $simulation finds the mutant $name', { tags: ['exhaustive'] }, async (mutant) => {
   const { simulation, name, seed, violates, plan = {} } = mutant;
   const base = [simulation, '--plan', JSON.stringify(plan)];
-  const [violation] = (await simulate(...base, '--mutant', name, '--seed', `${seed}`, '--runs', '300')).violations;
-  expect(violation?.property).toBe(violates);
-  const command = [...base, '--seed', `${violation?.seed}`];
-  if (passed.has(command.join())) return;
-  expect((await simulate(...command)).violations).toEqual([]);
-  passed.add(command.join());
+  const { violations } = await simulate(...base, '--mutant', name, '--seed', `${seed}`, '--runs', '300');
+  const violation = violations[0] ?? expect.fail('no seed finds the mutant');
+  expect(violation.property).toBe(violates);
+  const run = [...base, violation.seed].join();
+  if (passed.has(run)) return;
+  expect(await violationWithoutMutant(simulation, violation.seed, plan)).toBeUndefined();
+  passed.add(run);
 });
