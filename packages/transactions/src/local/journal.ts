@@ -2,18 +2,30 @@ import { describeError } from '@synod/protocol/internal';
 import type { Storage } from '@synod/runtime';
 import type { internalsOf } from '@synod/runtime/internal/hosting';
 import { pack, unpack } from '../codec.ts';
-import { backOffMs, type Scheduler } from '../scheduler.ts';
+import { backOffMs, type Scheduler, type Timer } from '../scheduler.ts';
 
 type Table = ReturnType<NonNullable<Storage['table']>>;
 type Runtime = ReturnType<typeof internalsOf>['host'];
 
+/** Changes for which no effect waits join the next write, or get their own after this many milliseconds. */
+const UNFORCED_MS = 10;
+
 /** Changes that are written atomically, and the effects that wait for them. */
 export class Write {
   readonly changes = new Map<string, unknown>();
+  isDue = false;
   #effects: (() => void)[] | undefined = [];
+  readonly #timer: Timer;
+  readonly #onDue: () => void;
+
+  constructor(scheduler: Scheduler, onDue: () => void) {
+    this.#timer = scheduler.after(UNFORCED_MS, () => this.force());
+    this.#onDue = onDue;
+  }
 
   /** Effects run in the order of the calls. */
   whenDurable(effect: () => void): void {
+    this.force();
     if (this.#effects) this.#effects.push(effect);
     else effect();
   }
@@ -22,6 +34,13 @@ export class Write {
     this.changes.clear();
     for (const effect of this.#effects ?? []) effect();
     this.#effects = undefined;
+  }
+
+  force(): void {
+    if (this.isDue) return;
+    this.isDue = true;
+    this.#timer.cancel();
+    this.#onDue();
   }
 }
 
@@ -74,8 +93,9 @@ export class Journal {
 
   /** `undefined` deletes the key. The caller must not change the value afterwards. */
   set(key: string, value: unknown): void {
-    if (!this.latest) this.#runtime.later(() => void this.#writeAll());
-    this.#next ??= new Write();
+    this.#next ??= new Write(this.#scheduler, () => {
+      if (!this.#current) this.#runtime.later(() => void this.#writeAll());
+    });
     this.#next.changes.set(key, value);
   }
 
@@ -98,7 +118,7 @@ export class Journal {
   }
 
   async #writeAll(): Promise<void> {
-    while (this.#next && !this.#scheduler.isStopped) {
+    while (this.#next?.isDue && !this.#scheduler.isStopped) {
       const write = this.#next;
       [this.#current, this.#next] = [write, undefined];
       await this.#write(write);

@@ -163,6 +163,8 @@ export abstract class Part {
     this.row.finishedAt = wallTime(this.host.runtime.clock);
     this.host.store.save(this.row);
     this.owner.open.delete(this.name);
+    // On an idle node, no other write would take this one along.
+    if (this.owner.open.size === 0) this.host.journal.latest?.force();
   }
 
   /** Whether a process has not answered the latest attempts to decide. */
