@@ -1,4 +1,4 @@
-import type { ResourceCall } from './types.ts';
+import type { Resource, ResourceCall } from './types.ts';
 
 /** A transaction that a database holds prepared. */
 export interface Prepared {
@@ -13,6 +13,8 @@ export interface CallDetails {
   readonly key?: string | undefined;
   readonly keyTtlMs: number;
   readonly prepareTimeoutMs: number;
+  /** The resources of this node that prepare after this one. */
+  readonly later?: readonly Resource[];
   warn(code: string, text: string): void;
   /** `prepared` adds the transactions of other owners to this list. */
   readonly others?: Prepared[];

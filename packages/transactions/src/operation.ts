@@ -1,4 +1,4 @@
-import { isSynodError } from '@synod/protocol';
+import { type Address, actorOf, isSynodError, nodeOf } from '@synod/protocol';
 import { Call, type CallDetails } from './call.ts';
 import { unpackOperation } from './codec.ts';
 import { describeFailure, describeRefusal, notAppliedError } from './errors.ts';
@@ -8,6 +8,11 @@ import { backOffMs, MAX_BACK_OFF_MS } from './scheduler.ts';
 import type { Decision } from './types.ts';
 
 type Host = NodeContext & { readonly resources: Resources };
+
+interface Preparation extends Pick<CallDetails, 'key' | 'prepareTimeoutMs'> {
+  readonly participants: readonly Address[];
+  readonly ordered?: boolean | undefined;
+}
 
 /** One operation of a transaction. It calls its resource, one call at a time. */
 export class Operation {
@@ -37,9 +42,12 @@ export class Operation {
   }
 
   /** Resolves with the reason for a refusal, if there is one. */
-  prepare(details: Pick<CallDetails, 'key' | 'prepareTimeoutMs'>): Promise<string | undefined> {
+  prepare({ key, prepareTimeoutMs, participants, ordered }: Preparation): Promise<string | undefined> {
+    const { node, settings } = this.#host;
+    const rest = ordered ? participants.slice(participants.indexOf(`${this.resource}@${node}`) + 1) : [];
+    const later = rest.flatMap((each) => (nodeOf(each) === node && settings.resources.get(actorOf(each))) || []);
     const toRefusal = (result: unknown) => (result === false ? 'refused.' : undefined);
-    const refusal = this.#invoke('prepare', details).then(toRefusal, describeRefusal);
+    const refusal = this.#invoke('prepare', { key, prepareTimeoutMs, later }).then(toRefusal, describeRefusal);
     this.#preparing = refusal;
     return refusal;
   }

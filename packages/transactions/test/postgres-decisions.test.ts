@@ -239,6 +239,24 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
       expect(await db.cents()).toBe(1);
     });
 
+    it('bind a key for a later resource while the first still works, and refuse one that it has had', async () => {
+      await db.sql('CREATE SCHEMA IF NOT EXISTS later');
+      const pool = poolWith('-c search_path=later,public');
+      const { id } = await (await start({ pool })).add('taken');
+      const system = await new MemoryNodes({}).start('a', {});
+      onTestFinished(() => system.kill());
+      const bound = () => db.sql("SELECT id FROM synod_transactions.keys WHERE key LIKE '%later'");
+      const resources = {
+        first: postgresResource(poolWith(), async () => await expect.poll(bound, PATIENT).toHaveLength(2)),
+        second: postgresResource(pool, (client) => client.query(ADD)),
+      };
+      const tx = await transactions({ system, resources, prepareTimeoutMs: 30_000 });
+      const run = (key: string) => tx.run({ 'first@a': 0, 'second@a': 0 }, { key });
+      expect(await run('free')).toMatchObject({ decision: 'commit' });
+      await expect(run('taken')).rejects.toMatchObject({ code: 'TRANSACTION_KEY_TAKEN', details: { id } });
+      expect([await db.cents(), await gids()]).toEqual([2, []]);
+    });
+
     it('hand their keys to shared decisions, also those that the database does not know', async () => {
       const { nodes, add } = await start();
       const first = await add('key');

@@ -95,12 +95,12 @@ export class Participant extends Part {
   }
 
   async #prepare(): Promise<void> {
-    const { key, prepareTimeoutMs } = this.row.header;
+    const { prepareTimeoutMs } = this.row.header;
     // The coordinator times out first, unless it has failed.
     const timer = this.host.scheduler.after(1.1 * prepareTimeoutMs, () =>
       this.#refuse(`did not vote within ${prepareTimeoutMs} ms.`),
     );
-    const refusal = await this.operation?.prepare({ key, prepareTimeoutMs });
+    const refusal = await this.operation?.prepare(this.row.header);
     timer.cancel();
     if (refusal) this.#refuse(refusal);
     else this.#tell('prepared');

@@ -21,6 +21,9 @@ const ERASE_AFTER = 500;
 /** A role that may not use the table tries again after this many milliseconds. */
 const DENIED_MS = 60_000;
 
+/** The most early claims that are remembered. A transaction that aborts sooner never asks for its result. */
+const MAX_EARLY = 10_000;
+
 interface Claim {
   readonly key: string;
   readonly id: string;
@@ -34,6 +37,8 @@ interface Claim {
 export class Keys {
   readonly #database: Database;
   readonly #claim = batching((claims: Claim[]) => this.#send(claims));
+  /** The holder that each early claim has found, by transaction. It is undefined after a failure. */
+  readonly #early = new Map<string, Promise<string | undefined>>();
   #added = ERASE_AFTER;
   #deniedUntil = 0;
 
@@ -41,11 +46,21 @@ export class Keys {
     this.#database = database;
   }
 
+  /** Begins a claim ahead of `claim`, which repeats it unless it has bound the key. */
+  claimEarly(id: string, key: string, keyTtlMs: number): void {
+    if (performance.now() < this.#deniedUntil || this.#early.has(id)) return;
+    if (this.#early.size >= MAX_EARLY) this.#early.clear();
+    const holder = this.#holderOf(id, key, keyTtlMs).catch(() => undefined);
+    this.#early.set(id, holder);
+  }
+
   /** @throws SynodError `TRANSACTION_KEY_TAKEN` if another transaction has the key. */
   async claim(id: string, key: string, { resource, keyTtlMs, warn }: CallDetails): Promise<void> {
     if (performance.now() < this.#deniedUntil) return;
-    const claim = { key: hash('sha256', key).slice(0, 32), id, keyTtlMs };
-    const first = await this.#claim(claim).catch((error: unknown) => {
+    const early = this.#early.get(id);
+    this.#early.delete(id);
+    if (early && (await early) === id) return;
+    const first = await this.#holderOf(id, key, keyTtlMs).catch((error: unknown) => {
       if (sqlStateOf(error) !== INSUFFICIENT_PRIVILEGE) throw error;
       this.#deniedUntil = performance.now() + DENIED_MS;
       const text = `${resource} cannot notice a key that a node with another storage has applied; let its role create or use ${TABLE}.`;
@@ -53,6 +68,10 @@ export class Keys {
       return id;
     });
     if (first !== id) throw keyTakenError(String(first));
+  }
+
+  #holderOf(id: string, key: string, keyTtlMs: number): Promise<string | undefined> {
+    return this.#claim({ key: hash('sha256', key).slice(0, 32), id, keyTtlMs });
   }
 
   async #send(claims: Claim[]): Promise<(claim: Claim) => string | undefined> {

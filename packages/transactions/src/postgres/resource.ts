@@ -40,6 +40,8 @@ function unchanged<Operation>(operation: Operation): () => Operation {
   }
 }
 
+const keysOf = new WeakMap<object, Keys>();
+
 const NOTHING_HELD = { async commit() {}, async abort() {} };
 
 /**
@@ -70,13 +72,17 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
     await (branches.get(gid) ?? new Branch(database, gid))[decision]();
     branches.delete(gid);
   };
-  return {
+  const resource: Required<Resource<Operation>> = {
     async prepare(id, operation, call) {
       const gid = prefixOf(call) + id;
       const details = enter(call);
       // Until the key is bound, the database holds nothing that `abort` must undo.
       branches.set(gid, NOTHING_HELD);
-      if (details?.key !== undefined) await keys.claim(id, details.key, details);
+      if (details?.key !== undefined) {
+        await keys.claim(id, details.key, details);
+        // The later resources would otherwise bind the key while this one holds its locks.
+        for (const each of details.later ?? []) keysOf.get(each)?.claimEarly(id, details.key, details.keyTtlMs);
+      }
       const branch = new Branch(database, gid);
       branches.set(gid, branch);
       const next = unchanged(operation);
@@ -91,4 +97,6 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
       return all.filter(({ owner }) => owner === call.owner).map(({ id }) => id);
     },
   };
+  keysOf.set(resource, keys);
+  return resource;
 }

@@ -204,7 +204,7 @@ export class SharedTransaction {
   async #prepare(participant: Address): Promise<void> {
     this.#asked.add(participant);
     const { prepareTimeoutMs } = this.#host.settings;
-    const refusal = await this.pending.get(participant)?.prepare({ key: this.#key, prepareTimeoutMs });
+    const refusal = await this.pending.get(participant)?.prepare({ ...this.#input, key: this.#key, prepareTimeoutMs });
     if (refusal) this.reason ??= toReason(`${actorOf(participant)} ${refusal}`);
     this.#deliver(participant, { type: refusal ? 'Refused' : 'Locked' }, RESOURCE);
   }
