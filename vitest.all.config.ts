@@ -31,6 +31,8 @@ const PARTS = {
       'packages/docs/test/*.test.ts',
       'packages/examples/test/apps.test.ts',
     ],
+    maxWorkers: 2,
+    sequence: { groupOrder: 1 },
   },
   // Models, mutants and simulations. They are CPU-bound, so `.ci/run` runs them in the background at low priority.
   proofs: {

@@ -37,6 +37,7 @@ const LONGEST = [
   'bench/test/benches',
   'docs/test/clusters',
   'entities/test/upgrade/rolling',
+  'docs/test/bank',
   // package
   'cli/test/install',
   'examples/test/apps',
@@ -45,6 +46,8 @@ const LONGEST = [
   'cli/test/oldest-peers',
   // browser
   'docs/test/site.browser',
+  'docs/test/shop-scripts.browser',
+  'cli/test/lab.browser',
   // units
   'cli/test/experiment',
   'runtime/test/transport/frames.fuzz',
@@ -102,8 +105,8 @@ export default defineConfig({
     // Test files share modules, a browser and a process for commands: to load them again for each file costs a minute.
     isolate: false,
     sequence: { sequencer: LongestFirst },
-    // Twice the two cores of a small machine: tests that wait for processes and browsers leave them idle.
-    maxWorkers: 4,
+    // One more than the two cores of a small machine, because some tests wait. Each worker compiles the same modules again.
+    maxWorkers: 3,
     // Processes and browsers start slowly on a busy machine.
     testTimeout: 300_000,
     hookTimeout: 300_000,

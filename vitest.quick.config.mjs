@@ -17,6 +17,5 @@ if (untested.length > 0) throw new Error(`Each package needs a test file without
 
 export default {
   ...config,
-  // These tests rarely wait, and each further worker would load and compile the same modules again.
-  test: { ...config.test, include, maxWorkers: 3, provide: { filesLeftOut: files.length - include.length } },
+  test: { ...config.test, include, provide: { filesLeftOut: files.length - include.length } },
 };
