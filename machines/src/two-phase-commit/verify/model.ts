@@ -75,8 +75,9 @@ export const commitModels: readonly Model[] = [
     about:
       'Any two nodes may crash, possibly in the middle of a step, and recover from their logs. All processes decide and release their locks.',
     nodes: size,
-    configure: (count) => ({ ...single(count, [recovery]), faults: { crashes: 2 } }),
-    expected: [{ nodes: 2, distinct: 67_092, depth: 30 }],
+    // Under `quiet`, the participants' questions could postpone the timeout for votes for ever.
+    configure: (count) => ({ ...single(count, [recovery]), timerMayFire: lateVotes, faults: { crashes: 2 } }),
+    expected: [{ nodes: 2, distinct: 165_836, depth: 30 }],
   },
   {
     name: 'loss',
@@ -134,7 +135,7 @@ export const commitModels: readonly Model[] = [
       'The coordinator asks for one vote at a time. The first vote may be withdrawn, and a node may crash and recover.',
     nodes: size,
     configure: (count) => {
-      const { members, ...rest } = single(count, [{ ...recovery, kind: 'leadsTo', when: () => true }]);
+      const { members, ...rest } = single(count, [recovery]);
       return {
         ...rest,
         members: members.map((each) =>

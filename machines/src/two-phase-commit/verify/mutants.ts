@@ -99,6 +99,15 @@ export const commitMutants: readonly Mutant[] = [
     check: { model: 'blocking', nodes: 2 },
   },
   {
+    name: 'never-asks',
+    mistake: 'A participant in doubt only waits. A coordinator that restarts without a record never tells it to abort.',
+    source: 'R*: under presumed abort, a prepared subordinate must ask for the decision',
+    role: 'participant',
+    mutate: replacing({ askDecision: participant.act(() => ({})) }),
+    violates: ['Recovery'],
+    check: { model: 'repeated-commit', nodes: 1 },
+  },
+  {
     name: 'releases-locks-early',
     mistake: 'A participant releases its locks when it votes instead of when it knows the decision.',
     source: 'Gray 1978: locks are held to the end of the transaction',

@@ -211,7 +211,9 @@ export const recovery: StateProperty = {
   name: 'Recovery',
   about: 'Once all failures are repaired, every participant decides and releases its locks.',
   source: 'AC5: BHG §7.3, with all failures repaired',
-  kind: 'eventually',
+  // The condition holds before the transaction begins, so `eventually` would check nothing.
+  kind: 'leadsTo',
+  when: () => true,
   holds: (nodes) => areAllTransactionsDone(nodes),
 };
 
