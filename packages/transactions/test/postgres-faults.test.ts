@@ -357,6 +357,21 @@ describe.skipIf(lacksPostgres)('waits for locks', { tags: ['exhaustive'], timeou
     expect(await db.cents()).toBe(100);
   });
 
+  it('does not displace repeated work from the queue that forms when a long lock ends', async () => {
+    const [pool, free] = [postgresPool(db.server.url), await hold(ADD)];
+    const work = vi.fn<Work>(async (client) => {
+      await client.query('TABLE accounts');
+      await add(client);
+      await client.query('SELECT pg_sleep(0.05)');
+    });
+    const waiters = Array.from({ length: 30 }, () => run(pool, work));
+    await overtake(pool);
+    await free();
+    expect(await Promise.all(waiters)).toEqual(Array(30).fill('commit'));
+    // Each work runs at most twice, but a holder that stalls on a busy computer displaces a few waiters again.
+    expect(work.mock.calls.length).toBeLessThan(2.5 * waiters.length);
+  });
+
   it.skipIf(lacksPgbouncer)('resumes each waiter when its own lock is free, through PgBouncer', async () => {
     const lock = 'SELECT pg_advisory_xact_lock(7)';
     const pool = postgresPool(await startPgbouncer(db.server), { max: 2 });

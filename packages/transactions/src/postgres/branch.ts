@@ -93,10 +93,9 @@ export class Branch {
   async prepare(signal: AbortSignal, work: (client: unknown) => unknown, timeoutMs = 60_000): Promise<boolean> {
     this.#database.allowConnecting(timeoutMs);
     const limitMs = Math.min(Math.ceil(GRACE * timeoutMs), 2 ** 31 - 1);
-    // Work that starts again keeps its age, and so its place in a row's queue.
     const beganAt = performance.now();
-    for (;;) {
-      const session = new WorkSession(this.#database, this.#mark, limitMs, signal, beganAt);
+    for (let isFirst = true; ; isFirst = false) {
+      const session = new WorkSession(this.#database, this.#mark, limitMs, signal, { beganAt, isFirst });
       try {
         return await this.#prepareIn(session, signal, work);
       } catch (error) {

@@ -32,12 +32,17 @@ const locksSql = (claims: string[]): string => `SET LOCAL ROLE NONE;
   FROM waits w JOIN pg_stat_activity USING (pid) LEFT JOIN waits head ON w.locktype = 'tuple' AND head.pid = w.holder
   WHERE application_name LIKE 'synod:%'`;
 
+/** One call of `work`. */
+export interface WorkCall {
+  /** When the first call for its transaction began. This gives it its place in a row's queue. */
+  readonly beganAt: number;
+  readonly isFirst: boolean;
+}
+
 /** A statement of `work` that runs on the server. */
-export interface RunningStatement {
+export interface RunningStatement extends WorkCall {
   /** The `application_name` of its session. */
   readonly mark: string;
-  /** When its transaction began. */
-  readonly beganAt: number;
   readonly startedAt: number;
   readonly isRepeatable: boolean;
   readonly followsRows: boolean;
@@ -108,7 +113,8 @@ export class LockWaits {
     const starts = [...queued, ...waiting.map(([, each]) => each)].map(({ beganAt }) => beganAt).sort((a, b) => a - b);
     const latest = starts[Math.max(0, this.#places - 1)] ?? Number.POSITIVE_INFINITY;
     for (const [resume, { beganAt }] of waiting) if (beganAt <= latest) resume();
-    return queued.filter(({ beganAt, isRepeatable }) => beganAt > latest && isRepeatable);
+    // Work that has had to start again would probably do so after each displacement.
+    return queued.filter(({ beganAt, isRepeatable, isFirst }) => beganAt > latest && isRepeatable && isFirst);
   }
 
   /** Returns whether it has displaced a waiter. */

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { beginForApp, type PostgresClient, postgresFailedError, queryDurably } from '@synod/runtime/internal/postgres';
 import type { Database } from './database.ts';
 import { resultChangedError } from './errors.ts';
-import type { RunningStatement } from './lock-waits.ts';
+import type { RunningStatement, WorkCall } from './lock-waits.ts';
 
 const QUERY_CANCELED = '57014';
 
@@ -27,7 +27,7 @@ export class WorkSession {
   readonly #mark: string;
   readonly #limitMs: number;
   readonly #signal: AbortSignal;
-  readonly #beganAt: number;
+  readonly #call: WorkCall;
   readonly #history: { readonly args: unknown[]; readonly answers: unknown[] }[] = [];
   #answerCount = 0;
   #hasRows = false;
@@ -41,12 +41,12 @@ export class WorkSession {
   hasStaleResults = false;
   #isDisplaced = false;
 
-  constructor(database: Database, mark: string, limitMs: number, signal: AbortSignal, beganAt: number) {
+  constructor(database: Database, mark: string, limitMs: number, signal: AbortSignal, call: WorkCall) {
     this.#database = database;
     this.#mark = mark;
     this.#limitMs = limitMs;
     this.#signal = signal;
-    this.#beganAt = beganAt;
+    this.#call = call;
   }
 
   /** Whether `work` has ended the transaction. Older versions of `pg` cannot tell. The server's check before PREPARE then notices it. */
@@ -131,7 +131,8 @@ export class WorkSession {
     };
     const running: RunningStatement = {
       mark: this.#mark,
-      beganAt: this.#beganAt,
+      beganAt: this.#call.beganAt,
+      isFirst: this.#call.isFirst,
       startedAt: performance.now(),
       isRepeatable,
       followsRows: this.#hasRows,
@@ -158,7 +159,7 @@ export class WorkSession {
     try {
       await queryDurably(this.#usableClient(), 'ROLLBACK', []);
       this.#release(true);
-      if (!this.#signal.aborted) await this.#database.lockWaits.untilFree(claim, this.#beganAt, this.#signal);
+      if (!this.#signal.aborted) await this.#database.lockWaits.untilFree(claim, this.#call.beganAt, this.#signal);
       await this.begin();
     } catch (error) {
       this.#failure ??= postgresFailedError(error, false);
