@@ -9,7 +9,7 @@ const MAX_NAMED = 20;
 interface Draining {
   /** Whether the host has work that should finish soon. */
   isBusy(): boolean;
-  /** Whether a resource holds locks, and nothing is known to keep it from releasing them. */
+  /** Whether a resource holds locks, and may release them without an operator or a silent node. */
   holdsLocks(): boolean;
   inDoubt(): readonly Partial<TransactionInDoubt>[];
 }

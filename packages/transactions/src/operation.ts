@@ -41,6 +41,11 @@ export class Operation {
     return !this.#host.resources.find(this.resource);
   }
 
+  /** Whether further attempts to apply the decision must fail. */
+  get needsOperator(): boolean {
+    return this.isLost || this.lacksResource;
+  }
+
   /** Resolves with the reason for a refusal, if there is one. */
   prepare({ key, prepareTimeoutMs, participants, ordered }: Preparation): Promise<string | undefined> {
     const { node, settings } = this.#host;

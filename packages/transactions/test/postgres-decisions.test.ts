@@ -174,6 +174,20 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
       expect([...one.logged, ...other.logged]).toEqual([]);
     });
 
+    it('wait at shutdown for a resource that fails for a while', async () => {
+      // With their pauses, six failures take longer than half of `prepareTimeoutMs`.
+      let failures = 6;
+      const commit = async () => {
+        if (failures-- > 0) throw new Error('the database restarts');
+        await db.sql(`COMMIT PREPARED '${await gids()}'`);
+      };
+      const { add, nodes } = await start({ isShared: true, commit, prepareTimeoutMs: 4_000 });
+      add('key').catch(() => {});
+      await expect.poll(() => failures, PATIENT).toBeLessThan(6);
+      await nodes.shutdown();
+      expect([await gids(), await db.cents()]).toEqual([[], 1]);
+    });
+
     it('finish the transactions of a dead instance before the last one shuts down', async () => {
       const [dead, last] = [
         await start({ isShared: true, vote: never, prepareTimeoutMs: 4_000 }),

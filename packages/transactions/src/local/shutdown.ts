@@ -22,7 +22,7 @@ export function stopWith(
   const { node, scheduler, journal, endpoint } = host;
   const finishing = () => (journal.failure ? [] : [...parts.open.values()].filter(isFinishing));
   const isBusy = () => !journal.failure && (runs.size > 0 || parts.forgetting.size > 0 || finishing().length > 0);
-  const holdsLocks = () => finishing().some(({ operation }) => operation?.error === undefined);
+  const holdsLocks = () => finishing().some(({ operation }) => !operation?.needsOperator);
   scheduler.signal.addEventListener('abort', () => runs.stop());
   system.beforeShutdown(async () => {
     parts.isClosing = true;

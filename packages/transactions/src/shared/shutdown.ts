@@ -44,7 +44,7 @@ export async function shutDown(
   };
   const isBusy = () => runs.size > 0 || open.all.size > 0 || !prepared.held;
   const holdsLocks = () =>
-    inDoubt().some(({ resource, blocked, error }) => resource && !blocked && !error) ||
+    [...open.all.values()].some(({ pending }) => [...pending.values()].some((each) => !each.needsOperator)) ||
     (others().length > 0 && runtime.clock.now() < end);
   const left = () => [...inDoubt(), ...others()];
   await drain(host, { isBusy, holdsLocks, inDoubt: left }, 'let another instance run before you change their tables');

@@ -38,6 +38,20 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(b.log.map(({ code }) => code)).not.toContain('TRANSACTION_LEFT_OPEN');
   });
 
+  test('a shutdown waits for a resource that fails for a while', async () => {
+    const world = await World.start(protocol);
+    const { b, c } = world;
+    const backAt = world.clock.now() + PREPARE_MS;
+    b.store.before.commit = () => {
+      if (world.clock.now() < backAt) throw new Error('the database restarts');
+    };
+    void c.begin();
+    await world.clock.advance(PREPARE_MS / 10);
+    await world.settle(b.system.shutdown());
+    expect(b.log.map(({ code }) => code)).toContain('TRANSACTION_RESOURCE_FAILED');
+    expect(b.log.map(({ code }) => code)).not.toContain('TRANSACTION_LEFT_OPEN');
+  });
+
   test('a shutdown logs what it must leave', async () => {
     const world = await World.start(protocol);
     const id = await world.orphan();
