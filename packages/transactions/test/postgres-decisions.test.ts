@@ -34,6 +34,8 @@ interface NodeOptions extends Pick<TransactionsOptions, 'protocol' | 'keyTtlMs' 
   readonly vote?: (id: string, operation: string) => unknown;
   /** Replaces `commit` of the first resource. */
   readonly commit?: (id: string) => unknown;
+  /** Replaces `prepared` of the first resource. */
+  readonly prepared?: () => Promise<string[]>;
 }
 
 describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exhaustive'], timeout: 60_000 }, () => {
@@ -49,7 +51,7 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
   }
 
   /** Starts a node. Unless `nodes` is given, it has a new storage and no peers. */
-  async function start(options: NodeOptions = {}) {
+  async function start({ prepared, ...options }: NodeOptions = {}) {
     const { isShared, nodes = new MemoryNodes({}), pool = poolWith(), name = 'sql', vote, commit, ...rest } = options;
     const logged: unknown[] = [];
     const system = await nodes.start('a', { log: ({ code }) => void logged.push(code) });
@@ -58,7 +60,7 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
     const tx = await transactions({
       system,
       resources: {
-        [name]: { ...sql, commit: commit ?? sql.commit },
+        [name]: { ...sql, commit: commit ?? sql.commit, prepared: prepared ?? sql.prepared },
         vote: { prepare: vote ?? (() => true), commit() {}, abort() {} },
       },
       decisions: isShared ? postgresDecisions(pool) : undefined,
@@ -188,16 +190,20 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
       expect([await gids(), await db.cents()]).toEqual([[], 1]);
     });
 
-    it('finish the transactions of a dead instance before the last one shuts down', async () => {
+    it.for([
+      ['', {}],
+      [', although it cannot list them', { prepared: () => Promise.reject(new Error('the database restarts')) }],
+    ] as const)('finish the transactions of a dead instance before the last one shuts down%s', async ([, options]) => {
       const [dead, last] = [
         await start({ isShared: true, vote: never, prepareTimeoutMs: 4_000 }),
-        await start({ isShared: true }),
+        await start({ isShared: true, ...options }),
       ];
       dead.add('key').catch(() => {});
       await expect.poll(gids, PATIENT).toHaveLength(1);
       await dead.nodes.kill('a');
       await last.nodes.shutdown();
-      expect([await gids(), last.logged]).toEqual([[], ['TRANSACTION_TAKEN_OVER']]);
+      const logged = last.logged.filter((code) => !('prepared' in options) || code !== 'TRANSACTION_RESOURCE_FAILED');
+      expect([await gids(), logged]).toEqual([[], ['TRANSACTION_TAKEN_OVER']]);
     });
 
     it('give work its first operation when they call it again', async () => {

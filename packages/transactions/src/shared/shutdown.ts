@@ -10,11 +10,16 @@ const POLL_MS = 50;
 class StillPrepared {
   /** Undefined until the resources have answered. */
   held: readonly Held[] | undefined;
+  /** Set if a resource has failed to give its first list, and so may hold any transaction. */
+  isIncomplete = false;
 
   async watch({ resources, settings, scheduler }: SharedContext): Promise<void> {
     // A failure changes nothing in the list. The scan for leftovers logs it.
     const list = (name: string) =>
-      resources.listHeld(name).catch(() => this.held?.filter(({ resource }) => resource === name) ?? []);
+      resources.listHeld(name).catch(() => {
+        this.isIncomplete ||= !this.held;
+        return this.held?.filter(({ resource }) => resource === name) ?? [];
+      });
     while (this.held?.length !== 0) {
       const all = (await Promise.all(Array.from(settings.resources.keys(), list))).flat();
       const ids = new Set((this.held ?? all).map(({ id }) => id));
@@ -43,9 +48,10 @@ export async function shutDown(
     return prepared.held?.filter(({ id }) => !listed.has(id)) ?? [];
   };
   const isBusy = () => runs.size > 0 || open.all.size > 0 || !prepared.held;
+  const mayHoldOthers = () => others().length > 0 || !prepared.held || prepared.isIncomplete;
   const holdsLocks = () =>
     [...open.all.values()].some(({ pending }) => [...pending.values()].some((each) => !each.needsOperator)) ||
-    (others().length > 0 && runtime.clock.now() < end);
+    (mayHoldOthers() && runtime.clock.now() < end);
   const left = () => [...inDoubt(), ...others()];
   await drain(host, { isBusy, holdsLocks, inDoubt: left }, 'let another instance run before you change their tables');
   scheduler.stop();
