@@ -16,7 +16,7 @@ import { exposeEntitiesToInspector } from './observe/inspection.ts';
 import { partsOfEntities } from './observe/parts.ts';
 import { storeOf, storesOf } from './open-stores.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
-import { EntityServer } from './owner/server.ts';
+import { EntityServer } from './owner/shards/server.ts';
 import { openReloadable } from './reload/handles.ts';
 import type { EntitiesInstance } from './reload/kind.ts';
 import { registerHost } from './reload/stale-hosts.ts';

@@ -1,7 +1,7 @@
 import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import type { EntityCalls } from './client/calls.ts';
-import type { EntityServer } from './owner/server.ts';
+import type { EntityServer } from './owner/shards/server.ts';
 import type { Ownership } from './ownership.ts';
 
 type Stage = 'first' | 'last' | 'handedOver';

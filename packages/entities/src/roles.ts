@@ -6,7 +6,7 @@ import { ClientSender } from './client/client-sender.ts';
 import { OwnerDirectory } from './client/directory.ts';
 import { EntityRouter } from './client/router.ts';
 import { HostHealth } from './health.ts';
-import type { EntityServer } from './owner/server.ts';
+import type { EntityServer } from './owner/shards/server.ts';
 import { type Ownership, startOwnership } from './ownership.ts';
 import { EntityListener } from './routing/listener.ts';
 import { EDITOR_NODE } from './routing/members.ts';

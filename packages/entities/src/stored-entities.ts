@@ -6,7 +6,7 @@ import { entityLabel } from './errors.ts';
 import { readHistory } from './history/read.ts';
 import { Redactor } from './history/redact.ts';
 import { idOfRow } from './ids.ts';
-import { stateOfRow } from './owner/state.ts';
+import { stateOfRow } from './row/state.ts';
 
 /** The number of rows that are in memory at once. */
 const PAGE = 100;

@@ -1,7 +1,7 @@
 import type { BatchedTable } from '../batched-table.ts';
 import { entityLabel, entityStrandedError } from '../errors.ts';
 import { idOfRow } from '../ids.ts';
-import { stateIfReadable, versionOf } from '../owner/state.ts';
+import { stateIfReadable, versionOf } from '../row/state.ts';
 import type { EntityStatus, EntitySummary, RowFilter } from '../store.ts';
 import { LOAD_PAGE } from './migrate.ts';
 import { pagesOfRows, type QueriedTable } from './rows.ts';

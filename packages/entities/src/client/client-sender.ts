@@ -2,9 +2,9 @@ import { SynodError } from '@synod/protocol';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { BatchedTable } from '../batched-table.ts';
 import { storeUnavailableError } from '../errors.ts';
-import { readStoredEntity } from '../owner/view.ts';
 import type { EntityBatch, EntityOperation, EntityResult } from '../requests.ts';
 import { needsRetry, notHandled } from '../routing/results.ts';
+import { readStoredEntity } from '../row/view.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityRouter } from './router.ts';
 

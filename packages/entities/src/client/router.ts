@@ -4,7 +4,7 @@ import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import { storeUnavailableError } from '../errors.ts';
 import { rowIdOf, shardOfRow } from '../ids.ts';
-import type { EntityServer } from '../owner/server.ts';
+import type { EntityServer } from '../owner/shards/server.ts';
 import type { Ownership } from '../ownership.ts';
 import type { EntityBatch, EntityResult } from '../requests.ts';
 import { type BatchTry, OwnerLink } from '../routing/link.ts';

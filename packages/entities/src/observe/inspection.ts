@@ -3,7 +3,7 @@ import { describeError } from '@synod/protocol/internal';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError } from '../errors.ts';
 import { checkEntityId, entityActorName, idOfRow, rowIdOf, shardOfRow } from '../ids.ts';
-import { stateIfReadable } from '../owner/state.ts';
+import { stateIfReadable } from '../row/state.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityTable, SummaryQuery } from '../store.ts';
 import type { Entities, Entity } from '../types.ts';

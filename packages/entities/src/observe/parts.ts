@@ -1,7 +1,7 @@
 import { processWide } from '@synod/protocol/internal';
 import type { EntityCalls } from '../client/calls.ts';
 import type { OwnerContext } from '../owner/context.ts';
-import type { EntityServer } from '../owner/server.ts';
+import type { EntityServer } from '../owner/shards/server.ts';
 
 /** The objects of an instance whose methods `observeEntities` wraps. */
 export interface EntitiesParts {

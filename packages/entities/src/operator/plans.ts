@@ -8,10 +8,10 @@ import {
 } from '../errors.ts';
 import type { HistoryEntry } from '../history/format.ts';
 import { idOfRow } from '../ids.ts';
-import { answersAfter, packAnswers, unpackAnswers } from '../owner/answers.ts';
-import { detailsOf, fieldsOf, stampTimes } from '../owner/details.ts';
-import { hasGap, newSecretNames, recordChange } from '../owner/recording.ts';
-import { wakeColumnOf } from '../owner/retention.ts';
+import { answersAfter, packAnswers, unpackAnswers } from '../row/answers.ts';
+import { detailsOf, fieldsOf, stampTimes } from '../row/details.ts';
+import { hasGap, newSecretNames, recordChange } from '../row/recording.ts';
+import { wakeColumnOf } from '../row/retention.ts';
 import {
   type EntityState,
   entityStatusOf,
@@ -20,8 +20,8 @@ import {
   stateOfRow,
   statePathsOf,
   versionOf,
-} from '../owner/state.ts';
-import { viewOf } from '../owner/view.ts';
+} from '../row/state.ts';
+import { viewOf } from '../row/view.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityRow } from '../store.ts';
 import { MAX_VALUE_BYTES, packBytes, packTransient } from '../values.ts';

@@ -2,9 +2,9 @@ import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityOperation, NumberedRequest, StoredSnapshots } from '../requests.ts';
+import type { RecordedChange } from '../row/recording.ts';
+import type { EntityState, OutboxMessage } from '../row/state.ts';
 import type { EntitySettings } from '../settings.ts';
-import type { RecordedChange } from './recording.ts';
-import type { EntityState, OutboxMessage } from './state.ts';
 
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */
 export interface EntityPeer {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { receiptRowId, rowIdOf } from '../../ids.ts';
 import type { OwnerContext } from '../../owner/context.ts';
-import { type KeyReceipt, stateIfReadable } from '../../owner/state.ts';
+import { type KeyReceipt, stateIfReadable } from '../../row/state.ts';
 
 // Stores keep the results of `callerKey`, so no version may change them.
 

@@ -1,6 +1,6 @@
 import type { Timer } from '@synod/runtime';
 import { rowIdOf } from '../../ids.ts';
-import { stateIfReadable } from '../../owner/state.ts';
+import { stateIfReadable } from '../../row/state.ts';
 import type { EntityService } from './service.ts';
 import type { SharedWatch } from './watch.ts';
 

@@ -1,9 +1,9 @@
 import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
-import type { DueRow } from '../store.ts';
-import type { OwnerContext } from './context.ts';
-import { Slots } from './slots.ts';
+import type { DueRow } from '../../store.ts';
+import type { OwnerContext } from '../context.ts';
+import { Slots } from '../slots.ts';
 
 /** The least time between two scans, in milliseconds. */
 export const WAKE_SCAN_MS = 1_000;

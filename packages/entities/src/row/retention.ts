@@ -1,7 +1,7 @@
 import { expiryDelayOf } from '../history/expire.ts';
+import { WAKE_AHEAD_MS } from '../owner/shards/waker.ts';
 import type { EntitySettings } from '../settings.ts';
 import { type EntityState, entityStatusOf, wakeTimeOf } from './state.ts';
-import { WAKE_AHEAD_MS } from './waker.ts';
 
 // The deadlines of the options `historyMs` and `keepDoneMs`, as times of day. Infinity stands for none.
 

@@ -8,16 +8,16 @@ import {
   entityNotFoundError,
   entityParkedError,
   entityTimeoutError,
-} from '../errors.ts';
-import type { EntityOperation, NumberedRequest, StoredSnapshot } from '../requests.ts';
-import type { EntityUndelivered } from '../send-to-entity.ts';
-import { unpackArgument } from '../values.ts';
-import { FINAL_REJECTIONS } from './delivery.ts';
+} from '../../errors.ts';
+import type { EntityOperation, NumberedRequest, StoredSnapshot } from '../../requests.ts';
+import { entityStatusOf, type KeyReceipt, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
+import type { EntityUndelivered } from '../../send-to-entity.ts';
+import { unpackArgument } from '../../values.ts';
+import { FINAL_REJECTIONS } from '../activation/delivery.ts';
+import type { CachedRow } from '../commit/row.ts';
+import type { StepCause } from '../driver/machine.ts';
+import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
 import type { LoadedEntity } from './loaded-entity.ts';
-import type { StepCause } from './machine.ts';
-import { classifyRequest, receiptExpiry, withKey } from './receipts.ts';
-import type { CachedRow } from './row.ts';
-import { entityStatusOf, type KeyReceipt, type OutboxMessage, storedSnapshotOf } from './state.ts';
 
 /** With this many unsent messages, an entity refuses events from apps. */
 const MAX_UNSENT = 1_000;

@@ -6,19 +6,14 @@ import {
   entityTooLargeError,
   entityUnreadableError,
   storeUnavailableError,
-} from '../errors.ts';
-import { type HistoryMark, MAX_HISTORY_BYTES } from '../history/format.ts';
-import { idOfRow, isSideRowId, isUpgraded, pageRowId } from '../ids.ts';
-import { type HistoryRow, MAX_ROW_BYTES } from '../store.ts';
-import { MAX_VALUE_BYTES, packTransient } from '../values.ts';
-import { NO_ANSWERS, packAnswers, unpackAnswers } from './answers.ts';
-import { detailsOf, fieldsOf, stampTimes } from './details.ts';
-import { FencedRow, type RowValues } from './fenced-row.ts';
-import { bytesOfMessage, Outbox, weightOfMessage } from './outbox.ts';
-import { PendingHistory } from './pending-history.ts';
-import { type MarkedRecord, type RecordedChange, recordChange } from './recording.ts';
-import { wakeColumnOf } from './retention.ts';
-import { writeSideRow } from './side-rows.ts';
+} from '../../errors.ts';
+import { type HistoryMark, MAX_HISTORY_BYTES } from '../../history/format.ts';
+import { idOfRow, isSideRowId, isUpgraded, pageRowId } from '../../ids.ts';
+import { NO_ANSWERS, packAnswers, unpackAnswers } from '../../row/answers.ts';
+import { detailsOf, fieldsOf, stampTimes } from '../../row/details.ts';
+import { bytesOfMessage, Outbox, weightOfMessage } from '../../row/outbox.ts';
+import { type MarkedRecord, type RecordedChange, recordChange } from '../../row/recording.ts';
+import { wakeColumnOf } from '../../row/retention.ts';
 import {
   ABSENT_ENTITY,
   type EntityDraft,
@@ -30,7 +25,12 @@ import {
   type RowContent,
   stateOfRow,
   statePathsOf,
-} from './state.ts';
+} from '../../row/state.ts';
+import { type HistoryRow, MAX_ROW_BYTES } from '../../store.ts';
+import { MAX_VALUE_BYTES, packTransient } from '../../values.ts';
+import { FencedRow, type RowValues } from './fenced-row.ts';
+import { PendingHistory } from './pending-history.ts';
+import { writeSideRow } from './side-rows.ts';
 
 /** A step may fill a row up to this size. The rest is for an error, for receipts, and for the step's own pages. */
 const MAX_STEP_BYTES = MAX_ROW_BYTES - 32_768;

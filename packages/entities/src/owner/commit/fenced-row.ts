@@ -1,8 +1,8 @@
-import type { PendingWrite } from '../batched-table.ts';
-import { isFullError } from '../batcher.ts';
-import { storeUnavailableError } from '../errors.ts';
-import type { EntityRow, EntityWrite } from '../store.ts';
-import type { EntityHost } from './context.ts';
+import type { PendingWrite } from '../../batched-table.ts';
+import { isFullError } from '../../batcher.ts';
+import { storeUnavailableError } from '../../errors.ts';
+import type { EntityRow, EntityWrite } from '../../store.ts';
+import type { EntityHost } from '../context.ts';
 import type { RowLocation } from './side-rows.ts';
 
 /** The part of a write that depends on the entity. */

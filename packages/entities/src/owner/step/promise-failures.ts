@@ -1,8 +1,8 @@
 import { describeError } from '@synod/protocol/internal';
 import type { JournalCause, JournalFailure } from '@synod/runtime/internal/hosting';
-import { redactedError } from './details.ts';
-import type { CachedRow } from './row.ts';
-import { childPathOf, type PromiseFailures } from './unfinished.ts';
+import { redactedError } from '../../row/details.ts';
+import { childPathOf, type PromiseFailures } from '../../row/unfinished.ts';
+import type { CachedRow } from '../commit/row.ts';
 
 /** A row keeps the errors of this many promises, each up to this length. */
 const [MAX_FAILURES, MAX_ERROR_LENGTH] = [8, 300];

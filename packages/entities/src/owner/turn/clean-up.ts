@@ -1,13 +1,13 @@
 import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
-import { expiryDelayOf, planExpiry } from '../history/expire.ts';
-import type { HistoryMark } from '../history/format.ts';
+import { expiryDelayOf, planExpiry } from '../../history/expire.ts';
+import type { HistoryMark } from '../../history/format.ts';
+import { cleanUpTimeOf, deletionTimeOf, historyExpiryOf, historyMsOf, wakeColumnOf } from '../../row/retention.ts';
+import { versionOf } from '../../row/state.ts';
+import type { CachedRow } from '../commit/row.ts';
+import { WAKE_SCAN_MS } from '../shards/waker.ts';
 import type { LoadedEntity } from './loaded-entity.ts';
-import { cleanUpTimeOf, deletionTimeOf, historyExpiryOf, historyMsOf, wakeColumnOf } from './retention.ts';
-import type { CachedRow } from './row.ts';
-import { versionOf } from './state.ts';
-import { WAKE_SCAN_MS } from './waker.ts';
 
 /** The pause after a history could not be read, in milliseconds. */
 const RETRY_MS = 60_000;

@@ -1,23 +1,23 @@
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
-import { idOfRow } from '../ids.ts';
-import type { EntityResult, NumberedRequest, StoredSnapshot } from '../requests.ts';
-import { cleanUp, cleanUpTimerOf } from './clean-up.ts';
-import type { EntityHost } from './context.ts';
+import { idOfRow } from '../../ids.ts';
+import type { EntityResult, NumberedRequest, StoredSnapshot } from '../../requests.ts';
+import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type OutboxMessage, wakeTimeOf } from '../../row/state.ts';
+import { viewedSnapshotOf } from '../../row/view.ts';
+import { withUnsent } from '../../row/waiting.ts';
+import { CachedRow } from '../commit/row.ts';
+import type { RowLocation } from '../commit/side-rows.ts';
+import { repeatUndo } from '../commit/undo.ts';
+import type { EntityHost } from '../context.ts';
+import { findReceipt, mustSpillReceipts, spillReceipts } from '../step/receipts.ts';
+import { cleanUp, cleanUpTimerOf } from '../turn/clean-up.ts';
+import { expireRow } from '../turn/expiry.ts';
+import { LoadedEntity } from '../turn/loaded-entity.ts';
+import { performRequest, reportUndelivered } from '../turn/operations.ts';
+import { isRepeatedMessage, nextTurn, postponeTurn, QueuedWork } from '../turn/turns.ts';
 import { OutboxDelivery } from './delivery.ts';
-import { expireRow } from './expiry.ts';
-import { LoadedEntity } from './loaded-entity.ts';
-import { performRequest, reportUndelivered } from './operations.ts';
-import { findReceipt, mustSpillReceipts, spillReceipts } from './receipts.ts';
-import { CachedRow } from './row.ts';
-import type { RowLocation } from './side-rows.ts';
 import { SnapshotFeed } from './snapshot-feed.ts';
-import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type OutboxMessage, wakeTimeOf } from './state.ts';
-import { isRepeatedMessage, nextTurn, postponeTurn, QueuedWork } from './turns.ts';
-import { repeatUndo } from './undo.ts';
-import { viewedSnapshotOf } from './view.ts';
-import { withUnsent } from './waiting.ts';
 
 /** Errors after which a new activation may succeed: the store failed, or the actor stopped. */
 const TRANSIENT = ['ENTITY_STORE_UNAVAILABLE', 'SYSTEM_STOPPED', 'ACTOR_UNKNOWN'];

@@ -10,23 +10,31 @@ import {
   wallTime,
 } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import { entityParkedError } from '../errors.ts';
-import type { HistoryEntry } from '../history/format.ts';
-import { entityActorName, idOfRow } from '../ids.ts';
-import { createPatch } from '../patch.ts';
-import type { EntityOperation, NumberedRequest, StoredOutcome } from '../requests.ts';
-import { ENTITY_OUTBOX } from '../send-to-entity.ts';
-import { unpackArgument } from '../values.ts';
-import { answersAfter, NO_ANSWERS } from './answers.ts';
-import { outboxMessagesOf } from './delivery.ts';
-import { stampTimes } from './details.ts';
-import { errorTextOf, recordFailure, requestEntry, undoneEntry } from './entries.ts';
-import { failuresAfter, storePromiseFailure } from './promise-failures.ts';
-import { receiptExpiry } from './receipts.ts';
-import type { CachedRow } from './row.ts';
-import { type EntityState, firstTimerOf, type OutboxMessage, versionOf } from './state.ts';
-import { addsWork, draftOfStep, nextDraft, reasonOfStep, recordRequest, StepEntry, storedOutcomeOf } from './steps.ts';
-import { undoStep } from './undo.ts';
+import { entityParkedError } from '../../errors.ts';
+import type { HistoryEntry } from '../../history/format.ts';
+import { entityActorName, idOfRow } from '../../ids.ts';
+import { createPatch } from '../../patch.ts';
+import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests.ts';
+import { answersAfter, NO_ANSWERS } from '../../row/answers.ts';
+import { stampTimes } from '../../row/details.ts';
+import { type EntityState, firstTimerOf, type OutboxMessage, versionOf } from '../../row/state.ts';
+import { ENTITY_OUTBOX } from '../../send-to-entity.ts';
+import { unpackArgument } from '../../values.ts';
+import { outboxMessagesOf } from '../activation/delivery.ts';
+import type { CachedRow } from '../commit/row.ts';
+import { undoStep } from '../commit/undo.ts';
+import { errorTextOf, recordFailure, requestEntry, undoneEntry } from '../step/entries.ts';
+import { failuresAfter, storePromiseFailure } from '../step/promise-failures.ts';
+import { receiptExpiry } from '../step/receipts.ts';
+import {
+  addsWork,
+  draftOfStep,
+  nextDraft,
+  reasonOfStep,
+  recordRequest,
+  StepEntry,
+  storedOutcomeOf,
+} from '../step/steps.ts';
 
 /** The cause of a step, which is stored together with it. */
 export interface StepCause {

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
-import type { RowLocation } from './side-rows.ts';
+import type { RowLocation } from '../commit/side-rows.ts';
 import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from './waker.ts';
 
 /** The longest time that a stalled sender stays out of memory, in milliseconds. */

@@ -1,7 +1,7 @@
-import type { EntityWrite } from '../store.ts';
-import { packBytes } from '../values.ts';
-import type { EntityHost } from './context.ts';
-import type { RowContent } from './state.ts';
+import type { RowContent } from '../../row/state.ts';
+import type { EntityWrite } from '../../store.ts';
+import { packBytes } from '../../values.ts';
+import type { EntityHost } from '../context.ts';
 
 export type RowLocation = Pick<EntityWrite, 'id' | 'shard' | 'token'>;
 

@@ -1,5 +1,5 @@
-import type { StepUndo } from './context.ts';
-import { withoutReceipt } from './receipts.ts';
+import type { StepUndo } from '../context.ts';
+import { withoutReceipt } from '../step/receipts.ts';
 import type { CachedRow } from './row.ts';
 
 /** Takes back the last step of a row, because one of its actions threw. The host keeps `undo` until that is stored. */

@@ -1,9 +1,9 @@
 import type { Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
-import type { EntityMachine } from './machine.ts';
+import { firstTimerOf } from '../../row/state.ts';
+import type { CachedRow } from '../commit/row.ts';
+import type { EntityMachine } from '../driver/machine.ts';
 import { Quarantine, type Suspect } from './quarantine.ts';
-import type { CachedRow } from './row.ts';
-import { firstTimerOf } from './state.ts';
 
 /** After this many deaths in a row, an entity starts only in quarantine. After this many deaths alone, it is parked. */
 const SUSPECT_DEATHS = 2;

@@ -1,4 +1,4 @@
-import { type EntityResult, MAX_BATCH_REQUESTS, type NumberedRequest } from '../requests.ts';
+import { type EntityResult, MAX_BATCH_REQUESTS, type NumberedRequest } from '../../requests.ts';
 
 /** A request, or other work that must not overlap with requests. */
 export class QueuedWork {

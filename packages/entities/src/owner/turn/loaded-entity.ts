@@ -1,16 +1,16 @@
 import { wallTime } from '@synod/runtime/internal/hosting';
-import { entityParkedError, entityStrandedError } from '../errors.ts';
-import { idOfRow } from '../ids.ts';
-import type { EntityOperation } from '../requests.ts';
+import { entityParkedError, entityStrandedError } from '../../errors.ts';
+import { idOfRow } from '../../ids.ts';
+import type { EntityOperation } from '../../requests.ts';
+import { isStale } from '../../row/details.ts';
+import { newSecretNames } from '../../row/recording.ts';
+import { entityStatusOf, firstTimerOf, versionOf } from '../../row/state.ts';
+import { type EntityView, viewOf } from '../../row/view.ts';
+import type { CachedRow } from '../commit/row.ts';
+import { EntityMachine, type StateListener } from '../driver/machine.ts';
+import { WAKE_AHEAD_MS } from '../shards/waker.ts';
+import { requestEntry } from '../step/entries.ts';
 import { Attempt } from './attempt.ts';
-import { isStale } from './details.ts';
-import { requestEntry } from './entries.ts';
-import { EntityMachine, type StateListener } from './machine.ts';
-import { newSecretNames } from './recording.ts';
-import type { CachedRow } from './row.ts';
-import { entityStatusOf, firstTimerOf, versionOf } from './state.ts';
-import { type EntityView, viewOf } from './view.ts';
-import { WAKE_AHEAD_MS } from './waker.ts';
 
 interface EntityListener extends StateListener {
   /** Called when the entity may leave quarantine. The listener calls `start` in a turn. */

@@ -1,9 +1,9 @@
 import { wallTime } from '@synod/runtime/internal/hosting';
-import type { BatchedTable } from '../batched-table.ts';
-import { rowIdOf } from '../ids.ts';
-import { receiptExpiry } from './receipts.ts';
-import type { CachedRow } from './row.ts';
-import { type KeyReceipt, MIN_KEEP_MS, type RowContent, stateIfReadable } from './state.ts';
+import type { BatchedTable } from '../../batched-table.ts';
+import { rowIdOf } from '../../ids.ts';
+import { type KeyReceipt, MIN_KEEP_MS, type RowContent, stateIfReadable } from '../../row/state.ts';
+import type { CachedRow } from '../commit/row.ts';
+import { receiptExpiry } from '../step/receipts.ts';
 
 const loadContent = async (table: BatchedTable, id: string): Promise<RowContent | undefined> =>
   stateIfReadable(await table.load(id));

@@ -1,6 +1,6 @@
 import type { Clock } from '@synod/runtime';
-import { LONG_POLL_MS } from '../requests.ts';
-import type { EntityState } from './state.ts';
+import { LONG_POLL_MS } from '../../requests.ts';
+import type { EntityState } from '../../row/state.ts';
 
 /** The most snapshots that are kept between two polls. A slower watcher skips the older ones. */
 const MAX_KEPT = 256;

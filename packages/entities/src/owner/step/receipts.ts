@@ -1,9 +1,6 @@
 import { wallTime } from '@synod/runtime/internal/hosting';
-import { receiptRowId } from '../ids.ts';
-import type { EntityOperation, NumberedRequest, StoredOutcome } from '../requests.ts';
-import type { OwnerContext } from './context.ts';
-import type { CachedRow } from './row.ts';
-import { writeSideRow } from './side-rows.ts';
+import { receiptRowId } from '../../ids.ts';
+import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests.ts';
 import {
   ABSENT_ENTITY,
   type CallerRecord,
@@ -13,7 +10,10 @@ import {
   MAX_REQUEST_AGE_MS,
   MIN_KEEP_MS,
   stateIfReadable,
-} from './state.ts';
+} from '../../row/state.ts';
+import type { CachedRow } from '../commit/row.ts';
+import { writeSideRow } from '../commit/side-rows.ts';
+import type { OwnerContext } from '../context.ts';
 
 // Deduplicates requests. Each step is stored with its request's sequence number, which detects retries by an
 // instance. It is also stored with the idempotency key, which detects retries by an app or another entity.

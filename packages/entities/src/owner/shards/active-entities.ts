@@ -1,7 +1,7 @@
 import type { Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
-import type { EntityActivation } from './activation.ts';
-import type { OwnerContext } from './context.ts';
+import type { EntityActivation } from '../activation/activation.ts';
+import type { OwnerContext } from '../context.ts';
 import { WAKE_AHEAD_MS } from './waker.ts';
 
 /** How many entities a full instance examines to find an idle one. */

@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from '@synod/runtime';
-import type { EntityActivation } from './activation.ts';
-import type { OwnerContext } from './context.ts';
+import type { EntityActivation } from '../activation/activation.ts';
+import type { OwnerContext } from '../context.ts';
 
 /** How long a hand-over waits for the entities' last steps, in milliseconds. The callers of unfinished requests retry at the next owner. */
 const DRAIN_MS = 2_000;

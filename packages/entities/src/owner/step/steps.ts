@@ -1,11 +1,11 @@
 import type { JournalEntry, JournalStep } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import type { EntityOperation, NumberedRequest, StoredOutcome } from '../requests.ts';
-import { stampTimes } from './details.ts';
+import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests.ts';
+import { stampTimes } from '../../row/details.ts';
+import type { RecordedChange } from '../../row/recording.ts';
+import { type EntityDraft, type EntityState, versionOf } from '../../row/state.ts';
 import { requestEntry, stepEntry } from './entries.ts';
 import { recordCaller, withKey } from './receipts.ts';
-import type { RecordedChange } from './recording.ts';
-import { type EntityDraft, type EntityState, versionOf } from './state.ts';
 
 // Turns the steps of a machine into states of its row.
 

@@ -3,11 +3,11 @@ import { describeError } from '@synod/protocol/internal';
 import { type JournalCause, type JournalFailure, type JournalStep, wallTime } from '@synod/runtime/internal/hosting';
 import { StorageEncoder } from '@synod/statechart/internal/host';
 import type { AnyEventObject } from 'xstate';
-import type { HistoryEntry } from '../history/format.ts';
-import type { EntityOperation, NumberedRequest } from '../requests.ts';
-import { unpackBytes } from '../values.ts';
-import type { CachedRow } from './row.ts';
-import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS } from './state.ts';
+import type { HistoryEntry } from '../../history/format.ts';
+import type { EntityOperation, NumberedRequest } from '../../requests.ts';
+import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS } from '../../row/state.ts';
+import { unpackBytes } from '../../values.ts';
+import type { CachedRow } from '../commit/row.ts';
 
 // Describes the causes of steps and failures for the history.
 

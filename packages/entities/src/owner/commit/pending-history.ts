@@ -1,5 +1,5 @@
-import { bytesOfRecord, MAX_HISTORY_BYTES } from '../history/format.ts';
-import type { HistoryRow, HistoryWrite } from '../store.ts';
+import { bytesOfRecord, MAX_HISTORY_BYTES } from '../../history/format.ts';
+import type { HistoryRow, HistoryWrite } from '../../store.ts';
 
 /** The changes to a history that wait for the next write of its entity's row. */
 export class PendingHistory {

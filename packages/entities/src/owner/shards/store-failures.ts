@@ -1,10 +1,10 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import type { Clock, Timer } from '@synod/runtime';
-import { isFullError } from '../batcher.ts';
-import type { EntityResult } from '../requests.ts';
-import { type KeptAnswer, NO_ANSWERS } from './answers.ts';
-import type { CachedRow } from './row.ts';
-import type { RowLocation } from './side-rows.ts';
+import { isFullError } from '../../batcher.ts';
+import type { EntityResult } from '../../requests.ts';
+import { type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
+import type { CachedRow } from '../commit/row.ts';
+import type { RowLocation } from '../commit/side-rows.ts';
 
 /** The longest pause after a failure, and how long an entity may keep failing before its callers get the error. In milliseconds. */
 const MAX_PAUSE_MS = 1_000;

@@ -1,15 +1,15 @@
 import { isSynodError } from '@synod/protocol';
 import { type ActorOutput, describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
-import { entityLabel, entityTooLargeError } from '../errors.ts';
-import { checkEntitiesName, checkEntityId, idOfRow } from '../ids.ts';
-import type { EntityOperation } from '../requests.ts';
-import { ENTITY_OUTBOX, type EntityMessage } from '../send-to-entity.ts';
-import { MAX_VALUE_BYTES, packArgument } from '../values.ts';
-import type { EntityHost } from './context.ts';
-import type { CachedRow } from './row.ts';
-import { Slots } from './slots.ts';
-import { type OutboxMessage, versionOf } from './state.ts';
+import { entityLabel, entityTooLargeError } from '../../errors.ts';
+import { checkEntitiesName, checkEntityId, idOfRow } from '../../ids.ts';
+import type { EntityOperation } from '../../requests.ts';
+import { type OutboxMessage, versionOf } from '../../row/state.ts';
+import { ENTITY_OUTBOX, type EntityMessage } from '../../send-to-entity.ts';
+import { MAX_VALUE_BYTES, packArgument } from '../../values.ts';
+import type { CachedRow } from '../commit/row.ts';
+import type { EntityHost } from '../context.ts';
+import { Slots } from '../slots.ts';
 
 /** The errors with which a receiver rejects a message for good. It stores them, so that a late copy of the message is rejected too. */
 export const FINAL_REJECTIONS = ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED'];
