@@ -1,0 +1,146 @@
+import { activationRules } from './rules.ts';
+
+const doubt = {
+  target: '#activation.inDoubt',
+  actions: 'oweFence',
+  description: 'The write may still take effect',
+} as const;
+
+const leave = [{ guard: 'owesWrite', target: '#activation.inDoubt' }, { target: '#activation.closed' }] as const;
+
+const commit = [
+  { guard: 'hasWrites', target: 'committing' },
+  { target: 'acting', reenter: true },
+] as const;
+
+/** The life of one entity on its owner. Nothing leaves the entity before its step is stored, or after it is undone. */
+export const activationMachine = activationRules.createMachine({
+  id: 'activation',
+  context: { token: 0, owesFence: false, undo: null, revision: null },
+
+  initial: 'closed',
+  states: {
+    closed: {
+      description: 'Out of memory, and owes nothing',
+      entry: 'unload',
+      on: { Activate: { target: 'loading', actions: 'adoptToken' } },
+    },
+
+    inDoubt: {
+      description: 'Out of memory, and owes a fence or an undo',
+      entry: 'unload',
+      on: { Activate: { target: 'loading', actions: 'adoptToken' } },
+    },
+
+    loading: {
+      entry: 'loadRow',
+      on: {
+        Loaded: [
+          {
+            guard: 'mayOnlyDelete',
+            target: 'open.queue.draining',
+            actions: 'keepFirstRequest',
+            description: 'A full disk may refuse the fence, but takes a deletion, which fences too',
+          },
+          { guard: 'mustRewrite', target: 'fencing', actions: 'noteRevision' },
+          { target: 'loaded', actions: 'noteRevision' },
+        ],
+        Refused: leave,
+        Drain: leave,
+        Close: leave,
+      },
+    },
+
+    fencing: {
+      description: 'Stores the row again at the next revision, so that no earlier write can take effect',
+      entry: 'rewriteRow',
+      on: {
+        Committed: { target: 'loaded', actions: 'clearFence' },
+        Refused: leave,
+        Unknown: doubt,
+        Drain: doubt,
+        Close: doubt,
+      },
+    },
+
+    loaded: {
+      always: [
+        {
+          guard: 'mustRepeatUndo',
+          target: 'open.steps.undoing',
+          actions: 'repeatUndo',
+          description: 'The row still has the step whose action threw',
+        },
+        { target: 'open', actions: 'clearUndo' },
+      ],
+    },
+
+    open: {
+      type: 'parallel',
+      states: {
+        steps: {
+          initial: 'acting',
+          on: { Refused: leave, Close: leave },
+          states: {
+            running: {
+              description: 'Takes steps for requests, timers and results, until one has effects',
+              entry: 'takeSteps',
+              on: { Stepped: commit, Unchanged: 'confirming' },
+            },
+
+            parked: {
+              description: 'Answers requests without its machine, until it is resumed or deleted',
+              entry: ['dropMachine', 'takeSteps'],
+              on: { Stepped: commit, Unchanged: 'confirming' },
+            },
+
+            confirming: {
+              description: 'An answer without a commit needs proof that no other owner has changed the row',
+              entry: 'compareRevision',
+              on: { Confirmed: 'acting' },
+            },
+
+            committing: {
+              description: 'The store takes the write only at the next revision, and under the current token',
+              entry: 'commitSteps',
+              on: {
+                Committed: [{ guard: 'owesFence', target: 'acting', actions: 'clearFence' }, { target: 'acting' }],
+                Unknown: doubt,
+                Close: doubt,
+              },
+            },
+
+            acting: {
+              description: 'Runs the effects of the stored steps, then sends their messages and answers',
+              entry: 'carryOut',
+              on: {
+                Acted: [{ guard: 'isParked', target: 'parked' }, { target: 'running' }],
+                Stepped: commit,
+                ActionThrew: 'undoing',
+              },
+            },
+
+            undoing: {
+              description: 'Stores the state before the step. The refusal waits for that',
+              entry: ['oweUndo', 'commitSteps'],
+              on: { Committed: { target: 'acting', actions: 'clearUndo' }, Unknown: doubt, Close: doubt },
+            },
+          },
+        },
+
+        queue: {
+          initial: 'serving',
+          states: {
+            serving: { on: { Drain: 'draining' } },
+            draining: {
+              description: 'Finishes the queued requests, and tells new ones to try again',
+              tags: 'refusesWork',
+              entry: 'queueStop',
+              on: { QueueEmpty: leave },
+            },
+          },
+        },
+      },
+    },
+  },
+});
