@@ -1,8 +1,9 @@
 import { isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import { Batcher, isFullError } from './batcher.ts';
+import { Batcher } from './batcher.ts';
 import { storeUnavailableError } from './errors.ts';
+import { isFullError } from './full-disk.ts';
 import type { EntitySettings } from './settings.ts';
 import { type EntityRow, type EntityTable, type EntityWrite, MAX_ROW_BYTES } from './store.ts';
 

@@ -1,5 +1,5 @@
-import { isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
+import { isFullError, smallestFirst } from './full-disk.ts';
 
 /** A call that has run this many milliseconds may hang, so the next one does not wait for it. */
 const SLOW_MS = 500;
@@ -33,12 +33,6 @@ export interface BatchWork<Request, Row> {
   /** Whether a row of a failed batch may be sent again. If not, it fails and becomes a suspect. */
   mayRepeat(row: Row): boolean;
   fail(row: Row, error: unknown): void;
-}
-
-/** Whether the store has refused a call for lack of space, without any effect. */
-export function isFullError(error: unknown): boolean {
-  const { cause } = error as Error;
-  return isSynodError(cause) && cause.code.endsWith('_FULL') && cause.definite;
 }
 
 /** Limits concurrent calls to `parallel`, or to `max` with the slow ones. */
@@ -191,8 +185,7 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
       this.#suspect(row.id, error);
       this.#work.fail(row, error);
     }
-    // On a full disk, small rows are the most likely to succeed.
-    const repeated = rows.filter((row) => this.#work.mayRepeat(row)).sort((a, b) => (a.bytes ?? 0) - (b.bytes ?? 0));
+    const repeated = rows.filter((row) => this.#work.mayRepeat(row)).sort(smallestFirst);
     const size = repeated.length > MAX_SPLIT_ROWS ? Math.ceil(repeated.length / GROUPS) : 1;
     while (repeated.length > 0) this.#sendApart(repeated.splice(0, size), 'split', error);
   }

@@ -1,6 +1,7 @@
 import { type OwnershipTable, updateOwnership } from '@synod/machines/internal/shard-ownership';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
+import { checkDiskSpace } from '../full-disk.ts';
 import type { EntityStore, EntityTable, StorePart } from '../store.ts';
 import { withSweeps } from './history-sweeper.ts';
 import {
@@ -17,7 +18,7 @@ import {
 import { rowQueries } from './row-queries.ts';
 import { numberIn, tolerantReader } from './sorted-keys.ts';
 import { planCommit } from './sorted-rows.ts';
-import { checkDiskSpace, clearOldSnapshots, storageTableOf } from './storage-tables.ts';
+import { clearOldSnapshots, storageTableOf } from './storage-tables.ts';
 import { dumpTables } from './table-dump.ts';
 import { restoreTables, withNodeData } from './table-restore.ts';
 

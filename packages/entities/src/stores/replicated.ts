@@ -1,6 +1,6 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import type { RaftSettings } from '@synod/machines/raft';
-import { address, assert, isSynodError, nodeOf, SynodError } from '@synod/protocol';
+import { address, assert, nodeOf, SynodError } from '@synod/protocol';
 import { checkNodeOptions, checkOptions } from '@synod/protocol/internal';
 import {
   askRequestHandler,
@@ -13,6 +13,7 @@ import {
 import type { System } from '@synod/runtime';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
+import { throwAsFull } from '../full-disk.ts';
 import type { EntityStore, EntityTable, EntityWrite } from '../store.ts';
 import { type PausableGroup, pauseWaiter } from './commit-pause.ts';
 import { withSweeps } from './history-sweeper.ts';
@@ -160,12 +161,6 @@ function limitationOf({ node, state, context }: TableReplica): string | undefine
   const nodes = outdatedNodes(state.releases, nodesOf(context)).filter((each) => each !== node);
   if (nodes.length === 0) return undefined;
   return `some replicas may run Synod 0.3.0 (${nodes.join(', ')}); start them with this release, or remove them`;
-}
-
-/** Gives the refusal for a quota a code that ends like those for a full disk. */
-function throwAsFull(error: unknown): never {
-  if (!isSynodError(error, 'REPLICATED_QUOTA_REACHED')) throw error;
-  throw new SynodError('ENTITY_QUOTA_FULL', error.message, { cause: error, definite: error.definite });
 }
 
 function tableOn({ system, name, replica, tables, writer }: OpenGroup, shards: number) {

@@ -5,7 +5,8 @@ import { SynodError } from '@synod/protocol';
 import { describeError, processWide } from '@synod/protocol/internal';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
-import { internalsOf, storageFullError } from '@synod/runtime/internal/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
+import { checkDiskSpace } from '../full-disk.ts';
 import { firstInOrder, NO_BYTES, nextTurn, tolerantReader } from './sorted-keys.ts';
 
 const SCRATCH = 'entities.export';
@@ -72,17 +73,6 @@ export function clearOldSnapshots(system: System): Promise<void> {
     throw error;
   });
   return tables.cleared;
-}
-
-/** The space that remains on a full disk is needed for deletions and for the next start. @throws SynodError `STORAGE_FULL`. */
-export function checkDiskSpace(system: System): void {
-  let full: string | undefined;
-  system.disk$
-    .subscribe((disk) => {
-      if (disk.state === 'full') full = disk.where;
-    })
-    .unsubscribe();
-  if (full !== undefined) throw storageFullError(full);
 }
 
 /** Some tables as they are after the writes that have begun so far. */

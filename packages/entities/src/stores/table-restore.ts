@@ -7,6 +7,7 @@ import type { System } from '@synod/runtime';
 import type { TableChange } from '@synod/runtime/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { checkEntitiesName } from '../ids.ts';
+import { checkDiskSpace } from '../full-disk.ts';
 import type { StorePart } from '../store.ts';
 import {
   checkClosed,
@@ -21,7 +22,7 @@ import { FIRST_ROW_KEY } from './row-tables.ts';
 import { recordEntry } from './sorted-history.ts';
 import { nextTurn, numberIn } from './sorted-keys.ts';
 import { hasRows, rowEntries } from './sorted-rows.ts';
-import { checkDiskSpace, clearOldSnapshots, clearTable, storageTableOf } from './storage-tables.ts';
+import { clearOldSnapshots, clearTable, storageTableOf } from './storage-tables.ts';
 
 /** The values in the journal: only rows were written, or the empty store of the name is being replaced. */
 const [WRITING, REPLACING] = [1, 2];

@@ -1,6 +1,6 @@
 import type { PendingWrite } from '../../batched-table.ts';
-import { isFullError } from '../../batcher.ts';
 import { storeUnavailableError } from '../../errors.ts';
+import { isFullError } from '../../full-disk.ts';
 import type { EntityRow, EntityWrite } from '../../store.ts';
 import type { EntityHost } from '../context.ts';
 import type { RowLocation } from './side-rows.ts';

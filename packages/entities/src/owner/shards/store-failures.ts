@@ -1,6 +1,6 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import type { Clock, Timer } from '@synod/runtime';
-import { isFullError } from '../../batcher.ts';
+import { isFullError } from '../../full-disk.ts';
 import type { EntityResult } from '../../requests.ts';
 import { type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
 import type { CachedRow } from '../commit/row.ts';

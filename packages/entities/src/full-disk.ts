@@ -1,0 +1,54 @@
+import { isSynodError, SynodError } from '@synod/protocol';
+import type { System } from '@synod/runtime';
+import { storageFullError } from '@synod/runtime/internal/hosting';
+import type { EntityOperation } from './requests.ts';
+
+// The rules for a store that has no space. Reads and deletions keep working, so that an operator can make room.
+
+/** Whether the store has refused a call for lack of space. The call has had no effect, and the store is not down. */
+export function isFullError(error: unknown): boolean {
+  const cause = (error as Error | undefined)?.cause;
+  return isSynodError(cause) && cause.code.endsWith('_FULL') && cause.definite;
+}
+
+/** Makes the quota of a replicated store count as a full disk. */
+export function throwAsFull(error: unknown): never {
+  if (!isSynodError(error, 'REPLICATED_QUOTA_REACHED')) throw error;
+  throw new SynodError('ENTITY_QUOTA_FULL', error.message, { cause: error, definite: error.definite });
+}
+
+/** The space that remains on a full disk is needed for deletions and for the next start. @throws SynodError `STORAGE_FULL`. */
+export function checkDiskSpace(system: System): void {
+  let full: string | undefined;
+  system.disk$
+    .subscribe((disk) => {
+      if (disk.state === 'full') full = disk.where;
+    })
+    .unsubscribe();
+  if (full !== undefined) throw storageFullError(full);
+}
+
+/** Orders the rows of a failed batch. On a full disk, small rows are the most likely to succeed. */
+export const smallestFirst = (a: { readonly bytes?: number }, b: { readonly bytes?: number }): number =>
+  (a.bytes ?? 0) - (b.bytes ?? 0);
+
+/** What an owner does for an entity, depending on whether its last write has failed for lack of space. */
+export interface SpaceRules {
+  /** Whether it stores undos and the errors of promises, and fires timers before a read. A failed write would fail reads too. */
+  readonly makesOptionalWrites: boolean;
+  /** Whether a request skips the pause after a failure. */
+  skipsPause(operation: EntityOperation): boolean;
+  /** Whether the write of a request takes the place of a fence. */
+  replacesFence(operation: EntityOperation | undefined): boolean;
+}
+
+const WITH_SPACE: SpaceRules = { makesOptionalWrites: true, skipsPause: () => false, replacesFence: () => false };
+
+const WITHOUT_SPACE: SpaceRules = {
+  makesOptionalWrites: false,
+  skipsPause: ({ type }) => ['read', 'watch', 'poll', 'delete'].includes(type),
+  replacesFence: (operation) => operation?.type === 'delete',
+};
+
+export const spaceRulesAfter = (lastError: unknown): SpaceRules =>
+  isFullError(lastError) ? WITHOUT_SPACE : WITH_SPACE;
