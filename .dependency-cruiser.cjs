@@ -149,6 +149,13 @@ module.exports = {
   forbidden: [
     ...forbidden,
     ...testgenLayers,
+    {
+      name: 'entity-stores-are-apart',
+      comment: 'a store imports neither another store nor the owner; stores share only sorted/',
+      severity: 'error',
+      from: { path: '^packages/entities/src/stores/([^/]+)/' },
+      to: { path: '^packages/entities/src/(stores|owner)/', pathNot: '/stores/($1|sorted)/' },
+    },
     { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
     {
       name: 'exports-only',

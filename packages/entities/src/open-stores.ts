@@ -1,11 +1,11 @@
 import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import type { EntityStore } from './store.ts';
-import { localStore } from './stores/local.ts';
+import { localStore } from './stores/local/index.ts';
 import type { EntitiesOptions } from './types.ts';
 
 export const storeOf = async ({ store, peers }: Pick<EntitiesOptions, 'store' | 'peers'>): Promise<EntityStore> =>
-  store ?? (peers ? (await import('./stores/replicated.ts')).replicatedStore({ peers }) : localStore());
+  store ?? (peers ? (await import('./stores/replicated/index.ts')).replicatedStore({ peers }) : localStore());
 
 const stores = processWide('entityStores', () => new WeakMap<System, Map<string, EntityStore>>());
 

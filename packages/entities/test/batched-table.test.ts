@@ -5,7 +5,7 @@ import { createSystem, createVirtualClock } from '@synod/runtime';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { BatchedTable } from '../src/batched-table.ts';
 import type { EntityTable, EntityWrite } from '../src/store.ts';
-import { localStore } from '../src/stores/local.ts';
+import { localStore } from '../src/stores/local/index.ts';
 import { assignment, entityWrite, numberedIds, openOrders } from './stores/support.ts';
 
 const hangs = () => new Promise<never>(() => {});

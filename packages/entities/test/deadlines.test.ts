@@ -2,7 +2,7 @@ import { createSystem } from '@synod/runtime';
 import { runScenario } from '@synod/test-support/simulation/scenario';
 import { expect, it } from 'vitest';
 import { entities } from '../src/index.ts';
-import { localStore } from '../src/stores/local.ts';
+import { localStore } from '../src/stores/local/index.ts';
 import { journalMachine } from './machines.ts';
 
 it('an event that times out before it has left for its owner is never applied', () =>

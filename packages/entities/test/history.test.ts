@@ -5,7 +5,7 @@ import { createSystem } from '@synod/runtime';
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { assign, createMachine, fromCallback, fromPromise, raise } from 'xstate';
 import { type EntityStore, type EntityTable, entities } from '../src/index.ts';
-import { localStore } from '../src/stores/local.ts';
+import { localStore } from '../src/stores/local/index.ts';
 import { claim, HOUR, historyOf, outline, set, start, storedRecords, storedRow } from './history-support.ts';
 import { range, TestInstances } from './instances.ts';
 

@@ -1,5 +1,5 @@
 // Load the module that `peers` imports on demand. Virtual time would run on while it loads.
-import '../src/stores/replicated.ts';
+import '../src/stores/replicated/index.ts';
 import { type Envelope, nodeOf } from '@synod/protocol';
 import { createSystem, createVirtualClock, type LogEntry, type SystemOptions } from '@synod/runtime';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
@@ -7,7 +7,7 @@ import { VirtualTime } from '@synod/test-support/virtual-time';
 import { onTestFinished } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
 import { type Entities, type EntitiesOptions, type EntityStore, type EntityTable, entities } from '../src/index.ts';
-import { localStore } from '../src/stores/local.ts';
+import { localStore } from '../src/stores/local/index.ts';
 
 export const range = (count: number): number[] => [...Array(count).keys()];
 

@@ -14,7 +14,7 @@ const IDS = Array.from({ length: 100 }, (_, id) => String(id));
 const EXPORTS = {
   'runtime/src/index.ts': 'createSystem, createLmdbStorage',
   'packages/entities/src/index.ts': 'entities',
-  'packages/entities/src/stores/postgres.ts': 'postgresStore',
+  'packages/entities/src/stores/postgres/index.ts': 'postgresStore',
   'packages/statechart/src/errors.ts': 'isSynodError, SynodError',
   'packages/rpc/src/errors.ts': 'RpcError',
   'packages/protocol/src/sequence.ts': 'Sequence',

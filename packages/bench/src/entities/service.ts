@@ -12,7 +12,7 @@ async function storeOf(pool: pg.Pool, { store, schema }: OrderServerConfig, peer
   if (store === 'postgres') return (await import('@synod/entities/postgres')).postgresStore(pool, { schema });
   if (store === 'replicated') return (await import('@synod/entities/replicated')).replicatedStore({ peers });
   // The default store has no public import, and `copy` needs its table.
-  return (await import(new URL('stores/local.js', import.meta.resolve('@synod/entities')).href)).localStore();
+  return (await import(new URL('stores/local/index.js', import.meta.resolve('@synod/entities')).href)).localStore();
 }
 
 export async function startEntitiesService(config: OrderServerConfig): Promise<OrderService> {

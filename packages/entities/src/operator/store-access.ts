@@ -6,9 +6,9 @@ import { BatchedTable } from '../batched-table.ts';
 import { entityInvalidError } from '../errors.ts';
 import { isHostMember } from '../routing/members.ts';
 import type { EntityStore, EntityTable } from '../store.ts';
-import { localStore } from '../stores/local.ts';
-import { storedKinds } from '../stores/node-data.ts';
-import { type PostgresPool, postgresStore } from '../stores/postgres.ts';
+import { localStore } from '../stores/local/index.ts';
+import { type PostgresPool, postgresStore } from '../stores/postgres/index.ts';
+import { storedKinds } from '../stores/sorted/node-data.ts';
 
 /** The time limit of each call to a store, in milliseconds. */
 const CALL_MS = 60_000;

@@ -4,8 +4,8 @@ import { SynodError } from '@synod/protocol';
 import { createFaultyStorage, createMemoryStorage, type StorageTable } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
 import { expect, test } from 'vitest';
-import { localStore } from '../../src/stores/local.ts';
-import { replicatedStore } from '../../src/stores/replicated.ts';
+import { localStore } from '../../src/stores/local/index.ts';
+import { replicatedStore } from '../../src/stores/replicated/index.ts';
 import { ALL_DUE, DETAILS, entityWrite, numberedIds, openOrders, revisionOf, startStoreSystem } from './support.ts';
 import { VirtualNodes } from './virtual-nodes.ts';
 

@@ -10,9 +10,9 @@ import {
 } from '@synod/runtime';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { EntityRow, EntityStore, EntityWrite, StorePart } from '../../src/store.ts';
-import { localStore } from '../../src/stores/local.ts';
-import { storedKinds } from '../../src/stores/node-data.ts';
-import { replicatedStore } from '../../src/stores/replicated.ts';
+import { localStore } from '../../src/stores/local/index.ts';
+import { replicatedStore } from '../../src/stores/replicated/index.ts';
+import { storedKinds } from '../../src/stores/sorted/node-data.ts';
 import {
   ALL_DUE,
   DETAILS,

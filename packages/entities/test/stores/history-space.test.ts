@@ -3,8 +3,8 @@
 import { createFaultyStorage, createMemoryStorage, type StorageTable } from '@synod/runtime';
 import { expect, test } from 'vitest';
 import type { EntityTable } from '../../src/store.ts';
-import { localStore } from '../../src/stores/local.ts';
-import { replicatedStore } from '../../src/stores/replicated.ts';
+import { localStore } from '../../src/stores/local/index.ts';
+import { replicatedStore } from '../../src/stores/replicated/index.ts';
 import {
   assignment,
   entityWrite,

@@ -1,8 +1,8 @@
 /** @module-tag slow */
 
 import { describe, expect, test } from 'vitest';
-import { warnOfHiddenEntities } from '../../src/stores/node-data.ts';
-import { recoverStore } from '../../src/stores/replicated.ts';
+import { recoverStore } from '../../src/stores/replicated/index.ts';
+import { warnOfHiddenEntities } from '../../src/stores/sorted/node-data.ts';
 import { numberedIds } from './support.ts';
 import { VirtualNodes } from './virtual-nodes.ts';
 

@@ -1,9 +1,9 @@
 import { systemClock } from '@synod/runtime';
 import { expect, test } from 'vitest';
 import type { EntityWrite } from '../../src/store.ts';
-import { entityTableMachine } from '../../src/stores/replicated-state.ts';
-import { RowTables } from '../../src/stores/row-tables.ts';
-import { storageTableOf } from '../../src/stores/storage-tables.ts';
+import { RowTables } from '../../src/stores/replicated/row-tables.ts';
+import { entityTableMachine } from '../../src/stores/replicated/state.ts';
+import { storageTableOf } from '../../src/stores/sorted/storage-tables.ts';
 import { DETAILS, entityWrite, historyRows, SHARDS, startStoreSystem } from './support.ts';
 
 test('a replica that drops details and history ends its layers at the same commands', async () => {

@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { createFaultyStorage, createMemoryStorage } from '@synod/runtime';
 import { describe, expect, test } from 'vitest';
-import { localStore } from '../../src/stores/local.ts';
+import { localStore } from '../../src/stores/local/index.ts';
 import { type CreateStore, testStoreContract } from './contract.ts';
 import { testHistoryContract } from './history-contract.ts';
 import {

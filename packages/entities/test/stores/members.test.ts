@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { expect, test } from 'vitest';
-import { replicatedStore } from '../../src/stores/replicated.ts';
+import { replicatedStore } from '../../src/stores/replicated/index.ts';
 import { VirtualNodes } from './virtual-nodes.ts';
 
 async function replace(nodes: VirtualNodes, former: string, next: string): Promise<void> {

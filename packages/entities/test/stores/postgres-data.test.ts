@@ -9,7 +9,7 @@ import { groupRows, searchRows } from '../../src/catalog/rows.ts';
 import { RELEASE_MARK } from '../../src/ids.ts';
 import { entities } from '../../src/index.ts';
 import type { EntityStore, StorePart } from '../../src/store.ts';
-import { postgresSchema, postgresStore } from '../../src/stores/postgres.ts';
+import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
 import { SCHEMA_1 } from './postgres-support.ts';
 import {
   assignment,

@@ -12,7 +12,7 @@ import {
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { RELEASE_MARK } from '../../src/ids.ts';
-import { postgresSchema, postgresStore } from '../../src/stores/postgres.ts';
+import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
 import { oldMemberSql, SCHEMA_1 } from './postgres-support.ts';
 import { assignment, entityWrite, MEMBER, numberedIds, revisionOf, SHARDS } from './support.ts';
 

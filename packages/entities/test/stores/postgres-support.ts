@@ -1,4 +1,4 @@
-import { createSchema1 } from '../../src/stores/postgres-schema-1.ts';
+import { createSchema1 } from '../../src/releases/postgres-schema-1.ts';
 import { MEMBER } from './support.ts';
 
 export const SCHEMA_1 = `CREATE SCHEMA synod; ${createSchema1('synod')}`;

@@ -13,7 +13,7 @@ import {
 } from '@synod/test-support/postgres';
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { postgresSchema, postgresStore } from '../../src/stores/postgres.ts';
+import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
 import { testStoreContract } from './contract.ts';
 import { testHistoryContract } from './history-contract.ts';
 import { oldMemberSql, SCHEMA_1 } from './postgres-support.ts';

@@ -3,8 +3,8 @@
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { describe, onTestFinished } from 'vitest';
 import type { EntityTable } from '../../src/store.ts';
-import { localStore } from '../../src/stores/local.ts';
-import { replicatedStore } from '../../src/stores/replicated.ts';
+import { localStore } from '../../src/stores/local/index.ts';
+import { replicatedStore } from '../../src/stores/replicated/index.ts';
 import { testQueryContract } from './query-contract.ts';
 import { onDisk, openOrders, startStoreSystem } from './support.ts';
 

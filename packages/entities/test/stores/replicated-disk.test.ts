@@ -8,7 +8,7 @@ import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { expect, onTestFinished, test } from 'vitest';
 import type { EntityTable, EntityWrite } from '../../src/store.ts';
-import { replicatedStore } from '../../src/stores/replicated.ts';
+import { replicatedStore } from '../../src/stores/replicated/index.ts';
 import { assignment, entityWrite, numberedIds, openOrders } from './support.ts';
 
 const NODES = ['a', 'b', 'c'];

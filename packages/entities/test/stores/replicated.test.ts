@@ -3,8 +3,8 @@
 import { createMemoryNetwork, createSystem } from '@synod/runtime';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { localStore } from '../../src/stores/local.ts';
-import { type ReplicatedStoreOptions, recoverStore, replicatedStore } from '../../src/stores/replicated.ts';
+import { localStore } from '../../src/stores/local/index.ts';
+import { type ReplicatedStoreOptions, recoverStore, replicatedStore } from '../../src/stores/replicated/index.ts';
 import { type CreateStore, testStoreContract } from './contract.ts';
 import { testHistoryContract } from './history-contract.ts';
 import {

@@ -17,7 +17,7 @@ import {
   type ReplicatedEntityStore,
   type ReplicatedStoreOptions,
   replicatedStore,
-} from '../../src/stores/replicated.ts';
+} from '../../src/stores/replicated/index.ts';
 
 interface RunningNode {
   readonly system: System;

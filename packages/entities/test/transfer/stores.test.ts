@@ -13,8 +13,8 @@ import {
   importEntities,
   sendToEntity,
 } from '../../src/index.ts';
-import { localStore } from '../../src/stores/local.ts';
-import { postgresStore } from '../../src/stores/postgres.ts';
+import { localStore } from '../../src/stores/local/index.ts';
+import { postgresStore } from '../../src/stores/postgres/index.ts';
 import { range } from '../instances.ts';
 
 type Place = Pick<EntitiesOptions, 'system' | 'store' | 'peers'>;

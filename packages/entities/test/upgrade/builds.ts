@@ -2,8 +2,8 @@ import * as runtime from '@synod/runtime';
 import { importOld, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
 import * as xstate from 'xstate';
 import { entities, sendToEntity } from '../../src/index.ts';
-import { postgresSchema, postgresStore } from '../../src/stores/postgres.ts';
-import { replicatedStore } from '../../src/stores/replicated.ts';
+import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
+import { replicatedStore } from '../../src/stores/replicated/index.ts';
 
 export { lacksOldBuild } from '@synod/test-support/old-build';
 

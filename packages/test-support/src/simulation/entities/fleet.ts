@@ -2,7 +2,7 @@ import { type Entities, type Entity, type EntityStore, entities } from '@synod/e
 import { replicatedStore } from '@synod/entities/replicated';
 import type { RandomStream } from '@synod/protocol/internal';
 import type { LogEntry } from '@synod/runtime';
-import { localStore } from '../../../../entities/src/stores/local.ts';
+import { localStore } from '../../../../entities/src/stores/local/index.ts';
 import type { Incarnation, SimulatedWorld, Stop } from '../world.ts';
 import { SimulatedApp } from './app.ts';
 import { SimulatedDatabase } from './database.ts';

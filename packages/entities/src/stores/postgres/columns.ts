@@ -1,0 +1,139 @@
+import type { EntityDetails, EntityRow, EntityStatus, EntitySummary, EntityWrite, HistoryRow } from '../../store.ts';
+
+// Rows and records on their way to the server and back. Each SQL text is next to the code that writes or reads its values.
+
+export const safeTime = (time: number): number => Math.min(Math.max(-1, time), Number.MAX_SAFE_INTEGER);
+
+/** The lowest text after `id`. Text has no NUL. */
+export const successor = (id: string | undefined): string => (id === undefined ? '' : `${id}\x01`);
+
+/** Joins the binary data of a statement into one parameter. */
+export class JoinedBytes {
+  readonly #parts: Uint8Array[] = [];
+  #end = 1;
+
+  /** Returns the position of `bytes` for `substr`. */
+  add(bytes: Uint8Array): number {
+    this.#parts.push(bytes);
+    this.#end += bytes.length;
+    return this.#end - bytes.length;
+  }
+
+  all(): Buffer {
+    return Buffer.concat(this.#parts);
+  }
+}
+
+export const DETAIL_COLUMNS = 'updated_at, entered_at, version, error, fields';
+
+export const ROW_COLUMNS = `shard, revision, wake_at, state_hash, id, status, states, data, ${DETAIL_COLUMNS}`;
+
+/** The table `entities` with the columns of schema 2. */
+export const entitiesSql = (schema: string, isMigrated: boolean): string =>
+  isMigrated
+    ? `${schema}.entities`
+    : `(SELECT set_id, shard, revision, wake_at, state_hash, id, status, states, data, NULL::bigint AS updated_at,
+      NULL::bigint[] AS entered_at, NULL::bigint AS version, NULL::text AS error, NULL::jsonb AS fields
+      FROM ${schema}.entities) entities`;
+
+/**
+ * The keys are in the order of jsonb, which saves the server a sort for each row.
+ * Numbers are sent as text, because the server would convert each to numeric and back.
+ */
+export function encodeRow(row: EntityRow | EntityWrite, bytes: JoinedBytes): object {
+  const { id, shard, revision, status, states, wakeAt, data, details } = row;
+  return {
+    id,
+    size: data?.length.toString(),
+    error: details?.error?.toWellFormed().replaceAll('\0', '\ufffd'),
+    shard: `${shard}`,
+    start: data ? `${bytes.add(data)}` : undefined,
+    token: 'token' in row ? `${row.token}` : undefined,
+    fields: details?.fields ?? undefined,
+    states,
+    status,
+    version: details && `${details.version}`,
+    wake_at: wakeAt === null ? undefined : `${safeTime(wakeAt)}`,
+    revision: `${revision}`,
+    entered_at: details && `{${details.enteredAt}}`,
+    updated_at: details && `${details.updatedAt}`,
+  };
+}
+
+export const encodedRowsSql = (json: string, bytes: string): string => `
+    SELECT *, hashtextextended(status || states::text, 0) AS state_hash, substr(${bytes}, start, size) AS data
+    FROM jsonb_to_recordset(${json}) AS (id text, shard integer, token bigint, revision bigint, status text,
+      states text[], wake_at bigint, start integer, size integer,
+      updated_at bigint, entered_at bigint[], version bigint, error text, fields jsonb)`;
+
+/** Valid JSON cannot contain this character. */
+const RECORD_SEPARATOR = '\x1e';
+
+/** The server parses columns faster than objects. The JSON of a record is sent as bytes, so that it needs no escapes. */
+export function encodeRecords(ids: readonly string[], records: readonly HistoryRow[], bytes: JoinedBytes): object {
+  const column = (numberOf: (row: HistoryRow) => number) => `{${records.map(numberOf)}}`;
+  const texts = Buffer.from(records.map(({ record }) => record).join(RECORD_SEPARATOR));
+  return {
+    ids,
+    sequences: column(({ sequence }) => sequence),
+    times: column(({ at }) => at),
+    starts: column(({ data }) => bytes.add(data)),
+    sizes: column(({ data }) => data.length),
+    texts: bytes.add(texts),
+  };
+}
+
+/** The texts of the records are the end of `bytes`. */
+export const encodedRecordsSql = (json: string, bytes: string): string => `
+    SELECT id, sequence, at, record::json, substr(${bytes}, start, size) AS data FROM ROWS FROM (
+      jsonb_array_elements_text(${json}->'ids'),
+      unnest((${json}->>'sequences')::bigint[]),
+      unnest((${json}->>'times')::bigint[]),
+      unnest((${json}->>'starts')::integer[]),
+      unnest((${json}->>'sizes')::integer[]),
+      unnest(string_to_array(convert_from(substr(${bytes}, (${json}->>'texts')::integer), 'UTF8'), chr(${RECORD_SEPARATOR.charCodeAt(0)})))
+    ) columns (id, sequence, at, start, size, record)`;
+
+type DetailsJson = [number, number[], number, string | null, EntityDetails['fields']];
+
+const DETAILS_JSON = `CASE WHEN version IS NOT NULL THEN json_build_array(${DETAIL_COLUMNS}) END`;
+
+export const SUMMARY_JSON = `json_build_object('id', id, 'status', status, 'states', states, 'details', ${DETAILS_JSON})`;
+
+export type SummaryJson = Omit<EntitySummary, 'details'> & { readonly details?: DetailsJson | null | undefined };
+
+export function decodeSummary({ id, status, states, details }: SummaryJson): EntitySummary {
+  if (!details) return { id, status, states };
+  const [updatedAt, enteredAt, version, error, fields] = details;
+  return { id, status, states, details: { updatedAt, enteredAt, version, error, fields } };
+}
+
+export const ROW_JSON = `json_build_array(id, shard, revision, status, states, wake_at, encode(data, 'base64'), ${DETAILS_JSON})`;
+
+export type RowJson = [
+  string,
+  number,
+  number,
+  EntityStatus | null,
+  string[],
+  number | null,
+  string,
+  (DetailsJson | null)?,
+];
+
+export const decodeRow = ([id, shard, revision, status, states, wakeAt, data, details]: RowJson): EntityRow =>
+  Object.assign(decodeSummary({ id, status, states, details }), {
+    shard,
+    revision,
+    wakeAt,
+    data: Buffer.from(data, 'base64'),
+  });
+
+/** Reads a record `r`. */
+export const RECORD_JSON = `json_build_array(r.id, r.sequence, r.at, r.record::text, encode(r.data, 'base64'))`;
+
+export type RecordJson = [string, number, number, string, string];
+
+export function decodeRecord([, sequence, at, record, data]: RecordJson): HistoryRow {
+  return { sequence, at, record, data: Buffer.from(data, 'base64') };
+}

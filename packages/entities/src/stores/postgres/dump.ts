@@ -1,0 +1,72 @@
+import type { System } from '@synod/runtime';
+import type { PostgresQuery } from '@synod/runtime/internal/postgres';
+import { MAX_ROW_BYTES, type StorePart } from '../../store.ts';
+import { decodeRecord, decodeRow, entitiesSql, type RecordJson, ROW_JSON, type RowJson, successor } from './columns.ts';
+import { schemaNumberOf } from './migration.ts';
+import type { BeginTransaction } from './transaction.ts';
+
+const PAGE = 2_000;
+
+/** `length` reads no large value, so a page finds its end cheaply. */
+async function* rowsOf(query: PostgresQuery, entities: string, set: number): AsyncGenerator<StorePart> {
+  for (let after: string | undefined, limit = PAGE; ; ) {
+    const rows = await query<RowJson>(
+      `SELECT ${ROW_JSON} FROM (
+        SELECT *, sum(size) OVER (ORDER BY id ROWS UNBOUNDED PRECEDING) - size AS start FROM (
+          SELECT *, length(data) + octet_length(concat(id, states, error, fields)) AS size
+          FROM ${entities} WHERE set_id = $1 AND id >= $2 ORDER BY id LIMIT $3) page) placed
+      WHERE start < ${MAX_ROW_BYTES} ORDER BY id`,
+      set,
+      successor(after),
+      limit,
+    );
+    if (rows.length === 0) return;
+    after = rows.at(-1)?.[0];
+    limit = Math.min(PAGE, 2 * rows.length);
+    yield { type: 'rows', rows: rows.map(decodeRow) };
+  }
+}
+
+async function* recordsOf(query: PostgresQuery, schema: string, set: number): AsyncGenerator<StorePart> {
+  const [lastId] = await query(
+    `SELECT to_json(id) FROM ${schema}.entity_history WHERE set_id = $1 ORDER BY id DESC LIMIT 1`,
+    set,
+  );
+  for (let from: [string, number] = ['', 0]; ; ) {
+    const page: RecordJson[] = await query(
+      `SELECT ${schema}.entity_records($1, $2, $3, $4, $5)`,
+      set,
+      ...from,
+      lastId,
+      PAGE,
+    );
+    const last = page.at(-1);
+    if (!last) return;
+    from = [last[0], last[1] + 1];
+    yield { type: 'history', records: page.map((json) => ({ id: json[0], ...decodeRecord(json) })) };
+  }
+}
+
+/** Reads all sets from one snapshot. It creates nothing, and no commit waits for it. */
+export async function* dumpPostgres(
+  begin: BeginTransaction,
+  schemaName: string,
+  system: System,
+): AsyncGenerator<StorePart> {
+  const schema = `"${schemaName}"`;
+  const { query, end } = await begin(system, 'REPEATABLE READ, READ ONLY');
+  try {
+    const schemaNumber = await schemaNumberOf(query, schemaName);
+    if (schemaNumber === 0) return;
+    const sets = await query<[number, string, number, number]>(`SET LOCAL enable_sort = off;
+      SELECT json_build_array(id, name, cardinality(tokens), (SELECT max(each) FROM unnest(versions) each))
+      FROM ${schema}.entity_sets ORDER BY name COLLATE "C"`);
+    for (const [set, name, shards, version] of sets) {
+      yield { type: 'table', name, shards, version };
+      yield* rowsOf(query, entitiesSql(schema, schemaNumber > 1), set);
+      if (schemaNumber > 1) yield* recordsOf(query, schema, set);
+    }
+  } finally {
+    end();
+  }
+}

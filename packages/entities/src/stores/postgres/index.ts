@@ -1,0 +1,122 @@
+import { SynodError } from '@synod/protocol';
+import { checkNodeOptions, processWide } from '@synod/protocol/internal';
+import { internalsOf } from '@synod/runtime/internal/hosting';
+import {
+  connectionsOf,
+  createPostgresQuery,
+  type PostgresConnections,
+  type PostgresPool,
+} from '@synod/runtime/internal/postgres';
+import type { EntityStore } from '../../store.ts';
+import { warnOfHiddenEntities } from '../sorted/node-data.ts';
+import { dumpPostgres } from './dump.ts';
+import { PostgresMigration } from './migration.ts';
+import { JoinedHeartbeats, postgresOwnership } from './ownership.ts';
+import { createScanQuery, type PostgresDatabase } from './query.ts';
+import { restorePostgres } from './restore.ts';
+import { postgresRows } from './rows.ts';
+import { postgresSchema } from './schema.ts';
+import { postgresSearch } from './search.ts';
+import { PostgresSet } from './set.ts';
+import { postgresTransactions } from './transaction.ts';
+
+export type { PostgresClient, PostgresPool } from '@synod/runtime/internal/postgres';
+export { postgresSchema };
+
+/** The options of `postgresStore`. */
+export interface PostgresStoreOptions {
+  /** The schema of the store's tables and routines. It is created if missing. Default `synod`. */
+  readonly schema?: string;
+  /** Milliseconds to wait for a connection, and then for a response before the connection is discarded. Default 5,000. */
+  readonly timeoutMs?: number;
+}
+
+const invalid = (message: string) => new SynodError('POSTGRES_INVALID', message);
+
+interface SharedParts {
+  readonly connections: PostgresConnections;
+  readonly database: PostgresDatabase;
+  readonly heartbeats: JoinedHeartbeats;
+  readonly migration: PostgresMigration;
+  readonly transfers: Pick<EntityStore, 'dump' | 'restore'>;
+}
+
+const pools = processWide('postgresStores', () => new WeakMap<PostgresPool, Map<string, SharedParts>>());
+
+/** Stores with the same pool and options act as one. */
+function sharedPartsOf(pool: PostgresPool, schema: string, timeoutMs: number): SharedParts {
+  const connections = connectionsOf(pool);
+  const parts = pools.get(pool) ?? new Map<string, SharedParts>();
+  pools.set(pool, parts);
+  const scanQuery = () => createScanQuery(connections, timeoutMs);
+  const begin = postgresTransactions(connections, timeoutMs);
+  const database = {
+    schema: `"${schema}"`,
+    query: createPostgresQuery(connections, 'rows', timeoutMs),
+    leaseQuery: createPostgresQuery(connections, 'lease', timeoutMs),
+    scanQueries: { search: scanQuery(), groups: scanQuery() },
+  };
+  const key = `${schema} ${timeoutMs}`;
+  const shared: SharedParts = parts.get(key) ?? {
+    connections,
+    database,
+    heartbeats: new JoinedHeartbeats(database),
+    migration: new PostgresMigration(database, schema),
+    transfers: {
+      dump: (system) => dumpPostgres(begin, schema, system),
+      restore: (system, dumped) => restorePostgres(begin, schema, system, dumped),
+    },
+  };
+  parts.set(key, shared);
+  return shared;
+}
+
+/**
+ * Stores entities in PostgreSQL, through the app's `pg.Pool`. It opens up to eight connections beyond the pool.
+ * It never ends the pool.
+ * @throws SynodError `POSTGRES_INVALID`. Opening it may also throw `POSTGRES_FAILED` or `POSTGRES_SCHEMA_VERSION`.
+ */
+export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions = {}): EntityStore {
+  checkNodeOptions('postgresStore', options, 'schema timeoutMs');
+  const { schema = 'synod', timeoutMs = 5_000 } = options;
+  if (typeof pool?.connect !== 'function' || typeof pool.totalCount !== 'number')
+    throw invalid('postgresStore needs a pool, not a client or a URL; pass new pg.Pool({ connectionString }).');
+  if (!(timeoutMs >= 1 && timeoutMs < 2 ** 31))
+    throw invalid(`timeoutMs is ${timeoutMs}; use 1 to 2,147,483,647 milliseconds.`);
+  const { connections, database, heartbeats, migration, transfers } = sharedPartsOf(pool, schema, timeoutMs);
+  const limitation = `the PostgreSQL schema "${schema}" is still that of Synod 0.3.0. Upgrade all instances, or run the SQL of postgresSchema('${schema}') as its owner.`;
+  return {
+    ...transfers,
+    async open({ system, name, shards, onReset }) {
+      const { warn } = internalsOf(system).host;
+      await warnOfHiddenEntities(system, name);
+      const release = connections.retain();
+      try {
+        await migration.prepare();
+        const set = await PostgresSet.open(database, { name, shards, warn, onReset });
+        const update = postgresOwnership(set, heartbeats);
+        let migrating: Promise<void> | undefined;
+        return {
+          shards: set.stored.shards,
+          // A call waits for a connection, and then for a response.
+          timeoutMs: 2 * timeoutMs,
+          ...postgresRows(set),
+          ...postgresSearch(set),
+          limitation: () => (set.stored.identity ? undefined : limitation),
+          async updateOwnership(change) {
+            const isFirst = !migrating;
+            // Only hosts get here, so a script never migrates.
+            if (set.stored.identity === null && !change.member.isLeaving) migrating = migration.advance(set);
+            // The first steps after an upgrade get their history and fields too.
+            if (isFirst && migrating) await migrating;
+            return update(change);
+          },
+          close: () => Promise.resolve(migrating).then(release),
+        };
+      } catch (error) {
+        release();
+        throw error;
+      }
+    },
+  };
+}

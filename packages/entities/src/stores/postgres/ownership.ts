@@ -1,0 +1,141 @@
+import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
+import { SynodError } from '@synod/protocol';
+import { BEGIN_BRIEFLY, DURABLE, sqlText } from '@synod/runtime/internal/postgres';
+import type { EntityTable } from '../../store.ts';
+import type { PostgresDatabase } from './query.ts';
+import type { PostgresSet } from './set.ts';
+
+/** The longest time for which a heartbeat waits for those of other sets, in milliseconds. */
+const JOIN_MS = 25;
+
+/** An assignment gets at least this many milliseconds, which is longer than a commit waits for a row. */
+const MIN_WAIT_MS = 750;
+
+/** `previous` is the member's stored heartbeat before the update, or null if it had none. Only a plain heartbeat reads it. */
+type OwnershipColumns = [
+  members: OwnershipMember[],
+  owners: (string | null)[],
+  tokens: number[],
+  versions: number[],
+  previous?: number | null,
+];
+
+interface Heartbeat {
+  readonly set: number;
+  readonly condition: string;
+  readonly member: OwnershipMember;
+}
+
+/**
+ * One message, whose large rows follow the commit, so that no lock is held while the server waits for the client.
+ * It skips a member's row that is locked, which would delay the other sets.
+ */
+function heartbeatsSql(schema: string, beats: readonly Heartbeat[]): string {
+  const values = beats.map(
+    ({ set, condition, member }, at) => `(${at}, ${set}, ${condition}, ${sqlText(JSON.stringify(member))}::jsonb)`,
+  );
+  const row = `FROM ${schema}.entity_members WHERE set_id = b.set_id AND id = b.member->>'id'`;
+  return `BEGIN; ${BEGIN_BRIEFLY}
+    WITH beats AS (
+      SELECT *, (member->>'heartbeat')::bigint AS heartbeat, (SELECT heartbeat ${row}) AS previous
+      FROM (VALUES ${values}) b (at, set_id, holds, member) WHERE holds
+    ), written AS (
+      INSERT INTO ${schema}.entity_members AS m
+      SELECT DISTINCT ON (1, 2) set_id, member->>'id', heartbeat, member FROM beats b
+      WHERE previous IS NULL OR EXISTS (SELECT ${row} FOR UPDATE SKIP LOCKED) ORDER BY 1, 2, 3 DESC
+      ON CONFLICT (set_id, id) DO UPDATE SET heartbeat = excluded.heartbeat, member = excluded.member
+      WHERE m.heartbeat < excluded.heartbeat
+    )
+    SELECT json_object_agg(at, previous), ${DURABLE} FROM beats;
+    COMMIT; ${BEGIN_BRIEFLY}
+    SELECT json_object_agg(id,
+      json_build_array(ARRAY(SELECT member FROM ${schema}.entity_members WHERE set_id = s.id), owners, tokens, versions))
+    FROM ${schema}.entity_sets s WHERE id IN (${beats.map(({ set }) => set)})`;
+}
+
+/** By the index of a heartbeat, and by the id of a set. */
+type JoinedAnswer = [
+  Record<number, number | null> | null,
+  Record<number, [OwnershipMember[], (string | null)[], number[], number[]]> | null,
+];
+
+/** Sends the heartbeats of all sets in one query. */
+export class JoinedHeartbeats {
+  readonly #database: PostgresDatabase;
+  readonly #sets = new Set<number>();
+  #next: { readonly beats: Heartbeat[]; readonly answer: Promise<unknown[]> } | undefined;
+
+  constructor(database: PostgresDatabase) {
+    this.#database = database;
+  }
+
+  /** Resolves with nothing if the heartbeat's condition fails. */
+  async send(beat: Heartbeat): Promise<OwnershipColumns | undefined> {
+    const { set, member } = beat;
+    this.#sets.add(set);
+    const isAlone = this.#sets.size === 1 || member.heartbeat <= 1;
+    this.#next ??= this.#collect(isAlone ? 0 : Math.min(JOIN_MS, member.leaseMs / 20));
+    const at = this.#next.beats.push(beat) - 1;
+    const [before, tables] = (await this.#next.answer) as JoinedAnswer;
+    const [previous, columns] = [before?.[at], tables?.[set]];
+    if (previous === undefined || !columns) return undefined;
+    if (columns[0].some(({ id, heartbeat }) => id === member.id && heartbeat >= member.heartbeat))
+      return [...columns, previous];
+    throw new SynodError(
+      'POSTGRES_FAILED',
+      "Another transaction has locked this instance's row in entity_members; end it.",
+    );
+  }
+
+  #collect(ms: number) {
+    const beats: Heartbeat[] = [];
+    const waited = ms > 0 ? new Promise((resolve) => setTimeout(resolve, ms)) : Promise.resolve();
+    const answer = waited.then(() => {
+      this.#next = undefined;
+      return this.#database.leaseQuery(heartbeatsSql(this.#database.schema, beats));
+    });
+    return { beats, answer };
+  }
+}
+
+/** An update with changes may wait for locks. If it takes long, a plain heartbeat answers for it, and the changes land late, as they may. */
+function sendUpdate(
+  set: PostgresSet,
+  heartbeats: JoinedHeartbeats,
+  update: OwnershipUpdate,
+): Promise<OwnershipColumns> {
+  const { member, evict, assign } = update;
+  const beat = () =>
+    set.checked((stored) => heartbeats.send({ set: set.id, condition: set.conditionOf(stored), member }));
+  if (evict.length === 0 && assign.length === 0) return beat();
+  const changed = set.write<OwnershipColumns>('ownership', update);
+  if (evict.some(({ id }) => id === member.id)) return changed;
+  return new Promise((resolve, reject) => {
+    // Failures are left to the update itself.
+    const timer = setTimeout(() => beat().then(resolve, () => {}), Math.max(MIN_WAIT_MS, member.leaseMs / 4));
+    void changed.then(resolve, reject).then(() => clearTimeout(timer));
+  });
+}
+
+export function postgresOwnership(set: PostgresSet, heartbeats: JoinedHeartbeats): EntityTable['updateOwnership'] {
+  const { name, warn, onReset } = set.options;
+  /** From the last answer. Neither number decreases in a database that keeps its commits. */
+  let known = { heartbeat: 0, tokens: 0 };
+  return async (update) => {
+    set.member = update.member.id;
+    const before = known;
+    const [members, owners, tokens, versions, previous] = await sendUpdate(set, heartbeats, update);
+    known = { heartbeat: update.member.heartbeat, tokens: tokens.reduce((sum, token) => sum + token, 0) };
+    if (known.tokens < before.tokens || (previous ?? before.heartbeat) < before.heartbeat) {
+      warn(
+        'POSTGRES_WENT_BACK',
+        `The database of the entities "${name}" has lost commits, as in a restore or a failover to an asynchronous standby; acknowledged steps may be missing.`,
+      );
+      onReset?.();
+    }
+    return {
+      members: members.sort((a, b) => (a.id < b.id ? -1 : 1)),
+      shards: owners.map((owner, at) => ({ owner, token: tokens[at] as number, version: versions[at] as number })),
+    };
+  };
+}

@@ -1,0 +1,106 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
+import { SynodError } from '@synod/protocol';
+import type { System } from '@synod/runtime';
+import { DURABLE, type PostgresQuery } from '@synod/runtime/internal/postgres';
+import { withoutClients } from '../../routing/members.ts';
+import type { StorePart } from '../../store.ts';
+import { encodedRecordsSql, encodedRowsSql, encodeRecords, encodeRow, JoinedBytes, ROW_COLUMNS } from './columns.ts';
+import { schemaNumberOf } from './migration.ts';
+import { postgresSchema } from './schema.ts';
+import type { BeginTransaction } from './transaction.ts';
+
+/** A host counts as running until it has been silent for its lease. A restore waits at most this many milliseconds for that. */
+const MAX_WATCH_MS = 60_000;
+const LOOK_MS = 100;
+
+const notEmpty = (schema: string, why: string) =>
+  new SynodError('ENTITY_STORE_NOT_EMPTY', `The schema ${schema} ${why}, or import into a new schema.`);
+
+/** Returns the hosts of a store without rows. They must not have sent a heartbeat since `before`. */
+async function checkUnused(query: PostgresQuery, schema: string, before?: readonly OwnershipMember[]) {
+  const [name] = await query<string>(`SELECT to_json(name) FROM ${schema}.entity_sets
+    WHERE id = (SELECT set_id FROM ${schema}.entities LIMIT 1)`);
+  if (name) throw notEmpty(schema, `already has rows of the entities "${name}"; use an empty database`);
+  const members = await query<OwnershipMember>(`SELECT member FROM ${schema}.entity_members`);
+  const hosts = withoutClients({ members, shards: [] }).members;
+  const running = hosts.find(
+    ({ id, heartbeat, leaseMs }) =>
+      leaseMs > MAX_WATCH_MS || before?.every((known) => known.id !== id || known.heartbeat !== heartbeat),
+  );
+  if (running) throw notEmpty(schema, `is in use by the instance ${JSON.stringify(running.node)}; stop all instances`);
+  return hosts;
+}
+
+/** Checks that the store is unused before locking it, so that a refused restore does not hold up a running app. */
+async function lockUnused(query: PostgresQuery, name: string): Promise<void> {
+  const schema = `"${name}"`;
+  const hosts = (await schemaNumberOf(query, name)) > 0 ? await checkUnused(query, schema) : [];
+  const until = performance.now() + Math.max(0, ...hosts.map(({ leaseMs }) => leaseMs));
+  while (performance.now() < until) await sleep(LOOK_MS).then(() => checkUnused(query, schema, hosts));
+  await query(`${postgresSchema(name)}
+    LOCK ${schema}.entity_sets, ${schema}.entity_members, ${schema}.entities IN EXCLUSIVE MODE`);
+  await checkUnused(query, schema, hosts);
+  // New tokens fence a host that was only paused.
+  await query(`DELETE FROM ${schema}.entity_members; DELETE FROM ${schema}.entity_history;
+    UPDATE ${schema}.entity_sets SET owners = array_fill(NULL::text, ARRAY[cardinality(tokens)]),
+      tokens = ARRAY(SELECT token + (owner IS NOT NULL)::integer FROM unnest(tokens, owners) shard (token, owner))`);
+}
+
+/** A set with another number of shards is replaced, which tells those who have it open. */
+async function addSet(query: PostgresQuery, schema: string, { name, shards, version }: StorePart & { type: 'table' }) {
+  await query(`DELETE FROM ${schema}.entity_sets WHERE name = $1 AND cardinality(tokens) <> $2`, name, shards);
+  const [id] = await query<number>(
+    `INSERT INTO ${schema}.entity_sets (name, tokens, versions, owners)
+    VALUES ($1, array_fill(0, $2), array_fill($3::bigint, $2), array_fill(NULL::text, $2))
+    ON CONFLICT (name) DO UPDATE SET versions = excluded.versions RETURNING id`,
+    name,
+    [shards],
+    version,
+  );
+  return id;
+}
+
+function insertionOf(schema: string, part: Exclude<StorePart, { type: 'table' }>, bytes: JoinedBytes) {
+  if (part.type === 'rows')
+    return {
+      sql: `INSERT INTO ${schema}.entities (set_id, ${ROW_COLUMNS})
+        SELECT $1, ${ROW_COLUMNS} FROM (${encodedRowsSql('$2', '$3::bytea')}) r`,
+      items: part.rows.map((row) => encodeRow(row, bytes)),
+    };
+  return {
+    sql: `INSERT INTO ${schema}.entity_history SELECT $1, * FROM (${encodedRecordsSql('$2::jsonb', '$3::bytea')}) r`,
+    items: encodeRecords(
+      part.records.map(({ id }) => id),
+      part.records,
+      bytes,
+    ),
+  };
+}
+
+/** Stores a dump in one transaction, which also creates or migrates the schema. @throws SynodError `ENTITY_STORE_NOT_EMPTY`. */
+export async function restorePostgres(
+  begin: BeginTransaction,
+  schemaName: string,
+  system: System,
+  parts: AsyncIterable<StorePart>,
+): Promise<void> {
+  const schema = `"${schemaName}"`;
+  const { query, end } = await begin(system, 'READ COMMITTED');
+  try {
+    await lockUnused(query, schemaName);
+    let set: number | undefined;
+    for await (const part of parts)
+      if (part.type === 'table') set = await addSet(query, schema, part);
+      else {
+        const bytes = new JoinedBytes();
+        const { sql, items } = insertionOf(schema, part, bytes);
+        await query(sql, set, JSON.stringify(items), bytes.all());
+      }
+    // ANALYZE skips the tables of another owner.
+    await query(`ANALYZE (SKIP_LOCKED) ${schema}.entities; SELECT to_json(${DURABLE})`);
+    await query('COMMIT');
+  } finally {
+    end();
+  }
+}

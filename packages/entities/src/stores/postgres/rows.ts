@@ -1,0 +1,137 @@
+import { BEGIN_BRIEFLY, isLockTimeout, sqlText } from '@synod/runtime/internal/postgres';
+import { type EntityTable, type EntityWrite, type HistoryRow, MAX_ROW_BYTES, type SummaryQuery } from '../../store.ts';
+import {
+  decodeRecord,
+  decodeRow,
+  decodeSummary,
+  encodeRecords,
+  encodeRow,
+  entitiesSql,
+  JoinedBytes,
+  type RecordJson,
+  type RowJson,
+  SUMMARY_JSON,
+  type SummaryJson,
+  safeTime,
+  successor,
+} from './columns.ts';
+import type { PostgresSet } from './set.ts';
+
+/** After a commit has met a lock, commits first look for locked rows for this many milliseconds. */
+const CAUTION_MS = 10_000;
+
+/** The ids of the rows with idempotency keys are lower than this. */
+const AFTER_KEYS = '\x02';
+
+const byId = (a: { readonly id: string }, b: { readonly id: string }): number => (a.id < b.id ? -1 : 1);
+
+const MAX_INTEGER = 2 ** 31 - 1;
+
+/** Commits update rows in the order of their ids, which avoids deadlocks. */
+function encodeWrites(writes: readonly EntityWrite[]): [rows: object[], data: Buffer, history: object | undefined] {
+  const [sorted, bytes] = [writes.toSorted(byId), new JoinedBytes()];
+  const rows = sorted.map((write) => encodeRow(write, bytes));
+  const [ids, put, cuts]: [string[], HistoryRow[], object[]] = [[], [], []];
+  for (const { id, history } of sorted) {
+    if (!history) continue;
+    if (history.from !== undefined) cuts.push({ id, kept: Math.min(history.from, Number.MAX_SAFE_INTEGER) });
+    // One statement cannot write a record twice.
+    const records = history.put.length > 1 ? new Map(history.put.map((each) => [each.sequence, each])) : history.put;
+    for (const record of records.values()) {
+      ids.push(id);
+      put.push(record);
+    }
+  }
+  const history = put.length + cuts.length > 0 ? { cuts, ...encodeRecords(ids, put, bytes) } : undefined;
+  return [rows, bytes.all(), history];
+}
+
+/** Reads the primary key where it leads to entities. Elsewhere it uses the index of states, which has only entities but is slower. */
+async function listAll(set: PostgresSet, { after, limit }: SummaryQuery): Promise<SummaryJson[]> {
+  const { schema } = set.database;
+  const from = successor(after);
+  if (from >= AFTER_KEYS) {
+    const size = Math.ceil(1.25 * limit);
+    const rows = await set.read<SummaryJson>(
+      ({ identity }) => `SELECT ${SUMMARY_JSON}::text FROM ${entitiesSql(schema, !!identity)}
+        WHERE set_id = ${set.id} AND id >= ${sqlText(from)} ORDER BY id LIMIT ${size}`,
+    );
+    const listed = rows.filter(({ status }) => status !== null);
+    if (listed.length >= limit || rows.length < size) return listed.slice(0, limit);
+  }
+  return set.read(
+    () => `SELECT summary FROM unnest('{active,done,parked}'::text[]) status,
+      ${schema}.entity_list($1, NULL, status, $2, $3) summary ORDER BY summary::json->>'id' COLLATE "C" LIMIT $3`,
+    set.id,
+    from,
+    limit,
+  );
+}
+
+function listRows(set: PostgresSet, { state, status, after, limit }: SummaryQuery): Promise<SummaryJson[]> {
+  if (state === undefined && status === undefined) return listAll(set, { after, limit });
+  const values = [set.id, state, status, successor(after), limit];
+  return set.read(() => `SELECT ${set.database.schema}.entity_list($1, $2, $3, $4, $5)`, ...values);
+}
+
+/** Rejects at once if a row is locked. A commit would wait for it, with a connection and the set's advisory lock. */
+const refuseLocked = ({ database: { query, schema }, id }: PostgresSet, writes: readonly EntityWrite[]) =>
+  query(`${BEGIN_BRIEFLY} SET LOCAL synchronous_commit = off;
+    SELECT count(*) FROM unnest(ARRAY[${writes.map((write) => sqlText(write.id))}]::text[]) wanted, LATERAL (
+      SELECT FROM ${schema}.entities WHERE set_id = ${id} AND id = wanted AND xmax <> 0 FOR NO KEY UPDATE NOWAIT) e`);
+
+export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'load' | 'due' | 'list' | 'history'> {
+  const { schema } = set.database;
+  let cautiousUntil = 0;
+  return {
+    async commit(writes) {
+      try {
+        if (performance.now() < cautiousUntil) await refuseLocked(set, writes);
+        return await set.write('commit', ...encodeWrites(writes));
+      } catch (error) {
+        if (isLockTimeout(error)) cautiousUntil = performance.now() + CAUTION_MS;
+        throw error;
+      }
+    },
+    async load(ids, postpone) {
+      const rows = await set.read<RowJson | string>(
+        ({ identity }) =>
+          identity
+            ? `SELECT ${schema}.entity_load_some($1, $2, ${postpone ? MAX_ROW_BYTES : MAX_INTEGER})`
+            : `SELECT ${schema}.entity_load($1, $2)`,
+        set.id,
+        ids,
+      );
+      for (const row of rows) if (typeof row === 'string') postpone?.(row);
+      return rows.filter((row) => typeof row !== 'string').map(decodeRow);
+    },
+    async due({ shards, from, until, after, limit }) {
+      if (shards.length === 0) return [];
+      const start =
+        after && after.wakeAt >= from ? [after.wakeAt, successor(after.id)] : [safeTime(Math.ceil(from)), ''];
+      const end = safeTime(Math.floor(until));
+      return set.read(
+        () => `SELECT ${schema}.entity_due($1, $2, $3, $4, $5, $6)`,
+        set.id,
+        shards,
+        ...start,
+        end,
+        limit,
+      );
+    },
+    async list(query) {
+      await set.noticeMigration();
+      return (await listRows(set, query)).map(decodeSummary);
+    },
+    async history({ id, from, limit }) {
+      if (!set.stored.identity) await set.check();
+      if (!set.stored.identity) return [];
+      const values = [set.id, id, from, Math.min(limit, MAX_INTEGER)];
+      const records = await set.read<RecordJson>(
+        () => `SELECT ${schema}.entity_records($1, $2, $3, $2, $4)`,
+        ...values,
+      );
+      return records.map(decodeRecord);
+    },
+  };
+}

@@ -1,0 +1,188 @@
+import { SynodError } from '@synod/protocol';
+import { BEGIN_BRIEFLY, sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
+import type { PostgresDatabase } from './query.ts';
+import { epochOf } from './schema.ts';
+
+/** The SQLSTATEs of a missing schema, table, column and routine. */
+const MISSING = ['3F000', '42P01', '42703', '42883'];
+
+/** The SQLSTATEs of a function that is forbidden, missing or unsupported. */
+const UNAVAILABLE = ['42501', '42883', '0A000'];
+
+/** Logical replication copies no sequence. Each try to add a set then skips one id that is in use. */
+const MAX_OPEN_TRIES = 1_000;
+
+/**
+ * For schema 1, whose procedure does not do this: a true condition that lets the warning of a commit reach the client.
+ * At a higher isolation level the procedure begins a new transaction, so the setting must last for the session.
+ */
+const SHOW_WARNINGS = `CASE current_setting('client_min_messages') WHEN 'error' THEN set_config('client_min_messages',
+  'warning', current_setting('transaction_isolation') = 'read committed') <> '' ELSE true END`;
+
+/** A query without parameters is no routine, and needs these to use its index whatever the statistics say. */
+const ORDERED_SCAN = `${BEGIN_BRIEFLY} SET LOCAL enable_sort = off;`;
+
+/** The least time between two looks at whether schema 1 was migrated, in milliseconds. */
+export const LOOK_MS = 2_000;
+
+/** A row of `entity_sets`, and where it was found. */
+export interface StoredSet {
+  readonly id: number;
+  readonly shards: number;
+  /** Null on schema 1. */
+  readonly identity: string | null;
+  readonly epoch: string;
+  /** Stands in for `identity`. It names the table in this cluster and its physical copies, if the role may know that. */
+  readonly lineage?: string | undefined;
+  readonly members: readonly string[];
+}
+
+interface SetOptions {
+  readonly name: string;
+  readonly shards: number;
+  readonly onReset: (() => void) | undefined;
+  warn(code: string, text: string, error?: unknown): void;
+}
+
+const noRowsIf = (states: string[]) => (error: unknown) =>
+  states.includes(sqlStateOf(error)) ? [] : Promise.reject(error);
+
+async function findSet({ leaseQuery, schema }: PostgresDatabase, name: string): Promise<StoredSet | undefined> {
+  // A standby refuses READ WRITE. Its rows may be old.
+  const [found] = await leaseQuery<StoredSet>(`${BEGIN_BRIEFLY} SET TRANSACTION READ WRITE;
+    SELECT json_build_object('id', id, 'shards', cardinality(tokens), 'identity', to_jsonb(s)->'identity',
+      'epoch', ${epochOf(schema)}, 'members', ARRAY(SELECT id FROM ${schema}.entity_members WHERE set_id = s.id))
+    FROM ${schema}.entity_sets s WHERE name = ${sqlText(name)}`).catch(noRowsIf(MISSING));
+  if (!found) return undefined;
+  const [lineage] = await leaseQuery<string>(
+    `SELECT to_json(concat_ws(' ', system_identifier, oid, '${schema}.entity_sets'::regclass::oid))
+    FROM pg_control_system(), pg_database WHERE datname = current_database() AND ${epochOf(schema)} = $1`,
+    found.epoch,
+  ).catch(noRowsIf(UNAVAILABLE));
+  return { ...found, lineage };
+}
+
+/** The entities of one name in one database. Each query checks that it has reached them, since a pooler may change the server at any time. */
+export class PostgresSet {
+  readonly database: PostgresDatabase;
+  readonly options: SetOptions;
+  readonly id: number;
+  stored: StoredSet;
+  /** The id of this instance, once it has sent an update. */
+  member: string | undefined;
+  #isLost = false;
+  #lookAt = performance.now() + LOOK_MS;
+  #checking: Promise<void> | undefined;
+
+  static async open(database: PostgresDatabase, options: SetOptions): Promise<PostgresSet> {
+    const { name, shards } = options;
+    const { schema, query } = database;
+    for (let tries = 0; tries < MAX_OPEN_TRIES; tries++) {
+      const stored = await findSet(database, name);
+      if (stored) return new PostgresSet(database, options, stored);
+      await query(`CALL ${schema}.entity_write('open', 0, $1, NULL, NULL)`, JSON.stringify({ name, shards }));
+    }
+    throw new SynodError(
+      'POSTGRES_FAILED',
+      `The sequence ${schema}.entity_sets_id_seq returns ids that are in use; set it to the highest id in entity_sets.`,
+    );
+  }
+
+  constructor(database: PostgresDatabase, options: SetOptions, stored: StoredSet) {
+    this.database = database;
+    this.options = options;
+    this.id = stored.id;
+    this.stored = stored;
+  }
+
+  /** An SQL condition that holds where `stored` is still true. */
+  conditionOf({ id, identity, epoch }: StoredSet): string {
+    const { schema } = this.database;
+    if (identity) return `${schema}.entity_is(${id}, ${sqlText(identity)}, ${sqlText(epoch)})`;
+    return `(${epochOf(schema)} = ${sqlText(epoch)}
+      AND EXISTS (SELECT FROM ${schema}.entity_sets WHERE id = ${id} AND name = ${sqlText(this.options.name)}))`;
+  }
+
+  read<Row>(select: (stored: StoredSet) => string, ...values: unknown[]): Promise<Row[]> {
+    return this.checked(async (stored) => {
+      const text = `SELECT ${this.conditionOf(stored)}::text UNION ALL (${select(stored)})`;
+      const rows = await this.database.query<Row | true>(values.length > 0 ? text : ORDERED_SCAN + text, ...values);
+      return rows.includes(true) ? rows.filter((row): row is Row => row !== true) : undefined;
+    });
+  }
+
+  write<Result>(kind: 'commit' | 'ownership', request: object, data?: Buffer, history?: object): Promise<Result> {
+    const { schema, query } = this.database;
+    const values = [kind, this.id, JSON.stringify(request), data];
+    return this.checked(async ({ identity, epoch }) => {
+      const [result] = await (identity
+        ? query<Result>(
+            `CALL ${schema}.entity_write_if($1, $2, $3, $4, $5, $6, $7, NULL)`,
+            ...values,
+            JSON.stringify(history),
+            identity,
+            epoch,
+          )
+        : query<Result>(
+            `CALL ${schema}.entity_write(CASE WHEN ${epochOf(schema)} = $5 AND ${SHOW_WARNINGS} THEN $1 END, $2, $3, $4, NULL)`,
+            ...values,
+            epoch,
+          ));
+      return result;
+    });
+  }
+
+  /** Runs `call`, which has no effect and no result if the condition of `stored` fails. Then it looks for the set, and tries once more. */
+  async checked<Result>(call: (stored: StoredSet) => Promise<Result | undefined>): Promise<Result> {
+    try {
+      const result = !this.#isLost && (await call(this.stored));
+      if (result) return result;
+    } catch (error) {
+      if (!MISSING.includes(sqlStateOf(error))) throw error;
+    }
+    await this.check();
+    return (await call(this.stored)) ?? this.#lost('reaches different servers by turns');
+  }
+
+  /** For clients, which send no heartbeats that would tell them. Never rejects: the next call reports an outage. */
+  async noticeMigration(): Promise<void> {
+    if (this.stored.identity || performance.now() < this.#lookAt) return;
+    this.#lookAt = performance.now() + LOOK_MS;
+    await this.check().catch(() => {});
+  }
+
+  /** Reads `stored` again. @throws SynodError `POSTGRES_STORE_CHANGED`. */
+  check(): Promise<void> {
+    this.#checking ??= this.#check().finally(() => {
+      this.#checking = undefined;
+    });
+    return this.#checking;
+  }
+
+  async #check(): Promise<void> {
+    const found = await findSet(this.database, this.options.name);
+    if (!found || !this.#isSame(found)) return this.#lost('now reaches another database, or tables that were replaced');
+    const isReset = this.#isLost || found.epoch !== this.stored.epoch;
+    this.#isLost = false;
+    this.stored = found;
+    if (isReset) this.options.onReset?.();
+  }
+
+  #isSame({ id, shards, identity, epoch, lineage, members }: StoredSet): boolean {
+    const { stored } = this;
+    if (id !== stored.id || shards !== stored.shards) return false;
+    if (identity && stored.identity) return identity === stored.identity;
+    if (epoch === stored.epoch || (lineage && lineage === stored.lineage)) return true;
+    return members.some((each) => each === this.member || stored.members.includes(each));
+  }
+
+  #lost(what: string): never {
+    this.#isLost = true;
+    const error = new SynodError(
+      'POSTGRES_STORE_CHANGED',
+      `The pool of the entities "${this.options.name}" ${what}; point it at their database again, or restart the instance to use the new one.`,
+    );
+    this.options.warn(error.code, error.message);
+    throw error;
+  }
+}

@@ -1,0 +1,54 @@
+// Raft keeps two stores with the same node names apart. This file has the store's words for that, and the answer that a node of 0.4.0 expects.
+
+import { profileOf } from '@synod/machines/internal/raft';
+import type { RaftContext } from '@synod/machines/raft';
+import { type Address, nodeOf, SynodError } from '@synod/protocol';
+import { createErrors, type GroupFinding, type RequestErrors } from '@synod/replicated/internal/replica';
+import { localEntitiesError, storeMismatchError } from '../sorted/node-data.ts';
+import { AFTER_ROW_KEYS } from './row-tables.ts';
+
+/** The voters and learners of the latest configuration, sorted. */
+export function nodesOf({ configurations }: Pick<RaftContext, 'configurations'>): string[] {
+  const { voters, learners } = configurations.at(-1) ?? {};
+  return (Object.keys({ ...voters, ...learners }) as Address[]).map(nodeOf).sort();
+}
+
+function mismatchError(name: string, self: string, { kind, nodes }: GroupFinding): SynodError {
+  const [node] = nodes;
+  if (kind === 'other data') return localEntitiesError(name, node);
+  const texts = {
+    'other group': `${self} and ${node} hold different stores of the entities "${name}"; empty the disks of one store, and call recoverStore if the other has no majority.`,
+    'other history': `${self} and ${node} hold different histories of the entities "${name}", as after a majority has started from older copies of its disks; keep a copy of the minority's data, and empty its disks.`,
+    'lost majority': `The entities "${name}" have no majority without the former disks of ${nodes.join(', ')}; bring those back, or call recoverStore on ${self}.`,
+    'not added': `${node} holds the entities "${name}", but no leader sends them to ${self}; start the other members, add this node, or call recoverStore on ${node} if the majority is lost.`,
+    'other founders': `${node} would found the entities "${name}" with other members; correct the option peers.`,
+  };
+  return storeMismatchError(texts[kind]);
+}
+
+/** The errors of the replica of the entities `name`. */
+export const replicaErrors = (name: string): RequestErrors => ({
+  ...createErrors(),
+  groupMismatch: (_, self, finding) => mismatchError(name, self, finding),
+  foundedWithout: (_, nodes) =>
+    new SynodError(
+      'ENTITY_STORE_FOUNDED',
+      `Founding an empty store of the entities "${name}" without an answer from ${nodes.join(', ')}. If entities are stored there, stop this node.`,
+    ),
+});
+
+/** A node of 0.4.0 exchanges no Raft message with another node until that one has answered this question. */
+const IDENTITY_QUESTION = `${AFTER_ROW_KEYS}identity:`;
+
+/** Returns this node's profile as 0.4.0 reads it, if `question` asks for it. */
+export function answerIdentity(question: string, context: RaftContext) {
+  if (!question.startsWith(IDENTITY_QUESTION)) return undefined;
+  const { disk, holds, members } = profileOf(context);
+  const disks = Object.values(members).filter((id) => id !== null);
+  return {
+    disk,
+    holds: holds === 'other data' ? 'local entities' : holds === 'nothing' ? holds : 'log',
+    identity: holds !== 'nothing' && members[context.self] === disk ? disks : [],
+    members: nodesOf(context),
+  };
+}

@@ -1,0 +1,214 @@
+import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
+import type { RaftSettings } from '@synod/machines/raft';
+import { address, assert, nodeOf, SynodError } from '@synod/protocol';
+import { checkNodeOptions, checkOptions } from '@synod/protocol/internal';
+import {
+  askRequestHandler,
+  type MemberChange,
+  type ReplicaStatus,
+  type RequestOptions,
+  startReplica,
+  startRequestHandler,
+} from '@synod/replicated/internal/replica';
+import type { System } from '@synod/runtime';
+import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
+import * as v from 'valibot';
+import { throwAsFull } from '../../full-disk.ts';
+import { outdatedNodes } from '../../releases/replicas.ts';
+import type { EntityStore, EntityTable, EntityWrite } from '../../store.ts';
+import { withSweeps } from '../sorted/history-sweeper.ts';
+import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf } from '../sorted/node-data.ts';
+import { rowQueries } from '../sorted/queries.ts';
+import { withNodeData } from '../sorted/restore.ts';
+import { storageTableOf } from '../sorted/storage-tables.ts';
+import { type PausableGroup, pauseWaiter } from './commit-pause.ts';
+import { ReplicaHealth } from './health.ts';
+import { answerIdentity, nodesOf, replicaErrors } from './identity.ts';
+import { openStoreMembers } from './members.ts';
+import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
+import { RowWriter } from './row-writer.ts';
+import { type EntityTableCommand, entityTableMachine, type TableReplica } from './state.ts';
+import { answerNames, checkAllOpen, dumpReplicas, restoreReplicas, runningGroups } from './transfer.ts';
+
+export { recoverStore } from './recover.ts';
+
+/** The options of `replicatedStore`. */
+export interface ReplicatedStoreOptions {
+  /** The names of the other founding nodes. Ignored once the members are stored. */
+  readonly peers: readonly string[];
+  /** With an empty disk, wait to be added by `changeMembers` instead of founding a cluster. Default false. */
+  readonly join?: boolean | undefined;
+  readonly raft?: Partial<RaftSettings> | undefined;
+}
+
+/** One node's part of the replicated store. Each name of entities has a Raft group of its own. */
+export interface ReplicatedEntityStore extends EntityStore {
+  /**
+   * Adds and removes nodes in the groups of all open names. Call it on a node that stays. A new node must run with `join`.
+   * @throws SynodError `REPLICATED_MEMBERS_INVALID`, `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_NO_LEADER`, `REPLICATED_TIMEOUT`: repeat the change to wait for its end.
+   */
+  changeMembers(change: MemberChange, options?: RequestOptions): Promise<void>;
+  /** The status of this node's replica for each open name. */
+  status(): Record<string, ReplicaStatus>;
+}
+
+const SNAPSHOT_BYTES = 2_097_152;
+const LAYERS_PER_SNAPSHOT = 4;
+
+/** The time limit for one chunk of a copy, in milliseconds. */
+const CHUNK_MS = 5_000;
+
+type OpenGroup = Awaited<ReturnType<typeof openGroup>>;
+
+/** Stores entities on all nodes, with Raft. Each node keeps all rows in the system's storage, and recent changes in memory. */
+export function replicatedStore(options: ReplicatedStoreOptions): ReplicatedEntityStore {
+  checkNodeOptions('replicatedStore', options, 'peers join raft', { within: { raft: RAFT_OPTIONS } });
+  const groups = new Set<OpenGroup>();
+  return {
+    open: ({ system, name, shards }) =>
+      withNodeData(system, async () => {
+        const group = await openGroup(system, name, options);
+        const { replica, tables } = group;
+        const { table, pausable } = tableOn(group, shards);
+        groups.add(group);
+        runningGroups(system).set(name, { name, tables, members: () => nodesOf(replica.context), ...pausable });
+        const close = async () => {
+          if (!groups.delete(group)) return;
+          await group.close().finally(() => runningGroups(system).delete(name));
+        };
+        return withSweeps(system, { ...table, close }, () =>
+          replica.context.leader === replica.context.self ? tables.reader(replica.state.rows) : undefined,
+        );
+      }),
+    dump: dumpReplicas,
+    restore: (system, parts) => restoreReplicas(system, parts, options.peers),
+    async changeMembers(change, options) {
+      checkOptions('changeMembers', options, 'timeoutMs', { log: logOf([...groups][0]?.system) });
+      assert(groups.size > 0, 'pass the store to entities() before changing its members');
+      for (const system of new Set([...groups].map((group) => group.system)))
+        await checkAllOpen(system, [...runningGroups(system).values()], nameMissingError);
+      await Promise.all([...groups].map(({ replica }) => replica.changeMembers(change, options)));
+    },
+    status: () => Object.fromEntries([...groups].map(({ name, replica }) => [name, replica.status()])),
+  };
+}
+
+async function openGroup(system: System, name: string, { peers, join = false, raft }: ReplicatedStoreOptions) {
+  const { clock } = internalsOf(system).host;
+  const tables = new RowTables(name, (table) => storageTableOf(system, table), clock);
+  const members = await openStoreMembers(system, name, { peers, join });
+  const hasLocalEntities = await checkLocalTable(system, name, members.hasLog);
+  // With peers, the node keeps running, so that it can stop them from founding an empty store.
+  if (hasLocalEntities && members.start.peers.length === 0) throw localEntitiesError(name, system.node);
+  const replica: TableReplica = await startReplica(
+    entityTableMachine(tables),
+    {
+      system,
+      clock,
+      ...members.start,
+      // An entry has up to 512 writes, so a node that catches up applies few entries in each step.
+      raft: { maxApplied: 32, snapshotBytes: SNAPSHOT_BYTES, alignsHeartbeats: true, ...raft },
+      name: raftActorOf(name),
+      errors: replicaErrors(name),
+    },
+    { hasOtherData: hasLocalEntities },
+  );
+  const source = rowsActorOf(name);
+  const writer = new RowWriter({
+    replica,
+    tables,
+    clock,
+    fetchChunk: async (leader, from) =>
+      v.parse(rowChunkSchema, await askRequestHandler(system, address(source, nodeOf(leader)), from, CHUNK_MS)),
+    failed: (error) => system.failed(`Storing the entities "${name}"`, error),
+  });
+  void system.closed.then(() => writer.close());
+  const handler = await startRequestHandler(
+    system,
+    source,
+    rowKeySchema,
+    async (question, from) =>
+      answerIdentity(question, replica.context) ??
+      answerNames(system, question, nodeOf(from)) ??
+      writer.serveChunk(question),
+  );
+  members.follow(replica);
+  const close = async () => {
+    await Promise.all([writer.close(), handler.stop(), replica.close()]);
+  };
+  return { system, name, replica, tables, writer, close };
+}
+
+const nameMissingError = (system: System, name: string, node: string) =>
+  new SynodError(
+    'REPLICATED_MEMBERS_INVALID',
+    `The entities "${name}" are open on ${node}, but not on ${system.node}, so the change would skip them; nothing was changed. Open them here, or call changeMembers on ${node}.`,
+  );
+
+/** A write may hold the Buffer that `load` returned. */
+const sendable = <T extends { readonly data: Uint8Array | null }>(item: T): T =>
+  Buffer.isBuffer(item.data) ? { ...item, data: sendableBytes(item.data) } : item;
+
+const sendableWrite = (write: EntityWrite): EntityWrite =>
+  sendable(write.history ? { ...write, history: { ...write.history, put: write.history.put.map(sendable) } } : write);
+
+/** A write as 0.3.0 applies it. It still deletes the records from before a rollback. */
+const limitedWrite = ({ details: _, history, ...write }: EntityWrite): EntityWrite =>
+  sendable(history?.from ? { ...write, history: { from: history.from, put: [] } } : write);
+
+function limitationOf({ node, state, context }: TableReplica): string | undefined {
+  if (!state.releases.newer && state.releases.old.length === 0) return undefined;
+  const nodes = outdatedNodes(state.releases, nodesOf(context)).filter((each) => each !== node);
+  if (nodes.length === 0) return undefined;
+  return `some replicas may run Synod 0.3.0 (${nodes.join(', ')}); start them with this release, or remove them`;
+}
+
+function tableOn({ system, name, replica, tables, writer }: OpenGroup, shards: number) {
+  const health = new ReplicaHealth(system, name, replica);
+  const layerBytes = replica.context.settings.snapshotBytes / LAYERS_PER_SNAPSHOT;
+  let isStarting = true;
+  /** The shard count is checked on every call, because `open` returns before a majority has confirmed it. */
+  const checkShards = (stored = shards): void => {
+    if (stored === shards) return;
+    throw new SynodError(
+      'ENTITY_SHARDS_MISMATCH',
+      `The entities "${name}" are stored in ${stored} shards, but ${replica.node} was started with ${shards}; set shards to ${stored} on all nodes.`,
+      { details: { name, stored, shards } },
+    );
+  };
+  const execute = async <Field extends 'refused' | 'ownership'>(command: EntityTableCommand, field: Field) => {
+    const response = await replica.execute(command).catch(throwAsFull);
+    checkShards(response.shards);
+    const result = response[field];
+    if (!result) throw replica.errors.replyInvalid('The leader');
+    return result;
+  };
+  const commit = (fields: { writes: readonly EntityWrite[]; pause?: boolean }) =>
+    execute({ type: 'commit', shards, layerBytes: layerBytes - replica.state.extraBytes, ...fields }, 'refused');
+  const pausable: PausableGroup = {
+    state: () => replica.state,
+    async catchUp() {
+      await replica.catchUp();
+      checkShards(replica.state.ownership?.shards.length);
+    },
+    setPause: (pause) => commit({ writes: [], pause }),
+  };
+  const pauseEnded = pauseWaiter(internalsOf(system).host.clock, pausable);
+  const table: Omit<EntityTable, 'close'> = {
+    shards,
+    ...rowQueries(system, shards, (query) => pausable.catchUp().then(() => query(tables.reader(replica.state.rows)))),
+    updateOwnership: (update) =>
+      health.renew(update.member, async (member) => {
+        // A node that is behind cannot load entities, so it must not hold a lease.
+        if (isStarting || writer.isBehind) await replica.catchUp();
+        isStarting = false;
+        return execute({ type: 'ownership', shards, update: { ...update, member } }, 'ownership');
+      }),
+    limitation: () => limitationOf(replica),
+    commit(writes) {
+      const send = () => commit({ writes: writes.map(limitationOf(replica) ? limitedWrite : sendableWrite) });
+      return pauseEnded()?.then(send) ?? send();
+    },
+  };
+  return { table, pausable };
+}

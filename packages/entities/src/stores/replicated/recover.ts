@@ -1,0 +1,87 @@
+import { foundingState, survivingState } from '@synod/machines/internal/raft';
+import { address, peerAddresses } from '@synod/protocol';
+import { checkOptions, durableChanges } from '@synod/protocol/internal';
+import type { System } from '@synod/runtime';
+import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
+import { entityInvalidError } from '../../errors.ts';
+import { checkEntitiesName } from '../../ids.ts';
+import { FIRST_ROW_KEY, numberIn } from '../sorted/keys.ts';
+import {
+  checkClosed,
+  localShards,
+  raftActorOf,
+  storedRaftState,
+  storeMismatchError,
+  VERSION_KEY,
+} from '../sorted/node-data.ts';
+import { withNodeData } from '../sorted/restore.ts';
+import { clearTable, storageTableOf } from '../sorted/storage-tables.ts';
+import { NO_LAYERS } from './row-layers.ts';
+import { RowTable, RowTables } from './row-tables.ts';
+import { EMPTY_TABLE, type EntityTableState, entityTableMachine } from './state.ts';
+
+/** The options of `recoverStore`. */
+export interface RecoverStoreOptions {
+  /** A system with the node's name and storage. It needs no transport. */
+  readonly system: System;
+  /** The name of the entities. They must not be open. */
+  readonly name: string;
+  /** The other nodes of the new store. Each becomes a voter once it runs with an empty disk and has copied the rows. */
+  readonly peers: readonly string[];
+}
+
+/**
+ * Founds a new replicated store from this node's entities: its replica of a store that has lost the majority, or else its local
+ * store. Call it once, on one node. Steps that this node had not received are lost.
+ * @throws SynodError `ENTITY_STORE_MISMATCH` if the node has no such entities; `NAME_TAKEN`, `ENTITY_INVALID`, `PEERS_INVALID`.
+ */
+export async function recoverStore(options: RecoverStoreOptions): Promise<void> {
+  checkOptions('recoverStore', options, 'system name peers', { log: logOf(options.system) });
+  await withNodeData(options.system, () => foundStore(options));
+}
+
+export async function foundStore({ system, name, peers }: RecoverStoreOptions): Promise<void> {
+  checkEntitiesName(name);
+  if (!Array.isArray(peers)) throw entityInvalidError('option peers', 'pass the names of the other nodes');
+  const { host } = internalsOf(system);
+  const actor = raftActorOf(name);
+  const self = address(actor, system.node);
+  const learners = Object.fromEntries(peerAddresses(peers, self).map((peer) => [peer, null]));
+  checkClosed(system, name);
+  const machine = entityTableMachine(new RowTables(name, (table) => storageTableOf(system, table), host.clock));
+  const before = await storedRaftState(system, name);
+  const entries = before.log?.length ?? 0;
+  const state = entries > 0 ? survivingState(machine, before) : await copyLocalRows(system, name);
+  // A new disk id gives the store a new identity, so that nodes of the former one cannot join with their logs.
+  const id = ((before.identity?.id ?? 0) + 1 + Math.floor(host.random() * 2 ** 31)) % 2 ** 32;
+  // With `joined`, this node does not yield to the nodes of the former store.
+  const identity = { id, starts: 1, nonce: id, joined: true };
+  // Raft sends its snapshot only if the log starts after index 1.
+  const index = entries + 2;
+  const configurations = [{ index, voters: { [self]: identity }, learners }];
+  const after = { ...foundingState(machine, state, index), identity, configurations, rival: null };
+  await host.storage.write(actor, durableChanges(Object.keys(after), before, after) ?? []);
+  await system.resume(actor);
+  if (entries === 0) await clearTable(system, name);
+}
+
+/** Copies the local table to the spare one of the replicated store, and returns the state that selects it. */
+async function copyLocalRows(system: System, name: string): Promise<EntityTableState> {
+  const shards = await localShards(system, name);
+  if (shards === undefined)
+    throw storeMismatchError(`${system.node} holds no entities "${name}"; call recoverStore on a node that has them.`);
+  const spare = storageTableOf(system, `${name}.1`);
+  await clearTable(system, `${name}.1`);
+  const [source, target] = [new RowTable(storageTableOf(system, name), null), new RowTable(spare, null)];
+  const version = numberIn(source.reader().get(VERSION_KEY));
+  const ownership = { members: [], shards: Array.from({ length: shards }, () => ({ owner: null, token: 0, version })) };
+  let bytes = 0;
+  for (let from: string | undefined = FIRST_ROW_KEY; from !== undefined; ) {
+    const { entries } = source.chunkFrom(from);
+    const last: string | undefined = entries.at(-1)?.[0];
+    await target.write(entries, last ? null : 1);
+    for (const [key, value] of entries) bytes += key.length + value.length;
+    from = last && `${last}\x01`;
+  }
+  return { ...EMPTY_TABLE, ownership, bytes, rows: { ...NO_LAYERS, first: 1, open: 1 } };
+}

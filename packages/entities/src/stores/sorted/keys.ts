@@ -1,0 +1,51 @@
+// Helpers for the keys and values of the sorted map that holds a table of entities.
+
+import { isSynodError } from '@synod/protocol';
+import type { System } from '@synod/runtime';
+import type { TableReader } from '@synod/runtime/internal';
+import { internalsOf, sortableKey } from '@synod/runtime/internal/hosting';
+
+/** The keys of rows, indexes and records begin here. Lower keys describe the table. */
+export const FIRST_ROW_KEY: string = 'a';
+export const NUMBER_DIGITS = 14;
+/** A page of rows or records ends once it has this size. */
+export const PAGE_BYTES = 1_048_576;
+export const NO_BYTES = new Uint8Array(0);
+
+/** Hexadecimal digits that sort like the numbers. */
+export const sortableNumber = (number: number): string =>
+  Math.min(Math.max(0, number), Number.MAX_SAFE_INTEGER).toString(16).padStart(NUMBER_DIGITS, '0');
+
+/** Keys have no NUL, so no key lies between `key` and the result. */
+export const successor = (key: string): string => `${key}\x01`;
+
+export const bufferOf = (bytes: Uint8Array): Buffer =>
+  Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+
+/** The number that a value holds as text, or 0. */
+export const numberIn = (value: Uint8Array | undefined): number => (value && Number(bufferOf(value).toString())) || 0;
+
+/** Reads a value with a wrong checksum as an empty one, instead of throwing. */
+export const tolerantReader = (reader: TableReader): TableReader => ({
+  keys: (prefix, from, limit) => reader.keys(prefix, from, limit),
+  get(key) {
+    try {
+      return reader.get(key);
+    } catch (error) {
+      if (isSynodError(error, 'STORAGE_CORRUPT')) return NO_BYTES;
+      throw error;
+    }
+  },
+});
+
+/** The first `count` keys in the order of the map. */
+export const firstInOrder = (keys: readonly string[], count: number): string[] =>
+  keys
+    .map((key) => ({ key, order: sortableKey(key) }))
+    .sort((a, b) => (a.order < b.order ? -1 : 1))
+    .slice(0, count)
+    .map(({ key }) => key);
+
+/** Lets other work run between the pages of a long scan. */
+export const nextTurn = (system: System): Promise<void> =>
+  new Promise((resolve) => internalsOf(system).host.later(resolve));

@@ -1,0 +1,95 @@
+import type { StorageTable, System } from '@synod/runtime';
+import type { TableReader } from '@synod/runtime/internal';
+import { shardOfRow } from '../../ids.ts';
+import type { DueQuery, DueRow, EntityRow, EntitySummary, EntityTable, SummaryQuery } from '../../store.ts';
+import { historyPage } from './history.ts';
+import { firstInOrder, NUMBER_DIGITS, nextTurn, successor, tolerantReader } from './keys.ts';
+import { isDamaged, readRow, STATUSES, statePrefix, statusPrefix, timePrefix, wakeKey } from './rows.ts';
+
+/** The number of keys that a scan reads at once, if its first read did not fill the page. */
+const SCAN_KEYS = 2_048;
+/** A list lets other work run after it has read this much data. */
+const SCAN_BYTES = 4_194_304;
+
+export function loadRow(reader: TableReader, id: string, shards: number): EntityRow | undefined {
+  const row = readRow(reader, id);
+  // The copy keeps a machine from changing or retaining a page of the map.
+  return row && { ...row, shard: isDamaged(row) ? shardOfRow(id, shards) : row.shard, data: Buffer.from(row.data) };
+}
+
+/** Reads a page of due rows in one turn, because a row that moved to an earlier time between two turns would be missed. */
+function dueRows(reader: TableReader, { shards, from, until, after, limit }: DueQuery): DueRow[] {
+  const wanted = new Set(shards);
+  const rows: DueRow[] = [];
+  let next =
+    after && after.wakeAt >= from
+      ? successor(wakeKey(after.wakeAt, after.shard, after.id))
+      : timePrefix(Math.ceil(from));
+  for (let count = limit; wanted.size > 0; count = SCAN_KEYS) {
+    const keys = reader.keys('w', next, count);
+    for (const key of keys) {
+      const wakeAt = Number.parseInt(key.slice(1, 1 + NUMBER_DIGITS), 16);
+      if (wakeAt > until) return rows;
+      const shard = Number.parseInt(key.slice(1 + NUMBER_DIGITS), 10);
+      const row = wanted.has(shard) && readRow(reader, key.slice(key.indexOf(':') + 1));
+      if (!row || (row.wakeAt !== wakeAt && !isDamaged(row))) continue;
+      if (rows.push({ id: row.id, shard, revision: row.revision, wakeAt }) === limit) return rows;
+    }
+    if (keys.length < count) break;
+    next = successor(keys.at(-1) as string);
+  }
+  return rows;
+}
+
+/** The indexes that a list reads. They have no keys for rows without an entity. */
+function listPrefixes({ state, status }: SummaryQuery): string[] {
+  if (state !== undefined && status !== 'parked') return [statePrefix(state)];
+  return (status === undefined ? STATUSES : [status]).map(statusPrefix);
+}
+
+/** The first `count` ids in some indexes, starting at the id `from`. */
+function indexedIds(reader: TableReader, prefixes: readonly string[], from: string, count: number): string[] {
+  const lists = prefixes
+    .map((prefix) => reader.keys(prefix, prefix + from, count).map((key) => key.slice(prefix.length)))
+    .filter((ids) => ids.length > 0);
+  return lists.length > 1 ? firstInOrder(lists.flat(), count) : (lists[0] ?? []);
+}
+
+async function listRows(system: System, read: StorageTable['read'], query: SummaryQuery): Promise<EntitySummary[]> {
+  const { state, after, limit } = query;
+  const rows: EntitySummary[] = [];
+  /** Adds the matching rows among `count` ids, and returns the id at which to continue, if any. */
+  const scan = (reader: TableReader, from: string, count: number): string | undefined => {
+    const ids = indexedIds(reader, listPrefixes(query), from, count);
+    let bytes = 0;
+    for (const id of ids) {
+      if (bytes > SCAN_BYTES) return id;
+      const { status = null, states = [], details, data } = readRow(reader, id) ?? {};
+      bytes += data?.length ?? 0;
+      const matches =
+        status !== null && status === (query.status ?? status) && (state === undefined || states.includes(state));
+      if (matches && rows.push(details ? { id, status, states, details } : { id, status, states }) === limit)
+        return undefined;
+    }
+    return ids.length < count ? undefined : successor(ids.at(-1) as string);
+  };
+  let next = await read((reader) => scan(tolerantReader(reader), after === undefined ? '' : successor(after), limit));
+  while (next !== undefined) {
+    const from = next;
+    await nextTurn(system);
+    next = await read((reader) => scan(tolerantReader(reader), from, SCAN_KEYS));
+  }
+  return rows;
+}
+
+/** The queries of a table, given a linearizable `read`. */
+export const rowQueries = (
+  system: System,
+  shards: number,
+  read: StorageTable['read'],
+): Pick<EntityTable, 'load' | 'history' | 'due' | 'list'> => ({
+  load: (ids) => read((reader) => ids.flatMap((id) => loadRow(reader, id, shards) ?? [])),
+  history: (query) => read((reader) => historyPage(reader, query)),
+  due: (query) => read((reader) => dueRows(tolerantReader(reader), query)),
+  list: (query) => listRows(system, read, query),
+});
