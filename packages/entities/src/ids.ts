@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { isActorName } from '@synod/protocol/internal';
 import { murmur3 } from '@synod/quorum/internal';
 import { entityInvalidError } from './errors.ts';
+import { RELEASE_MARK } from './releases/hosts.ts';
 
 // These functions decide where users' data is stored, so no version may change their results.
 
@@ -53,9 +54,6 @@ export function checkEntitiesName(name: unknown): void {
     );
 }
 
-/** Ends the id of each instance since 0.4.0. The id carries it, because a custom store may drop unknown fields of a member. */
-export const RELEASE_MARK = '.2';
-
 const NO_TRANSPORT_MARK = '-';
 
 /** An id begins with the time of the start, because the ownership protocol prefers the lowest id if two instances lose contact. */
@@ -65,7 +63,3 @@ export function instanceIdOf(startedAt: number, random: string, hasTransport: bo
 }
 
 export const hasNoTransport = (instance: string): boolean => instance.includes(`${NO_TRANSPORT_MARK}.`);
-
-/** Whether no member runs 0.3.0, so that formats which it cannot read may be written. */
-export const isUpgraded = (members: readonly { readonly id: string }[]): boolean =>
-  members.every(({ id }) => id.includes('.'));

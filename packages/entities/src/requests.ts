@@ -3,6 +3,7 @@ import type { ValueTraits } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
 import type { StateValue } from 'xstate';
 import { isEntityId } from './ids.ts';
+import { resultOrLast } from './releases/hosts.ts';
 import type { EntityWaiting } from './snapshot-types.ts';
 import type { EntityStatus } from './store.ts';
 import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from './values.ts';
@@ -35,7 +36,7 @@ const operation = v.object({
   backlog: v.exactOptional(count),
   /** Whether the sender may have tried the message before. */
   isRepeat: v.exactOptional(v.boolean()),
-  /** Makes a `read` store the migrated entity, as each read does at an owner of 0.3.0. */
+  /** Makes a `read` store the migrated entity. */
   isMigration: v.exactOptional(v.boolean()),
   /** The last revision that a `poll` has seen. */
   after: v.exactOptional(count),
@@ -75,7 +76,7 @@ export interface NumberedRequest {
 /** True if an event was taken, or else the guards that refused it. */
 export type StoredOutcome = true | readonly string[];
 
-/** A snapshot with its values in their stored form. An owner of 0.3.0 sends none of the optional fields. */
+/** A snapshot with its values in their stored form. An owner may omit all of the optional fields. */
 export interface StoredSnapshot extends Partial<EntityWaiting> {
   readonly value: StateValue;
   readonly context: unknown;
@@ -125,11 +126,10 @@ export function packResults(results: readonly EntityResult[]): Uint8Array {
   return packBytes([shortened]);
 }
 
-/** An owner of 0.3.0 replaces results that are too large by null, and appends their last snapshot. */
 export function unpackResults(packed: Uint8Array): EntityResult[] {
   const [results, last] = unpackBytes(packed) as [(EntityResult | null)[], StoredSnapshot];
   return results.map((result) => {
-    if (!result || !('error' in result)) return result ?? { snapshots: [last] };
+    if (!result || !('error' in result)) return resultOrLast(result, last);
     const { code, message, definite } = result.error;
     return { error: new SynodError(code, message, { definite }) };
   });

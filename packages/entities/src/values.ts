@@ -3,6 +3,7 @@ import { unpackText } from '@synod/runtime/internal';
 import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/internal/host';
 import { Packr } from 'msgpackr';
 import { entityInvalidError, entityTooLargeError } from './errors.ts';
+import { TRAITS_TYPE } from './releases/hosts.ts';
 
 /** Maximum size of an event, input or entity in bytes. The row limit is higher, to leave space for metadata. */
 export const MAX_VALUE_BYTES = 1_000_000;
@@ -24,17 +25,14 @@ export const unpackBytes = (bytes: Uint8Array): unknown => unpackText(packr, byt
 export const decodeStored = (value: unknown, traits?: ValueTraits): unknown =>
   new StorageDecoder().value(value, [], traits);
 
-/**
- * The traits of an argument precede it in a MessagePack extension: a tag, four bytes of length, a type and the content.
- * To msgpackr this type only labels the next value, so 0.3.0 reads the argument and skips the traits.
- */
-const [EXTENSION_TAG, LABEL_TYPE, HEADER_BYTES] = [0xc9, 0x69, 6];
+/** The traits of an argument precede it in a MessagePack extension: a tag, four bytes of length, a type and the content. */
+const [EXTENSION_TAG, HEADER_BYTES] = [0xc9, 6];
 
 /** Leaves out traits that do not fit. */
 function withTraits(bytes: Uint8Array, traits: ValueTraits): Uint8Array {
   const content = packBytes(traits);
   const all = new Uint8Array(HEADER_BYTES + content.length + bytes.length);
-  all.set([EXTENSION_TAG, 0, 0, 0, 0, LABEL_TYPE]);
+  all.set([EXTENSION_TAG, 0, 0, 0, 0, TRAITS_TYPE]);
   new DataView(all.buffer).setUint32(1, content.length);
   all.set(content, HEADER_BYTES);
   all.set(bytes, HEADER_BYTES + content.length);
@@ -75,7 +73,7 @@ function packEncoded(encoder: StorageEncoder, what: string, value: unknown): Uin
 }
 
 export function unpackArgument(bytes: Uint8Array): unknown {
-  if (bytes[0] !== EXTENSION_TAG || bytes[HEADER_BYTES - 1] !== LABEL_TYPE) return decodeStored(unpackBytes(bytes));
+  if (bytes[0] !== EXTENSION_TAG || bytes[HEADER_BYTES - 1] !== TRAITS_TYPE) return decodeStored(unpackBytes(bytes));
   const end = HEADER_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
   return decodeStored(unpackBytes(bytes.subarray(end)), unpackBytes(bytes.subarray(HEADER_BYTES, end)) as ValueTraits);
 }

@@ -5,6 +5,7 @@ import { OwnerDirectory } from '../client/directory.ts';
 import { entityInvalidError, storeUnavailableError } from '../errors.ts';
 import { checkEntityId, rowIdOf } from '../ids.ts';
 import type { Ownership } from '../ownership.ts';
+import { refusalInList } from '../releases/queries.ts';
 import { withoutClients } from '../routing/members.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityTable, RowFilter } from '../store.ts';
@@ -49,8 +50,7 @@ class EntityCatalog {
 
   async *list({ after, ...query }: EntityListQuery = {}): AsyncGenerator<ListedEntity, void> {
     const filter = filterOfQuery(query);
-    // 0.3.0 accepts unknown keys beside its own conditions.
-    const refusal = needsDetails(filter) && { refuse: refuseCondition };
+    const refusal = refusalInList(needsDetails(filter), refuseCondition);
     checkOptions('list', query, CONDITIONS, { ...refusal, log: this.#settings });
     if (after !== undefined) checkEntityId(after);
     const from = after && rowIdOf(after);

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { SynodError } from '@synod/protocol';
 import { entityInvalidError } from '../errors.ts';
+import { MISSING_DETAILS_ADVICE } from '../releases/queries.ts';
 import type { EntitySummary, EntityTable, RowFilter, RowGroup, SearchQuery } from '../store.ts';
 import { longestStays, needsDetails, predicateOf, RowGroups } from './filter.ts';
 
@@ -86,7 +87,7 @@ export async function countUnknownRows(table: QueriedTable, filter: RowFilter): 
   const all = await groupRows(table, {});
   if (!all.some(({ details }) => details))
     throw unsupported(
-      'no row has these details. Call migrateAll() if Synod 0.3.0 has stored the rows. A custom store must keep "details" in commit, and return them from load and list.',
+      `no row has these details. ${MISSING_DETAILS_ADVICE} A custom store must keep "details" in commit, and return them from load and list.`,
     );
   for (const name of names)
     if (totalOf(await groupRows(table, { lacks: [name] })) >= totalOf(all))

@@ -6,6 +6,7 @@ import { storeUnavailableError } from '../errors.ts';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
 import type { Ownership } from '../ownership.ts';
+import { checksVersions, refusalOfBy, usesBundles } from '../releases/hosts.ts';
 import type { EntityBatch, EntityResult } from '../requests.ts';
 import { type BatchTry, OwnerLink } from '../routing/link.ts';
 import { isHostMember, newestStayingVersion } from '../routing/members.ts';
@@ -65,15 +66,10 @@ export class EntityRouter {
       if (node === system.node) return notHandled(batch, `its owner is another process with the node name ${node}.`);
       if (!internalsOf(system).transport)
         return notHandled(batch, `its owner is ${node}, and this system has no transport.`);
-      // An upgraded owner hands its shard over when it sees a newer version. An owner of 0.3.0 would handle the batch.
-      if (link.isUpgraded) return void link.send(attempt);
-      if (link.owner.version >= version)
-        return batch.requests.some(({ operation }) => operation.by)
-          ? notHandled(
-              batch,
-              `its owner ${node} runs Synod 0.3.0, which would ignore the option "by"; upgrade that host.`,
-            )
-          : void link.send(attempt);
+      if (checksVersions(link.owner) || link.owner.version >= version) {
+        const refusal = batch.requests.some(({ operation }) => operation.by) && refusalOfBy(link.owner);
+        return refusal ? notHandled(batch, refusal) : void link.send(attempt);
+      }
     }
     this.#ownership.demand({ shard, token, version });
     return awaitingVersion(batch, version);
@@ -109,7 +105,7 @@ export class EntityRouter {
 
   #relaysTo(owner: OwnershipMember): string[] {
     return [...this.#addressed.values()]
-      .filter(({ id, node, isLeaving }) => !isLeaving && node !== owner.node && this.#links.get(id)?.isUpgraded)
+      .filter(({ id, node, isLeaving }) => !isLeaving && node !== owner.node && usesBundles({ id }))
       .slice(0, MAX_RELAYS)
       .map(({ node }) => node);
   }

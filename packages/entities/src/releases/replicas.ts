@@ -3,7 +3,7 @@
 
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import * as v from 'valibot';
-import { isUpgraded } from '../ids.ts';
+import { isUpgraded } from './hosts.ts';
 
 export const releasesSchema = v.object({
   /** The nodes whose last heartbeat came from 0.3.0. */

@@ -2,7 +2,8 @@ import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shar
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import { hasNoTransport, isUpgraded } from '../ids.ts';
+import { hasNoTransport } from '../ids.ts';
+import { PROBE_BATCH, standsAsideIfCutOff, usesBundles } from '../releases/hosts.ts';
 import type { EntitySettings } from '../settings.ts';
 import { askInstance, isHostMember, requestActorOf } from './members.ts';
 import { ANSWER_MS, type ContactProbe } from './questions.ts';
@@ -13,9 +14,6 @@ const CUT_AFTER = 0.8;
 
 /** The shortest time between two probes of a member, in milliseconds. */
 const PROBE_PAUSE_MS = 250;
-
-/** An instance of 0.3.0 answers this batch without any effect. */
-const EMPTY_BATCH = { id: 'probe', caller: '', requests: [] };
 
 interface Contact {
   member: OwnershipMember;
@@ -121,9 +119,9 @@ export class HostContacts {
   async #call(contact: Contact): Promise<void> {
     const { member } = contact;
     const { allows } = internalsOf(this.#settings.system);
-    const isReached = isUpgraded([member])
+    const isReached = usesBundles(member)
       ? await this.#ask('call', member)
-      : (await askInstance(this.#settings, member.node, EMPTY_BATCH, ANSWER_MS)) &&
+      : (await askInstance(this.#settings, member.node, PROBE_BATCH, ANSWER_MS)) &&
         (!allows || allows(member.node, requestActorOf(this.#settings)));
     if (isReached === true) this.#reached(contact);
     else contact.problem = `its requests do not reach the actor ${requestActorOf(this.#settings)} here.`;
@@ -152,9 +150,9 @@ export class HostContacts {
   #verdictOn(contact: Contact): OwnerHealth['contacts'][string] | undefined {
     const { member, wasReached, isJunior, heardAt } = contact;
     if (!this.#isCut(contact)) return wasReached ? 'open' : undefined;
-    // An instance of 0.3.0 takes shards although nobody reaches it. It must not get all of them for that.
+    // A member that never stands aside must not get all shards for that.
     const lacksAddress = member.url === null && this.#settings.url !== null;
-    if (!wasReached && (isJunior || lacksAddress) && !isUpgraded([member]) && !this.isIsolated) return 'ignored';
+    if (!wasReached && (isJunior || lacksAddress) && !standsAsideIfCutOff(member) && !this.isIsolated) return 'ignored';
     return this.#settings.clock.now() - heardAt < (CUT_AFTER - PROBE_AFTER) * this.#leaseWith(contact)
       ? 'oneWay'
       : 'cut';

@@ -3,7 +3,7 @@ import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { RequestDelivery } from '@synod/runtime/internal/wire';
-import { isUpgraded } from '../ids.ts';
+import { usesBundles } from '../releases/hosts.ts';
 import { argumentBytesOf, type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
 import { askInstance } from './members.ts';
@@ -49,8 +49,6 @@ const hasNotArrived = (error: unknown): boolean =>
 /** Carries batches to one other instance, directly or through a third. */
 export class OwnerLink {
   readonly owner: OwnershipMember;
-  /** Whether the owner understands bundles. */
-  readonly isUpgraded: boolean;
   readonly #settings: EntitySettings;
   readonly #nextNumber: () => number;
   readonly #relays: () => readonly string[];
@@ -70,7 +68,6 @@ export class OwnerLink {
     relays: () => readonly string[],
   ) {
     this.owner = owner;
-    this.isUpgraded = isUpgraded([owner]);
     this.#settings = settings;
     this.#nextNumber = nextNumber;
     this.#relays = relays;
@@ -103,7 +100,7 @@ export class OwnerLink {
   }
 
   #sendInBundles(tries: readonly BatchTry[], timeoutMs: number): void {
-    const limit = this.isUpgraded ? MAX_BUNDLE_BATCHES : 1;
+    const limit = usesBundles(this.owner) ? MAX_BUNDLE_BATCHES : 1;
     for (let start = 0, end = 0; start < tries.length; start = end) {
       for (let bytes = 0; end < tries.length && end - start < limit; end++) {
         bytes += bytesOf(tries[end] as BatchTry);
@@ -126,9 +123,9 @@ export class OwnerLink {
     const bundle = this.#begin({ batches: tries.map(({ batch }) => batch), tokens: tries.map(({ token }) => token) });
     let answer: BundleAnswer | undefined;
     try {
-      const question = this.isUpgraded ? bundle : bundle.batches[0];
+      const question = usesBundles(this.owner) ? bundle : bundle.batches[0];
       const first = await askInstance(this.#settings, this.#route, question, timeoutMs, delivery);
-      answer = (this.isUpgraded ? first : [[0, first]]) as BundleAnswer;
+      answer = (usesBundles(this.owner) ? first : [[0, first]]) as BundleAnswer;
       for (;;) {
         for (const [index, results] of answer) this.#settle(tries[index] as BatchTry, unpackResults(results));
         if (!tries.some((attempt) => this.#sent.has(attempt))) break;
@@ -139,7 +136,7 @@ export class OwnerLink {
       const why = describeError(error) + (delivery.isUnsent ? CONNECTION_ADVICE : '');
       for (const attempt of tries) this.#fail(attempt, why, definite);
       // A relay must not get around the owner's rules.
-      if (this.isUpgraded && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.#searchRoute();
+      if (usesBundles(this.owner) && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.#searchRoute();
     }
     this.#open.delete(bundle.number);
   }

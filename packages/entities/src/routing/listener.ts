@@ -3,9 +3,10 @@ import { nodeOf, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { startRequestHandler } from '@synod/replicated/internal/request-handler';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import { isUpgraded, rowIdOf, shardOfRow } from '../ids.ts';
+import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
 import type { Ownership } from '../ownership.ts';
+import { usesBundles } from '../releases/hosts.ts';
 import { type EntityBatch, type EntityResult, LONG_POLL_MS, packResults } from '../requests.ts';
 import { MAX_REQUEST_AGE_MS } from '../row/state.ts';
 import type { EntitySettings } from '../settings.ts';
@@ -56,10 +57,10 @@ export class EntityListener {
     });
   }
 
-  /** A single batch from a later release than 0.3.0 was meant for a predecessor of this instance. */
+  /** A single batch from a caller that uses bundles was meant for a predecessor of this instance. */
   async #answerBatch(batch: EntityBatch, node: string): Promise<Uint8Array> {
     const caller = this.#members.get(batch.caller);
-    const isMisdirected = isUpgraded([{ id: batch.caller }]);
+    const isMisdirected = usesBundles({ id: batch.caller });
     if (caller?.node === node && !isMisdirected) return this.#pack(await this.#handle(batch, caller.version));
     return this.#pack(resultForAll(batch, { retry: this.#unknownCaller, definite: !isMisdirected }));
   }
@@ -115,7 +116,7 @@ export class EntityListener {
     }
   }
 
-  /** A batch of 0.3.0 names no token. */
+  /** `sentFor` is the token that the batch's bundle names. */
   #handle(batch: EntityBatch, callerVersion: number, sentFor?: number): Promise<EntityResult[]> {
     const { system, shards, version: own } = this.#settings;
     const shard = shardOfRow(rowIdOf(batch.id), shards);

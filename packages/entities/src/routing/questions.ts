@@ -47,5 +47,5 @@ export type BundleAnswer = [index: number, results: Uint8Array][];
 const probeSchema = v.object({ probe: v.picklist(['call', 'echo']), caller: text, receiver: text });
 export type ContactProbe = v.InferOutput<typeof probeSchema>;
 
-/** Instances of 0.3.0 send and understand only single batches. */
+/** For single batches, see `usesBundles`. */
 export const entityQuestionSchema = v.union([bundleSchema, probeSchema, entityBatchSchema]);

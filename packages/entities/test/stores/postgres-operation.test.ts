@@ -11,7 +11,7 @@ import {
 } from '@synod/test-support/postgres';
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { RELEASE_MARK } from '../../src/ids.ts';
+import { RELEASE_MARK } from '../../src/releases/hosts.ts';
 import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
 import { oldMemberSql, SCHEMA_1 } from './postgres-support.ts';
 import { assignment, entityWrite, MEMBER, numberedIds, revisionOf, SHARDS } from './support.ts';

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { expect, test } from 'vitest';
-import { RELEASE_MARK } from '../../src/ids.ts';
+import { RELEASE_MARK } from '../../src/releases/hosts.ts';
 import type { EntityTable } from '../../src/store.ts';
 import { DETAILS, entityWrite, historyOf, historyRows, MEMBER, numberedIds, SHARDS } from '../stores/support.ts';
 import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts';

@@ -8,7 +8,8 @@ import {
   storeUnavailableError,
 } from '../../errors.ts';
 import { type HistoryMark, MAX_HISTORY_BYTES } from '../../history/format.ts';
-import { idOfRow, isSideRowId, isUpgraded, pageRowId } from '../../ids.ts';
+import { idOfRow, isSideRowId, pageRowId } from '../../ids.ts';
+import { isUpgraded } from '../../releases/hosts.ts';
 import { NO_ANSWERS, packAnswers, unpackAnswers } from '../../row/answers.ts';
 import { detailsOf, fieldsOf, stampTimes } from '../../row/details.ts';
 import { bytesOfMessage, Outbox, weightOfMessage } from '../../row/outbox.ts';

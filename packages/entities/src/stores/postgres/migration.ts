@@ -2,7 +2,7 @@ import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { BEGIN_BRIEFLY, type PostgresQuery, sqlStateOf } from '@synod/runtime/internal/postgres';
-import { isUpgraded } from '../../ids.ts';
+import { isUpgraded } from '../../releases/hosts.ts';
 import type { PostgresDatabase } from './query.ts';
 import { postgresSchema } from './schema.ts';
 import { LOOK_MS, type PostgresSet } from './set.ts';

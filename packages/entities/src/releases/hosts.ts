@@ -1,0 +1,38 @@
+import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
+
+// The rules for instances of 0.3.0, which run beside later ones during a deployment.
+
+type Instance = Pick<OwnershipMember, 'id'>;
+
+/** Ends the id of each instance since 0.4.0. The id carries it, because a custom store may drop unknown fields of a member. */
+export const RELEASE_MARK = '.2';
+
+const isMarked = ({ id }: Instance): boolean => id.includes('.');
+
+/** Whether no member runs 0.3.0, so that formats which it cannot read may be written. */
+export const isUpgraded = (members: readonly Instance[]): boolean => members.every(isMarked);
+
+/** An instance of 0.3.0 sends and understands only single batches, which name no token. It knows neither relays nor probes. */
+export const usesBundles = isMarked;
+
+/** Replaces a probe. An instance of 0.3.0 answers this batch without any effect. */
+export const PROBE_BATCH = { id: 'probe', caller: '', requests: [] };
+
+/** An instance of 0.3.0 takes shards although nobody reaches it. */
+export const standsAsideIfCutOff = isMarked;
+
+/** An owner hands its shard over when a batch needs a newer version. An owner of 0.3.0 would handle the batch. */
+export const checksVersions = isMarked;
+
+/** Says why a request with the option `by` must not go to an owner. */
+export const refusalOfBy = (owner: OwnershipMember): string | undefined =>
+  isMarked(owner)
+    ? undefined
+    : `its owner ${owner.node} runs Synod 0.3.0, which would ignore the option "by"; upgrade that host.`;
+
+/** An owner of 0.3.0 replaces results that are too large by null, and appends their last snapshot. */
+export const resultOrLast = <Result, Snapshot>(result: Result | null, last: Snapshot) =>
+  result ?? { snapshots: [last] };
+
+/** The MessagePack extension for an argument's traits. To msgpackr it only labels the next value, so 0.3.0 skips the traits. */
+export const TRAITS_TYPE = 0x69;
