@@ -19,6 +19,8 @@ for (const name of specificationNames()) {
     ...charts(Object.entries(specification.charts ?? {})),
     messages: messageTable(await readFile(new URL('messages.ts', folder), 'utf8')),
   });
+  if (name === 'entity-activation')
+    await write(new URL('../packages/entities/README.md', machines), charts(Object.entries(specification.charts)));
   protocols.push({ name, title: specification.title, readme });
 }
 await write(new URL('README.md', machines), protocolTables(protocols));

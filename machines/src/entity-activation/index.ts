@@ -1,0 +1,1 @@
+export { specification } from './verify/specification.ts';

@@ -1,0 +1,49 @@
+import * as v from 'valibot';
+
+// The messages between the actors of the models. The events and commands of the chart are in `rules.ts`.
+
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const names = v.pipe(v.array(v.string()), v.readonly());
+
+/** An abstract entity, whose state is the list of its steps. `revision` counts steps and undos. */
+const entity = v.strictObject({ revision: count, steps: names, receipts: names });
+
+/** The `revision` of a row counts its writes, and is 0 without a row. */
+const row = v.strictObject({ revision: count, entity, isMislabelled: v.boolean() });
+
+/** Request: clients → owner (requests). `id` is the name of an operation, which a model calls only once. */
+export const request = v.strictObject({ type: v.literal('Request'), id: v.string(), isExpired: v.boolean() });
+
+/** Answer: owner → clients (requests). With `done`, it shows the entity's steps. */
+export const answer = v.strictObject({
+  type: v.literal('Answer'),
+  id: v.string(),
+  outcome: v.picklist(['done', 'refused', 'retry']),
+  steps: v.pipe(v.array(v.string()), v.readonly()),
+});
+
+/** Load: owner → store (rows). A load needs no token. */
+export const load = v.strictObject({ type: v.literal('Load'), call: count });
+
+/** Commit: owner → store (rows). */
+export const commit = v.strictObject({ type: v.literal('Commit'), call: count, token: count, row });
+
+/** Result: store → owner (rows). Only a successful load has a `row`. */
+export const result = v.strictObject({
+  type: v.literal('Result'),
+  call: count,
+  outcome: v.picklist(['done', 'refused', 'unknown']),
+  row: v.nullable(row),
+});
+
+/** Assign: owner → store (tokens). Gives the entity's shard to a node, under the next token. */
+export const assign = v.strictObject({ type: v.literal('Assign'), node: v.string() });
+
+/** Grant: store → owner (tokens). */
+export const grant = v.strictObject({ type: v.literal('Grant'), token: count });
+
+export type ModelRow = v.InferOutput<typeof row>;
+export type ModelRequest = v.InferOutput<typeof request>;
+export type ModelAnswer = v.InferOutput<typeof answer>;
+export type ToRowStore = v.InferOutput<typeof load | typeof commit | typeof assign>;
+export type FromRowStore = v.InferOutput<typeof result | typeof grant>;

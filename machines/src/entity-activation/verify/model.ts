@@ -1,0 +1,146 @@
+import { type Address, address, type NodeView, nodeOf, type Property, upTo } from '@synod/protocol';
+import type { ExternalRequest, Model, NetworkView } from '@synod/protocol/internal';
+import { ENTITY_CLIENTS } from './clients.ts';
+import { awaitsStore, type ModelOwnerContext } from './driver.ts';
+import { activationSafety, allAnswered, answeredCount, completeUndo, observedCalls } from './properties.ts';
+import { NO_ROW, ROW_STORE } from './store.ts';
+
+interface Scenario {
+  /** The operations in the order in which they begin. They go to the owners in turn. */
+  readonly calls: readonly string[];
+  /** How many calls may be open at once. */
+  readonly clients?: number;
+  /** The faults that may occur. Default: those that keep the token. */
+  readonly kinds?: readonly string[];
+  /** The number of faults of all kinds in a run. */
+  readonly faults: number;
+  readonly isDiskFull?: boolean;
+  readonly isMislabelled?: boolean;
+  readonly properties?: readonly Property[];
+}
+
+const FAILURES = ['store.refuse', 'store.lose', 'clients.lose', 'owner.timeout', 'owner.close', 'owner.drain'];
+
+/** A request that may come `always` is exempt from fairness, so no answer can depend on a fault. */
+function faultsOf(type: string, owners: readonly Address[]): ExternalRequest[] {
+  const events = FAILURES.includes(type) ? [{ type }] : owners.map((next) => ({ type, node: nodeOf(next) }));
+  const actors: Address[] = [...owners, ROW_STORE, ENTITY_CLIENTS];
+  return actors
+    .filter((to) => to.split('@')[0] === type.split('.')[0])
+    .flatMap((to) => events.map((event) => ({ to, event, times: 'always' })));
+}
+
+/** Whether a fault would change anything now. */
+function canStrike({ to, event }: ExternalRequest, nodes: readonly NodeView[], network: NetworkView): boolean {
+  const { role, context } = nodes.find(({ actor }) => actor === to) as NodeView<ModelOwnerContext>;
+  if (role !== 'owner') return network.inFlight.some((each) => each.to === to);
+  if ('node' in event) return context.token > 0;
+  return event.type === 'owner.timeout' ? awaitsStore(context) : context.awaits !== null;
+}
+
+const faultsSoFar = (nodes: readonly NodeView[]) =>
+  nodes.reduce((sum, { context }) => sum + (context as { faults: number }).faults, 0);
+
+const scenario =
+  ({ calls, clients = 1, kinds = FAILURES, faults, isDiskFull = false, ...rest }: Scenario): Model['configure'] =>
+  (count) => {
+    const owners = upTo(count).map((number) => address('owner', `n${number}`));
+    const row = rest.isMislabelled ? { ...NO_ROW, revision: 1, isMislabelled: true } : NO_ROW;
+    const events = calls.map((id, at) => ({ type: 'clients.call', id, owner: owners[at % count] }));
+    const inputOf = (at: number) => ({ token: at === 0 ? 1 : 0, isDiskFull });
+    return {
+      members: [
+        ...owners.map((each, at) => ({ address: each, role: 'owner', input: inputOf(at) })),
+        { address: ROW_STORE, role: 'store', input: { row } },
+        { address: ENTITY_CLIENTS, role: 'clients', input: { owners } },
+      ],
+      requests: [
+        ...events.map((event): ExternalRequest => ({ to: ENTITY_CLIENTS, event })),
+        ...kinds.flatMap((type) => faultsOf(type, owners)),
+      ],
+      requestMayCome(request, nodes, network) {
+        if (!('id' in request.event)) return faultsSoFar(nodes) < faults && canStrike(request, nodes, network);
+        const begun = observedCalls(nodes).length;
+        return request.event.id === calls[begun] && begun - answeredCount(nodes) < clients;
+      },
+      stale: ({ role, context }, message) =>
+        role === 'owner' && 'call' in message && Number(message.call) < (context as ModelOwnerContext).call,
+      properties: [...activationSafety, ...(rest.properties ?? []), allAnswered(calls.length)],
+    };
+  };
+
+const oneOwner = { default: 1, min: 1, max: 2 };
+const twoOwners = { default: 2, min: 2, max: 2 };
+
+export const models: readonly Model[] = [
+  {
+    name: 'undo',
+    about: 'An action throws. Commits may be lost or late. After a crash, either owner gets the next token.',
+    nodes: twoOwners,
+    configure: scenario({ calls: ['throw'], kinds: ['store.lose', 'owner.timeout', 'owner.crash'], faults: 2 }),
+    expected: [{ nodes: 2, distinct: 12_940, depth: 47 }],
+  },
+  {
+    name: 'hand-over',
+    about: 'An action throws, and the shard may move to the other owner and back before a read.',
+    nodes: twoOwners,
+    configure: scenario({ calls: ['throw', 'read'], kinds: ['owner.lapse'], faults: 2 }),
+    expected: [{ nodes: 2, distinct: 12_773, depth: 52 }],
+  },
+  {
+    name: 'refusal',
+    about: 'A guard accepts the first try of a request, and refuses later ones.',
+    nodes: twoOwners,
+    configure: scenario({ calls: ['expire'], kinds: [...FAILURES, 'owner.lapse', 'owner.crash'], faults: 2 }),
+    expected: [{ nodes: 2, distinct: 6_636, depth: 28 }],
+  },
+  {
+    name: 'deposed',
+    about: 'An owner may lose its token without noticing, so that two owners serve at once.',
+    nodes: twoOwners,
+    configure: scenario({ calls: ['add', 'park', 'read'], clients: 2, kinds: ['owner.depose'], faults: 1 }),
+    expected: [{ nodes: 2, distinct: 9_790, depth: 43 }],
+  },
+  {
+    name: 'shared-commit',
+    about: 'The steps of two clients may share a commit, and an action of one step throws.',
+    nodes: oneOwner,
+    configure: scenario({ calls: ['add', 'throw'], clients: 2, faults: 1, properties: [completeUndo] }),
+    expected: [{ nodes: 1, distinct: 3_866, depth: 34 }],
+  },
+  {
+    name: 'parked',
+    about: 'An entity with a mislabelled row takes further steps, is parked, refuses an event, and is deleted.',
+    nodes: oneOwner,
+    configure: scenario({ calls: ['chain', 'park', 'add', 'delete'], isMislabelled: true, faults: 1 }),
+    expected: [{ nodes: 1, distinct: 886, depth: 44 }],
+  },
+  {
+    name: 'full-disk',
+    about: 'On a full disk, the owner repeats no undo, and a deletion may race with one.',
+    nodes: oneOwner,
+    configure: scenario({ calls: ['throw', 'delete'], clients: 2, isDiskFull: true, faults: 1 }),
+    expected: [{ nodes: 1, distinct: 3_025, depth: 32 }],
+  },
+  {
+    name: 'deletion',
+    about: 'On a full disk, a deletion that skips the fence may fail too.',
+    nodes: oneOwner,
+    configure: scenario({ calls: ['add', 'delete'], isDiskFull: true, faults: 2 }),
+    expected: [{ nodes: 1, distinct: 2_047, depth: 36 }],
+  },
+  {
+    name: 'deposed-undo',
+    about: 'Shows a limit: a deposed owner can acknowledge a step that the current owner then undoes.',
+    nodes: twoOwners,
+    configure: scenario({ calls: ['throw'], kinds: ['owner.depose', 'owner.timeout'], faults: 2 }),
+    expected: [{ nodes: 2, distinct: 12_824, depth: 55, violates: ['Exactly Once', 'Seen Steps Stay'] }],
+  },
+  {
+    name: 'deposed-refusal',
+    about: 'Shows a limit: a deposed owner can refuse a request whose commit by the current owner is in flight.',
+    nodes: twoOwners,
+    configure: scenario({ calls: ['read', 'expire'], kinds: ['owner.depose', 'owner.timeout'], faults: 2 }),
+    expected: [{ nodes: 2, distinct: 2_535, depth: 33, violates: ['Clean Refusal'] }],
+  },
+];

@@ -1,0 +1,81 @@
+import { replacing } from '@synod/protocol';
+import { compile, type Mutant } from '@synod/protocol/internal';
+import { type AnyStateMachine, assign, raise } from 'xstate';
+import { activationMachine } from '../activation.ts';
+import type { ActivationContext } from '../rules.ts';
+import { driving } from './owner.ts';
+import { rowStoreRules } from './store.ts';
+
+/** Gives the owners a chart with other guards or actions. */
+const inChart = (rules: Parameters<AnyStateMachine['provide']>[0]): Pick<Mutant, 'role' | 'mutate'> => ({
+  role: 'owner',
+  mutate: (owner) =>
+    replacing({ driveChart: driving(compile((activationMachine as AnyStateMachine).provide(rules))) })(owner),
+});
+
+const nothing = assign({});
+const isSameStep = ({ context }: { context: ActivationContext }) => context.undo?.revision === context.revision;
+
+export const mutants: readonly Mutant[] = [
+  {
+    name: 'late-undo',
+    mistake: 'After an undo of unknown outcome, the row is used again without a fence or a second undo.',
+    source: 'a write may take effect after its timeout',
+    ...inChart({ actions: { oweFence: nothing, oweUndo: nothing } }),
+    violates: ['Exactly Once', 'Seen Steps Stay'],
+    check: { model: 'undo' },
+  },
+  {
+    name: 'missing-fence',
+    mistake: 'After a commit of unknown outcome, the row is used again without a fence.',
+    source: 'a write may take effect after its timeout',
+    ...inChart({ actions: { oweFence: nothing } }),
+    violates: ['Clean Refusal'],
+    check: { model: 'refusal' },
+  },
+  {
+    name: 'forgets-undo',
+    mistake: 'An owner does not repeat an undo whose write has failed.',
+    source: 'a step whose action throws is undone',
+    ...inChart({ actions: { oweUndo: nothing } }),
+    violates: ['Complete Undo'],
+    check: { model: 'shared-commit' },
+  },
+  {
+    name: 'undoes-under-any-token',
+    mistake: 'An owner repeats its undo although another owner has had the shard since.',
+    source: 'the other owner may have acknowledged the step',
+    ...inChart({ guards: { mustRepeatUndo: isSameStep } }),
+    violates: ['Exactly Once', 'Seen Steps Stay'],
+    check: { model: 'hand-over' },
+  },
+  {
+    name: 'never-confirms',
+    mistake: 'An owner answers a read from its copy, without asking the store.',
+    source: 'an owner may not know that it has lost its token',
+    ...inChart({ actions: { compareRevision: raise({ type: 'Confirmed' }) } }),
+    violates: ['Fresh Answers'],
+    check: { model: 'deposed' },
+  },
+  {
+    name: 'drains-for-ever',
+    mistake: 'An idle entity that begins to drain never closes, and tells each request to try again.',
+    source: 'a drain must end',
+    ...inChart({ actions: { queueStop: nothing } }),
+    violates: ['All Answered'],
+    check: { model: 'parked' },
+  },
+  {
+    name: 'drops-receipts',
+    mistake: 'A step is stored without its receipt, so a retry applies it again.',
+    source: 'the answer to a commit may be lost',
+    role: 'store',
+    mutate: replacing({
+      writeRow: rowStoreRules.act('Commit', (_, { row }) => ({
+        change: { row: { ...row, entity: { ...row.entity, receipts: [] } } },
+      })),
+    }),
+    violates: ['Exactly Once'],
+    check: { model: 'shared-commit' },
+  },
+];

@@ -1,0 +1,86 @@
+import { defineProtocol, type Received, rulesFor } from '@synod/protocol';
+import { compile, type Engine } from '@synod/protocol/internal';
+import { setup } from 'xstate';
+import { activationMachine } from '../activation.ts';
+import * as messages from '../messages.ts';
+import { ENTITY_CLIENTS } from './clients.ts';
+import { awaitsStore, ChartDriver, type ModelOwnerContext, NEW_OWNER } from './driver.ts';
+import { ROW_STORE } from './store.ts';
+
+type Event =
+  | Received<messages.ModelRequest | messages.FromRowStore>
+  | { readonly type: 'effects.due' | 'owner.timeout' | 'owner.close' | 'owner.drain' }
+  /** `node` gets the next token. */
+  | { readonly type: 'owner.lapse' | 'owner.crash' | 'owner.depose'; readonly node: string };
+
+const { types, act } = rulesFor<{
+  context: ModelOwnerContext;
+  event: Event;
+  input: Pick<ModelOwnerContext, 'token' | 'isDiskFull'>;
+  message: messages.ModelAnswer | messages.ToRowStore;
+  emitted: never;
+}>();
+
+function handle(driver: ChartDriver, event: Event): void {
+  const { owner } = driver;
+  if (event.type.startsWith('owner.')) owner.faults++;
+  if ('node' in event) driver.sent.push({ type: 'Assign', node: event.node });
+  switch (event.type) {
+    case 'Request':
+      return driver.receive(event);
+    case 'Result':
+      return event.call === owner.call ? driver.settle(event.outcome, event.row) : undefined;
+    case 'Grant':
+      owner.token = Math.max(owner.token, event.token);
+      return driver.tell({ type: 'Close' });
+    case 'effects.due':
+      return driver.runEffects();
+    case 'owner.timeout':
+      if (!awaitsStore(owner)) return;
+      owner.call++;
+      return driver.settle('unknown', null);
+    case 'owner.drain':
+      return driver.tell({ type: 'Drain' });
+    case 'owner.close':
+      return driver.tell({ type: 'Close' });
+    case 'owner.lapse':
+      owner.token = 0;
+      return driver.tell({ type: 'Close' });
+    case 'owner.crash':
+      Object.assign(owner, { token: 0, chart: null, undo: null });
+      // The answers of `unload` stand for the timeouts of the clients.
+      return driver.unload();
+  }
+}
+
+/** The owner's only action. `engine` runs the chart, or a mutant of it. */
+export const driving = (engine: Engine) =>
+  act((context, event) => {
+    const driver = new ChartDriver(engine, context);
+    handle(driver, event);
+    const timer = { id: 'effects.due', delayMs: 1, event: { type: 'effects.due' } } as const;
+    // Without shared objects, the checker has no variants of a state to compare.
+    const { owner, sent }: Pick<ChartDriver, 'owner' | 'sent'> = JSON.parse(JSON.stringify(driver));
+    return {
+      change: owner,
+      send: sent.map((message) => ({ to: message.type === 'Answer' ? ENTITY_CLIENTS : ROW_STORE, message })),
+      cancel: timer.id,
+      set: owner.awaits === 'effects' ? timer : [],
+    };
+  });
+
+const drive = { actions: 'driveChart' } as const;
+
+const machine = setup({ types, actions: { driveChart: driving(compile(activationMachine)) } }).createMachine({
+  id: 'entityOwner',
+  context: ({ input: { token, isDiskFull } }) => ({ ...NEW_OWNER, token, isDiskFull }),
+  initial: 'driving',
+  states: { driving: { on: { Request: drive, Result: drive, Grant: drive, 'effects.due': drive, 'owner.*': drive } } },
+});
+
+/** An owner of one entity. It runs the same compiled chart as the owner of `synod/entities`. */
+export const modelOwner = defineProtocol({
+  name: 'entity-owner',
+  machine,
+  messages: { Request: messages.request, Result: messages.result, Grant: messages.grant },
+});
